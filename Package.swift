@@ -22,16 +22,17 @@ let specialized: [SwiftSetting] =
   isCheckout
   ? [] : [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
 
-/// Modules that no loop of a run calls: optimised across modules they take a tenth more of a build.
-let outer: Set<String> = ["Terminal", "Traces", "Text", "Scenarios", "CheckerAudit", "Reporting"]
+/// Modules whose generic code runs in the loops of other modules.
+///
+/// For any other the option only costs: it keeps code that would be left out.
+let inner: Set<String> = [
+  "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Consensus",
+]
 
-/// Modules that only pass on what others do: without the optimiser of Swift's intermediate language they
-/// take a third of the time to build (decision 0022).
+/// Modules that only pass on what others do: they are built without the optimiser (decision 0022).
 let thin: Set<String> = ["OrreryCommands", "Catalog"]
 let unoptimized: [SwiftSetting] =
-  isCheckout
-  ? []
-  : [.unsafeFlags(["-Xfrontend", "-disable-sil-perf-optzns"], .when(configuration: .release))]
+  isCheckout ? [] : [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 /// Backtraces need lines; the variables that debuggers show take a tenth of a build.
 let lines: [SwiftSetting] =
@@ -40,18 +41,8 @@ let lines: [SwiftSetting] =
 
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
-  thin.contains(layer) ? unoptimized : outer.contains(layer) ? [] : specialized
+  thin.contains(layer) ? unoptimized : inner.contains(layer) ? specialized : []
 }
-
-/// Raft is generic over its application, which other families bring.
-///
-/// Cross-module optimisation leaves out functions that mention private types; with this option it
-/// takes them along, and what stands on Raft in another module runs up to a quarter faster (decision
-/// 0006). Only one module may use it: modules that do it together emit the same symbols twice.
-let serialized: [SwiftSetting] =
-  isCheckout
-  ? []
-  : [.unsafeFlags(["-Xllvm", "-sil-cross-module-serialize-all"], .when(configuration: .release))]
 
 /// Calls of the standard library go straight to it, not through a table of the dynamic linker.
 let standalone: [LinkerSetting] =
@@ -215,6 +206,7 @@ let package = Package(
         "PropertyCheckers", "Checking", "ProtocolKit", "Histories", "Determinism",
       ]),
     .executable(name: "orrery", targets: ["orrery"]),
+    .executable(name: "orrery-raft", targets: ["orrery-raft"]),
   ],
   targets: libraries.map {
     .target(
@@ -229,11 +221,15 @@ let package = Package(
         name: $0.name, dependencies: family.dependencies + $0.buildsOn,
         path: "Sources/\(family.folder)/\($0.name)",
         exclude: pages(in: "Sources/\(family.folder)/\($0.name)"),
-        swiftSettings: strict + lines + specialized + ($0.name == "Consensus" ? serialized : []))
+        swiftSettings: strict + lines + optimization(of: $0.name))
     } + [
       .executableTarget(
         name: "orrery",
         dependencies: ["Catalog", "OrreryCommands"],
+        swiftSettings: strict + lines, linkerSettings: standalone),
+      .executableTarget(
+        name: "orrery-raft",
+        dependencies: ["Consensus", "OrreryCommands"],
         swiftSettings: strict + lines, linkerSettings: standalone),
       // What several test targets share: dice, statistics, machines in scripts.
       .target(

@@ -33,9 +33,11 @@ public enum EventLoopBenchmarks {
       links: LinkConditions(delay: delay, loss: .percent(1)),
       journalSync: .constant(.microseconds(100)), chaos: .seconds(1_000), quiet: .zero)
     configuration.eventLimit = events
-    var world = Simulator<Echo>(
+    var world = Simulator(
       configuration: configuration,
-      machine: Echo.Configuration(nodeCount: nodes, partners: partners), plan: FaultPlan(), seed: 1)
+      deployment: Deployment(
+        of: Echo.self, told: Echo.Configuration(nodeCount: nodes, partners: partners)),
+      plan: FaultPlan(), seed: 1)
     do { try world.run() } catch { fatalError("echo has no rules to break: \(error)") }
     return world.eventCount
   }

@@ -6,7 +6,7 @@ public import Histories
 /// Clients overlap, crash before or after their operation takes effect, and fail. Histories drawn
 /// without a real object behind them would almost all be invalid and test little. A client is a
 /// process until an outcome is unknown; then a new process takes its place.
-public struct RandomHistories<Specification: SequentialSpecification>: Sendable {
+public struct RandomHistories: Sendable {
   /// A function with one choice of arguments, and every result that a client could imagine.
   public struct Call: Sendable {
     let function: String
@@ -28,7 +28,7 @@ public struct RandomHistories<Specification: SequentialSpecification>: Sendable 
     }
   }
 
-  let specification: Specification
+  let specification: AnySpecification
   private let calls: [Call]
   private let clients: Int
   private let operations: Int
@@ -40,10 +40,11 @@ public struct RandomHistories<Specification: SequentialSpecification>: Sendable 
   /// Of a hundred operations about `crashPercent` end without a result; of a hundred results,
   /// `spoiltPercent` are not what the object returned.
   public init(
-    specification: Specification, calls: [Call], clients: Int = 3, operations: Int = 6,
+    specification: some SequentialSpecification, calls: [Call], clients: Int = 3,
+    operations: Int = 6,
     crashPercent: Int = 25, spoiltPercent: Int = 30
   ) {
-    self.specification = specification
+    self.specification = AnySpecification(specification)
     self.calls = calls
     self.clients = clients
     self.operations = operations
@@ -116,7 +117,7 @@ public struct RandomHistories<Specification: SequentialSpecification>: Sendable 
 
   private func honestRun(_ random: inout SplitMix) throws -> Run {
     var run = Run()
-    var objects: [(key: Value?, state: Specification.State)] = []
+    var objects: [(key: Value?, state: AnySpecification.State)] = []
     var open: [(operation: Int, output: Value?)] = []
     let total = (operations + 2) / 2 + random.below(operations / 2 + 1)
     while run.calls.count < total || !open.isEmpty {
@@ -147,7 +148,7 @@ public struct RandomHistories<Specification: SequentialSpecification>: Sendable 
 
   /// Applies an operation to its object and returns one of the results that the object allows.
   private func takeEffect(
-    _ run: Run, operation: Int, _ objects: inout [(key: Value?, state: Specification.State)],
+    _ run: Run, operation: Int, _ objects: inout [(key: Value?, state: AnySpecification.State)],
     _ random: inout SplitMix
   ) throws -> Value? {
     let outputs = run.calls[operation].outputs
@@ -160,7 +161,7 @@ public struct RandomHistories<Specification: SequentialSpecification>: Sendable 
       let key = specification.partition(of: completed)
       let place = objects.firstIndex { $0.key == key } ?? objects.count
       let state = place < objects.count ? objects[place].state : specification.initialState
-      var successors: [Specification.State] = []
+      var successors: [AnySpecification.State] = []
       specification.step(action, from: state, into: &successors)
       guard !successors.isEmpty else { continue }
       if place == objects.count { objects.append((key, state)) }

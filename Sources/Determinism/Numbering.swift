@@ -5,9 +5,7 @@
 public struct Numbering<Element: Hashable & Sendable>: Sendable {
   /// The elements, by their numbers.
   public private(set) var elements: ContiguousArray<Element> = []
-  private var hashes: ContiguousArray<Int> = []
-  /// The number of an element plus one, or zero.
-  private var places = ContiguousArray<UInt32>(repeating: 0, count: 16)
+  private var table = NumberTable()
 
   /// Creates a numbering of nothing.
   public init() {}
@@ -17,18 +15,35 @@ public struct Numbering<Element: Hashable & Sendable>: Sendable {
 
   /// The number of an element, the next free one if it is new.
   public mutating func number(of element: Element) -> UInt32 {
-    let hash = element.hashValue
+    let number = table.number(forHash: element.hashValue) { elements[$0] == element }
+    if Int(number) == elements.count { elements.append(element) }
+    return number
+  }
+}
+
+/// Numbers by the hash values of their elements: the part that is compiled once for all types.
+struct NumberTable {
+  private var hashes: ContiguousArray<Int> = []
+  /// The number of an element plus one, or zero.
+  private var places = ContiguousArray<UInt32>(repeating: 0, count: 16)
+
+  @inline(__always)
+  mutating func number(forHash hash: Int, isMeant: (_ number: Int) -> Bool) -> UInt32 {
     var place = hash & (places.count - 1)
     while places[place] != 0 {
       let number = places[place] - 1
-      if hashes[Int(number)] == hash && elements[Int(number)] == element { return number }
+      if hashes[Int(number)] == hash && isMeant(Int(number)) { return number }
       place = (place + 1) & (places.count - 1)
     }
-    elements.append(element)
+    return add(hash, at: place)
+  }
+
+  @inline(never)
+  private mutating func add(_ hash: Int, at place: Int) -> UInt32 {
     hashes.append(hash)
-    places[place] = UInt32(elements.count)
-    if elements.count * 3 > places.count * 2 { grow() }
-    return UInt32(elements.count - 1)
+    places[place] = UInt32(hashes.count)
+    if hashes.count * 3 > places.count * 2 { grow() }
+    return UInt32(hashes.count - 1)
   }
 
   private mutating func grow() {

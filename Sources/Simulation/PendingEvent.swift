@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// Something that is going to happen, with the event that caused it.
 ///
-/// The message that a delivery is about lies apart from it, in `Simulator.messages`: an event may wait
+/// The message that a delivery is about lies apart from it, in `Machines.messages`: an event may wait
 /// here and there, and what it says is moved but twice, when it is sent and when it is read.
 struct PendingEvent: Sendable {
   /// What is going to happen.
@@ -16,6 +16,8 @@ struct PendingEvent: Sendable {
     case timer(TimerTable.Ticket)
     /// A sync of the journal ends.
     case journalSynced
+    /// What that turns out to be when the sync has failed.
+    case journalFailed(JournalFailure)
     /// An entry of the fault plan begins.
     case faultBegins(Int)
     /// An entry of the fault plan ends.
@@ -109,7 +111,7 @@ extension PendingEvent.Kind {
     case .clockSync: (7, instant.nanosecondsSinceStart)
     case .aimedCrash(let losesPower, _): (losesPower ? 9 : 8, instant.nanosecondsSinceStart)
     case .aimedRestart: (10, instant.nanosecondsSinceStart)
-    case .deliver, .timer, .journalSynced:
+    case .deliver, .timer, .journalSynced, .journalFailed:
       preconditionFailure("events of nodes have ties of their own")
     }
   }

@@ -1,10 +1,8 @@
 import Determinism
 import ProtocolKit
 
-/// A node as the world sees it: a machine while it is up, and what outlives the machine.
-struct SimulatedNode<Machine: StateMachine>: Sendable {
-  /// The machine; nil while the node is down.
-  var machine: Machine?
+/// A node as the world sees it: all that surrounds its machine, and outlives it.
+struct SimulatedNode: Sendable {
   /// Which process runs, and whether it may.
   var process = ProcessState()
   /// What the node keeps on disk.
@@ -32,60 +30,10 @@ struct SimulatedNode<Machine: StateMachine>: Sendable {
   var isHeldUp: Bool { process.pauses > 0 || service.time > .zero }
 }
 
-/// What the machine of a node is told, if it is there.
-///
-/// These are functions of the node because of how Swift reaches into a map: an access that can end in
-/// three places (nobody there, done, a broken rule) is never inlined and allocates memory each time.
-extension SimulatedNode {
-  mutating func start(
-    _ effects: inout Effects<Machine.Message>
-  ) throws(InvariantViolation) {
-    try machine?.start(&effects)
-    draws.choices = effects.choiceCount
-  }
-
-  @inline(__always)
-  mutating func receive(
-    _ message: Machine.Message, from sender: NodeID, _ effects: inout Effects<Machine.Message>
-  ) throws(InvariantViolation) {
-    try machine?.receive(message, from: sender, &effects)
-    draws.choices = effects.choiceCount
-  }
-
-  @inline(__always)
-  mutating func fire(
-    _ timer: Machine.Timer, _ effects: inout Effects<Machine.Message>
-  ) throws(InvariantViolation) {
-    try machine?.timerFired(timer, &effects)
-    draws.choices = effects.choiceCount
-  }
-
-  @inline(__always)
-  mutating func tellSynced(
-    _ position: JournalPosition, _ effects: inout Effects<Machine.Message>
-  ) throws(InvariantViolation) {
-    try machine?.journalSynced(position, &effects)
-    draws.choices = effects.choiceCount
-  }
-
-  mutating func tellFailed(
-    _ failure: JournalFailure, _ effects: inout Effects<Machine.Message>
-  ) throws(InvariantViolation) -> JournalFailureResponse? {
-    defer { draws.choices = effects.choiceCount }
-    return try machine?.journalFailed(failure, &effects)
-  }
-
-  /// Shows the machine to the rules of its system.
-  @inline(__always)
-  mutating func show(
-    to rules: inout Machine.Rules, as node: NodeID
-  ) throws(InvariantViolation) {
-    try machine?.show(to: &rules, at: node, synced: journal.synced)
-  }
-}
-
 /// Which process of a node runs, and whether it may.
 struct ProcessState {
+  /// Whether there is a process, paused or not.
+  var isUp = false
   /// Which release of the protocol starts next.
   var version = 1
   /// Which release started last.

@@ -39,29 +39,24 @@ extension Simulator {
     resume(event.node)
   }
 
-  /// Lets a process die that reached a mark, unless everything has healed since.
+  /// Lets a process die that reached a mark.
   mutating func beginAimedCrash(
     _ event: PendingEvent, losesPower: Bool, lasts: Nanoseconds
-  ) -> Bool {
+  ) {
     let node = event.node
-    guard operationsBeforeHeal == nil, nodes[node].machine != nil else { return false }
     beginEvent(.aimedCrash, node: node, cause: event.cause, payload: losesPower ? 2 : 1)
     let text = losesPower ? "\(node) loses power" : "the process of \(node) is killed"
     recordEvent(.aimedCrash, node: node, cause: event.cause, content: .other(text))
     crash(node, losingPower: losesPower)
-    if nodes[node].machine == nil { evidence[.aimedCrashes] += 1 }
+    if !nodes[node].process.isUp { evidence[.aimedCrashes] += 1 }
     schedule(.aimedRestart, for: node, at: now + lasts)
-    return true
   }
 
-  mutating func endAimedCrash(_ event: PendingEvent) throws(InvariantViolation) -> Bool {
-    // The heal has started it already.
-    guard operationsBeforeHeal == nil else { return false }
+  mutating func endAimedCrash(_ event: PendingEvent) throws(InvariantViolation) {
     beginEvent(.aimedRestart, node: event.node, cause: event.cause)
     recordEvent(
       .aimedRestart, node: event.node, cause: event.cause,
       content: .other("\(event.node) may start again"))
     try restart(event.node)
-    return true
   }
 }

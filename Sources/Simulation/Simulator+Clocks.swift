@@ -98,7 +98,6 @@ extension Simulator {
   }
 
   /// Queues the wake-ups that the timers of a node need, as its clock runs now.
-  @_semantics("optimize.sil.specialize.generic.never")
   mutating func rescheduleTimers(of node: NodeID) {
     let clock = nodes[node].clocks.monotonic
     let now = now

@@ -14,7 +14,7 @@ extension Simulator {
         incarnation: incarnation, version: nodes[node].process.version)
       if nodes[node].journal.hasSectors, incarnation > 0 {
         evidence[.recordsLost] += lost
-        rules.observeCrash(of: node, journalEnd: nodes[node].journal.end)
+        machines.observeCrash(of: node, journalEnd: nodes[node].journal.end)
       }
       return recovery
     } catch {
@@ -28,7 +28,6 @@ extension Simulator {
   }
 
   /// Tells a machine that its journal failed; by default its process stops.
-  @_semantics("optimize.sil.specialize.generic.never")
   mutating func failJournal(
     of node: NodeID, failure: JournalFailure, cause: EventID
   ) throws(InvariantViolation) {
@@ -37,15 +36,12 @@ extension Simulator {
     recordEvent(
       .journalFailed, node: node, cause: cause,
       content: .other("the journal of \(node) failed: \(failure.rawValue)"))
-    effects.begin(circumstances(of: node))
-    switch try nodes[node].tellFailed(failure, &effects) {
-    case .stop:
-      effects.removeAll()
-      recorder.note("\(node) stops")
-      kill(node, losingPower: false)
-    case .carryOn: try carryOutEffects(of: node)
-    case nil: break
+    let response = try withMachines { (machines, world) throws(InvariantViolation) in
+      try machines.tell(node, of: failure, in: &world)
     }
+    guard response == .stop else { return }
+    recorder.note("\(node) stops")
+    kill(node, losingPower: false)
   }
 
   /// Takes from a node's journal what was not synced.

@@ -23,23 +23,23 @@ extension Simulator: FaultTarget {
 
   /// The last of some nodes that claim to lead.
   func leader(among candidates: [NodeID]) -> NodeID? {
-    candidates.last { nodes[$0].machine?.isLeading == true }
+    candidates.last { isLeading($0) }
   }
 
   mutating func crash(_ node: NodeID, losingPower: Bool) {
     // Only the original has a disk to come back from.
     removeTwin(of: node)
     nodes[node].process.downs += 1
-    guard nodes[node].machine == nil else { return kill(node, losingPower: losingPower) }
+    guard !nodes[node].process.isUp else { return kill(node, losingPower: losingPower) }
     // The process is gone already, but not what it wrote without a sync.
     guard losingPower else { return }
     losePower(of: node)
-    rules.observeCrash(of: node, journalEnd: nodes[node].journal.end)
+    machines.observeCrash(of: node, journalEnd: nodes[node].journal.end)
   }
 
   /// Ends a process, whatever comes after.
   mutating func kill(_ node: NodeID, losingPower: Bool) {
-    nodes[node].machine = nil
+    nodes[node].process.isUp = false
     if recorder.isNarrating { recorder.noteRole(of: node, leads: false) }
     nodes[node].timers.removeAll()
     for slot in nodes[node].inbox.slots { discard(slot) }
@@ -58,7 +58,7 @@ extension Simulator: FaultTarget {
       nodes[node].journal.crash()
     }
     if !isCopy(node) {
-      rules.observeCrash(of: node, journalEnd: nodes[node].journal.end)
+      machines.observeCrash(of: node, journalEnd: nodes[node].journal.end)
     }
   }
 
@@ -70,7 +70,7 @@ extension Simulator: FaultTarget {
   mutating func wipeJournal(of node: NodeID) {
     nodes[node].process.isWiped = nodes[node].journal.end > .start
     nodes[node].journal.wipe()
-    rules.observeWipe(of: node)
+    machines.observeWipe(of: node)
   }
 
   mutating func install(version: Int, on node: NodeID) {
@@ -83,7 +83,7 @@ extension Simulator: FaultTarget {
   }
 
   mutating func startAgain(_ node: NodeID) throws(InvariantViolation) {
-    guard nodes[node].machine == nil, nodes[node].process.downs == 0, !disks[node].hasRefused
+    guard !nodes[node].process.isUp, nodes[node].process.downs == 0, !disks[node].hasRefused
     else { return }
     guard !nodes[node].process.isPaused else {
       let start = PendingEvent(cause: current, node: node, incarnation: 0, kind: .start)
@@ -100,17 +100,9 @@ extension Simulator: FaultTarget {
       countRestart(of: node, from: recovery)
       recorder.note("\(node) starts again with \(nodes[node].journal.end.count) journal records")
     }
-    do throws(RecoveryFailure) {
-      nodes[node].machine = try Machine(
-        id: node, configuration: machineConfiguration, recovery: recovery)
-    } catch {
-      throw InvariantViolation(
-        property: "recovery", kind: "a node refused its own journal",
-        detail: "\(node) refused journal record \(error.position.count): \(error.reason)")
+    try withMachines { (machines, world) throws(InvariantViolation) in
+      try machines.start(node, from: recovery, in: &world)
     }
-    effects.begin(circumstances(of: node))
-    try nodes[node].start(&effects)
-    try carryOutEffects(of: node)
   }
 
   private mutating func countRestart(of node: NodeID, from recovery: Recovery) {

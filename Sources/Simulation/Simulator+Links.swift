@@ -1,47 +1,92 @@
 import Determinism
 import ProtocolKit
 
-/// What happens on links that are more than a delay: cuts, bandwidth, order, damage, clogs.
+/// What happens to messages on their links: delays, cuts, bandwidth, order, damage, clogs.
 extension Simulator {
-  /// Sends a message where chance alone does not decide.
+  /// Sends the message in a slot, which has some size.
+  ///
+  /// Returns its fate instead if that cannot be dealt without the message: loss, damage or a duplicate.
   @inline(never)
-  mutating func sendOnLine(
-    _ message: Machine.Message, from sender: NodeID, to node: NodeID, chance: MessageFate
-  ) {
+  mutating func send(
+    _ slot: Int, from sender: NodeID, to node: NodeID, bytes: @autoclosure () -> Int
+  ) -> MessageFate? {
+    var fate = network.fate(from: sender, to: node, randomness)
+    if !network.isPlain(from: sender, to: node) {
+      fate = fateOnLine(from: sender, to: node, bytes: bytes(), chance: fate)
+    }
+    guard let delay = fate.delay, fate.damage == nil, fate.duplicateDelay == nil else {
+      return fate
+    }
+    deliverLater(slot, from: sender, to: node, fate: fate, after: delay)
+    return nil
+  }
+
+  /// What becomes of a message where chance alone does not decide.
+  @inline(never)
+  private mutating func fateOnLine(
+    from sender: NodeID, to node: NodeID, bytes: Int, chance: MessageFate
+  ) -> MessageFate {
     var fate = chance
-    network.shape(
-      &fate, from: sender, to: node, bytes: message.wireSize, at: now, randomness)
+    network.shape(&fate, from: sender, to: node, bytes: bytes, at: now, randomness)
     if fate.isQueued { evidence[.messagesQueued] += 1 }
     if fate.isLinedUp { evidence[.messagesLinedUp] += 1 }
-    guard !network.isCut(from: sender, to: node) else {
-      evidence[.messagesCut] += 1
-      recorder.add(.lost(message: "\(message)", from: sender, to: node, .cut))
-      return
-    }
-    guard let delay = fate.delay else {
-      return lose(message, from: sender, to: node, fate.loss)
-    }
-    guard let damage = fate.damage else {
-      return deliverLater(message, from: sender, to: node, fate: fate, delay: delay)
-    }
-    guard let altered = message.corrupted(damage) else {
-      return lose(message, from: sender, to: node, .corrupted)
-    }
+    if network.isCut(from: sender, to: node) { fate.lose(.cut) }
+    return fate
+  }
+
+  /// Plans the arrival of a message that was altered, or has a duplicate in another slot.
+  @inline(never)
+  mutating func send(
+    _ slot: Int, duplicate: Int?, from sender: NodeID, to node: NodeID, fate: MessageFate
+  ) {
+    guard let delay = fate.delay else { preconditionFailure("a lost message does not travel") }
+    deliverLater(slot, from: sender, to: node, fate: fate, after: delay)
+    guard let duplicate, let delay = fate.duplicateDelay else { return }
+    deliverLater(duplicate, from: sender, to: node, fate: fate, after: delay, isDuplicate: true)
+  }
+
+  @inline(__always)
+  private mutating func deliverLater(
+    _ slot: Int, from sender: NodeID, to node: NodeID, fate: MessageFate,
+    after delay: Nanoseconds, isDuplicate: Bool = false
+  ) {
+    var incarnation = nodes[node].process.incarnation
+    // There is no process to connect to.
+    if !nodes[node].process.isUp, incarnation > 0 { incarnation -= 1 }
+    var event = PendingEvent(
+      cause: current, node: node, incarnation: incarnation,
+      kind: .deliver(Int32(truncatingIfNeeded: slot), from: sender))
+    event.isHeldBack = fate.isHeldBack && !isDuplicate
+    event.isConnected = fate.isConnected
+    event.isDuplicate = isDuplicate
+    let tie = isDuplicate ? fate.tie ^ 1 : fate.tie
+    queue.push(at: now + delay, tie: tie, slot: pending.insert(event))
+  }
+
+  /// Counts a message that will arrive saying something else.
+  @inline(never)
+  mutating func alter(
+    _ message: @autoclosure () -> String, into altered: @autoclosure () -> String,
+    from sender: NodeID, to node: NodeID
+  ) {
     evidence[.messagesAltered] += 1
-    recorder.note("damaged: \(sender) -> \(node)  \(message) becomes \(altered)")
-    deliverLater(altered, from: sender, to: node, fate: fate, delay: delay)
+    recorder.note("damaged: \(sender) -> \(node)  \(message()) becomes \(altered())")
   }
 
   /// Counts a message that does not arrive.
   @inline(never)
   mutating func lose(
-    _ message: Machine.Message, from sender: NodeID, to node: NodeID, _ loss: MessageFate.Loss
+    _ message: @autoclosure () -> String, from sender: NodeID, to node: NodeID,
+    _ loss: MessageFate.Loss
   ) {
     let reason: LossReason
     switch loss {
     case .chance:
       evidence[.messagesLost] += 1
       reason = .chance
+    case .cut:
+      evidence[.messagesCut] += 1
+      reason = .cut
     case .corrupted:
       evidence[.messagesCorrupted] += 1
       reason = .corrupted
@@ -49,7 +94,7 @@ extension Simulator {
       evidence[.messagesTailDropped] += 1
       reason = .queueFull
     }
-    recorder.add(.lost(message: "\(message)", from: sender, to: node, reason))
+    recorder.add(.lost(message: message(), from: sender, to: node, reason))
   }
 
   /// Keeps a message that would arrive through a clogged link.

@@ -1,26 +1,15 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// How an event of a run is kept from happening, to see what it made of the rest.
 extension Simulator {
-  /// Runs until an event is the next one, or until an invariant breaks.
-  public mutating func run(before event: EventID) throws(InvariantViolation) {
-    while eventCount + 1 < event.number, !isAtLimit {
-      guard try step() else { return }
-    }
-  }
-
   /// Lets the next event not happen: a message is lost, a timer never fires, a fault never begins.
   ///
   /// Nothing else changes at first: what is drawn by chance is keyed by what it is about.
-  @_semantics("optimize.sil.specialize.generic.never")
   public mutating func skipEvent() {
     while let (instant, slot) = queue.popFirst(notAfter: configuration.endsAt) {
       let past = self
-      let event = pending.take(slot)
-      now = instant
-      if !twins.isEmpty { chooseTwin(for: event) }
-      guard isEvent(event) else { continue }
+      guard let event = pending[slot], admit(slot, at: instant) != nil else { continue }
       self = past
       if case .serviceEnds = event.kind {
         _ = pending.take(slot)
@@ -39,15 +28,6 @@ extension Simulator {
       nodes[event.node].timers.cancel(ticket)
     }
     discard(slot)
-  }
-
-  /// Lets something happen that was planned; false if it turned out to be void or has to wait.
-  private mutating func isEvent(_ event: PendingEvent) -> Bool {
-    do throws(InvariantViolation) {
-      return try happens(event)
-    } catch {
-      return true
-    }
   }
 
   /// Takes the first event from the inbox of a slow node, which goes on with the next.

@@ -27,18 +27,16 @@ extension Simulator {
   }
 
   /// Lets a slow node handle what it has worked on, and begin with the next event.
-  mutating func endService(
-    _ number: UInt64, of node: NodeID
-  ) throws(InvariantViolation) -> Bool {
-    guard nodes[node].service.isUnderWay, nodes[node].service.number == number else { return false }
+  mutating func endService(_ number: UInt64, of node: NodeID) -> Step? {
+    guard nodes[node].service.isUnderWay, nodes[node].service.number == number else { return nil }
     nodes[node].service.isUnderWay = false
     // A process that was paused meanwhile begins anew when it runs on.
-    guard !nodes[node].process.isPaused, !nodes[node].inbox.slots.isEmpty else { return false }
+    guard !nodes[node].process.isPaused, !nodes[node].inbox.slots.isEmpty else { return nil }
     var event = pending.take(nodes[node].inbox.slots.removeFirst())
     event.isServed = true
     if case .deliver = event.kind { nodes[node].inbox.messageCount -= 1 }
     evidence[.eventsSlowed] += 1
     beginService(at: node)
-    return try happens(event)
+    return admit(event)
   }
 }

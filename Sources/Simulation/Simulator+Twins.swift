@@ -9,7 +9,7 @@ extension Simulator {
   /// A copy of a node that is not in place at the moment.
   struct Twin: Sendable {
     let node: NodeID
-    var state: SimulatedNode<Machine>
+    var state: SimulatedNode
     /// How many messages the identity received.
     var messageCount: UInt64 = 0
   }
@@ -20,13 +20,19 @@ extension Simulator {
     nodes[node].process.incarnation & ProcessState.copyMark != 0
   }
 
+  /// Where the machine is kept that is in place as a node: copies sit behind all originals.
+  @inline(__always)
+  func seat(of node: NodeID) -> Int { node.denseIndex + (isCopy(node) ? nodes.count : 0) }
+
   mutating func addTwin(of node: NodeID) {
-    guard configuration.cluster.isServer(node), nodes[node].machine != nil,
+    guard configuration.cluster.isServer(node), nodes[node].process.isUp,
       !twins.contains(where: { $0.node == node })
     else { return }
     evidence[.twins] += 1
     twins.append(Twin(node: node, state: nodes[node]))
+    let original = seat(of: node)
     nodes[node].process.incarnation |= ProcessState.copyMark
+    machines.copyMachine(at: original, to: seat(of: node))
     nodes[node].inbox.slots.removeAll()
     nodes[node].inbox.messageCount = 0
     nodes[node].service.isUnderWay = false
@@ -57,7 +63,7 @@ extension Simulator {
       let isForCopy = draw.happens(.percent(50))
       if isForCopy { evidence[.messagesToTwins] += 1 }
       if isForCopy != isCopy(event.node) { swapTwin(place) }
-    case .timer, .journalSynced, .serviceEnds:
+    case .timer, .journalSynced, .journalFailed, .serviceEnds:
       if event.incarnation == twins[place].state.process.incarnation { swapTwin(place) }
     case .start, .faultBegins, .faultEnds, .heal, .pauseEnds, .aimedCrash, .aimedRestart,
       .clockSync:

@@ -1,15 +1,15 @@
 public import Determinism
 public import Histories
-public import ProtocolKit
+import ProtocolKit
 
 /// A world as a value: nodes, network, disks, clocks, faults, history and digest.
 ///
 /// `let past = world` is a snapshot. The same configuration and seed give the same events, in
 /// every process and build; `digest` covers all of them.
-public struct Simulator<Machine: StateMachine>: Sendable {
-  /// The nodes' way of being told about each other and their parameters.
-  public let machineConfiguration: Machine.Configuration
-  /// Everything else that the world was made from.
+public struct Simulator: Sendable {
+  /// What runs in the world.
+  public let deployment: Deployment
+  /// Everything else that it was made from.
   public let configuration: WorldConfiguration
   /// The faults that happen; those that begin by hand are added behind the others.
   public internal(set) var plan: FaultPlan
@@ -45,9 +45,7 @@ public struct Simulator<Machine: StateMachine>: Sendable {
   var nextIntervention = UInt64.max
   var queue = EventQueue()
   var pending = Slab<PendingEvent>()
-  /// What the messages under way say.
-  var messages = Slab<Machine.Message>()
-  var nodes: DenseMap<NodeID, SimulatedNode<Machine>>
+  var nodes: DenseMap<NodeID, SimulatedNode>
   /// What faults make of the nodes' disks; apart from the nodes, which every event touches.
   var disks: DenseMap<NodeID, DiskConditions>
   var network: Network
@@ -55,8 +53,8 @@ public struct Simulator<Machine: StateMachine>: Sendable {
   var clogged: [(from: NodeID, to: NodeID, slot: Int)] = []
   /// What faults turned into that looked for the leader when they began, by their entry.
   var aimedFaults = SortedMap<Int, Fault>()
-  var rules: Machine.Rules
-  var effects: Effects<Machine.Message>
+  /// All that depends on the protocol; nil while the machines act on the rest of the world.
+  var restingMachines: (any AnyMachines)?
   var current = EventID.genesis
   /// The copies of servers that are not in place at the moment.
   var twins: [Twin] = []
@@ -65,17 +63,16 @@ public struct Simulator<Machine: StateMachine>: Sendable {
 
   /// Creates the world of a seed; nothing has happened in it yet.
   public init(
-    configuration: WorldConfiguration, machine: Machine.Configuration, plan: FaultPlan,
+    configuration: WorldConfiguration, deployment: Deployment, plan: FaultPlan,
     seed: UInt64, recording: RecordingLevel = .none
   ) {
     let randomness = Randomness(seed: seed)
     self.randomness = randomness
     self.configuration = configuration
     self.plan = plan
-    machineConfiguration = machine
+    self.deployment = deployment
     recorder = TraceRecorder(level: recording)
-    effects = Effects(isNarrated: recording == .events)
-    rules = Machine.Rules(configuration: machine, nodeCount: configuration.cluster.nodeCount)
+    restingMachines = deployment.makeMachines(configuration.cluster.nodeCount, recording == .events)
     network = Network(
       nodeCount: configuration.cluster.nodeCount, conditions: configuration.links,
       exceptions: configuration.linkExceptions)
@@ -88,7 +85,7 @@ public struct Simulator<Machine: StateMachine>: Sendable {
 
   private static func node(
     _ node: NodeID, configuration: WorldConfiguration, randomness: Randomness
-  ) -> SimulatedNode<Machine> {
+  ) -> SimulatedNode {
     let draw = randomness.draw(.clock, UInt64(node.index))
     let most = configuration.wallOffsetMost
     let driftMost = Nanoseconds(configuration.driftMost)
@@ -116,74 +113,14 @@ public struct Simulator<Machine: StateMachine>: Sendable {
 
   /// Whether the client that asked for something still runs: a new life knows nothing of it.
   public func isRunning(_ asker: Asker) -> Bool {
-    nodes[asker.node].machine != nil && nodes[asker.node].process.life == asker.life
-  }
-
-  /// The machine of a node, or nil while the node is down.
-  public func machine(of node: NodeID) -> Machine? { nodes[node].machine }
-
-  /// How often each rule of the system had something to decide, in the order of its properties.
-  public var exercisedRules: [Int] { rules.exercised }
-
-  /// Lets the next event happen; returns false when there is none before the end of the run.
-  ///
-  /// A broken invariant throws; the world then stays as it was when the rule broke.
-  @inline(never)
-  public mutating func step() throws(InvariantViolation) -> Bool { try advance() }
-
-  /// The same for the loop that runs most: compiled into it.
-  @inline(__always)
-  private mutating func advance() throws(InvariantViolation) -> Bool {
-    if eventCount == nextIntervention {
-      try intervene()
-      return true
-    }
-    while let (instant, slot) = queue.popFirst(notAfter: configuration.endsAt) {
-      let event = pending.take(slot)
-      now = instant
-      if !twins.isEmpty { chooseTwin(for: event) }
-      if try happens(event) { return true }
-    }
-    return false
-  }
-
-  /// Whether the run has had all the events that it may have, and so may have no end.
-  public var isAtLimit: Bool { eventCount >= configuration.eventLimit }
-
-  /// Runs to the end, or until an invariant breaks or the limit on events is reached.
-  public mutating func run() throws(InvariantViolation) {
-    while !isAtLimit, try advance() {}
-  }
-
-  /// Runs on while looks at the history find nothing wrong; true if to the end.
-  ///
-  /// The history is looked at whenever the number of completions has doubled: that costs at most
-  /// about twice the look at the end, and a run goes on at most twice as far as it must.
-  public mutating func run(
-    while isRight: (History) -> Bool
-  ) throws(InvariantViolation) -> Bool {
-    var nextLook = 64
-    while !isAtLimit, try step() {
-      let completions = history.eventCount - history.operations.count
-      guard completions >= nextLook else { continue }
-      nextLook = completions * 2
-      if !isRight(history) { return false }
-    }
-    return true
-  }
-
-  /// Runs up to the first event at or behind an instant, or until an invariant breaks.
-  public mutating func run(until instant: Instant) throws(InvariantViolation) {
-    while let next = queue.nextInstant, next < instant, !isAtLimit {
-      guard try step() else { return }
-    }
+    nodes[asker.node].process.isUp && nodes[asker.node].process.life == asker.life
   }
 
   /// Writes down what happens from now on in another way; what was written down is forgotten.
   public mutating func record(_ level: RecordingLevel) {
-    effects = Effects(isNarrated: level == .events)
+    machines.narrate(level == .events)
     recorder = TraceRecorder(
-      level: level, leaders: nodes.keys.filter { nodes[$0].machine?.isLeading ?? false })
+      level: level, leaders: nodes.keys.filter { isLeading($0) })
   }
 
   /// Changes how links treat messages that are sent from now on.
@@ -196,10 +133,5 @@ public struct Simulator<Machine: StateMachine>: Sendable {
   /// What is planned stays: faults, and messages and timers that are under way.
   public mutating func drawAnew(_ number: UInt64) {
     randomness = Randomness(seed: randomness.draw(.future, 0, number).bits)
-  }
-
-  /// Lets rules judge the end of a run that was not cut short.
-  public mutating func finish() throws(InvariantViolation) {
-    try rules.observeEnd()
   }
 }

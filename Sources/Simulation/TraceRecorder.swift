@@ -109,8 +109,12 @@ public struct TraceRecorder: Sendable {
   /// Adds a note that is more than words to the last event.
   @inline(__always)
   mutating func add(_ detail: @autoclosure () -> TraceNote) {
-    guard isNarrating, !events.isEmpty else { return }
-    events[events.count - 1].details.append(detail())
+    if isNarrating { append(detail()) }
+  }
+
+  @inline(never)
+  private mutating func append(_ detail: TraceNote) {
+    if !events.isEmpty { events[events.count - 1].details.append(detail) }
   }
 
   /// Notices when a node begins or ceases to claim that it leads.

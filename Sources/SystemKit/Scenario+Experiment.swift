@@ -1,32 +1,20 @@
-public import Exploration
-public import Scenarios
+import Exploration
+import Scenarios
 import Simulation
-public import Text
+import Text
 
 extension Scenario {
   /// The worlds of a scenario once it is known what its nodes are told.
-  public func simulation<Machine>(
-    of setup: Setup<Machine>
-  ) throws(ScenarioError) -> SimulationExperiment<Machine> {
-    SimulationExperiment<Machine>(
-      name: name, world: worldConfiguration, machine: setup.machine,
+  func simulation(
+    of deployment: Deployment, judges: [HistoryJudge], waitingFunctions: [String]
+  ) throws(ScenarioError) -> SimulationExperiment {
+    SimulationExperiment(
+      name: name, world: worldConfiguration, deployment: deployment,
       profile: profile, script: script, interventions: interventions,
-      judges: SimulationExperiment<Machine>.Judges(
-        histories: try checks.judges(among: setup.judges), progress: checks.progress,
+      judges: ScenarioJudges(
+        histories: try checks.judges(among: judges), progress: checks.progress,
         goals: checks.goals, forbidden: checks.forbidden,
-        waitingFunctions: setup.waitingFunctions))
-  }
-
-  /// The same with all types erased, once per scenario.
-  ///
-  /// Runs call code that is specialised for the machine.
-  func experiment<Machine>(with setup: Setup<Machine>) throws(ScenarioError) -> Experiment {
-    let simulation = try simulation(of: setup)
-    return Experiment(
-      name: name, goals: checks.goals, owedEvidence: simulation.owedEvidence,
-      futures: { simulation.futures(seed: $0, from: $1) },
-      study: { simulation.study(seed: $0) },
-      run: { simulation.run(seed: $0, recording: $1, without: $2) })
+        waitingFunctions: waitingFunctions))
   }
 
   /// The world that the scenario describes.

@@ -57,7 +57,9 @@ public struct System: Sendable {
   /// The places that a run can reach: goals of campaigns and targets of faults.
   public let marks: [String]
 
-  private let prepare: @Sendable (Scenario, _ defects: [String]) throws(ScenarioError) -> Experiment
+  /// The worlds of a scenario, with some defects switched on.
+  let simulate:
+    @Sendable (Scenario, _ defects: [String]) throws(ScenarioError) -> SimulationExperiment
 
   /// Declares a system of machines of one type.
   ///
@@ -78,8 +80,11 @@ public struct System: Sendable {
     rules = Machine.Rules.rules
     self.judges = judges
     self.marks = marks
-    prepare = { (scenario, defects) throws(ScenarioError) in
-      try scenario.experiment(with: setUp(scenario, defects))
+    simulate = { (scenario, defects) throws(ScenarioError) in
+      let setup = try setUp(scenario, defects)
+      return try scenario.simulation(
+        of: setup.deployment, judges: setup.judges,
+        waitingFunctions: setup.waitingFunctions)
     }
   }
 
@@ -99,17 +104,19 @@ public struct System: Sendable {
       _ = try value.choice(of: "property", among: properties)
     }
     let defects = scenario.system.defects.map(\.name) + planted
-    let fixed = try prepare(scenario, defects)
-    guard !scenario.variations.isEmpty else { return fixed }
+    let fixed = try simulate(scenario, defects)
+    guard !scenario.variations.isEmpty else {
+      return Experiment(varying: fixed) { _ in (fixed, []) }
+    }
     // A value that does not fit is an error here, with its place, and not in the run of some seed. No
     // defect changes what fits.
     if planted.isEmpty {
-      for variant in try scenario.variants() { _ = try prepare(variant, defects) }
-      for seed in UInt64(0)..<25 { _ = try prepare(scenario.varied(for: seed), defects) }
+      for variant in try scenario.variants() { _ = try simulate(variant, defects) }
+      for seed in UInt64(0)..<25 { _ = try simulate(scenario.varied(for: seed), defects) }
     }
-    return Experiment(varying: fixed) { [prepare] (seed) throws(ScenarioError) in
+    return Experiment(varying: fixed) { [simulate] (seed) throws(ScenarioError) in
       let varied = try scenario.varied(for: seed)
-      return (try prepare(varied, defects), varied.drawn)
+      return (try simulate(varied, defects), varied.drawn)
     }
   }
 
@@ -121,12 +128,14 @@ public struct System: Sendable {
 }
 
 extension Experiment {
-  /// The experiment of which every seed has a scenario of its own.
+  /// The experiment of which every seed may have a scenario of its own.
   fileprivate init(
-    varying fixed: Experiment,
-    _ vary: @escaping @Sendable (UInt64) throws(ScenarioError) -> (Experiment, drawn: [String])
+    varying fixed: SimulationExperiment,
+    _ vary:
+      @escaping @Sendable (UInt64) throws(ScenarioError) -> (SimulationExperiment, drawn: [String])
   ) {
-    let variant = { @Sendable (seed: UInt64) -> (experiment: Experiment, drawn: [String]) in
+    let variant = {
+      @Sendable (seed: UInt64) -> (experiment: SimulationExperiment, drawn: [String]) in
       do throws(ScenarioError) {
         return try vary(seed)
       } catch {
@@ -134,7 +143,7 @@ extension Experiment {
       }
     }
     self.init(
-      name: fixed.name, goals: fixed.goals, owedEvidence: fixed.owedEvidence,
+      name: fixed.name, goals: fixed.judges.goals, owedEvidence: fixed.owedEvidence,
       futures: { variant($0).experiment.futures(seed: $0, from: $1) },
       study: { variant($0).experiment.study(seed: $0) },
       run: { seed, recording, omissions in
@@ -148,8 +157,8 @@ extension Experiment {
 
 /// What a scenario makes of a system: what its nodes are told, and what clients are asked.
 public struct Setup<Machine: StateMachine>: Sendable {
-  /// What every node is told.
-  public var machine: Machine.Configuration
+  /// The machines, and what every one of them is told.
+  let deployment: Deployment
   /// What can be asked about what the clients of this scenario saw.
   public var judges: [HistoryJudge]
   /// The functions that may wait for another client however long it takes, such as `acquire`: progress
@@ -157,10 +166,20 @@ public struct Setup<Machine: StateMachine>: Sendable {
   public var waitingFunctions: [String]
 
   /// Creates a setup.
+  ///
+  /// Inlinable, so that the loop of these machines is specialised in their own module.
+  @inlinable
   public init(
     machine: Machine.Configuration, judges: [HistoryJudge], waitingFunctions: [String] = []
   ) {
-    self.machine = machine
+    self.init(
+      Deployment(of: Machine.self, told: machine), judges: judges,
+      waitingFunctions: waitingFunctions)
+  }
+
+  @usableFromInline
+  init(_ deployment: Deployment, judges: [HistoryJudge], waitingFunctions: [String]) {
+    self.deployment = deployment
     self.judges = judges
     self.waitingFunctions = waitingFunctions
   }

@@ -20,21 +20,23 @@ import Workloads
         begins: .start + .milliseconds(300 + Int64(node) * 150), lasts: .milliseconds(100),
         fault: .crash(CrashFault(node: NodeID(node))))
     }
-    var world = Simulator<Machine>(
+    var world = Simulator(
       configuration: WorldConfiguration(
         cluster: ClusterShape(serverCount: 6, clientCount: 0),
         links: LinkConditions(
           delay: .uniform(shortest: .milliseconds(1), longest: .milliseconds(5)),
           loss: .percent(2)),
         journalSync: .constant(.microseconds(500)), chaos: .seconds(2), quiet: .seconds(2)),
-      machine: Machine.Configuration(
-        Self.groups.map { .init($0, told: RaftConfiguration(members: $0)) }),
+      deployment: Deployment(
+        of: Machine.self,
+        told: Machine.Configuration(
+          Self.groups.map { .init($0, told: RaftConfiguration(members: $0)) })),
       plan: FaultPlan(crashes), seed: seed)
     try world.run()
     try world.finish()
     #expect(world.exercisedRules.allSatisfy { $0 > 0 }, "seed \(seed)")
     for group in Self.groups {
-      let leaders = group.nodes.filter { world.nodes[$0].machine?.isLeading ?? false }
+      let leaders = group.nodes.filter { (world.machine(of: $0) as? Machine)?.isLeading ?? false }
       #expect(leaders.count == 1, "seed \(seed): \(leaders) lead \(group.nodes)")
     }
   }

@@ -7,7 +7,7 @@ import Testing
 
 /// A run that somebody studies is the run of its seed, wherever it stands and whatever was done to it.
 @Suite struct StudyTests {
-  private func study(_ name: String, seed: UInt64) throws -> any StudiedRun {
+  private func study(_ name: String, seed: UInt64) throws -> StudiedRun {
     try #require(try Repository.experiment(named: name).study(seed: seed))
   }
 

@@ -15,7 +15,7 @@ struct EffectsTests {
   ) -> Effects<Letter> {
     var effects = Effects<Letter>(isNarrated: isNarrated)
     effects.begin(
-      Effects.Circumstances(
+      Circumstances(
         node: NodeID(node), now: LocalTime(nanoseconds: 50),
         wallClock: LocalTime(nanoseconds: -3), journalEnd: JournalPosition(journalEnd),
         choiceCount: choices, operationCount: operations, randomness: Randomness(seed: seed)))
@@ -49,8 +49,8 @@ struct EffectsTests {
     #expect(effects.journalEnd == JournalPosition(4))
     effects.compactJournal(through: JournalPosition(3))
     #expect(effects.append(command) == JournalPosition(5))
-    #expect(effects.journalRequests.count == 7)
-    guard case .append(let bytes) = effects.journalRequests[0] else {
+    #expect(effects.requests.journal.count == 7)
+    guard case .append(let bytes) = effects.requests.journal[0] else {
       Issue.record("the first request is not the first record")
       return
     }
@@ -63,7 +63,7 @@ struct EffectsTests {
     #expect(effects.invoke(invocation) == OperationID(5))
     #expect(effects.invoke(invocation) == OperationID(6))
     effects.complete(OperationID(5), .fail)
-    #expect(effects.clientEvents.count == 3)
+    #expect(effects.requests.clientEvents.count == 3)
   }
 
   @Test func `requests are kept in the order of asking`() {
@@ -75,9 +75,9 @@ struct EffectsTests {
     effects.mark("reached")
     #expect(effects.envelopes.map(\.message) == [1, 2])
     #expect(effects.envelopes.map(\.recipient) == [NodeID(4), NodeID(3)])
-    #expect(effects.timerRequests.map(\.timer) == [6, 18])
-    #expect(effects.timerRequests.map(\.delay) == [.milliseconds(1), nil])
-    #expect(effects.marks.map(\.description) == ["reached"])
+    #expect(effects.requests.timers.map(\.timer) == [6, 18])
+    #expect(effects.requests.timers.map(\.delay) == [.milliseconds(1), nil])
+    #expect(effects.requests.marks.map(\.description) == ["reached"])
   }
 
   @Test func `only a narrated sink composes and keeps notes`() {
@@ -88,10 +88,10 @@ struct EffectsTests {
     }
     var silent = sink()
     silent.note(text())
-    #expect(silent.notes.isEmpty && composed == 0)
+    #expect(silent.requests.notes.isEmpty && composed == 0)
     var narrated = sink(isNarrated: true)
     narrated.note(text())
-    #expect(Array(narrated.notes) == ["a note"] && composed == 1)
+    #expect(Array(narrated.requests.notes) == ["a note"] && composed == 1)
   }
 
   @Test func `an emptied sink asks for nothing and knows the new circumstances`() {
@@ -103,9 +103,9 @@ struct EffectsTests {
     effects.mark("reached")
     effects.note("told")
     effects.removeAll()
-    #expect(effects.envelopes.isEmpty && effects.timerRequests.isEmpty)
-    #expect(effects.journalRequests.isEmpty && effects.clientEvents.isEmpty)
-    #expect(effects.marks.isEmpty && effects.notes.isEmpty)
+    #expect(effects.envelopes.isEmpty && effects.requests.timers.isEmpty)
+    #expect(effects.requests.journal.isEmpty && effects.requests.clientEvents.isEmpty)
+    #expect(effects.requests.marks.isEmpty && effects.requests.notes.isEmpty)
     #expect(effects.now == LocalTime(nanoseconds: 50))
     #expect(effects.wallClock == LocalTime(nanoseconds: -3))
   }

@@ -25,7 +25,7 @@ import Testing
 
   @Test func `the old part of a journal goes only when its copy is on the disk`() {
     func forgotten(by effects: Effects<Letter>) -> [JournalPosition] {
-      effects.journalRequests.compactMap {
+      effects.requests.journal.compactMap {
         if case .compact(let position) = $0 { position } else { nil }
       }
     }

@@ -38,9 +38,7 @@ import Testing
 
   @Test(arguments: [([9, 7, 5], 7), ([5, 5, 9], 5), ([1, 2, 3], 2)])
   func `what a quorum has reached is what enough have reached`(values: [Int], reached: Int) {
-    var values = ContiguousArray(values)
-    #expect(Quorums(of: .first(3), deciding: 2).reached(&values) == reached)
-    var all = values
-    #expect(Quorums(of: .first(3), deciding: 3).reached(&all) == values.min())
+    #expect(Quorums(of: .first(3), deciding: 2).reached(values) == reached)
+    #expect(Quorums(of: .first(3), deciding: 3).reached(values) == values.min())
   }
 }

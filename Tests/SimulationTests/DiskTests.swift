@@ -38,7 +38,7 @@ struct DiskTests {
     _ before: World, _ after: World, _ node: NodeID, _ expected: inout [UInt64],
     _ place: Comment
   ) {
-    if let old = before.machine(of: node), after.machine(of: node) == nil {
+    if let old = before.probe(of: node), after.probe(of: node) == nil {
       let isPowerLoss = after.evidence[.powerLosses] > before.evidence[.powerLosses]
       let journal = before.nodes[node].journal
       let synced = Int(after.nodes[node].journal.synced.count)
@@ -51,14 +51,14 @@ struct DiskTests {
       let lost = after.evidence[.recordsLost] - before.evidence[.recordsLost]
       #expect(lost == old.written.count - expected.count, place)
     }
-    if before.machine(of: node) == nil, after.machine(of: node) == nil {
+    if before.probe(of: node) == nil, after.probe(of: node) == nil {
       let (old, new) = (before.nodes[node].journal, after.nodes[node].journal)
       let isPowerLoss = after.evidence[.powerLosses] > before.evidence[.powerLosses]
       #expect(new.end == old.end || isPowerLoss && new.end == new.synced, place)
       expected = Array(expected.prefix(Int(new.end.count)))
     }
-    if before.machine(of: node) == nil, before.nodes[node].process.incarnation > 0,
-      let new = after.machine(of: node)
+    if before.probe(of: node) == nil, before.nodes[node].process.incarnation > 0,
+      let new = after.probe(of: node)
     {
       #expect(new.written == expected, place)
       #expect(new.reports.isEmpty && new.beatsAt.isEmpty, place)

@@ -67,13 +67,13 @@ struct DowntimeTests {
     try world.run(until: .start + .milliseconds(40))
     var lastBeats: [Int64] = []
     world.atEachCopy(of: NodeID(1)) { world in
-      lastBeats.append(world.machine(of: NodeID(1))?.beatsAt.last?.nanoseconds ?? 0)
+      lastBeats.append(world.probe(of: NodeID(1))?.beatsAt.last?.nanoseconds ?? 0)
     }
     #expect(lastBeats == [10_000_000, 10_000_000])
     try world.run(until: .start + .milliseconds(55))
     world.atEachCopy(of: NodeID(1)) { world in
       #expect(
-        world.machine(of: NodeID(1))?.beatsAt.contains { $0.nanoseconds > 41_000_000 } == true)
+        world.probe(of: NodeID(1))?.beatsAt.contains { $0.nanoseconds > 41_000_000 } == true)
     }
   }
 
@@ -121,7 +121,7 @@ struct WorldTieTests {
     plan.omitted = omitted
     let world = World(.talk, nodes: 4, seed: seed, faults: faults, recording: .events)
     var other = World(
-      configuration: world.configuration, machine: world.machineConfiguration, plan: plan,
+      configuration: world.configuration, deployment: world.deployment, plan: plan,
       seed: seed, recording: .events)
     try other.run()
     return other.recorder.events.filter { $0.kind == .faultBegins }.compactMap(\.entry)

@@ -128,7 +128,7 @@ struct FaultPlanTests {
     let order = Randomness(seed: seed).draw(.swarm).permutation(of: entries.count)
     let worlds = [entries, order.map { entries[$0] }].map {
       World(
-        configuration: wild.configuration, machine: wild.machineConfiguration,
+        configuration: wild.configuration, deployment: wild.deployment,
         plan: FaultPlan($0), seed: seed)
     }
     let (first, second) = (try worlds[0].finished(), try worlds[1].finished())

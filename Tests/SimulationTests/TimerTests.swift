@@ -87,11 +87,13 @@ struct TimerTests {
       journalSync: .constant(.zero), chaos: .milliseconds(200), quiet: .milliseconds(50))
     configuration.driftMost = 1_000_000
     let plan = profile.plan(for: cluster, within: .milliseconds(200), Randomness(seed: seed))
-    var world = Simulator<Alarmist>(
-      configuration: configuration, machine: Alarmist.Configuration(), plan: plan, seed: seed)
+    var world = Simulator(
+      configuration: configuration,
+      deployment: Deployment(of: Alarmist.self, told: Alarmist.Configuration()), plan: plan,
+      seed: seed)
     #expect(throws: Never.self, "seed \(seed)") { try world.run() }
     #expect(world.evidence[.clockChanges] > 10, "seed \(seed)")
-    #expect(world.machine(of: NodeID(0))?.fired ?? 0 > 200, "seed \(seed)")
+    #expect((world.machine(of: NodeID(0)) as? Alarmist)?.fired ?? 0 > 200, "seed \(seed)")
   }
 
   @Test func `the timers of a dead process never fire in its successor`() throws {

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 import Simulation
 
-typealias World = Simulator<Probe>
+typealias World = Simulator
 
 extension World {
   /// A world of probes; without further words nothing goes wrong in it.
@@ -20,9 +20,11 @@ extension World {
     adjust(&configuration)
     self.init(
       configuration: configuration,
-      machine: Probe.Configuration(
-        nodeCount: nodes, habit: habit, beat: beat, beats: beats,
-        leaders: leaders.map { NodeID($0) }),
+      deployment: Deployment(
+        of: Probe.self,
+        told: Probe.Configuration(
+          nodeCount: nodes, habit: habit, beat: beat, beats: beats,
+          leaders: leaders.map { NodeID($0) })),
       plan: FaultPlan(faults), seed: seed, recording: recording)
   }
 
@@ -33,9 +35,14 @@ extension World {
     return world
   }
 
+  /// The probe of a node, or nil while it is down.
+  func probe(of node: NodeID) -> Probe? { machine(of: node) as? Probe }
+
   /// The probe of the node at a place.
   func probe(_ place: Int) throws -> Probe {
-    guard let probe = machine(of: NodeID(place)) else { throw NodeIsDown(node: NodeID(place)) }
+    guard let probe = probe(of: NodeID(place)) else {
+      throw NodeIsDown(node: NodeID(place))
+    }
     return probe
   }
 

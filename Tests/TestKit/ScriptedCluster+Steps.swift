@@ -67,13 +67,15 @@ extension ScriptedCluster {
 
   private mutating func narrate(_ surroundings: ScriptedNode<Message>, _ machine: Machine) {
     let (node, effects) = (surroundings.id, surroundings.effects)
-    log += effects.notes.map(\.text).map { $0.hasPrefix("\(node) ") ? $0 : "\(node): \($0)" }
-    log += effects.marks.map { "\(node) reaches \($0)" }
-    log += effects.timerRequests.map { request in
+    log += effects.requests.notes.map(\.text).map {
+      $0.hasPrefix("\(node) ") ? $0 : "\(node): \($0)"
+    }
+    log += effects.requests.marks.map { "\(node) reaches \($0)" }
+    log += effects.requests.timers.map { request in
       let name = Machine.Timer(rawValue: request.timer).map(machine.name(of:)) ?? "unknown timer"
       return "\(node) \(request.delay == nil ? "cancels" : "sets") \(name)"
     }
-    let written = effects.journalRequests.count {
+    let written = effects.requests.journal.count {
       if case .append = $0 { true } else { false }
     }
     if written > 0 {

@@ -66,9 +66,11 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
     effects.begin(circumstances)
     let result = try input(&effects)
     choiceCount = effects.choiceCount
-    for request in effects.timerRequests { timers[request.timer] = request.delay.map { now + $0 } }
-    for request in effects.journalRequests { carryOut(request) }
-    for event in effects.clientEvents {
+    for request in effects.requests.timers {
+      timers[request.timer] = request.delay.map { now + $0 }
+    }
+    for request in effects.requests.journal { carryOut(request) }
+    for event in effects.requests.clientEvents {
       switch event {
       case .invoke(let invocation): _ = history.invoke(invocation, at: .start + now)
       case .complete(let id, let completion): history.complete(id, completion, at: .start + now)
@@ -107,8 +109,8 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
     crash()
   }
 
-  private var circumstances: Effects<Message>.Circumstances {
-    Effects<Message>.Circumstances(
+  private var circumstances: Circumstances {
+    Circumstances(
       node: id, now: LocalTime(nanoseconds: now.count),
       wallClock: LocalTime(nanoseconds: (now + wallOffset).count), journalEnd: journalEnd,
       choiceCount: choiceCount, operationCount: history.operations.count, randomness: randomness)

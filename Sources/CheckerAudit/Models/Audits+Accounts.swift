@@ -51,8 +51,8 @@ extension Audits {
       operations: 4, spoiltPercent: 45)
     let twins = worlds.map { amounts in
       BruteForceLinearizability(
-        specification: BankSpecification(
-          balances: amounts.enumerated().map { (.integer(Int64($0)), $1) }),
+        specification: AnySpecification(
+          BankSpecification(balances: amounts.enumerated().map { (.integer(Int64($0)), $1) })),
         outputs: histories.outputs)
     }
     return Audit("linearizable \(name)") { seed in
@@ -70,14 +70,14 @@ extension Audits {
 
   private static func bankCalls(
     total: Int64
-  ) -> [RandomHistories<BankSpecification>.Call] {
+  ) -> [RandomHistories.Call] {
     transferCalls(outputs: .answers) + readCalls(total: total, from: 0...total)
       + readCalls(total: total, from: 0...total)
   }
 
   private static func transferCalls(
     outputs: [Value]
-  ) -> [RandomHistories<BankSpecification>.Call] {
+  ) -> [RandomHistories.Call] {
     let transfers = [(0, 1, 1), (0, 1, 2), (1, 0, 1), (1, 1, 2)].map {
       (from, to, amount) -> Value in
       .list([
@@ -90,7 +90,7 @@ extension Audits {
 
   private static func readCalls(
     total: Int64, from amounts: ClosedRange<Int64>
-  ) -> [RandomHistories<BankSpecification>.Call] {
+  ) -> [RandomHistories.Call] {
     let balances = amounts.map { amount -> Value in
       .list([
         .list([.integer(0), .integer(amount)]), .list([.integer(1), .integer(total - amount)]),

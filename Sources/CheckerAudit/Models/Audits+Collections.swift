@@ -90,7 +90,7 @@ extension Audits {
     observers: [String], clients: Int = 3, operations: Int = 6, crashPercent: Int = 25
   ) -> Audit {
     let takes = observers.flatMap { observer in
-      RandomHistories<PoolSpecification>.calls(observer, outputs: elements + [.none])
+      RandomHistories.calls(observer, outputs: elements + [.none])
     }
     return .linearizability(
       name,

@@ -51,7 +51,7 @@ extension Audits {
     _ name: String, specification: LeaseSpecification, tokens: [Value] = .integers(0...3),
     operations: Int = 6, crashPercent: Int = 25
   ) -> Audit {
-    let acquire = RandomHistories<LeaseSpecification>.calls(
+    let acquire = RandomHistories.calls(
       "acquire", outputs: tokens + [.none], untold: .integers(4...9))
     return .linearizability(
       name,

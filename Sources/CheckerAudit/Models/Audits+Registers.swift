@@ -29,9 +29,9 @@ extension Audits {
   }
 
   /// Calls of a register that may hold 1, 2 or nothing.
-  static func registerCalls<Specification>(
+  static func registerCalls(
     key: Value
-  ) -> [RandomHistories<Specification>.Call] {
+  ) -> [RandomHistories.Call] {
     let values: [Value] = [.integer(1), .integer(2)]
     let everything = [.none] + values
     let pairs = [(0, 1), (1, 2), (2, 1), (1, 1)].map { (expected, new) -> Value in
@@ -67,9 +67,9 @@ extension Audits {
   }
 
   /// A transaction of steps such as `r x` and `w y 2`, with everything that it could read.
-  private static func transaction<Specification>(
+  private static func transaction(
     _ steps: String...
-  ) -> RandomHistories<Specification>.Call {
+  ) -> RandomHistories.Call {
     let values: [Value] = [.none, .integer(1), .integer(2)]
     var outputs: [[Value]] = [[]]
     var input: [Value] = []

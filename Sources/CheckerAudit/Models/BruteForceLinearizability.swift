@@ -6,8 +6,8 @@ import Histories
 /// A twin of the real checker for histories of a few operations; it shares no idea with it. For an
 /// unknown outcome it tries every result that the client could have been told, or none, so it also
 /// judges what the specification makes of operations without a result.
-struct BruteForceLinearizability<Specification: SequentialSpecification>: Sendable {
-  let specification: Specification
+struct BruteForceLinearizability: Sendable {
+  let specification: AnySpecification
   /// Every result of an invocation that can be imagined.
   let outputs: @Sendable (Invocation) -> [Value]
 
@@ -16,7 +16,7 @@ struct BruteForceLinearizability<Specification: SequentialSpecification>: Sendab
     /// The event by which it must have taken effect.
     var deadline: Int
     /// What it may have done: one thing, unless its outcome is unknown.
-    var actions: [Specification.Action]
+    var actions: [AnySpecification.Action]
   }
 
   /// Whether some order of operations is legal in which everything completed has taken effect.
@@ -40,7 +40,7 @@ struct BruteForceLinearizability<Specification: SequentialSpecification>: Sendab
     return search(candidates, state: specification.initialState)
   }
 
-  private func imaginableActions(of operation: Operation) throws -> [Specification.Action] {
+  private func imaginableActions(of operation: Operation) throws -> [AnySpecification.Action] {
     try outputs(operation.invocation).compactMap { output in
       var completed = operation
       completed.completion = .ok(output)
@@ -48,13 +48,13 @@ struct BruteForceLinearizability<Specification: SequentialSpecification>: Sendab
     }
   }
 
-  private func search(_ rest: [Candidate], state: Specification.State) -> Bool {
+  private func search(_ rest: [Candidate], state: AnySpecification.State) -> Bool {
     if rest.allSatisfy({ $0.deadline == .max }) { return true }
     for (place, candidate) in rest.enumerated()
     where rest.allSatisfy({ $0.deadline > candidate.invokedAt }) {
       var others = rest
       others.remove(at: place)
-      var successors: [Specification.State] = []
+      var successors: [AnySpecification.State] = []
       for action in candidate.actions {
         specification.step(action, from: state, into: &successors)
       }

@@ -6,8 +6,8 @@ extension Audit {
   /// The verifier of certificates beside the definition of a sound one, on orders that are mostly not.
   ///
   /// A verifier that has only seen the orders of a correct search may as well accept everything.
-  static func certificates<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func certificates(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let checker = LinearizabilityChecker(histories.specification)
     let verifier = LinearizationVerifier(histories.specification)
@@ -54,11 +54,11 @@ extension Audit {
 }
 
 /// What makes an order of operations a linearization, clause by clause.
-private struct OrderDefinition<Specification: SequentialSpecification> {
+private struct OrderDefinition {
   let history: History
-  let specification: Specification
+  let specification: AnySpecification
 
-  init(_ history: History, specification: Specification) {
+  init(_ history: History, specification: AnySpecification) {
     self.history = history
     self.specification = specification
   }
@@ -85,13 +85,13 @@ private struct OrderDefinition<Specification: SequentialSpecification> {
   }
 
   private func isLegal(
-    _ rest: ArraySlice<Operation>, from state: Specification.State
+    _ rest: ArraySlice<Operation>, from state: AnySpecification.State
   ) throws -> Bool {
     guard let first = rest.first else { return true }
     guard let action = try specification.action(for: first) else {
       return try isLegal(rest.dropFirst(), from: state)
     }
-    var successors: [Specification.State] = []
+    var successors: [AnySpecification.State] = []
     specification.step(action, from: state, into: &successors)
     return try successors.contains { try isLegal(rest.dropFirst(), from: $0) }
   }

@@ -4,8 +4,8 @@ import Histories
 
 extension Audit {
   /// The search for a linearization beside brute force, with every verdict held to its evidence.
-  static func linearizability<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func linearizability(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let checker = LinearizabilityChecker(histories.specification)
     let verifier = LinearizationVerifier(histories.specification)
@@ -30,9 +30,9 @@ extension Audit {
   }
 
   /// Whether the partition at fault is valid before the named completion, and invalid with it.
-  private static func complaint<Specification>(
+  private static func complaint(
     about explanation: Explanation, of history: History,
-    twin: BruteForceLinearizability<Specification>
+    twin: BruteForceLinearizability
   ) throws -> String? {
     let related = twin.specification.operations(relatedTo: explanation.operation, in: history)
     let partition = history.selecting(related)
@@ -47,7 +47,7 @@ extension Audit {
   }
 }
 
-extension SequentialSpecification {
+extension AnySpecification {
   /// The operations that keys tie to one of them, found by going through the history again and again.
   func operations(relatedTo first: OperationID, in history: History) -> [OperationID] {
     let everyone = history.operations.indices.map { OperationID($0) }

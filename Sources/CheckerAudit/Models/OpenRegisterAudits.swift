@@ -19,7 +19,7 @@ extension Audits {
       let source = sources[Int(seed % 4)]
       let history = try source.make(seed: seed)
       let isValid = try candidates.contains { initial in
-        let specification = RegisterSpecification(initial: initial)
+        let specification = AnySpecification(RegisterSpecification(initial: initial))
         return isRealTime
           ? try BruteForceLinearizability(specification: specification, outputs: source.outputs)
             .isLinearizable(history)

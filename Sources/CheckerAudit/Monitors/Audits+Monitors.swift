@@ -5,28 +5,25 @@ extension Audits {
   /// The monitors of histories with distinct values.
   static var monitors: [Audit] {
     [
-      .monitor("register", histories: registerHistories, monitor: Monitor.register),
-      .monitor("queue", histories: queueHistories.complete, monitor: Monitor.pool),
+      .monitor("register", histories: registerHistories),
+      .monitor("queue", histories: queueHistories.complete),
       .monitor(
-        "queue, crashed", histories: queueHistories, monitor: Monitor.pool, mayDecline: true),
-      .monitor("stack", histories: stackHistories.complete, monitor: Monitor.pool),
+        "queue, crashed", histories: queueHistories, mayDecline: true),
+      .monitor("stack", histories: stackHistories.complete),
       .monitor(
-        "stack, crashed", histories: stackHistories, monitor: Monitor.pool, mayDecline: true),
+        "stack, crashed", histories: stackHistories, mayDecline: true),
       .monitor(
-        "priority queue", histories: priorityHistories(.highestFirst, count: 3).complete,
-        monitor: Monitor.pool),
+        "priority queue", histories: priorityHistories(.highestFirst, count: 3).complete),
       .monitor(
         "priority queue, crashed", histories: priorityHistories(.lowestFirst, count: 1_000),
-        monitor: Monitor.pool,
         mayDecline: true),
-      .monitor("unordered queue", histories: bagHistories.complete, monitor: Monitor.pool),
-      .monitor("set", histories: setHistories, monitor: Monitor.set, mayDecline: true),
-      .monitor("mutex", histories: mutexHistories, monitor: Monitor.mutex),
+      .monitor("unordered queue", histories: bagHistories.complete),
+      .monitor("set", histories: setHistories, mayDecline: true),
+      .monitor("mutex", histories: mutexHistories),
       .monitor(
-        "lease", histories: leaseHistories(expires: true), monitor: Monitor.lease, mayDecline: true),
+        "lease", histories: leaseHistories(expires: true), mayDecline: true),
       .monitor(
         "lease that never expires", histories: leaseHistories(expires: false),
-        monitor: Monitor.lease,
         mayDecline: true),
     ]
   }
@@ -36,42 +33,42 @@ extension Audits {
   /// They take too long for thirty thousand histories each.
   public static var lengthy: [Audit] {
     [
-      .lengthyMonitor("register", histories: registerHistories, monitor: Monitor.register),
-      .lengthyMonitor("queue", histories: queueHistories, monitor: Monitor.pool),
-      .lengthyMonitor("stack", histories: stackHistories, monitor: Monitor.pool),
+      .lengthyMonitor("register", histories: registerHistories),
+      .lengthyMonitor("queue", histories: queueHistories),
+      .lengthyMonitor("stack", histories: stackHistories),
       .lengthyMonitor(
-        "priority queue", histories: priorityHistories(.highestFirst, count: 1_000),
-        monitor: Monitor.pool),
-      .lengthyMonitor("set", histories: setHistories, monitor: Monitor.set),
-      .lengthyMonitor("mutex", histories: mutexHistories, monitor: Monitor.mutex),
-      .lengthyMonitor("lease", histories: leaseHistories(expires: true), monitor: Monitor.lease),
+        "priority queue", histories: priorityHistories(.highestFirst, count: 1_000)),
+      .lengthyMonitor("set", histories: setHistories),
+      .lengthyMonitor("mutex", histories: mutexHistories),
+      .lengthyMonitor("lease", histories: leaseHistories(expires: true)),
     ]
   }
 
-  private static var registerHistories: DistinctHistories<RegisterSpecification> {
-    DistinctHistories(specification: RegisterSpecification(nilRead: .unknown)) { view, random in
+  private static var registerHistories: DistinctHistories {
+    DistinctHistories(RegisterSpecification(nilRead: .unknown), monitor: Monitor.register) {
+      view, random in
       random.chance(40)
         ? .init(function: "write", input: view.fresh, result: .nothing)
         : .init(function: "read", result: .value)
     }
   }
 
-  private static var queueHistories: DistinctHistories<PoolSpecification> {
+  private static var queueHistories: DistinctHistories {
     poolHistories(.firstInFirstOut, put: "enqueue", take: "dequeue") { value, _ in value }
   }
 
-  private static var stackHistories: DistinctHistories<PoolSpecification> {
+  private static var stackHistories: DistinctHistories {
     poolHistories(.lastInFirstOut, put: "push", take: "pop") { value, _ in value }
   }
 
-  private static var bagHistories: DistinctHistories<PoolSpecification> {
+  private static var bagHistories: DistinctHistories {
     poolHistories(.any, put: "enqueue", take: "dequeue") { value, _ in value }
   }
 
   /// Priority queues with so many different priorities.
   private static func priorityHistories(
     _ order: PoolSpecification.Order, count: Int
-  ) -> DistinctHistories<PoolSpecification> {
+  ) -> DistinctHistories {
     poolHistories(order, put: "insert", take: "poll") { value, random in
       .list([.integer(Int64(random.below(count))), value])
     }
@@ -80,8 +77,8 @@ extension Audits {
   private static func poolHistories(
     _ order: PoolSpecification.Order, put: String, take: String,
     element: @escaping @Sendable (Value, inout SplitMix) -> Value
-  ) -> DistinctHistories<PoolSpecification> {
-    DistinctHistories(specification: PoolSpecification(order)) { view, random in
+  ) -> DistinctHistories {
+    DistinctHistories(PoolSpecification(order), monitor: Monitor.pool) { view, random in
       guard random.chance(45) else {
         return .init(function: random.chance(20) ? "peek" : take, result: .value)
       }
@@ -89,8 +86,8 @@ extension Audits {
     }
   }
 
-  private static var setHistories: DistinctHistories<SetSpecification> {
-    DistinctHistories(specification: SetSpecification()) { view, random in
+  private static var setHistories: DistinctHistories {
+    DistinctHistories(SetSpecification(), monitor: Monitor.set) { view, random in
       guard random.chance(70), !view.known.isEmpty else {
         return .init(function: "add", input: view.fresh, result: .flag)
       }
@@ -100,15 +97,16 @@ extension Audits {
     }
   }
 
-  private static var mutexHistories: DistinctHistories<MutexSpecification> {
-    DistinctHistories(specification: MutexSpecification()) { view, _ in
+  private static var mutexHistories: DistinctHistories {
+    DistinctHistories(MutexSpecification(), monitor: Monitor.mutex) { view, _ in
       let isHolder = view.last?.call.function == "acquire"
       return .init(function: isHolder ? "release" : "acquire", result: .nothing)
     }
   }
 
-  private static func leaseHistories(expires: Bool) -> DistinctHistories<LeaseSpecification> {
-    DistinctHistories(specification: LeaseSpecification(expires: expires)) { view, random in
+  private static func leaseHistories(expires: Bool) -> DistinctHistories {
+    DistinctHistories(LeaseSpecification(expires: expires), monitor: Monitor.lease) {
+      view, random in
       switch (view.last?.call.function, view.last) {
       case ("acquire", let last?):
         return .init(

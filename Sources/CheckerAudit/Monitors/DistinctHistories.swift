@@ -1,3 +1,4 @@
+import Checking
 import Histories
 
 /// Random histories of a real object to which every value is added once, about half of them spoilt.
@@ -5,7 +6,7 @@ import Histories
 /// Clients overlap, crash before or after their operation takes effect, and fail. A spoilt history
 /// has two results exchanged, a result replaced, or an operation that ends earlier or begins later
 /// than it did.
-struct DistinctHistories<Specification: SequentialSpecification>: Sendable {
+struct DistinctHistories: Sendable {
   /// What a client asks for.
   struct Call {
     /// What a client may be told.
@@ -33,7 +34,9 @@ struct DistinctHistories<Specification: SequentialSpecification>: Sendable {
     var last: (call: Call, output: Value)?
   }
 
-  let specification: Specification
+  let specification: AnySpecification
+  /// What the monitor of the object says about a history.
+  let monitor: @Sendable (History) throws -> [MonitorAnswer]
   var clients = 4
   /// The largest number of operations; there are at least half as many.
   var operations = 8
@@ -42,6 +45,16 @@ struct DistinctHistories<Specification: SequentialSpecification>: Sendable {
   var spoiltPercent = 50
   /// Chooses what a client does.
   let plan: @Sendable (View, inout SplitMix) -> Call
+
+  init<Specification>(
+    _ specification: Specification, monitor: (Specification) -> Monitor<Specification>,
+    plan: @escaping @Sendable (View, inout SplitMix) -> Call
+  ) {
+    let monitor = monitor(specification)
+    self.specification = AnySpecification(specification)
+    self.monitor = { try monitor.answers(for: $0, specification: specification) }
+    self.plan = plan
+  }
 
   /// The same histories without crashes.
   var complete: Self {
@@ -73,7 +86,7 @@ struct DistinctHistories<Specification: SequentialSpecification>: Sendable {
       let untold = Operation(invocation: invocation, invokedAt: 0)
       guard let action = try? specification.action(for: untold), !specification.isPure(action)
       else { return [] }
-      var actions: [Specification.Action] = []
+      var actions: [AnySpecification.Action] = []
       return mentioned.filter { output in
         let operation = Operation(invocation: invocation, completion: .ok(output), invokedAt: 0)
         guard let action = try? specification.action(for: operation), !actions.contains(action)
@@ -127,14 +140,14 @@ struct DistinctHistories<Specification: SequentialSpecification>: Sendable {
 
   /// Applies an operation to the object and returns the first result that the object allows.
   private func takeEffect(
-    _ recording: Recording, number: Int, _ state: inout Specification.State
+    _ recording: Recording, number: Int, _ state: inout AnySpecification.State
   ) throws -> Value? {
     for output in recording.outputs(for: recording.calls[number].call) {
       let operation = Operation(
         invocation: recording.calls[number].invocation, completion: .ok(output), invokedAt: 0,
         completedAt: 1)
       guard let action = try specification.action(for: operation) else { continue }
-      var successors: [Specification.State] = []
+      var successors: [AnySpecification.State] = []
       specification.step(action, from: state, into: &successors)
       guard let next = successors.first else { continue }
       state = next

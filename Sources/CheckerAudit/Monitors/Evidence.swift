@@ -3,8 +3,8 @@ import Determinism
 import Histories
 
 /// Holds what monitors say about a history of one partition to its evidence.
-struct Evidence<Specification: SequentialSpecification> {
-  let specification: Specification
+struct Evidence {
+  let specification: AnySpecification
   let history: History
 
   /// What is wrong with the order of a valid history.
@@ -16,7 +16,7 @@ struct Evidence<Specification: SequentialSpecification> {
 
   /// What is wrong with the explanation of an invalid history, by brute force.
   func complaint(
-    about explanation: Explanation, twin: BruteForceLinearizability<Specification>
+    about explanation: Explanation, twin: BruteForceLinearizability
   ) throws -> String? {
     guard try twin.isLinearizable(history, before: explanation.event) else {
       return "the prefix should be valid"

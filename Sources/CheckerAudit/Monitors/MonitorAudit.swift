@@ -5,19 +5,17 @@ extension Audit {
   /// A monitor beside brute force, with every answer held to its evidence.
   ///
   /// A monitor that declines to answer has answered wrongly, unless it may.
-  static func monitor<Specification>(
-    _ name: String, histories: DistinctHistories<Specification>,
-    monitor: (Specification) -> Monitor<Specification>, mayDecline: Bool = false
+  static func monitor(
+    _ name: String, histories: DistinctHistories, mayDecline: Bool = false
   ) -> Audit {
-    let monitor = monitor(histories.specification)
-    return Audit("monitored \(name)") { seed in
+    Audit("monitored \(name)") { seed in
       let history = try histories.make(seed: seed)
       let evidence = Evidence(specification: histories.specification, history: history)
       let twin = BruteForceLinearizability(
         specification: histories.specification, outputs: histories.outputs(in: history))
       let isValid = try twin.isLinearizable(history)
       var mismatch: String?
-      for answer in try monitor.answers(for: history, specification: histories.specification) {
+      for answer in try histories.monitor(history) {
         switch answer.judgement {
         case .notApplicable(let reason): mismatch = mayDecline ? nil : "declined: \(reason)"
         case .valid(let order):
@@ -35,11 +33,9 @@ extension Audit {
   /// A monitor beside the search, on histories that are too long for brute force.
   ///
   /// Both blame the same completion, and what a monitor calls a conflict is one for the search.
-  static func lengthyMonitor<Specification>(
-    _ name: String, histories: DistinctHistories<Specification>,
-    monitor: (Specification) -> Monitor<Specification>
+  static func lengthyMonitor(
+    _ name: String, histories: DistinctHistories
   ) -> Audit {
-    let monitor = monitor(histories.specification)
     var histories = histories
     histories.operations = 200
     histories.crashPercent = 1
@@ -53,7 +49,7 @@ extension Audit {
       var isValid = false
       if case .valid = verdict { isValid = true }
       var mismatch: String?
-      for answer in try monitor.answers(for: history, specification: histories.specification) {
+      for answer in try histories.monitor(history) {
         switch (verdict, answer.judgement) {
         case (.unknown, _), (_, .notApplicable): break
         case (.valid, .valid(let order)): mismatch = try evidence.complaint(about: order)

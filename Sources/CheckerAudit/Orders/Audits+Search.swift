@@ -18,13 +18,13 @@ extension Audits {
 
   private static let values: [Value] = [.integer(1), .integer(2)]
 
-  private static func registers(spoiltPercent: Int) -> RandomHistories<RegisterSpecification> {
+  private static func registers(spoiltPercent: Int) -> RandomHistories {
     RandomHistories(
       specification: RegisterSpecification(), calls: registerCalls(key: .none), operations: 7,
       spoiltPercent: spoiltPercent)
   }
 
-  private static func stacks(spoiltPercent: Int) -> RandomHistories<TinyStack> {
+  private static func stacks(spoiltPercent: Int) -> RandomHistories {
     RandomHistories(
       specification: TinyStack(),
       calls: values.map { .init(function: "push", input: $0) } + [
@@ -34,15 +34,15 @@ extension Audits {
 
   private static func swappedRegisters(
     spoiltPercent: Int
-  ) -> RandomHistories<SwapSpecification> {
+  ) -> RandomHistories {
     let singles = SwapSpecification.keys.flatMap { key in
       [.init(function: "read", key: key, outputs: [.none] + values)]
         + values.map {
-          RandomHistories<SwapSpecification>.Call(function: "write", key: key, input: $0)
+          RandomHistories.Call(function: "write", key: key, input: $0)
         }
     }
     let swaps = [(0, 1), (0, 1), (2, 3), (2, 3), (1, 2)].map { left, right in
-      RandomHistories<SwapSpecification>.Call(
+      RandomHistories.Call(
         function: "swap",
         input: .list([SwapSpecification.keys[left], SwapSpecification.keys[right]]))
     }

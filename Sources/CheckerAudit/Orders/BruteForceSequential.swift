@@ -2,19 +2,19 @@ import Determinism
 import Histories
 
 /// The definition of sequential consistency written down as directly as possible: try every order.
-struct BruteForceSequential<Specification: SequentialSpecification> {
-  let specification: ProductSpecification<Specification>
+struct BruteForceSequential {
+  let specification: ProductSpecification<AnySpecification>
 
-  private typealias State = ProductSpecification<Specification>.State
+  private typealias State = ProductSpecification<AnySpecification>.State
 
   private struct Step {
     var position: Int
     var process: ProcessID
     var isCompleted: Bool
-    var action: ProductSpecification<Specification>.Action
+    var action: ProductSpecification<AnySpecification>.Action
   }
 
-  init(_ specification: Specification) {
+  init(_ specification: AnySpecification) {
     self.specification = ProductSpecification(specification)
   }
 

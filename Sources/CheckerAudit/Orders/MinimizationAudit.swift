@@ -4,8 +4,8 @@ import Histories
 
 extension Audit {
   /// The minimal part of an invalid history beside brute force over all of its parts.
-  static func minimization<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func minimization(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let checker = LinearizabilityChecker(histories.specification)
     let twin = BruteForceLinearizability(
@@ -28,8 +28,8 @@ extension Audit {
   /// The minimal part of an invalid history when there is hardly any time to look for it.
   ///
   /// It may then be larger than it must, or missing, but never valid or without the operation to blame.
-  static func hastyMinimization<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func hastyMinimization(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let checker = LinearizabilityChecker(histories.specification)
     let twin = BruteForceLinearizability(
@@ -49,12 +49,12 @@ extension Audit {
 }
 
 /// The parts of an invalid history, and which of them fail like the whole.
-private struct Parts<Specification: SequentialSpecification> {
+private struct Parts {
   let history: History
   let culprit: OperationID
   /// A legal order of what precedes the culprit.
   let everything: [OperationID]
-  let specification: Specification
+  let specification: AnySpecification
   let isLinearizable: (History, Int) throws -> Bool
 
   func complaint(about minimal: [OperationID]?) throws -> String? {
@@ -80,7 +80,7 @@ private struct Parts<Specification: SequentialSpecification> {
 
   /// Whether the culprit is possible after some of the operations, in their order.
   private func isPossible(
-    after order: ArraySlice<OperationID>, from state: Specification.State
+    after order: ArraySlice<OperationID>, from state: AnySpecification.State
   ) throws -> Bool {
     guard let first = order.first else { return try !successors(of: state, id: culprit).isEmpty }
     return try ([state] + successors(of: state, id: first)).contains {
@@ -89,12 +89,12 @@ private struct Parts<Specification: SequentialSpecification> {
   }
 
   private func successors(
-    of state: Specification.State, id: OperationID
-  ) throws -> [Specification.State] {
+    of state: AnySpecification.State, id: OperationID
+  ) throws -> [AnySpecification.State] {
     guard let action = try specification.action(for: history.operations[id.position]) else {
       return [state]
     }
-    var successors: [Specification.State] = []
+    var successors: [AnySpecification.State] = []
     specification.step(action, from: state, into: &successors)
     return successors
   }

@@ -4,8 +4,8 @@ import Histories
 
 extension Audit {
   /// A judge that follows a history beside brute force on each of its prefixes.
-  static func online<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func online(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let specification = histories.specification
     let twin = BruteForceLinearizability(specification: specification, outputs: histories.outputs)

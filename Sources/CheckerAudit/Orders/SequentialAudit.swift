@@ -3,8 +3,8 @@ import Histories
 
 extension Audit {
   /// The search for a sequential order beside brute force, with every verdict held to its evidence.
-  static func sequential<Specification>(
-    _ name: String, histories: RandomHistories<Specification>
+  static func sequential(
+    _ name: String, histories: RandomHistories
   ) -> Audit {
     let checker = SequentialConsistencyChecker(histories.specification)
     let twin = BruteForceSequential(histories.specification)
@@ -29,8 +29,8 @@ extension Audit {
   }
 
   /// Why a part of a history is not minimal, if it is not.
-  private static func flaw<Specification>(
-    in part: [OperationID], history: History, twin: BruteForceSequential<Specification>
+  private static func flaw(
+    in part: [OperationID], history: History, twin: BruteForceSequential
   ) throws -> String? {
     if try twin.isSequential(history.selecting(part)) { return "the part is valid" }
     for left in part {

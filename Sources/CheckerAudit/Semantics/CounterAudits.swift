@@ -11,7 +11,8 @@ extension Audits {
       },
       .semantic("counter?exact=yes", runs: counterRuns) { history in
         let twin = BruteForceLinearizability(
-          specification: PlainCounter(), outputs: { $0.function == "add" ? [.none] : [] })
+          specification: AnySpecification(PlainCounter()),
+          outputs: { $0.function == "add" ? [.none] : [] })
         return Expectation(isWrong: !(try twin.isLinearizable(history)))
       },
       .semantic("unique-ids", runs: identifierRuns) { history in

@@ -1,10 +1,7 @@
 public import Histories
 public import Simulation
 
-/// Something that can be run with a seed: a scenario with all types erased, one call per run.
-///
-/// Create it where the machine's type is known: the closure then calls code that is specialised
-/// for it, several times faster than what a protocol's witness would call.
+/// Something that can be run with a seed: one scenario, or another variant of it for every seed.
 public struct Experiment: Sendable {
   /// The scenario's name.
   public let name: String
@@ -17,14 +14,14 @@ public struct Experiment: Sendable {
 
   private let runWorld: @Sendable (UInt64, RecordingLevel, Omissions) -> RunRecord
   private let runFutures: @Sendable (UInt64, Turn) -> [RunRecord]
-  private let openStudy: @Sendable (UInt64) -> (any StudiedRun)?
+  private let openStudy: @Sendable (UInt64) -> StudiedRun?
 
   /// Creates an experiment from the functions that run the world of a seed, or futures of it, and judge
   /// it, and from the one that hands it out to be studied.
   public init(
     name: String, goals: [String], owedEvidence: [String],
     futures: @escaping @Sendable (_ seed: UInt64, _ turn: Turn) -> [RunRecord] = { _, _ in [] },
-    study: @escaping @Sendable (_ seed: UInt64) -> (any StudiedRun)? = { _ in nil },
+    study: @escaping @Sendable (_ seed: UInt64) -> StudiedRun? = { _ in nil },
     run:
       @escaping @Sendable (_ seed: UInt64, _ recording: RecordingLevel, _ without: Omissions) ->
       RunRecord
@@ -46,7 +43,7 @@ public struct Experiment: Sendable {
   public func futures(seed: UInt64, from turn: Turn) -> [RunRecord] { runFutures(seed, turn) }
 
   /// The run of a seed before its first event, to be studied; nil if there is no world behind it.
-  public func study(seed: UInt64) -> (any StudiedRun)? { openStudy(seed) }
+  public func study(seed: UInt64) -> StudiedRun? { openStudy(seed) }
 }
 
 /// A finished run: what it says, and what was written down.

@@ -8,7 +8,8 @@ import Simulation
 struct Judgement {
   typealias Result = Outcome.PropertyResult
 
-  let world: EndedWorld
+  let world: Simulator
+  private var rules: [Rule] { world.deployment.rules }
   private let scenario: String
   private let seed: UInt64
   private let contract: FaultContract?
@@ -20,7 +21,7 @@ struct Judgement {
   private(set) var evidence: Evidence?
 
   init(
-    of world: EndedWorld, _ violation: InvariantViolation?,
+    of world: Simulator, _ violation: InvariantViolation?,
     _ judges: ScenarioJudges, _ contract: FaultContract?,
     scenario: String, seed: UInt64, isWhole: Bool = true
   ) {
@@ -59,7 +60,7 @@ struct Judgement {
       events: world.eventCount,
       virtualTime: world.now - .start,
       stoppedEarlyOf: isWhole ? nil : world.configuration.endsAt - .start, finding: finding,
-      behaviours: world.behaviours)
+      behaviours: world.trail.behaviours)
   }
 
   mutating func violate(
@@ -81,7 +82,7 @@ struct Judgement {
 
   private mutating func judgeRules(_ violation: InvariantViolation?) {
     if world.configuration.checksInvariants {
-      for (property, count) in world.exercisedRules
+      for (property, count) in zip(rules.map(\.slug), world.exercisedRules)
       where property != violation?.property {
         results.append(
           Result(
@@ -95,7 +96,7 @@ struct Judgement {
       detail: "\(violation.detail), at event \(world.eventCount), \(world.now)",
       evidence: Evidence(
         detail: violation.detail, instant: world.now,
-        rationale: world.rationale(violation.property)))
+        rationale: rules.first { $0.slug == violation.property }?.rationale))
   }
 
   private mutating func judgeHistory(_ judge: HistoryJudge) {
@@ -137,7 +138,7 @@ struct Judgement {
 
   private func evidence(of explanation: Explanation, _ judge: HistoryJudge) -> Evidence {
     let culprit = world.history.operations[explanation.operation.position]
-    let isWanted = finding == nil && world.isRecorded
+    let isWanted = finding == nil && world.recorder.level == .events
     return Evidence(
       detail: Sentence(describe(culprit, explanation: explanation)),
       instant: culprit.completionTime,

@@ -1,7 +1,7 @@
 public import Checking
 import Determinism
 public import Histories
-public import ProtocolKit
+import ProtocolKit
 public import Simulation
 
 /// A question about what clients saw, by the name that reports and findings use.
@@ -55,31 +55,29 @@ public struct ScenarioJudges: Sendable {
   }
 }
 
-/// A scenario for machines of one type.
-public struct SimulationExperiment<Machine: StateMachine>: Sendable {
-  /// Which properties are judged besides the machine's own rules.
-  public typealias Judges = ScenarioJudges
-
+/// A scenario as the worlds that its seeds make.
+public struct SimulationExperiment: Sendable {
   /// The scenario's name.
   public let name: String
   let world: WorldConfiguration
-  let machine: Machine.Configuration
+  let deployment: Deployment
   let profile: FaultProfile
   let script: FaultPlan
   /// What is done by hand in every run.
   var interventions: [Intervention]
   /// What is judged besides the machine's own rules.
-  public let judges: Judges
+  public let judges: ScenarioJudges
 
   /// Creates the experiment.
   public init(
-    name: String, world: WorldConfiguration, machine: Machine.Configuration,
-    profile: FaultProfile, script: FaultPlan, interventions: [Intervention] = [], judges: Judges
+    name: String, world: WorldConfiguration, deployment: Deployment,
+    profile: FaultProfile, script: FaultPlan, interventions: [Intervention] = [],
+    judges: ScenarioJudges
   ) {
     self.interventions = interventions
     self.name = name
     self.world = world
-    self.machine = machine
+    self.deployment = deployment
     self.profile = profile
     self.script = script
     self.judges = judges
@@ -99,14 +97,14 @@ public struct SimulationExperiment<Machine: StateMachine>: Sendable {
   /// The world of a seed before its first event.
   public func world(
     seed: UInt64, recording: RecordingLevel, without omissions: Omissions = Omissions()
-  ) -> Simulator<Machine> {
+  ) -> Simulator {
     let randomness = Randomness(seed: seed)
     var configuration = world
     if profile.isSwarm { configuration.links = world.links.swarmed(randomness) }
     let plan = profile.plan(
       for: world.cluster, within: world.chaos, randomness, besides: script)
-    var simulator = Simulator<Machine>(
-      configuration: omissions.applied(to: configuration), machine: machine,
+    var simulator = Simulator(
+      configuration: omissions.applied(to: configuration), deployment: deployment,
       plan: omissions.applied(to: plan), seed: seed, recording: recording)
     simulator.interventions = interventions
     return simulator
@@ -140,9 +138,12 @@ public struct SimulationExperiment<Machine: StateMachine>: Sendable {
     }
   }
 
+  /// The run of a seed before its first event, to be studied.
+  public func study(seed: UInt64) -> StudiedRun { StudiedRun(of: self, seed: seed) }
+
   /// Runs a world on to its end or to a horizon, unless something is wrong before, and judges it.
   private func complete(
-    _ world: inout Simulator<Machine>, seed: UInt64, until horizon: Instant? = nil
+    _ world: inout Simulator, seed: UInt64, until horizon: Instant? = nil
   ) -> RunRecord {
     var violation: InvariantViolation?
     var isWhole = true
@@ -167,10 +168,11 @@ public struct SimulationExperiment<Machine: StateMachine>: Sendable {
 
   /// What a world says that has come to its end, to a violation, or as far as somebody wanted.
   func judge(
-    _ world: Simulator<Machine>, seed: UInt64, violation: InvariantViolation?, isWhole: Bool
+    _ world: Simulator, seed: UInt64, violation: InvariantViolation?, isWhole: Bool
   ) -> RunRecord {
     let judgement = Judgement(
-      of: EndedWorld(world), violation, judges, profile.contract, scenario: name, seed: seed,
+      of: world, violation, judges, profile.contract, scenario: name,
+      seed: seed,
       isWhole: isWhole)
     return RunRecord(
       outcome: judgement.outcome, evidence: judgement.evidence, world: world.configuration,
@@ -179,9 +181,9 @@ public struct SimulationExperiment<Machine: StateMachine>: Sendable {
 
   /// Runs a world up to where it leaves the course of its seed, and changes what is to be different.
   private func turn(
-    _ world: inout Simulator<Machine>, by omissions: Omissions
+    _ world: inout Simulator, by omissions: Omissions
   ) throws(InvariantViolation) {
-    var turns: [(at: Instant, change: (inout Simulator<Machine>) -> Void)] = []
+    var turns: [(at: Instant, change: (inout Simulator) -> Void)] = []
     if !omissions.troubles.isEmpty {
       turns.append((omissions.since, { $0.changeLinks(omissions.applied(to:)) }))
     }

@@ -15,21 +15,29 @@ public enum Landmark: Sendable {
   /// An event that looks like this, with all that followed from it.
   case event(@Sendable (TraceEvent) -> Bool)
   /// A world that looks like this: slow, as it is looked at after every event.
-  case world(@Sendable (any VisibleWorld) -> Bool)
+  case world(@Sendable (Simulator) -> Bool)
 
   /// Whether events have to be put into words to recognise it.
   var needsWords: Bool {
     if case .event = self { true } else { false }
   }
 
+  /// Lets a world go on until it is here, but not behind some event; true if it has come here.
+  func seek(in world: inout Simulator, through last: UInt64) throws(InvariantViolation) -> Bool {
+    let before = count(in: world)
+    while world.eventCount < last, !world.isAtLimit, try world.step() {
+      if isReached(in: world, before: before) { return true }
+    }
+    return false
+  }
+
   /// How often a run has been there, where that is what matters.
-  func count<Machine>(in world: Simulator<Machine>) -> Int {
+  private func count(in world: Simulator) -> Int {
     if case .mark(let name) = self { world.marks[name] ?? 0 } else { 0 }
   }
 
   /// Whether a run has reached it with its last event, after it had been there so often.
-  @inline(__always)
-  func isReached<Machine>(in world: Simulator<Machine>, before: Int) -> Bool {
+  private func isReached(in world: Simulator, before: Int) -> Bool {
     switch self {
     case .behind(let instant): world.now > instant
     case .mark: count(in: world) > before

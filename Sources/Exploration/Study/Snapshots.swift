@@ -6,7 +6,7 @@ import Simulation
 ///
 /// Whatever the length of the run, there are at most 64 of them, as far apart as that takes: a step
 /// back in a run of a million events computes 16 thousand again.
-struct Snapshots<Machine: StateMachine>: Sendable {
+struct Snapshots: Sendable {
   private static var most: Int { 64 }
   /// How many of the worlds that were looked at last are kept as well.
   private static var mostRecent: Int { 32 }
@@ -14,16 +14,16 @@ struct Snapshots<Machine: StateMachine>: Sendable {
   /// The number of events from one to the next.
   private var spacing: UInt64 = 1_024
   /// The worlds in order; the first one is the beginning.
-  private var worlds: [Simulator<Machine>]
+  private var worlds: [Simulator]
   /// The worlds that were looked at last: whoever goes step by step stays near them.
-  private var recent: [Simulator<Machine>] = []
+  private var recent: [Simulator] = []
 
-  init(_ beginning: Simulator<Machine>) {
+  init(_ beginning: Simulator) {
     worlds = [beginning]
   }
 
   /// The latest one without an event.
-  func last(before event: EventID) -> Simulator<Machine> {
+  func last(before event: EventID) -> Simulator {
     let kept = worlds.last { $0.eventCount < event.number } ?? worlds[0]
     let near = recent.filter { $0.eventCount < event.number }
       .max { $0.eventCount < $1.eventCount }
@@ -31,7 +31,7 @@ struct Snapshots<Machine: StateMachine>: Sendable {
   }
 
   /// The latest one that is not behind an instant.
-  func last(upTo instant: Instant) -> Simulator<Machine> {
+  func last(upTo instant: Instant) -> Simulator {
     worlds.last { $0.now <= instant } ?? worlds[0]
   }
 
@@ -39,7 +39,7 @@ struct Snapshots<Machine: StateMachine>: Sendable {
   func next(after count: UInt64) -> UInt64 { (count / spacing + 1) * spacing }
 
   /// Keeps a world if one is due.
-  mutating func keep(_ world: Simulator<Machine>) {
+  mutating func keep(_ world: Simulator) {
     guard world.eventCount.isMultiple(of: spacing),
       worlds.last.map({ $0.eventCount < world.eventCount }) ?? true
     else { return }
@@ -50,7 +50,7 @@ struct Snapshots<Machine: StateMachine>: Sendable {
   }
 
   /// Keeps a world that somebody looks at, for a while.
-  mutating func visit(_ world: Simulator<Machine>) {
+  mutating func visit(_ world: Simulator) {
     if recent.count == Self.mostRecent { recent.removeFirst() }
     recent.append(world)
   }

@@ -11,7 +11,7 @@ struct StudySession {
   /// One course that the run takes, and where somebody stands in it.
   struct Branch {
     let name: String
-    var run: any StudiedRun
+    var run: StudiedRun
     /// The branch that it comes from, and the last event that both have.
     var origin: (name: String, event: EventID)?
     /// The farthest event that somebody has seen in it.
@@ -60,9 +60,9 @@ struct StudySession {
   }
 
   /// The run where somebody stands.
-  var run: any StudiedRun { state.branch.run }
+  var run: StudiedRun { state.branch.run }
   /// The world there.
-  var world: any VisibleWorld { run.world }
+  var world: Simulator { run.world }
   var cluster: ClusterShape { world.configuration.cluster }
 
   /// What stands before each command.

@@ -77,7 +77,7 @@ struct FieldReference: Hashable, CustomStringConvertible {
   }
 
   /// What it holds; nothing while the node is down.
-  func text(in world: any VisibleWorld) -> String? {
+  func text(in world: Simulator) -> String? {
     world.state(of: node).first { $0.name == name }?.text
   }
 

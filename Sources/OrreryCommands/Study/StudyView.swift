@@ -12,9 +12,9 @@ struct StudyView {
   /// How many events, operations or causes are shown unless somebody asks for more.
   static let mostRows = 12
 
-  let run: any StudiedRun
+  let run: StudiedRun
   let width: Int
-  let world: any VisibleWorld
+  let world: Simulator
   let cluster: ClusterShape
   let scenario: Scenario
 

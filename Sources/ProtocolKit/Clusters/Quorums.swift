@@ -21,9 +21,15 @@ public struct Quorums: Hashable, Sendable {
   /// Of an even number, half may decide if one more than half learn.
   public var learning: Int { count - deciding + 1 }
 
-  /// The highest value that enough to decide have reached, given that of every member; sorts them.
-  public func reached<Value: Comparable>(_ values: inout ContiguousArray<Value>) -> Value {
-    values.sort(by: >)
-    return values[deciding - 1]
+  /// The highest value that enough to decide have reached, given that of every member.
+  ///
+  /// Cost: O(n²), which for the few members of a group is less than sorting takes.
+  public func reached<Value: Comparable>(_ values: [Value]) -> Value {
+    var highest: Value?
+    for value in values where highest.map({ $0 < value }) ?? true {
+      if values.count(where: { $0 >= value }) >= deciding { highest = value }
+    }
+    guard let highest else { preconditionFailure("every member has a value") }
+    return highest
   }
 }

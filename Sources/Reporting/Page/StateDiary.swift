@@ -26,7 +26,7 @@ public struct StateDiary: Sendable {
   private var known: [NodeID: [StateField]] = [:]
 
   /// Goes through the last events of a recorded run again and looks at the server of each.
-  public init(of run: any StudiedRun, recorded record: RunRecord) {
+  public init(of run: StudiedRun, recorded record: RunRecord) {
     let (events, servers) = (record.recorder.events, record.world.cluster.servers)
     let count = UInt64(events.count)
     let beginning = count > Self.mostEvents ? count - Self.mostEvents : 0
@@ -40,7 +40,7 @@ public struct StateDiary: Sendable {
     }
   }
 
-  private mutating func note(_ world: any VisibleWorld, at nodes: [NodeID]) {
+  private mutating func note(_ world: Simulator, at nodes: [NodeID]) {
     for node in nodes {
       let state = world.state(of: node).filter { $0.name != "id" }
       guard known[node] != state else { continue }

@@ -9,7 +9,6 @@ extension Simulator {
   }
 
   /// Does what is to follow the last event: an event itself, whatever comes of it.
-  @_semantics("optimize.sil.specialize.generic.never")
   @inline(never)
   mutating func intervene() throws(InvariantViolation) {
     let last = EventID(eventCount)
@@ -37,10 +36,7 @@ extension Simulator {
   /// Lets a client that thinks about its next question ask it now, as if it had thought for a shorter time.
   private mutating func hurry(_ client: NodeID) {
     let thoughts = nodes[client].timers.pending.filter { timer in
-      let name = Machine.Timer(rawValue: timer.rawTimer).flatMap {
-        nodes[client].machine?.name(of: $0)
-      }
-      return name?.hasPrefix(Self.thought) ?? false
+      machines.name(ofTimer: timer.rawTimer, at: seat(of: client)).hasPrefix(Self.thought)
     }
     guard let next = thoughts.min(by: { $0.deadline < $1.deadline }) else {
       return miss("\(client) waits for an answer, or has nothing to ask")
@@ -119,10 +115,10 @@ extension Simulator {
   }
 
   private mutating func copy(_ message: MessageUnderWay, arriving instant: Instant) {
-    guard var event = pending[message.slot], case .deliver(let slot, let sender) = event.kind,
-      let content = messages[Int(slot)]
+    guard var event = pending[message.slot], case .deliver(let slot, let sender) = event.kind
     else { return }
-    event.kind = .deliver(Int32(truncatingIfNeeded: messages.insert(content)), from: sender)
+    event.kind = .deliver(
+      Int32(truncatingIfNeeded: machines.copyMessage(in: Int(slot))), from: sender)
     event.isDuplicate = true
     // Behind the original, whatever else happens at that instant.
     queue.push(at: instant, tie: .max, slot: pending.insert(event))

@@ -6,6 +6,8 @@ struct MessageFate {
   enum Loss {
     /// It vanished by chance.
     case chance
+    /// A fault cuts its link.
+    case cut
     /// It was damaged, and a checksum told.
     case corrupted
     /// The queue of its link was full.

@@ -37,8 +37,7 @@ extension Simulator {
     let waiting = nodes.values.flatMap(\.inbox.slots).map { (MessageUnderWay.Place.waiting, $0) }
     var found: [MessageUnderWay] = []
     for (place, slot) in travelling + held + waiting {
-      guard let event = pending[slot], case .deliver(let letter, let sender) = event.kind,
-        let message = messages[Int(letter)]
+      guard let event = pending[slot], case .deliver(let letter, let sender) = event.kind
       else { continue }
       let earlier = found.count {
         $0.id.sentBy == event.cause && $0.id.recipient == event.node
@@ -46,7 +45,7 @@ extension Simulator {
       found.append(
         MessageUnderWay(
           id: MessageID(sentBy: event.cause, to: event.node, number: earlier + 1), sender: sender,
-          text: "\(message)", place: place,
+          text: machines.textOfMessage(in: Int(letter)), place: place,
           isCut: place != .waiting && network.isCut(from: sender, to: event.node),
           isInOrder: event.isConnected, slot: slot))
     }

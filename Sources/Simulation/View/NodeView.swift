@@ -56,27 +56,27 @@ public struct NodeView: Hashable, Sendable {
 extension Simulator {
   /// What the process of a node does.
   public func status(of node: NodeID) -> NodeView.Status {
-    guard nodes[node].machine != nil else { return .down }
+    guard nodes[node].process.isUp else { return .down }
     return nodes[node].process.isPaused ? .paused : .up
   }
 
   /// Whether a node claims to lead; nil asks whether any does.
   public func leads(_ node: NodeID?) -> Bool {
     nodes.keys.contains {
-      (node == nil || node == $0) && nodes[$0].machine?.isLeading ?? false
+      (node == nil || node == $0) && isLeading($0)
     }
   }
 
   /// What there is to see of a node.
   public func view(of node: NodeID) -> NodeView {
-    let (state, machine) = (nodes[node], nodes[node].machine)
+    let state = nodes[node]
     let timers = state.timers.pending.map { timer in
       NodeView.Timer(
-        name: Machine.Timer(rawValue: timer.rawTimer).flatMap { machine?.name(of: $0) } ?? "",
+        name: machines.name(ofTimer: timer.rawTimer, at: seat(of: node)),
         due: timer.deadline, setBy: timer.cause)
     }
     return NodeView(
-      node: node, status: status(of: node), isLeading: machine?.isLeading ?? false,
+      node: node, status: status(of: node), isLeading: isLeading(node),
       deaths: Int(state.process.life),
       monotonic: state.clocks.monotonic.reading(at: now), wall: state.clocks.wall.reading(at: now),
       drift: state.clocks.monotonic.drift, timers: timers.sorted { $0.due < $1.due },

@@ -19,7 +19,7 @@ extension Simulator {
   ///
   /// Empty while the node is down. It is found by reflection, which takes microseconds for each field.
   public func state(of node: NodeID) -> [StateField] {
-    nodes[node].machine.map(StateField.fields) ?? []
+    machine(of: node).map(StateField.fields) ?? []
   }
 }
 

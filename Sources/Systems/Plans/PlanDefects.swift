@@ -1,12 +1,12 @@
-public import ProtocolKit
+import ProtocolKit
 
 /// Known bugs of enactors, as switches.
-public struct PlanDefects: DefectSet {
+struct PlanDefects: DefectSet {
   /// One bit for each defect.
-  public let rawValue: UInt32
+  let rawValue: UInt32
 
   /// Creates a set of defects.
-  public init(rawValue: UInt32) {
+  init(rawValue: UInt32) {
     self.rawValue = rawValue
   }
 
@@ -14,10 +14,10 @@ public struct PlanDefects: DefectSet {
   /// cleaner does not look at what is active.
   ///
   /// Amazon's account of the DynamoDB outage in us-east-1, October 2025.
-  public static let staleApply = PlanDefects(rawValue: 1 << 0)
+  static let staleApply = PlanDefects(rawValue: 1 << 0)
 
   /// Every defect with the name that scenarios use.
-  public static let catalogue: [(slug: String, defect: PlanDefects)] = [
+  static let catalogue: [(slug: String, defect: PlanDefects)] = [
     ("stale-plan-apply", .staleApply)
   ]
 }

@@ -1,44 +1,44 @@
-public import ProtocolKit
+import ProtocolKit
 
 /// Known bugs of sagas, as switches; all off gives sagas as published.
-public struct SagaDefects: DefectSet {
+struct SagaDefects: DefectSet {
   /// One bit for each defect.
-  public let rawValue: UInt32
+  let rawValue: UInt32
 
   /// Creates a set of defects.
-  public init(rawValue: UInt32) {
+  init(rawValue: UInt32) {
     self.rawValue = rawValue
   }
 
   /// A step is asked for before the log says so on the disk: after a loss of power nobody compensates it.
-  public static let asksBeforeLogged = SagaDefects(rawValue: 1 << 0)
+  static let asksBeforeLogged = SagaDefects(rawValue: 1 << 0)
 
   /// A service forgets that it compensated a step that it never saw, and carries it out when it comes.
-  public static let noTombstone = SagaDefects(rawValue: 1 << 1)
+  static let noTombstone = SagaDefects(rawValue: 1 << 1)
 
   /// A service gives back what was never taken.
-  public static let compensatesNothing = SagaDefects(rawValue: 1 << 2)
+  static let compensatesNothing = SagaDefects(rawValue: 1 << 2)
 
   /// A step that is asked for again is carried out again.
-  public static let stepNotIdempotent = SagaDefects(rawValue: 1 << 3)
+  static let stepNotIdempotent = SagaDefects(rawValue: 1 << 3)
 
   /// A compensation that is asked for again is carried out again.
-  public static let compensationNotIdempotent = SagaDefects(rawValue: 1 << 4)
+  static let compensationNotIdempotent = SagaDefects(rawValue: 1 << 4)
 
   /// Compensations run in the order of the steps.
-  public static let compensatesForwards = SagaDefects(rawValue: 1 << 5)
+  static let compensatesForwards = SagaDefects(rawValue: 1 << 5)
 
   /// A step without an answer counts as not done, so it is not compensated.
-  public static let skipsUnanswered = SagaDefects(rawValue: 1 << 6)
+  static let skipsUnanswered = SagaDefects(rawValue: 1 << 6)
 
   /// An orchestrator gives up and compensates behind the pivot, too.
-  public static let ignoresPivot = SagaDefects(rawValue: 1 << 7)
+  static let ignoresPivot = SagaDefects(rawValue: 1 << 7)
 
   /// A compensation without an answer is given up like a step.
-  public static let givesUpCompensating = SagaDefects(rawValue: 1 << 8)
+  static let givesUpCompensating = SagaDefects(rawValue: 1 << 8)
 
   /// Every defect with the name that scenarios use, in the order of introduction.
-  public static let catalogue: [(slug: String, defect: SagaDefects)] = [
+  static let catalogue: [(slug: String, defect: SagaDefects)] = [
     ("saga-compensation-lost", .asksBeforeLogged),
     ("saga-step-after-compensation", .noTombstone),
     ("saga-compensates-nothing", .compensatesNothing),

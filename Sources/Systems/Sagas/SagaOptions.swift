@@ -1,11 +1,11 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 import SystemKit
 
 /// What a scenario can say about orchestrators and services.
-public struct SagaOptions: Hashable, ValidatedConfiguration {
+struct SagaOptions: Hashable, ValidatedConfiguration {
   /// Where a saga goes that an orchestrator finds unfinished when it comes back.
-  public enum Recovery: String, Hashable, Sendable, CaseIterable {
+  enum Recovery: String, Hashable, Sendable, CaseIterable {
     /// Back, unless its pivot was asked for: what was done is compensated.
     case backward
     /// Forward: the last step is asked for again.
@@ -13,7 +13,7 @@ public struct SagaOptions: Hashable, ValidatedConfiguration {
   }
 
   /// What others see of sagas that have not ended.
-  public enum Isolation: String, Hashable, Sendable, CaseIterable {
+  enum Isolation: String, Hashable, Sendable, CaseIterable {
     /// Everything.
     case none
     /// A mark on what may be given back: it is not shown, and whoever wants it waits.
@@ -21,24 +21,24 @@ public struct SagaOptions: Hashable, ValidatedConfiguration {
   }
 
   /// Where a saga goes after a crash of its orchestrator.
-  public var recovery = Recovery.backward
+  var recovery = Recovery.backward
   /// What others see of it before it has ended.
-  public var isolation = Isolation.semanticLocks
+  var isolation = Isolation.semanticLocks
   /// How often an orchestrator looks for orders without an answer, and repeats them.
-  public var timeout = Nanoseconds.milliseconds(20)
+  var timeout = Nanoseconds.milliseconds(20)
   /// After how many of those looks it gives up a step that can be given up.
-  public var patience = 5
+  var patience = 5
   /// How many seats a flight has.
-  public var seats: Int64 = 6
+  var seats: Int64 = 6
   /// How many rooms the hotel has for each night.
-  public var rooms: Int64 = 5
+  var rooms: Int64 = 5
   /// How much money a customer has.
-  public var balance: Int64 = 1_000_000
+  var balance: Int64 = 1_000_000
   /// Known bugs that are switched on.
-  public var defects: SagaDefects = []
+  var defects: SagaDefects = []
 
   /// Creates the usual options.
-  public init() {}
+  init() {}
 
   /// What there is of each stock of a service.
   func capacity(of kind: ServiceKind) -> Int64 {
@@ -50,7 +50,7 @@ public struct SagaOptions: Hashable, ValidatedConfiguration {
   }
 
   /// What makes no sense: a hotel that can always take whoever has a seat.
-  public var complaint: ConfigurationComplaint? {
+  var complaint: ConfigurationComplaint? {
     guard rooms > seats else { return nil }
     return ConfigurationComplaint(
       "rooms", "must not be above seats: the room is what decides about a trip",

@@ -11,8 +11,8 @@ func append(
 ) -> RaftCluster.Message {
   .append(
     AppendEntries(
-      term: Term(term), previousIndex: LogIndex(previous.index),
-      previousTerm: Term(previous.term),
-      entries: terms.map { LogEntry(term: Term($0), payload: .noop) },
+      term: RaftTerm(term), previousIndex: LogIndex(previous.index),
+      previousTerm: RaftTerm(previous.term),
+      entries: terms.map { RaftEntry(term: RaftTerm($0), payload: .noop) },
       commitIndex: LogIndex(commit), round: 1))
 }

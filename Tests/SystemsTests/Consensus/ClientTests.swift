@@ -68,7 +68,7 @@ struct ClientTests {
       var state = cluster[node].state
       let outcomes = [first, second, third].map { session in
         let command = KeyValueStore.Command.write(key: 9, value: 9)
-        let payload = LogEntry<KeyValueStore>.Payload.command(session, sequence: 9, command)
+        let payload = RaftEntry<KeyValueStore>.Payload.command(session, sequence: 9, command)
         return "\(state.apply(payload, at: LogIndex(99)))"
       }
       #expect(outcomes.map { $0.contains("written") } == [true, false, true], "\(node)")

@@ -32,23 +32,23 @@ struct Contradiction: Sendable, CustomStringConvertible {
       try observer.see(n2, term: 2, leads: true)
     },
     Contradiction("one-vote-per-term", "a server votes for two candidates") { observer in
-      try observer.send(.voteReply(term: Term(1), isGranted: true), from: n1, to: n2)
-      try observer.send(.voteReply(term: Term(1), isGranted: true), from: n1, to: n3)
+      try observer.send(.voteReply(term: RaftTerm(1), isGranted: true), from: n1, to: n2)
+      try observer.send(.voteReply(term: RaftTerm(1), isGranted: true), from: n1, to: n3)
     },
     Contradiction("one-vote-per-term", "a candidate votes for another one") { observer in
-      let request = RequestVote(term: Term(1), lastIndex: .zero, lastTerm: .zero)
+      let request = RequestVote(term: RaftTerm(1), lastIndex: .zero, lastTerm: .zero)
       try observer.send(.requestVote(request), from: n1, to: n2)
-      try observer.send(.voteReply(term: Term(1), isGranted: true), from: n1, to: n3)
+      try observer.send(.voteReply(term: RaftTerm(1), isGranted: true), from: n1, to: n3)
     },
     Contradiction("election-restriction", "a vote for a candidate with fewer entries") { observer in
       try observer.see(n2, term: 1, log: [1, 1])
-      let request = RequestVote(term: Term(2), lastIndex: LogIndex(1), lastTerm: Term(1))
+      let request = RequestVote(term: RaftTerm(2), lastIndex: LogIndex(1), lastTerm: RaftTerm(1))
       try observer.send(.requestVote(request), from: n1, to: n2)
       try observer.see(n2, term: 2, vote: n1, log: [1, 1])
     },
     Contradiction("election-restriction", "a vote for a longer log of an older term") { observer in
       try observer.see(n2, term: 2, log: [2])
-      let request = RequestVote(term: Term(3), lastIndex: LogIndex(2), lastTerm: Term(1))
+      let request = RequestVote(term: RaftTerm(3), lastIndex: LogIndex(2), lastTerm: RaftTerm(1))
       try observer.send(.requestVote(request), from: n1, to: n2)
       try observer.see(n2, term: 3, vote: n1, log: [2])
     },
@@ -69,9 +69,9 @@ struct Contradiction: Sendable, CustomStringConvertible {
       try observer.see(n1, log: [1], synced: 1, commit: 1, written: 7)
     },
     Contradiction("one-vote-per-term", "a restarted server votes again") { observer in
-      try observer.send(.voteReply(term: Term(1), isGranted: true), from: n1, to: n2)
+      try observer.send(.voteReply(term: RaftTerm(1), isGranted: true), from: n1, to: n2)
       observer.rules.observeCrash(of: n1, journalEnd: .start)
-      try observer.send(.voteReply(term: Term(1), isGranted: true), from: n1, to: n3)
+      try observer.send(.voteReply(term: RaftTerm(1), isGranted: true), from: n1, to: n3)
     },
   ]
 
@@ -145,7 +145,7 @@ struct Contradiction: Sendable, CustomStringConvertible {
       try observer.see(n1, term: 1)
     },
     Contradiction("monotone-term", "a restarted server forgets a term that it told") { observer in
-      try observer.send(.voteReply(term: Term(2), isGranted: false), from: n1, to: n2)
+      try observer.send(.voteReply(term: RaftTerm(2), isGranted: false), from: n1, to: n2)
       observer.rules.observeCrash(of: n1, journalEnd: .start)
       try observer.see(n1, term: 1)
     },

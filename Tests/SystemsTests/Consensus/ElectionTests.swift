@@ -14,13 +14,13 @@ struct ElectionTests {
     #expect(!cluster[n1].role.isLeader)
     try cluster.vote(n3, for: n1)
     #expect(cluster[n1].role.isLeader)
-    #expect(cluster[n1].term == Term(1))
+    #expect(cluster[n1].term == RaftTerm(1))
   }
 
   @Test func `a candidate's own vote counts only when it is on the disk`() throws {
     var cluster = try RaftCluster()
     try cluster.fire(.election, at: n1)
-    try cluster.hand(.voteReply(term: Term(1), isGranted: true), from: n2, to: n1)
+    try cluster.hand(.voteReply(term: RaftTerm(1), isGranted: true), from: n2, to: n1)
     #expect(!cluster[n1].role.isLeader)
     try cluster.sync(n1)
     #expect(cluster[n1].role.isLeader)
@@ -29,7 +29,7 @@ struct ElectionTests {
   @Test func `the same vote twice counts once`() throws {
     var cluster = try RaftCluster(servers: 5)
     try cluster.elect(n1, by: n2)
-    try cluster.hand(.voteReply(term: Term(1), isGranted: true), from: n2, to: n1)
+    try cluster.hand(.voteReply(term: RaftTerm(1), isGranted: true), from: n2, to: n1)
     #expect(!cluster[n1].role.isLeader)
   }
 
@@ -75,7 +75,7 @@ struct ElectionTests {
     #expect(cluster.members.allSatisfy { !cluster[$0].role.isLeader })
     try cluster.elect(n1, by: n2, n3)
     #expect(cluster[n1].role.isLeader)
-    #expect(cluster[n1].term == Term(2))
+    #expect(cluster[n1].term == RaftTerm(2))
   }
 
   @Test(arguments: [
@@ -89,7 +89,7 @@ struct ElectionTests {
     var cluster = try RaftCluster()
     try cluster.hand(append(2, after: (0, 0), terms: [1, 2]), from: n1, to: n2)
     let request = RequestVote(
-      term: Term(4), lastIndex: LogIndex(last.index), lastTerm: Term(last.term))
+      term: RaftTerm(4), lastIndex: LogIndex(last.index), lastTerm: RaftTerm(last.term))
     try cluster.hand(.requestVote(request), from: n3, to: n2)
     #expect((cluster[n2].votedFor == n3) == last.isGranted)
   }
@@ -97,9 +97,9 @@ struct ElectionTests {
   @Test func `a leader that hears of a later term follows`() throws {
     var cluster = try RaftCluster()
     try cluster.elect(n1, by: n2)
-    try cluster.hand(.voteReply(term: Term(7), isGranted: false), from: n3, to: n1)
+    try cluster.hand(.voteReply(term: RaftTerm(7), isGranted: false), from: n3, to: n1)
     #expect(!cluster[n1].role.isLeader)
-    #expect(cluster[n1].term == Term(7))
+    #expect(cluster[n1].term == RaftTerm(7))
     #expect(cluster.timers(of: n1) == [.election])
   }
 

@@ -31,11 +31,11 @@ struct InvariantTests {
     try observer.see(n2, term: 1, leads: true, log: [1], synced: 1, commit: 1)
     observer.rules.observeCrash(of: n2, journalEnd: JournalPosition(1))
     try observer.see(n2, log: [1])
-    try observer.send(.voteReply(term: Term(5), isGranted: true), from: n1, to: n3)
-    try observer.send(.voteReply(term: Term(5), isGranted: true), from: n1, to: n3)
-    try observer.send(.voteReply(term: Term(5), isGranted: false), from: n1, to: n2)
+    try observer.send(.voteReply(term: RaftTerm(5), isGranted: true), from: n1, to: n3)
+    try observer.send(.voteReply(term: RaftTerm(5), isGranted: true), from: n1, to: n3)
+    try observer.send(.voteReply(term: RaftTerm(5), isGranted: false), from: n1, to: n2)
     // A vote that a restart finds again may be older than the log that has grown since.
-    let request = RequestVote(term: Term(7), lastIndex: .zero, lastTerm: .zero)
+    let request = RequestVote(term: RaftTerm(7), lastIndex: .zero, lastTerm: .zero)
     try observer.send(.requestVote(request), from: n1, to: n3)
     observer.rules.observeCrash(of: n3, journalEnd: .start)
     try observer.see(n3, term: 7, vote: n1, log: [1, 1])
@@ -56,11 +56,11 @@ struct Observer {
   ) throws {
     var server = try Raft<KeyValueStore>(
       id: node, configuration: RaftConfiguration(members: .first(3)), recovery: .firstStart)
-    server.term = Term(term)
+    server.term = RaftTerm(term)
     server.votedFor = vote
     for (offset, term) in terms.enumerated() {
       server.log.append(
-        LogEntry(term: Term(term), payload: .noop), at: JournalPosition(UInt64(offset) + 1))
+        RaftEntry(term: RaftTerm(term), payload: .noop), at: JournalPosition(UInt64(offset) + 1))
     }
     if leads {
       var progress = Leadership.Progress(nextIndex: .zero, resendIndex: .zero)

@@ -83,7 +83,7 @@ struct PersistenceTests {
     cluster.losePower(n2)
     try cluster.restart(n2)
     #expect(cluster.terms(of: n2) == [1])
-    #expect(cluster[n2].term == Term(1))
+    #expect(cluster[n2].term == RaftTerm(1))
     #expect(cluster[n2].votedFor == n1)
   }
 

@@ -10,12 +10,12 @@ import TestKit
 struct PlainRules {
   /// An entry; in these schedules no two commands have the same number.
   private struct Entry: Hashable {
-    let term: Term
+    let term: RaftTerm
     let command: UInt64?
   }
 
   /// Everyone who was ever seen to lead each term.
-  private var leaders: [Term: Set<NodeID>] = [:]
+  private var leaders: [RaftTerm: Set<NodeID>] = [:]
   /// Everything that anyone was ever seen to have applied at each index.
   private var applied: [Int: Set<Entry>] = [:]
 
@@ -48,7 +48,7 @@ struct PlainRules {
     return left[...last] == right[...last]
   }
 
-  private func entry(_ entry: LogEntry<KeyValueStore>) -> Entry {
+  private func entry(_ entry: RaftEntry<KeyValueStore>) -> Entry {
     guard case .command(_, let sequence, _) = entry.payload else {
       return Entry(term: entry.term, command: nil)
     }

@@ -40,7 +40,7 @@ struct ReadTests {
     for _ in 1...9 { try cluster.fire(.heartbeat, at: n1) }
     let old = cluster.take { $0.recipient == n2 }.map(\.message)
     cluster.dropAll()
-    try cluster.hand(.voteReply(term: Term(2), isGranted: false), from: n3, to: n1)
+    try cluster.hand(.voteReply(term: RaftTerm(2), isGranted: false), from: n3, to: n1)
     try cluster.elect(n1, by: n2)
     try cluster.settle([n1, n2])
     try cluster.deliver(from: n1, to: n3)
@@ -58,7 +58,8 @@ struct ReadTests {
     let read = try cluster.read(at: n1)
     // The follower confirms the leadership in an answer that holds no entries.
     try cluster.hand(
-      .appendReply(AppendReply(term: Term(1), round: 2, outcome: .matched(.zero))), from: n2, to: n1
+      .appendReply(AppendReply(term: RaftTerm(1), round: 2, outcome: .matched(.zero))), from: n2,
+      to: n1
     )
     #expect(cluster.answer(to: read) == nil)
     try cluster.settle()

@@ -11,10 +11,10 @@ struct RecordTests {
   typealias Record = RaftRecord<KeyValueStore>
 
   static let records: [Record] = [
-    .hardState(Term(0), vote: nil), .hardState(Term(300), vote: n1),
-    .hardState(Term(UInt64.max), vote: NodeID(30)),
-    .entry(LogIndex(1), LogEntry(term: Term(1), payload: .noop)),
-    .entry(LogIndex(1), LogEntry(term: Term(200), payload: .openSession)),
+    .hardState(RaftTerm(0), vote: nil), .hardState(RaftTerm(300), vote: n1),
+    .hardState(RaftTerm(UInt64.max), vote: NodeID(30)),
+    .entry(LogIndex(1), RaftEntry(term: RaftTerm(1), payload: .noop)),
+    .entry(LogIndex(1), RaftEntry(term: RaftTerm(200), payload: .openSession)),
     command(.write(key: 3, value: -1)),
     command(.compareAndSet(key: .max, expected: nil, new: .min)),
     command(.compareAndSet(key: 0, expected: .max, new: 0)),
@@ -59,7 +59,7 @@ struct RecordTests {
     var writer = ByteWriter()
     writer.write(byte: 2)
     writer.write(index)
-    LogEntry<KeyValueStore>(term: Term(1), payload: .noop).encode(into: &writer)
+    RaftEntry<KeyValueStore>(term: RaftTerm(1), payload: .noop).encode(into: &writer)
     #expect(throws: RecoveryFailure.self) { try recover([writer.bytes]) }
   }
 
@@ -75,7 +75,7 @@ struct RecordTests {
   private static func command(_ command: KeyValueStore.Command) -> Record {
     .entry(
       LogIndex(1),
-      LogEntry(term: Term(5), payload: .command(SessionID(900), sequence: 1 << 40, command)))
+      RaftEntry(term: RaftTerm(5), payload: .command(SessionID(900), sequence: 1 << 40, command)))
   }
 
   private func bytes(of record: Record) -> [UInt8] {

@@ -175,7 +175,7 @@ extension ScriptedCluster where Machine == LockServer {
   mutating func leadAgain(at time: Nanoseconds) throws {
     now = time
     let append = AppendEntries<LockService>(
-      term: Term(5), previousIndex: .zero, previousTerm: .zero, entries: [], commitIndex: .zero,
+      term: RaftTerm(5), previousIndex: .zero, previousTerm: .zero, entries: [], commitIndex: .zero,
       round: 1)
     try receive(.raft(.append(append)), from: n2)
     try lead()

@@ -75,15 +75,15 @@ private struct DrivenWorker {
   ) {
     var effects = Effects<RedlockMessage>(isNarrated: false)
     effects.begin(
-      Effects.Circumstances(
+      Circumstances(
         node: NodeID(0), now: LocalTime(nanoseconds: 0), wallClock: LocalTime(nanoseconds: 0),
         journalEnd: .start, choiceCount: 0, operationCount: operations,
         randomness: Randomness(seed: 1)))
     action(&machine, &effects)
-    for request in effects.timerRequests {
+    for request in effects.requests.timers {
       if request.delay == nil { timers.remove(request.timer) } else { timers.insert(request.timer) }
     }
-    for event in effects.clientEvents {
+    for event in effects.requests.clientEvents {
       if case .invoke = event { operations += 1 } else { ends += 1 }
     }
   }

@@ -17,7 +17,7 @@ extension Participant {
   /// What the transactions have locked that are at work or in doubt.
   var locked: [(transaction: TransactionID, work: Work)] {
     let inDoubt = log.state.inDoubt.values.map { ($0.transaction, $0.locked) }
-    return inDoubt + active.filter(\.value.isWorking).map { ($0.key, $0.value.work) }
+    return inDoubt + active.filter { $0.value.isWorking }.map { ($0.key, $0.value.work) }
   }
 
   /// Gives locks to whoever waits and can have them now, oldest first.

@@ -38,19 +38,19 @@ extension Shared {
     _ step: (inout Machine, inout Effects<Message>) throws(InvariantViolation) -> Void
   ) throws(InvariantViolation) {
     guard var acting = machine.take() else { return }
-    effects.lend(to: &requests)
-    requests.begin(
-      Effects<Message>.Circumstances(
+    effects.lend(to: &machineSink)
+    machineSink.begin(
+      Circumstances(
         node: id, now: effects.now, wallClock: effects.wallClock, journalEnd: written,
         choiceCount: 0, operationCount: 0, randomness: Randomness(seed: 0)))
-    try step(&acting, &requests)
+    try step(&acting, &machineSink)
     machine = acting
-    written = requests.journalEnd
-    for place in requests.outboxPlaces {
-      let (message, recipient) = requests.takeMessage(at: place)
+    written = machineSink.journalEnd
+    for place in machineSink.outboxPlaces {
+      let (message, recipient) = machineSink.takeMessage(at: place)
       for node in nodes(of: recipient) { effects.send(message, to: node) }
     }
-    for request in requests.timerRequests {
+    for request in machineSink.requests.timers {
       let timer = Timer.own(TransactionTimer(rawValue: request.timer))
       if let delay = request.delay {
         effects.setTimer(timer, after: delay)
@@ -58,11 +58,11 @@ extension Shared {
         effects.cancelTimer(timer)
       }
     }
-    for deed in requests.observations { effects.observe(deed) }
-    for mark in requests.marks { effects.mark(mark) }
-    for note in requests.notes { effects.note(note) }
-    propose(requests.journalRequests, &effects)
-    requests.removeAll()
+    for deed in machineSink.observations { effects.observe(deed) }
+    for mark in machineSink.requests.marks { effects.mark(mark) }
+    for note in machineSink.requests.notes { effects.note(note) }
+    propose(machineSink.requests.journal, &effects)
+    machineSink.removeAll()
   }
 
   /// Where to send what a participant shall hear: to all of its group until one has answered.

@@ -20,9 +20,9 @@ struct Shared<Machine: Shareable>: StateMachine {
   var sink = Effects<RaftMessage<Journal>>(isNarrated: false)
   /// The machine, while this node leads and has applied all that was written before.
   var machine: Machine?
-  var requests = Effects<Message>(isNarrated: false)
+  var machineSink = Effects<Message>(isNarrated: false)
   /// The term in which it leads.
-  var term = Term.zero
+  var term = RaftTerm.zero
   /// How much of the journal the machine knows to be certain.
   var synced = LogIndex.zero
   /// The end of the journal as the machine has written it.

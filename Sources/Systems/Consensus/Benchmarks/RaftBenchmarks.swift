@@ -1,8 +1,6 @@
 import Exploration
-import Scenarios
 import Simulation
 public import SystemKit
-import Text
 
 /// Raft with everything on, which is what speed matters for.
 public enum RaftBenchmarks {
@@ -13,15 +11,13 @@ public enum RaftBenchmarks {
       summary: "3 Raft servers, 4 clients, faults, all invariants, histories recorded and checked",
       bar: .ofReference(0.04)
     ) {
-      (UInt64(1)...40).reduce(0) { $0 + raft.run(seed: $1, recording: .none).outcome.events }
+      raft.events(inSeeds: 40)
     },
     Benchmark(
       "raft-sectors", summary: "the same worlds on disks of sectors",
       bar: .besides(benchmark: "raft-swarm", atMost: 2, without: "with records")
     ) {
-      (UInt64(1)...40).reduce(0) {
-        $0 + raftOnSectors.run(seed: $1, recording: .none).outcome.events
-      }
+      raftOnSectors.events(inSeeds: 40)
     },
     Benchmark("without-snapshots", summary: "the same worlds, events only", bar: .none) {
       (UInt64(1)...40).reduce(0) { $0 + events(of: $1, snapshotEvery: .max) }
@@ -34,14 +30,8 @@ public enum RaftBenchmarks {
     },
   ]
 
-  private static let raft = experiment(BenchmarkScenario.text)
-  private static let raftOnSectors = experiment(BenchmarkScenario.onSectors)
-
-  private static func experiment(_ text: String) -> SimulationExperiment<RaftMachine> {
-    Scenario.benchmark(text) { (scenario) throws(ScenarioError) in
-      try RaftMachine.setup(scenario, defects: [])
-    }
-  }
+  private static let raft = System.raft.benchmarkWorlds(BenchmarkScenario.text)
+  private static let raftOnSectors = System.raft.benchmarkWorlds(BenchmarkScenario.onSectors)
 
   private static func events(of seed: UInt64, snapshotEvery interval: UInt64) -> UInt64 {
     var world = raft.world(seed: seed, recording: .none)

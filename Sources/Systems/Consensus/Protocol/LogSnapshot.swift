@@ -6,7 +6,7 @@ public struct LogSnapshot<Application: ReplicatedApplication>: Sendable {
   /// The last entry that it stands for.
   public let index: LogIndex
   /// The term of that entry.
-  public let term: Term
+  public let term: RaftTerm
   /// Commands that make the same state as all entries up to there.
   public let summary: [Application.Command]
 }
@@ -14,7 +14,7 @@ public struct LogSnapshot<Application: ReplicatedApplication>: Sendable {
 /// A leader's snapshot for one follower (InstallSnapshot in the paper), whole in one message.
 public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
   /// The leader's term.
-  public let term: Term
+  public let term: RaftTerm
   /// What the follower lacks.
   public let snapshot: LogSnapshot<Application>
   /// The leader's latest round of asking whether it still leads.
@@ -32,7 +32,7 @@ extension LogSnapshot: BinaryCodable, Visitable {
   /// Reads a snapshot.
   public init(from reader: inout ByteReader) throws(DecodingFailure) {
     index = try LogIndex(from: &reader)
-    term = try Term(from: &reader)
+    term = try RaftTerm(from: &reader)
     summary = try reader.readList()
   }
 }

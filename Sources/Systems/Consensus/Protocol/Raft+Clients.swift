@@ -29,16 +29,16 @@ extension Raft {
   public mutating func propose(_ command: Application.Command, _ effects: inout Effects<Message>) {
     guard role.isLeader else { return }
     append(
-      LogEntry(term: term, payload: .command(.none, sequence: 0, command)), &effects)
+      RaftEntry(term: term, payload: .command(.none, sequence: 0, command)), &effects)
     replicate(&effects)
     finishStep(&effects)
   }
 
   private mutating func propose(
-    _ payload: LogEntry<Application>.Payload, for client: NodeID, _ request: RequestID,
+    _ payload: RaftEntry<Application>.Payload, for client: NodeID, _ request: RequestID,
     _ effects: inout Effects<Message>
   ) {
-    let entry = LogEntry(term: term, payload: payload)
+    let entry = RaftEntry(term: term, payload: payload)
     append(entry, &effects)
     effects.note("\(id) appends entry \(log.lastIndex) in term \(term): \(entry)")
     role.leadership?.waiting[log.lastIndex] = Leadership.WaitingClient(
@@ -73,7 +73,7 @@ extension Raft {
 
   /// What an entry has done to the application, in words.
   private func telling(
-    of entry: LogEntry<Application>, to earlier: Application,
+    of entry: RaftEntry<Application>, to earlier: Application,
     outcome: SessionedApplication<Application>.Outcome
   ) -> Sentence? {
     guard case .command(_, _, let command) = entry.payload, case .response(let response) = outcome

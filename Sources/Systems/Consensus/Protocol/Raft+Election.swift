@@ -44,7 +44,7 @@ extension Raft {
 
   /// Counts a vote, and leads once a majority has granted theirs.
   mutating func receiveVote(
-    term voteTerm: Term, isGranted: Bool, from voter: NodeID, _ effects: inout Effects<Message>
+    term voteTerm: RaftTerm, isGranted: Bool, from voter: NodeID, _ effects: inout Effects<Message>
   ) {
     stepDownIfBehind(voteTerm, &effects)
     let isCurrent = voteTerm == term || configuration.defects.contains(.staleVoteReply)
@@ -76,12 +76,12 @@ extension Raft {
     effects.note("\(id) leads term \(term)")
     effects.cancelTimer(Timer.election)
     // A leader cannot commit entries of earlier terms by counting, so it begins with one of its own.
-    append(LogEntry(term: term, payload: .noop), &effects)
+    append(RaftEntry(term: term, payload: .noop), &effects)
     sendHeartbeats(&effects)
   }
 
   /// Follows when someone is in a later term.
-  mutating func stepDownIfBehind(_ other: Term, _ effects: inout Effects<Message>) {
+  mutating func stepDownIfBehind(_ other: RaftTerm, _ effects: inout Effects<Message>) {
     guard other > term else { return }
     let wasLeader = role.isLeader
     if wasLeader { abandonLeadership(&effects) }
@@ -90,7 +90,7 @@ extension Raft {
     if wasLeader { resetElectionTimer(&effects) }
   }
 
-  private mutating func enter(_ newTerm: Term, votingFor candidate: NodeID?) {
+  private mutating func enter(_ newTerm: RaftTerm, votingFor candidate: NodeID?) {
     term = newTerm
     votedFor = candidate
     isHardStateDirty = true

@@ -12,7 +12,7 @@ extension Raft {
   }
 
   /// Writes an entry to the journal and adds it to the log.
-  mutating func append(_ entry: LogEntry<Application>, _ effects: inout Effects<Message>) {
+  mutating func append(_ entry: RaftEntry<Application>, _ effects: inout Effects<Message>) {
     // The term must not come behind the first entry of that term in the journal.
     writeHardState(&effects)
     let position = write(.entry(log.lastIndex.next, entry), &effects)

@@ -30,11 +30,10 @@ extension Raft {
   /// Finds the latest round in which a majority agreed that we lead.
   mutating func confirmRound(_ effects: inout Effects<Message>) {
     guard !pendingReads.isEmpty, let leadership = role.leadership else { return }
-    var rounds = ContiguousArray(
-      configuration.members.nodes.map {
-        $0 == id ? leadership.round : leadership.followers[$0].round
-      })
-    let confirmed = configuration.quorums.reached(&rounds)
+    let rounds = configuration.members.nodes.map {
+      $0 == id ? leadership.round : leadership.followers[$0].round
+    }
+    let confirmed = configuration.quorums.reached(rounds)
     role.leadership?.confirmedRound = max(leadership.confirmedRound, confirmed)
     answerReads(&effects)
     let isNextRoundWanted = pendingReads.contains { $0.round > leadership.round }

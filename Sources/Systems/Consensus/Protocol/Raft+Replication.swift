@@ -175,9 +175,10 @@ extension Raft {
   /// Entries of earlier terms are committed along with it, never by counting alone (figure 8).
   mutating func advanceCommit(_ effects: inout Effects<Message>) {
     guard log.lastIndex > commitIndex, let followers = role.leadership?.followers else { return }
-    var copies = ContiguousArray(
-      configuration.members.nodes.map { $0 == id ? durableIndex : followers[$0].matchIndex })
-    let agreed = configuration.quorums.reached(&copies)
+    let copies = configuration.members.nodes.map {
+      $0 == id ? durableIndex : followers[$0].matchIndex
+    }
+    let agreed = configuration.quorums.reached(copies)
     let isOfOurTerm =
       log.term(at: agreed) == term || configuration.defects.contains(.commitPriorTerm)
     guard agreed > commitIndex, isOfOurTerm else { return }

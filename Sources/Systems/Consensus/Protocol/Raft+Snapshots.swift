@@ -27,7 +27,7 @@ extension Raft {
 
   /// Takes up a snapshot and the entries behind it, which one journal record holds.
   mutating func begin(
-    behind snapshot: LogSnapshot<Application>, with rest: [LogEntry<Application>],
+    behind snapshot: LogSnapshot<Application>, with rest: [RaftEntry<Application>],
     at position: JournalPosition
   ) {
     log = RaftLog(behind: snapshot)

@@ -39,13 +39,13 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   let peers: [NodeID]
 
   /// The latest term this server has seen.
-  public internal(set) var term = Term.zero
+  public internal(set) var term = RaftTerm.zero
   /// The candidate this server voted for in that term.
   public internal(set) var votedFor: NodeID?
   /// The replicated log as this server has it.
   public internal(set) var log = RaftLog<Application>()
   /// Follower, candidate or leader.
-  public internal(set) var role = Role.follower(leader: nil)
+  public internal(set) var role = RaftRole.follower(leader: nil)
   /// The last entry known to be committed.
   public internal(set) var commitIndex = LogIndex.zero
   /// The last entry that was applied.

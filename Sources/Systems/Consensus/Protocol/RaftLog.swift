@@ -2,7 +2,7 @@ public import Determinism
 public import ProtocolKit
 
 /// One entry of the replicated log.
-public struct LogEntry<Application: ReplicatedApplication>: Sendable {
+public struct RaftEntry<Application: ReplicatedApplication>: Sendable {
   /// What an entry asks for.
   public enum Payload: Sendable {
     /// Nothing: a new leader's first entry, which lets it commit those of earlier terms.
@@ -14,7 +14,7 @@ public struct LogEntry<Application: ReplicatedApplication>: Sendable {
   }
 
   /// The term in which a leader created the entry.
-  public let term: Term
+  public let term: RaftTerm
   /// What it asks for.
   public let payload: Payload
 }
@@ -22,7 +22,7 @@ public struct LogEntry<Application: ReplicatedApplication>: Sendable {
 /// A server's copy of the replicated log, with the journal record that holds each entry.
 public struct RaftLog<Application: ReplicatedApplication>: Sendable {
   private struct Slot: Sendable {
-    let entry: LogEntry<Application>
+    let entry: RaftEntry<Application>
     let position: JournalPosition
   }
 
@@ -45,17 +45,17 @@ public struct RaftLog<Application: ReplicatedApplication>: Sendable {
   public var lastIndex: LogIndex { start.advanced(by: slots.count) }
 
   /// The term of the last entry; zero when there is none.
-  public var lastTerm: Term { term(at: lastIndex) ?? .zero }
+  public var lastTerm: RaftTerm { term(at: lastIndex) ?? .zero }
 
   /// The entry at an index behind the snapshot and up to the last; others trap.
-  public subscript(index: LogIndex) -> LogEntry<Application> { slots[place(of: index)].entry }
+  public subscript(index: LogIndex) -> RaftEntry<Application> { slots[place(of: index)].entry }
 
   @inline(__always)
   private func place(of index: LogIndex) -> Int { index.number - start.number - 1 }
 
   /// The term of the entry at an index: zero at index zero, nil behind the last entry or where it is gone.
   @inline(__always)
-  public func term(at index: LogIndex) -> Term? {
+  public func term(at index: LogIndex) -> RaftTerm? {
     guard index > start else { return index == start ? snapshot?.term ?? .zero : nil }
     return index <= lastIndex ? slots[place(of: index)].entry.term : nil
   }
@@ -67,7 +67,7 @@ public struct RaftLog<Application: ReplicatedApplication>: Sendable {
   }
 
   /// Adds an entry that was written to a journal record.
-  mutating func append(_ entry: LogEntry<Application>, at position: JournalPosition) {
+  mutating func append(_ entry: RaftEntry<Application>, at position: JournalPosition) {
     slots.append(Slot(entry: entry, position: position))
   }
 
@@ -77,7 +77,7 @@ public struct RaftLog<Application: ReplicatedApplication>: Sendable {
   }
 
   /// At most `count` entries from an index on.
-  func entries(from index: LogIndex, atMost count: Int) -> [LogEntry<Application>] {
+  func entries(from index: LogIndex, atMost count: Int) -> [RaftEntry<Application>] {
     let first = place(of: index)
     let end = min(slots.count, first + count)
     guard first < end else { return [] }
@@ -94,14 +94,14 @@ public struct RaftLog<Application: ReplicatedApplication>: Sendable {
   }
 
   /// The last index at or below a bound whose entry has this term, or nil.
-  func lastIndex(of wanted: Term, atMost bound: LogIndex) -> LogIndex? {
+  func lastIndex(of wanted: RaftTerm, atMost bound: LogIndex) -> LogIndex? {
     var index = min(bound, lastIndex)
     while index > .zero, let term = term(at: index), term > wanted { index = index.previous }
     return index > .zero && term(at: index) == wanted ? index : nil
   }
 }
 
-extension LogEntry: Visitable, CustomStringConvertible {
+extension RaftEntry: Visitable, CustomStringConvertible {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term)

@@ -6,7 +6,7 @@ public enum RaftMessage<Application: ReplicatedApplication>: Sendable {
   /// A candidate asks for a vote.
   case requestVote(RequestVote)
   /// A server grants or refuses its vote.
-  case voteReply(term: Term, isGranted: Bool)
+  case voteReply(term: RaftTerm, isGranted: Bool)
   /// A leader replicates entries, and tells that it leads.
   case append(AppendEntries<Application>)
   /// A follower accepts or refuses entries.
@@ -22,23 +22,23 @@ public enum RaftMessage<Application: ReplicatedApplication>: Sendable {
 /// A candidate's request for a vote (RequestVote in the paper).
 public struct RequestVote: Hashable, Sendable {
   /// The candidate's term.
-  public let term: Term
+  public let term: RaftTerm
   /// The index of the candidate's last entry.
   public let lastIndex: LogIndex
   /// The term of the candidate's last entry.
-  public let lastTerm: Term
+  public let lastTerm: RaftTerm
 }
 
 /// A leader's entries for one follower (AppendEntries in the paper); a heartbeat has none.
 public struct AppendEntries<Application: ReplicatedApplication>: Sendable {
   /// The leader's term.
-  public let term: Term
+  public let term: RaftTerm
   /// The index before the first entry.
   public let previousIndex: LogIndex
   /// The term of the entry there.
-  public let previousTerm: Term
+  public let previousTerm: RaftTerm
   /// The entries, in order.
-  public let entries: [LogEntry<Application>]
+  public let entries: [RaftEntry<Application>]
   /// The leader's commit index.
   public let commitIndex: LogIndex
   /// The leader's latest round of asking whether it still leads.
@@ -55,11 +55,11 @@ public struct AppendReply: Hashable, Sendable {
     ///
     /// `term` is the follower's term there, `first` the first index at which it has that term, or
     /// the end of its log.
-    case conflict(at: LogIndex, term: Term?, first: LogIndex)
+    case conflict(at: LogIndex, term: RaftTerm?, first: LogIndex)
   }
 
   /// The follower's term.
-  public let term: Term
+  public let term: RaftTerm
   /// The round that the leader gave, if it leads the follower's term, and otherwise zero.
   public let round: UInt64
   /// What became of the entries.

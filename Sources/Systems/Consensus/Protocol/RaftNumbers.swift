@@ -1,7 +1,7 @@
 public import Determinism
 
 /// A period with at most one leader; terms are numbered in order and act as a logical clock.
-public struct Term: WrappedNumber {
+public struct RaftTerm: WrappedNumber {
   /// The number; zero before the first election.
   public let number: UInt64
 
@@ -11,10 +11,10 @@ public struct Term: WrappedNumber {
   }
 
   /// The time before the first election.
-  public static let zero = Term(0)
+  public static let zero = RaftTerm(0)
 
   /// The term after this one.
-  public var next: Term { Term(number + 1) }
+  public var next: RaftTerm { RaftTerm(number + 1) }
 }
 
 /// The place of an entry in the replicated log, counted from one; zero is before the first entry.
@@ -43,7 +43,7 @@ public struct LogIndex: Hashable, Comparable, Sendable {
   public static func < (left: LogIndex, right: LogIndex) -> Bool { left.number < right.number }
 }
 
-extension Term: CustomStringConvertible {
+extension RaftTerm: CustomStringConvertible {
   /// The number.
   public var description: String { String(number) }
 }
@@ -60,7 +60,7 @@ extension LogIndex: Visitable {
   }
 }
 
-extension Term: SentenceSubject {
+extension RaftTerm: SentenceSubject {
   /// The term.
   public var subject: Subject { Subject("term", self) }
 }

@@ -1,17 +1,18 @@
 public import Determinism
-import ProtocolKit
+public import ProtocolKit
 
 /// What a server writes to its journal.
-enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visitable {
+public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visitable {
   /// The current term, and the candidate voted for in it.
-  case hardState(Term, vote: NodeID?)
+  case hardState(RaftTerm, vote: NodeID?)
   /// An entry at an index; it replaces whatever was written at this index or behind it.
-  case entry(LogIndex, LogEntry<Application>)
+  case entry(LogIndex, RaftEntry<Application>)
   /// What replaces all entries up to one, and those behind it: one record, as a loss of power may spare the first
   /// of several.
-  case snapshot(LogSnapshot<Application>, rest: [LogEntry<Application>])
+  case snapshot(LogSnapshot<Application>, rest: [RaftEntry<Application>])
 
-  func visitFields(_ visitor: inout some FieldVisitor) {
+  /// Shows every field.
+  public func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .hardState(let term, let vote):
       visitor.visit(case: 1)
@@ -28,13 +29,14 @@ enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visitable {
     }
   }
 
-  init(from reader: inout ByteReader) throws(DecodingFailure) {
+  /// Reads a record.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
     switch try reader.readByte() {
     case 1:
       self = .hardState(
-        try Term(from: &reader), vote: try reader.readOptional(NodeID.self))
+        try RaftTerm(from: &reader), vote: try reader.readOptional(NodeID.self))
     case 2:
-      self = .entry(try LogIndex(from: &reader), try LogEntry(from: &reader))
+      self = .entry(try LogIndex(from: &reader), try RaftEntry(from: &reader))
     case 3: self = .snapshot(try LogSnapshot(from: &reader), rest: try reader.readList())
     default:
       throw reader.failure("a Raft journal record")
@@ -52,10 +54,10 @@ extension LogIndex: BinaryCodable {
   }
 }
 
-extension LogEntry: BinaryCodable {
+extension RaftEntry: BinaryCodable {
   /// Reads an entry.
   public init(from reader: inout ByteReader) throws(DecodingFailure) {
-    term = try Term(from: &reader)
+    term = try RaftTerm(from: &reader)
     switch try reader.readByte() {
     case 1: payload = .noop
     case 2: payload = .openSession

@@ -1,5 +1,5 @@
-import Determinism
-import ProtocolKit
+public import Determinism
+public import ProtocolKit
 
 /// What the releases of this server differ in; they share a cluster during a rolling upgrade.
 ///
@@ -19,7 +19,9 @@ enum RaftRelease {
 }
 
 /// A journal record with the number of its format; the first format goes without.
-struct VersionedRaftRecord<Application: ReplicatedApplication>: BinaryCodable {
+///
+/// Public because the conformances of other types are not specialised in other modules (decision 0006).
+public struct VersionedRaftRecord<Application: ReplicatedApplication>: BinaryCodable {
   /// No record of the first format begins with a byte from here on.
   private static var marker: UInt8 { 0x80 }
 
@@ -33,12 +35,14 @@ struct VersionedRaftRecord<Application: ReplicatedApplication>: BinaryCodable {
     self.record = record
   }
 
-  func encode(into writer: inout ByteWriter) {
+  /// Writes the record behind the number of its format.
+  public func encode(into writer: inout ByteWriter) {
     if version > RaftRelease.first { writer.write(byte: Self.marker + UInt8(version)) }
     record.encode(into: &writer)
   }
 
-  init(from reader: inout ByteReader) throws(DecodingFailure) {
+  /// Reads a record of any known format.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
     var ahead = reader
     let byte = try ahead.readByte()
     guard byte >= Self.marker else {

@@ -2,7 +2,7 @@ import Determinism
 public import ProtocolKit
 
 /// What a server is at the moment, with exactly what it needs to know for that.
-public enum Role: Sendable {
+public enum RaftRole: Sendable {
   /// Follows a leader, if it knows one.
   case follower(leader: NodeID?)
   /// Asks for votes.

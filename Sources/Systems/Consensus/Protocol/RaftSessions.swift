@@ -43,7 +43,7 @@ struct SessionedApplication<Application: ReplicatedApplication>: Sendable {
 
   /// Applies the entry at an index; must be called once for each index, in order.
   mutating func apply(
-    _ payload: LogEntry<Application>.Payload, at index: LogIndex
+    _ payload: RaftEntry<Application>.Payload, at index: LogIndex
   ) -> Outcome {
     switch payload {
     case .noop: return .nothing

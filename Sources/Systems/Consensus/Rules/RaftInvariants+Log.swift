@@ -114,7 +114,7 @@ extension RaftInvariants {
   }
 
   /// Whether a server still has to have what it told the leader of a term.
-  private func isHeld(to term: Term, _ node: NodeID) -> Bool {
+  private func isHeld(to term: RaftTerm, _ node: NodeID) -> Bool {
     ghosts[node].isUp && !ghosts[node].isStranger
       && max(ghosts[node].term, ghosts[node].toldTerm) <= term
   }
@@ -228,7 +228,7 @@ extension RaftInvariants {
   }
 
   private func leaderCompletenessViolation(
-    _ node: NodeID, index: LogIndex, term: Term
+    _ node: NodeID, index: LogIndex, term: RaftTerm
   ) -> InvariantViolation {
     let entry = committed[index.number - 1]
     return RaftRule.leaderCompleteness.broken(

@@ -12,7 +12,7 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
 
   /// An entry as the observer remembers it.
   struct Shadow: Sendable {
-    let term: Term
+    let term: RaftTerm
     let position: JournalPosition
     /// The hash of this entry and everything before it.
     let prefix: Digest
@@ -22,39 +22,39 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   struct Ghost: Sendable {
     var log: ChunkedLog<Shadow> = []
     var synced = JournalPosition.start
-    var term = Term.zero
+    var term = RaftTerm.zero
     var commitIndex = LogIndex.zero
     var appliedIndex = LogIndex.zero
     /// The term it led when last seen, if it led.
-    var leads: Term?
+    var leads: RaftTerm?
     /// The latest term that any of its messages told.
-    var toldTerm = Term.zero
+    var toldTerm = RaftTerm.zero
     /// The latest vote it took, in its state.
-    var vote: (term: Term, candidate: NodeID)?
+    var vote: (term: RaftTerm, candidate: NodeID)?
     /// The end of its log as it told it when it asked for votes, and the term that it asked in.
-    var claim: (term: Term, last: (term: Term, index: LogIndex))?
+    var claim: (term: RaftTerm, last: (term: RaftTerm, index: LogIndex))?
     /// Whether it runs, as far as was seen.
     var isUp = false
     /// Whether it came back without its disk: others may count on what it had.
     var isStranger = false
     /// The leader that last counted a copy here, and up to which entry.
-    var counted: (by: NodeID, term: Term, index: LogIndex)?
+    var counted: (by: NodeID, term: RaftTerm, index: LogIndex)?
     /// The latest vote it told anyone of.
-    var toldVote: (term: Term, candidate: NodeID)?
+    var toldVote: (term: RaftTerm, candidate: NodeID)?
   }
 
   /// A committed entry.
   struct Committed: Sendable {
-    let entryTerm: Term
+    let entryTerm: RaftTerm
     let prefix: Digest
     /// The server that was first seen to have committed it, and its term.
     let by: NodeID
-    let inTerm: Term
+    let inTerm: RaftTerm
   }
 
   let members: Membership
   var ghosts: MemberMap<Ghost>
-  var leaders = SortedMap<Term, NodeID>()
+  var leaders = SortedMap<RaftTerm, NodeID>()
   var committed: ChunkedLog<Committed> = []
   /// For each index the hashes of the prefixes that end there, one for each term.
   var prefixes: ChunkedLog<[Shadow]> = []
@@ -168,13 +168,13 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
 
 /// Promises and numbers that never go back.
 extension RaftInvariants {
-  private mutating func tell(term: Term, by node: NodeID) throws(InvariantViolation) {
+  private mutating func tell(term: RaftTerm, by node: NodeID) throws(InvariantViolation) {
     ghosts[node].toldTerm = max(ghosts[node].toldTerm, term)
   }
 
   /// One vote a term, across restarts (section 3.4: the vote is persistent).
   private mutating func tell(
-    voteFor candidate: NodeID, in term: Term, by node: NodeID
+    voteFor candidate: NodeID, in term: RaftTerm, by node: NodeID
   ) throws(InvariantViolation) {
     counts.votes += 1
     if let told = ghosts[node].toldVote, told.term == term, told.candidate != candidate {

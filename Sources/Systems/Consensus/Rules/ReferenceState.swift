@@ -35,11 +35,11 @@ struct ReferenceState<Application: ReplicatedApplication>: Sendable {
   }
 
   /// Takes in the next committed entry.
-  mutating func apply(_ payload: LogEntry<Application>.Payload, at index: Int) {
+  mutating func apply(_ payload: RaftEntry<Application>.Payload, at index: Int) {
     switch payload {
     case .noop: return
     case .openSession:
-      if sessions.count == maxSessions, let idle = sessions.map(\.lastUse).min() {
+      if sessions.count == maxSessions, let idle = sessions.map({ $0.lastUse }).min() {
         sessions.removeAll { $0.lastUse == idle }
       }
       sessions.append(Session(id: SessionID(UInt64(index)), lastUse: index))

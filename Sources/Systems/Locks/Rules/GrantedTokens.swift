@@ -1,15 +1,15 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// What must hold between a lock service, the resources behind it and who uses both, which none of them
 /// sees alone.
 ///
 /// A resource cannot ask whether a token is real: it believes the highest. So one that was never
 /// granted locks out every holder to come.
-public struct GrantedTokens<Client: StateMachine>: Invariants
+struct GrantedTokens<Client: StateMachine>: Invariants
 where Client.Message == LocksMessage {
   /// Lock servers, storages, and clients of both.
-  public typealias Machine = Roles<LockServer, Roles<Storage<LocksMessage>, Client>>
+  typealias Machine = Roles<LockServer, Roles<Storage<LocksMessage>, Client>>
 
   /// The tokens that were granted, the highest of each lock.
   private var highest = SortedMap<LockName, FencingToken>()
@@ -21,7 +21,7 @@ where Client.Message == LocksMessage {
   private var refusalCount = 0
 
   /// The rules.
-  public static var rules: [Rule] { [wasGranted, refusesTheLate] }
+  static var rules: [Rule] { [wasGranted, refusesTheLate] }
 
   private static var wasGranted: Rule {
     Rule(
@@ -40,13 +40,13 @@ where Client.Message == LocksMessage {
   }
 
   /// How often each rule had something to decide.
-  public var exercised: [Int] { [count, refusalCount] }
+  var exercised: [Int] { [count, refusalCount] }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: Machine.Configuration, nodeCount: Int) {}
+  init(configuration: Machine.Configuration, nodeCount: Int) {}
 
   /// Judges refusals by what was asked.
-  public mutating func observeSend(
+  mutating func observeSend(
     of message: LocksMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
     if let request = message.asStorageRequest { asked[sender] = request }
@@ -62,7 +62,7 @@ where Client.Message == LocksMessage {
   }
 
   /// Judges what a storage has let in.
-  public mutating func observe(
+  mutating func observe(
     _ deed: LocksObservation, by node: NodeID
   ) throws(InvariantViolation) {
     guard let served = deed.asServed, served.request.point.token != .none else { return }
@@ -70,7 +70,7 @@ where Client.Message == LocksMessage {
   }
 
   /// Remembers what servers have granted.
-  public mutating func observe(
+  mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) {
     if let server = machine.first { remember(server.service) }

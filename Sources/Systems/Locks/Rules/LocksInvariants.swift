@@ -1,6 +1,6 @@
 import Consensus
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// The rules of a lock service.
 enum LocksRule {
@@ -37,9 +37,9 @@ enum LocksRule {
 }
 
 /// What must hold among the servers of a lock service: Raft's rules, and those of locks.
-public struct LocksInvariants: Invariants {
+struct LocksInvariants: Invariants {
   /// The servers that are judged.
-  public typealias Machine = LockServer
+  typealias Machine = LockServer
 
   private var raft: RaftInvariants<LockService>
   /// How many events of the service each server had applied when last seen.
@@ -58,32 +58,32 @@ public struct LocksInvariants: Invariants {
   private let judgesTimes: Bool
 
   /// The rules of Raft, and those of locks.
-  public static var rules: [Rule] { RaftInvariants<LockService>.rules + LocksRule.all }
+  static var rules: [Rule] { RaftInvariants<LockService>.rules + LocksRule.all }
 
   /// How often each rule had something to decide.
-  public var exercised: [Int] {
+  var exercised: [Int] {
     raft.exercised + [grantCount, holderCount, ownerCount, times.count, queues.count]
   }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: LockServer.Configuration, nodeCount: Int) {
+  init(configuration: LockServer.Configuration, nodeCount: Int) {
     raft = RaftInvariants(configuration: configuration.raft, nodeCount: nodeCount)
     seen = MemberMap(repeating: 0, of: configuration.raft.members)
     judgesTimes = configuration.defects == []
   }
 
   /// True: sessions have a time to live.
-  public static var watchesClocks: Bool { true }
+  static var watchesClocks: Bool { true }
 
   /// Looks at how long sessions have lived.
-  public mutating func observeClocks(
+  mutating func observeClocks(
     after node: NodeID, _ clocks: some ClockReadings
   ) throws(InvariantViolation) {
     if judgesTimes { try times.settle(at: clocks.instant) }
   }
 
   /// Shows Raft's messages to Raft's rules.
-  public mutating func observeSend(
+  mutating func observeSend(
     of message: LocksMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
     if case .raft(let message) = message {
@@ -92,7 +92,7 @@ public struct LocksInvariants: Invariants {
   }
 
   /// Looks at a server after an event.
-  public mutating func observe(
+  mutating func observe(
     _ server: LockServer, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     try raft.observe(server.raft, at: node, synced: synced)
@@ -110,24 +110,24 @@ public struct LocksInvariants: Invariants {
   }
 
   /// Forgets what a server had in memory only.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     raft.observeCrash(of: node, journalEnd: journalEnd)
     seen[node] = 0
   }
 
   /// Forgets what a server had promised.
-  public mutating func observeWipe(of node: NodeID) {
+  mutating func observeWipe(of node: NodeID) {
     raft.observeWipe(of: node)
     seen[node] = 0
   }
 
   /// Tells Raft's rules that all faults have ended.
-  public mutating func observeHeal() {
+  mutating func observeHeal() {
     raft.observeHeal()
   }
 
   /// Judges the end by Raft's rules.
-  public mutating func observeEnd() throws(InvariantViolation) {
+  mutating func observeEnd() throws(InvariantViolation) {
     try raft.observeEnd()
   }
 }

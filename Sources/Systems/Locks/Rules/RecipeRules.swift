@@ -1,10 +1,10 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// What the clients of a recipe must never do, whoever looks at all of them at once.
-public struct RecipeRules<Holder: Coordinator>: Invariants {
+struct RecipeRules<Holder: Coordinator>: Invariants {
   /// The clients that are judged.
-  public typealias Machine = Participant<Holder>
+  typealias Machine = Participant<Holder>
 
   private var beliefs = SortedMap<NodeID, [Belief]>()
   private var beliefCount = 0
@@ -15,7 +15,7 @@ public struct RecipeRules<Holder: Coordinator>: Invariants {
   private var latestInstant = Instant.start
 
   /// The rules of all recipes.
-  public static var rules: [Rule] { [exclusivity] + WatchRules.all }
+  static var rules: [Rule] { [exclusivity] + WatchRules.all }
 
   private static var exclusivity: Rule {
     Rule(
@@ -27,13 +27,13 @@ public struct RecipeRules<Holder: Coordinator>: Invariants {
   }
 
   /// True: beliefs are about time.
-  public static var watchesClocks: Bool { true }
+  static var watchesClocks: Bool { true }
 
   /// How often each rule had something to decide.
-  public var exercised: [Int] { [beliefCount] + watches.exercised }
+  var exercised: [Int] { [beliefCount] + watches.exercised }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: Participant<Holder>.Configuration, nodeCount: Int) {
+  init(configuration: Participant<Holder>.Configuration, nodeCount: Int) {
     let workload = configuration.workload
     watches = WatchRules(bound: workload.bound)
     let clients = configuration.clients.nodes
@@ -41,19 +41,19 @@ public struct RecipeRules<Holder: Coordinator>: Invariants {
   }
 
   /// Messages say nothing about beliefs.
-  public mutating func observeSend(
+  mutating func observeSend(
     of message: Holder.Message, from sender: NodeID, to recipient: NodeID
   ) {}
 
   /// Judges what a watcher took over.
-  public mutating func observe(
+  mutating func observe(
     _ deed: Holder.Message.Observation, by node: NodeID
   ) throws(InvariantViolation) {
     if let adoption = deed.asAdopted { try watches.observe(adoption, by: node) }
   }
 
   /// Notes what a client believes.
-  public mutating func observe(
+  mutating func observe(
     _ participant: Participant<Holder>, at node: NodeID, synced: JournalPosition
   ) {
     beliefs[node] = participant.beliefs
@@ -64,7 +64,7 @@ public struct RecipeRules<Holder: Coordinator>: Invariants {
   ///
   /// Two beliefs overlap exactly if the earlier still lasts when the later begins, so it is enough to
   /// look at all others after each event of a client.
-  public mutating func observeClocks(
+  mutating func observeClocks(
     after node: NodeID, _ clocks: some ClockReadings
   ) throws(InvariantViolation) {
     latestInstant = clocks.instant
@@ -83,12 +83,12 @@ public struct RecipeRules<Holder: Coordinator>: Invariants {
   }
 
   /// Forgets the beliefs of a client that is gone.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     beliefs[node] = nil
   }
 
   /// Judges whether watchers have heard of what was written long enough before the end.
-  public mutating func observeEnd() throws(InvariantViolation) {
+  mutating func observeEnd() throws(InvariantViolation) {
     try watches.judgeEnd(at: latestInstant, watchers: watchers)
   }
 

@@ -1,15 +1,15 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// What a store must never do, whatever its clock shows: give away a key that is not expired.
-public struct RedlockInvariants: Invariants {
+struct RedlockInvariants: Invariants {
   /// The stores that are judged.
-  public typealias Machine = RedlockStore
+  typealias Machine = RedlockStore
 
   private var removals = 0
 
   /// The rule of a store.
-  public static var rules: [Rule] {
+  static var rules: [Rule] {
     [
       Rule(
         "key-belongs-to-its-value", "a key stays until its time is over or its owner deletes it",
@@ -20,13 +20,13 @@ public struct RedlockInvariants: Invariants {
   }
 
   /// How often a key went.
-  public var exercised: [Int] { [removals] }
+  var exercised: [Int] { [removals] }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: RedlockStore.Configuration, nodeCount: Int) {}
+  init(configuration: RedlockStore.Configuration, nodeCount: Int) {}
 
   /// Judges a key that went: deleted by its owner, or expired by the store's clock.
-  public mutating func observe(
+  mutating func observe(
     _ deed: RedlockObservation, by node: NodeID
   ) throws(InvariantViolation) {
     guard case .removed(let removal) = deed else { return }
@@ -39,7 +39,7 @@ public struct RedlockInvariants: Invariants {
   }
 
   /// State shows nothing that a removal does not.
-  public mutating func observe(
+  mutating func observe(
     _ store: RedlockStore, at node: NodeID, synced: JournalPosition
   ) {}
 }

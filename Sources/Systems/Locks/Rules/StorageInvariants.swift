@@ -1,5 +1,5 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// The rules at the resource.
 enum StorageRule {
@@ -34,9 +34,9 @@ enum StorageRule {
 /// Grants are ordered by their tokens, or without tokens by their first request that was served. Once a
 /// resource has served a later grant, a write under an earlier one breaks mutual exclusion: its
 /// holder acts on what it saw before.
-public struct StorageInvariants<Message: StorageMessage>: Invariants {
+struct StorageInvariants<Message: StorageMessage>: Invariants {
   /// The storages that are judged.
-  public typealias Machine = Storage<Message>
+  typealias Machine = Storage<Message>
 
   private struct Ghost: Sendable {
     var latest: GrantID?
@@ -57,24 +57,24 @@ public struct StorageInvariants<Message: StorageMessage>: Invariants {
   private let fencing: Storage<Message>.Fencing
 
   /// The rules at the resource.
-  public static var rules: [Rule] { StorageRule.all }
+  static var rules: [Rule] { StorageRule.all }
 
   /// How often each rule had something to decide.
-  public var exercised: [Int] { counts }
+  var exercised: [Int] { counts }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: Storage<Message>.Configuration, nodeCount: Int) {
+  init(configuration: Storage<Message>.Configuration, nodeCount: Int) {
     fencing = configuration.fencing
   }
 
   /// Remembers what a storage served until it is on the disk.
-  public mutating func observe(_ deed: Message.Observation, by node: NodeID) {
+  mutating func observe(_ deed: Message.Observation, by node: NodeID) {
     if let served = deed.asServed { pending[node, default: []].append(served) }
   }
 
   /// Judges what a storage served, once it is on the disk and may be known to somebody, and what it
   /// remembers, whether it was asked for anything or not.
-  public mutating func observe(
+  mutating func observe(
     _ storage: Storage<Message>, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     for (resource, ghost) in ghosts where ghost.keeper == node {
@@ -95,12 +95,12 @@ public struct StorageInvariants<Message: StorageMessage>: Invariants {
   }
 
   /// Forgets what nobody was told of and nothing remembers.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     pending[node]?.removeAll { $0.until > journalEnd }
   }
 
   /// Forgets what a storage had: its tokens, too, went with its disk.
-  public mutating func observeWipe(of node: NodeID) {
+  mutating func observeWipe(of node: NodeID) {
     pending[node] = nil
     for resource in ghosts.keys where ghosts[resource]?.keeper == node {
       ghosts[resource]?.mark = .start

@@ -1,21 +1,21 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// What the holders of one lock must never do: believe in it at the same true instant.
 ///
 /// A holder believes in its lock while its own clock is before the end of its lease. Two beliefs
 /// overlap exactly if the earlier still lasts when the later begins, so it is enough to look at all
 /// others after each event of a holder.
-public struct WorkerRules<Holder: LockHolder>: Invariants {
+struct WorkerRules<Holder: LockHolder>: Invariants {
   /// The workers that are judged.
-  public typealias Machine = Worker<Holder>
+  typealias Machine = Worker<Holder>
 
   private var beliefs = SortedMap<NodeID, LockGrant>()
   private var checked = 0
   private var watched = 0
 
   /// The rules of holders.
-  public static var rules: [Rule] { [exclusivity, WatchRules.gapless] }
+  static var rules: [Rule] { [exclusivity, WatchRules.gapless] }
 
   private static var exclusivity: Rule {
     Rule(
@@ -26,16 +26,16 @@ public struct WorkerRules<Holder: LockHolder>: Invariants {
   }
 
   /// True: beliefs are about time.
-  public static var watchesClocks: Bool { true }
+  static var watchesClocks: Bool { true }
 
   /// How often two beliefs were compared.
-  public var exercised: [Int] { [checked, watched] }
+  var exercised: [Int] { [checked, watched] }
 
   /// Creates the observer of a cluster before its first event.
-  public init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {}
+  init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {}
 
   /// Notes what a worker believes; one that gives its lock back believes nothing any more.
-  public mutating func observe(
+  mutating func observe(
     _ worker: Worker<Holder>, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     beliefs[node] = worker.stage == .releasing ? nil : worker.holder.grant
@@ -50,7 +50,7 @@ public struct WorkerRules<Holder: LockHolder>: Invariants {
   }
 
   /// Compares what a worker believes with what the others do.
-  public mutating func observeClocks(
+  mutating func observeClocks(
     after node: NodeID, _ clocks: some ClockReadings
   ) throws(InvariantViolation) {
     guard let own = beliefs[node], isRunning(own, at: node, clocks: clocks) else { return }
@@ -76,7 +76,7 @@ public struct WorkerRules<Holder: LockHolder>: Invariants {
   }
 
   /// Forgets the belief of a worker that is gone.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     beliefs[node] = nil
   }
 

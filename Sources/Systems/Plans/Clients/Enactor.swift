@@ -1,21 +1,21 @@
 import Determinism
 import Histories
-public import ProtocolKit
+import ProtocolKit
 
 /// A node that keeps a record up to date with the newest plan, beside others that do the same.
-public struct Enactor<Message: ServiceMessage>: StateMachine
+struct Enactor<Message: ServiceMessage>: StateMachine
 where Message.Application == PlanStore {
   /// What every enactor is told.
-  public struct Configuration: Sendable {
+  struct Configuration: Sendable {
     /// What enactors do.
-    public let workload: PlanWorkload
+    let workload: PlanWorkload
     /// The servers of the plan store.
-    public let servers: Membership
+    let servers: Membership
     /// All enactors, idle ones last.
-    public let clients: Membership
+    let clients: Membership
 
     /// Creates the configuration.
-    public init(workload: PlanWorkload, servers: Membership, clients: Membership) {
+    init(workload: PlanWorkload, servers: Membership, clients: Membership) {
       self.workload = workload
       self.servers = servers
       self.clients = clients
@@ -23,7 +23,7 @@ where Message.Application == PlanStore {
   }
 
   /// What an enactor waits for.
-  public enum Timer: UInt64, Sendable {
+  enum Timer: UInt64, Sendable {
     /// The next round.
     case think = 1
     /// The plan to be prepared.
@@ -55,7 +55,7 @@ where Message.Application == PlanStore {
   private var workload: PlanWorkload { configuration.workload }
 
   /// Creates an enactor; it remembers nothing of an earlier life.
-  public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
+  init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     self.id = id
     self.configuration = configuration
     requests = RequestCounter(incarnation: recovery.incarnation)
@@ -65,12 +65,12 @@ where Message.Application == PlanStore {
   }
 
   /// Thinks of a first round, unless it is idle.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     think(&effects)
   }
 
   /// Understands an answer and goes on to the next step of the round.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard let reply = message.asReply, reply.id == request else { return }
@@ -89,7 +89,7 @@ where Message.Application == PlanStore {
   }
 
   /// Begins a round, applies what is prepared, or asks another server.
-  public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch (timer, stage) {
     case (.think, .thinking):
       roundsBegun += 1

@@ -1,13 +1,13 @@
 import Determinism
-public import Checking
-public import Histories
+import Checking
+import Histories
 
 extension PlanWorkload {
   /// Decides whether the record, once made, was never empty, never of an older plan than before, and only
   /// of plans that somebody applied.
   ///
   /// A read must see the newest plan that a read or an application saw before it was asked. O(n log n).
-  public static func checkRecord(_ history: History) -> Assessment {
+  static func checkRecord(_ history: History) -> Assessment {
     if let anomaly = unaskedPlan(in: history) {
       return Assessment(.invalid, anomalies: [anomaly])
     }

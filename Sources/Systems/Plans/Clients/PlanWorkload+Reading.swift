@@ -1,9 +1,9 @@
 import Exploration
-public import SystemKit
+import SystemKit
 
 extension PlanWorkload: ReadableWorkload {
   /// The name that scenarios use.
-  public static let name = "plans"
+  static let name = "plans"
 
   /// What is asked about histories of the record.
   static let judge = HistoryJudge(recordCurrent.name) { checkRecord($0) }
@@ -16,7 +16,7 @@ extension PlanWorkload: ReadableWorkload {
   static let marks = ["plan-checked", "plan-refused"]
 
   /// What scenarios can set.
-  public static let options: [ConfigurationOption<PlanWorkload>] = [
+  static let options: [ConfigurationOption<PlanWorkload>] = [
     .integer("count", \.enactors, in: 1...32),
     .integer("idle", \.idleEnactors, in: 0...16),
     .integer("rounds", \.rounds, in: 1...100_000),

@@ -1,14 +1,14 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// Numbered plans, and which of them a record is made from: a name server's configuration, for one.
 ///
 /// Plans are published, applied to the record, and cleaned away when they are old. A record whose plan
 /// was cleaned away is empty. After the public account of the outage of Amazon DynamoDB in us-east-1 on
 /// 19 and 20 October 2025.
-public struct PlanStore: ReplicatedApplication {
+struct PlanStore: ReplicatedApplication {
   /// What changes the store.
-  public enum Command: Hashable, Sendable {
+  enum Command: Hashable, Sendable {
     /// Add the next plan.
     case publish
     /// Make the record from a plan, if that is newer than the record's, or in any case.
@@ -18,7 +18,7 @@ public struct PlanStore: ReplicatedApplication {
   }
 
   /// What reads the store.
-  public enum Query: Hashable, Sendable {
+  enum Query: Hashable, Sendable {
     /// The newest plan, and the one of the record.
     case plans
     /// The record.
@@ -26,7 +26,7 @@ public struct PlanStore: ReplicatedApplication {
   }
 
   /// What the store answers.
-  public enum Response: Hashable, Sendable {
+  enum Response: Hashable, Sendable {
     /// The newest plan, and the one of the record; zero if there is none.
     case plans(newest: UInt64, active: UInt64)
     /// The plan that the record is made from; nil if the record is empty.
@@ -36,17 +36,17 @@ public struct PlanStore: ReplicatedApplication {
   }
 
   /// The plans that were not cleaned away.
-  public private(set) var plans: ContiguousArray<UInt64> = []
+  private(set) var plans: ContiguousArray<UInt64> = []
   /// The newest plan.
-  public private(set) var newest: UInt64 = 0
+  private(set) var newest: UInt64 = 0
   /// The plan of the record; zero before the first.
-  public private(set) var active: UInt64 = 0
+  private(set) var active: UInt64 = 0
 
   /// Creates a store without plans.
-  public init() {}
+  init() {}
 
   /// Carries out a command.
-  public mutating func apply(_ command: Command) -> Response {
+  mutating func apply(_ command: Command) -> Response {
     switch command {
     case .publish:
       newest += 1
@@ -63,7 +63,7 @@ public struct PlanStore: ReplicatedApplication {
   }
 
   /// Answers a query.
-  public func answer(_ query: Query) -> Response {
+  func answer(_ query: Query) -> Response {
     switch query {
     case .plans: .plans(newest: newest, active: active)
     case .record: .record(plans.contains(active) ? active : nil)
@@ -71,14 +71,14 @@ public struct PlanStore: ReplicatedApplication {
   }
 
   /// Shows the plans and which of them count.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(newest)
     visitor.visit(active)
     for plan in plans { visitor.visit(plan) }
   }
 
   /// What a command did to the record.
-  public func telling(
+  func telling(
     of command: Command, to earlier: PlanStore, _ response: Response
   ) -> Sentence? {
     switch (command, response) {
@@ -98,7 +98,7 @@ public struct PlanStore: ReplicatedApplication {
 
 extension PlanStore.Command: BinaryCodable {
   /// Reads a command.
-  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+  init(from reader: inout ByteReader) throws(DecodingFailure) {
     switch try reader.readByte() {
     case 1: self = .publish
     case 2: self = .apply(plan: try reader.readNumber(), ifNewer: try reader.readFlag())
@@ -110,7 +110,7 @@ extension PlanStore.Command: BinaryCodable {
 
 extension PlanStore.Command: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .publish: visitor.visit(case: 1)
     case .apply(let plan, let ifNewer):
@@ -125,7 +125,7 @@ extension PlanStore.Command: Visitable, CustomStringConvertible {
   }
 
   /// The command in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .publish: "publish a plan"
     case .apply(let plan, let ifNewer): "apply plan \(plan)\(ifNewer ? " if it is newer" : "")"
@@ -137,17 +137,17 @@ extension PlanStore.Command: Visitable, CustomStringConvertible {
 
 extension PlanStore.Query: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(case: self == .plans ? 1 : 2)
   }
 
   /// The query in words.
-  public var description: String { self == .plans ? "which plans are there" : "read the record" }
+  var description: String { self == .plans ? "which plans are there" : "read the record" }
 }
 
 extension PlanStore.Response: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .plans(let newest, let active):
       visitor.visit(case: 1)
@@ -163,7 +163,7 @@ extension PlanStore.Response: Visitable, CustomStringConvertible {
   }
 
   /// The response in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .plans(let newest, let active): "plan \(newest) is the newest, \(active) is active"
     case .record(let plan): plan.map { "the record of plan \($0)" } ?? "an empty record"

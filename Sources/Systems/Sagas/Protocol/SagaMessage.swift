@@ -1,18 +1,18 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// What an orchestrator asks of a service.
-public struct SagaOrder: Hashable, Sendable {
+struct SagaOrder: Hashable, Sendable {
   /// The step or compensation.
-  public let task: SagaTask
+  let task: SagaTask
   /// What the saga is about.
-  public let trip: Trip
+  let trip: Trip
   /// All sagas of this customer with lower numbers have ended: nobody waits for anything of theirs.
-  public let settled: UInt64
+  let settled: UInt64
 }
 
 /// What a service answers to an order.
-public enum OrderOutcome: UInt8, Hashable, Sendable, CaseIterable {
+enum OrderOutcome: UInt8, Hashable, Sendable, CaseIterable {
   /// It is done, now or before.
   case done = 1
   /// It is not done and never will be.
@@ -22,7 +22,7 @@ public enum OrderOutcome: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// What a customer is told of a trip.
-public enum BookingAnswer: UInt8, Hashable, Sendable, CaseIterable {
+enum BookingAnswer: UInt8, Hashable, Sendable, CaseIterable {
   /// The trip takes place.
   case booked = 1
   /// There was no seat, no room or no money left.
@@ -32,7 +32,7 @@ public enum BookingAnswer: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// What the nodes of a travel agency with sagas send each other.
-public enum SagaMessage: Sendable {
+enum SagaMessage: Sendable {
   /// A customer asks an orchestrator for a trip, perhaps again.
   case book(SagaID, Trip)
   /// An orchestrator tells the customer how it ended or is bound to end.
@@ -48,9 +48,9 @@ public enum SagaMessage: Sendable {
 }
 
 /// What services tell rules: something took effect, or was closed to it.
-public struct SagaDeed: Hashable, Sendable {
+struct SagaDeed: Hashable, Sendable {
   /// The ways in which an order changes what a service has or remembers.
-  public enum Kind: Hashable, Sendable {
+  enum Kind: Hashable, Sendable {
     /// The step or compensation took effect.
     case tookEffect
     /// There was nothing to compensate, and from now on there never will be.
@@ -58,19 +58,19 @@ public struct SagaDeed: Hashable, Sendable {
   }
 
   /// The step or compensation.
-  public let task: SagaTask
+  let task: SagaTask
   /// What became of it.
-  public let kind: Kind
+  let kind: Kind
   /// The journal record without which nobody is told.
-  public let until: JournalPosition
+  let until: JournalPosition
 }
 
 extension SagaMessage: WireMessage {
   /// What services tell rules.
-  public typealias Observation = SagaDeed
+  typealias Observation = SagaDeed
 
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .book(let saga, let trip):
       visitor.visit(case: 1)
@@ -101,7 +101,7 @@ extension SagaMessage: WireMessage {
   }
 
   /// The message in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .book(let saga, let trip): "book trip \(saga): \(trip)"
     case .answer(let saga, let answer): "trip \(saga): \(answer)"

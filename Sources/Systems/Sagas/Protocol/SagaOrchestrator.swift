@@ -1,20 +1,20 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// Leads sagas through their steps, or back through compensations, by a log on its disk.
 ///
 /// Garcia-Molina and Salem, *Sagas* (1987), with the pivot of flexible transactions: what is asked for is
 /// in the log before, so an orchestrator that comes back knows of every step that may have been done.
-public struct SagaOrchestrator: StateMachine {
+struct SagaOrchestrator: StateMachine {
   /// What travels between the nodes.
-  public typealias Message = SagaMessage
+  typealias Message = SagaMessage
 
   /// What every orchestrator is told.
-  public struct Configuration: Sendable {
+  struct Configuration: Sendable {
     /// How sagas are led.
-    public let options: SagaOptions
+    let options: SagaOptions
     /// What each service has to give.
-    public let services: [(node: NodeID, kind: ServiceKind)]
+    let services: [(node: NodeID, kind: ServiceKind)]
 
     /// The node of a service; a kind that nobody plays traps.
     func node(of kind: ServiceKind) -> NodeID {
@@ -26,7 +26,7 @@ public struct SagaOrchestrator: StateMachine {
   }
 
   /// What an orchestrator waits for.
-  public enum Timer: UInt64, Sendable {
+  enum Timer: UInt64, Sendable {
     /// The next look at orders without an answer.
     case look = 1
   }
@@ -41,7 +41,7 @@ public struct SagaOrchestrator: StateMachine {
   private var options: SagaOptions { configuration.options }
 
   /// Creates an orchestrator from its log.
-  public init(
+  init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
     node = id
@@ -55,7 +55,7 @@ public struct SagaOrchestrator: StateMachine {
   }
 
   /// Takes up every saga that has not ended.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
     effects.setTimer(Timer.look, after: options.timeout)
     for (id, saga) in sagas where saga.phase != .ended {
@@ -71,7 +71,7 @@ public struct SagaOrchestrator: StateMachine {
   }
 
   /// Begins a saga, or learns what became of an order.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     switch message {
@@ -83,7 +83,7 @@ public struct SagaOrchestrator: StateMachine {
   }
 
   /// Repeats orders without an answer, or gives up a step.
-  public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     effects.setTimer(Timer.look, after: options.timeout)
     for (id, saga) in sagas where saga.phase != .ended {
       sagas[id]?.waited += 1
@@ -94,7 +94,7 @@ public struct SagaOrchestrator: StateMachine {
   }
 
   /// Lets go what waited for the log.
-  public mutating func journalSynced(
+  mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
     gate.open(through: position, &effects)

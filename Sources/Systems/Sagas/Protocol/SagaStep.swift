@@ -1,10 +1,10 @@
-public import Determinism
+import Determinism
 
 /// The steps of a trip, in their order; each is one local transaction at one service.
 ///
 /// Those before the pivot can be compensated. The pivot decides: once it is done, the saga goes forward
 /// only, by steps that cannot be refused and are asked for until they are done.
-public enum SagaStep: UInt8, Hashable, Sendable, CaseIterable {
+enum SagaStep: UInt8, Hashable, Sendable, CaseIterable {
   /// The customer's money is set aside.
   case charge = 1
   /// A seat is set aside.
@@ -17,7 +17,7 @@ public enum SagaStep: UInt8, Hashable, Sendable, CaseIterable {
   case payout
 
   /// The step that decides.
-  public static let pivot = room
+  static let pivot = room
 
   /// What a step does to what its service has.
   enum Effect: Hashable, Sendable {
@@ -39,7 +39,7 @@ public enum SagaStep: UInt8, Hashable, Sendable, CaseIterable {
   }
 
   /// The service that carries it out.
-  public var service: ServiceKind {
+  var service: ServiceKind {
     switch self {
     case .charge, .payout: .payment
     case .seat, .ticket: .flight
@@ -56,11 +56,11 @@ public enum SagaStep: UInt8, Hashable, Sendable, CaseIterable {
 
 extension SagaStep: Comparable {
   /// Whether one step comes before another.
-  public static func < (left: SagaStep, right: SagaStep) -> Bool { left.rawValue < right.rawValue }
+  static func < (left: SagaStep, right: SagaStep) -> Bool { left.rawValue < right.rawValue }
 }
 
 /// What a service has to give.
-public enum ServiceKind: String, Hashable, Sendable, CaseIterable {
+enum ServiceKind: String, Hashable, Sendable, CaseIterable {
   /// The money of customers.
   case payment
   /// The seats of a flight, one flight a day.
@@ -79,16 +79,16 @@ public enum ServiceKind: String, Hashable, Sendable, CaseIterable {
 }
 
 /// A step of a saga, or its compensation: what is done at most once.
-public struct SagaTask: Hashable, Sendable {
+struct SagaTask: Hashable, Sendable {
   /// The saga.
-  public let saga: SagaID
+  let saga: SagaID
   /// The step.
-  public let step: SagaStep
+  let step: SagaStep
   /// Whether it is the compensation of the step.
-  public let isCompensation: Bool
+  let isCompensation: Bool
 
   /// Creates the name of a task.
-  public init(_ saga: SagaID, _ step: SagaStep, isCompensation: Bool = false) {
+  init(_ saga: SagaID, _ step: SagaStep, isCompensation: Bool = false) {
     self.saga = saga
     self.step = step
     self.isCompensation = isCompensation
@@ -97,14 +97,14 @@ public struct SagaTask: Hashable, Sendable {
 
 extension SagaTask: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(saga)
     visitor.visit(case: step.rawValue)
     visitor.visit(isCompensation)
   }
 
   /// What is done, and for whom.
-  public var description: String {
+  var description: String {
     "\(isCompensation ? "compensate " : "")\(step) of saga \(saga)"
   }
 }

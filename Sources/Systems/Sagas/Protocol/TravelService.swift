@@ -1,22 +1,22 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// A service with limited goods: the money of customers, the seats of flights, or the rooms of a hotel.
 ///
 /// It knows nothing of other services. Each order is one local transaction: check, change and journal
 /// record are one step, and the answer waits for the disk. An order that comes again changes nothing.
-public struct TravelService: StateMachine {
+struct TravelService: StateMachine {
   /// What travels between the nodes.
-  public typealias Message = SagaMessage
+  typealias Message = SagaMessage
   /// Nothing to wait for.
-  public typealias Timer = NoTimer
+  typealias Timer = NoTimer
 
   /// What all services are told.
-  public struct Configuration: Sendable {
+  struct Configuration: Sendable {
     /// What each node has to give.
-    public let kinds: [(node: NodeID, kind: ServiceKind)]
+    let kinds: [(node: NodeID, kind: ServiceKind)]
     /// How much it has, and who may see what is pending.
-    public let options: SagaOptions
+    let options: SagaOptions
 
     /// What a node has to give; one that is no service traps.
     func kind(of node: NodeID) -> ServiceKind {
@@ -34,7 +34,7 @@ public struct TravelService: StateMachine {
   private var tidying: JournalTidying
 
   /// Creates a service from what survived in its journal.
-  public init(
+  init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
     kind = configuration.kind(of: id)
@@ -48,12 +48,12 @@ public struct TravelService: StateMachine {
   }
 
   /// Brings to the disk what an earlier life wrote; nothing is answered on its strength before.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
   }
 
   /// Carries out an order, or tells who has reservations.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     switch message {
@@ -67,7 +67,7 @@ public struct TravelService: StateMachine {
   }
 
   /// Lets the answers go whose records are on the disk.
-  public mutating func journalSynced(
+  mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
     gate.open(through: position, &effects)

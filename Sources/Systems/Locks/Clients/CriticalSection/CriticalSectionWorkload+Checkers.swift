@@ -1,11 +1,11 @@
-public import Checking
-public import Determinism
-public import Histories
+import Checking
+import Determinism
+import Histories
 import ProtocolKit
 
 extension CriticalSectionWorkload {
   /// Decides whether the answers of the lock service are those of one lock with fencing tokens.
-  public static func checkLocks(_ history: History) throws(SpecificationError) -> Assessment {
+  static func checkLocks(_ history: History) throws(SpecificationError) -> Assessment {
     let limits = SearchLimits(configurations: 1_000_000, bytes: 128 << 20)
     return Assessment(
       try LinearizabilityChecker(FencedLockSpecification(), limits: limits).check(history))
@@ -15,7 +15,7 @@ extension CriticalSectionWorkload {
   ///
   /// A dead holder's lock must be granted again once its lease is over, so within the bound something
   /// happens to every lock that is wanted.
-  public func checkProgress(
+  func checkProgress(
     _ history: History, until end: Instant, within bound: Nanoseconds
   ) -> Assessment {
     let checker = StuckLockChecker(history, workers: workers, since: end + (.zero - bound))
@@ -24,7 +24,7 @@ extension CriticalSectionWorkload {
   }
 
   /// Decides whether every acknowledged increment is in its counter.
-  public func checkCounters(_ history: History) -> Assessment {
+  func checkCounters(_ history: History) -> Assessment {
     let anomalies = (0..<locks).compactMap { number in
       LostUpdateChecker(history, key: .text("file/\(LockName(number))")).anomaly()
     }

@@ -3,11 +3,11 @@ import Determinism
 import Exploration
 import Histories
 import Scenarios
-public import SystemKit
+import SystemKit
 
 extension CriticalSectionWorkload: ReadableWorkload {
   /// The name that scenarios use.
-  public static let name = "critical-section"
+  static let name = "critical-section"
 
   /// What can be asked about locks with tokens and the resources behind them.
   static let judges = [
@@ -51,7 +51,7 @@ extension CriticalSectionWorkload: ReadableWorkload {
   }
 
   /// What scenarios can set.
-  public static let options: [ConfigurationOption<CriticalSectionWorkload>] = [
+  static let options: [ConfigurationOption<CriticalSectionWorkload>] = [
     .integer("count", \.workers, in: 1...32),
     .integer("idle", \.idleWorkers, in: 0...16),
     .integer("locks", \.locks, in: 1...1_000),

@@ -1,21 +1,21 @@
-public import Histories
+import Histories
 
 /// A lock with fencing tokens and leases: what its service may answer, one operation at a time.
 ///
 /// Every grant has a token above all earlier ones. A lock may be granted while somebody seems to hold
 /// it, because his lease may have expired, which no client sees. A release succeeds exactly for the
 /// token that was granted last, once.
-public struct FencedLockSpecification: DeterministicSpecification {
+struct FencedLockSpecification: DeterministicSpecification {
   /// What the lock remembers.
-  public struct State: Hashable, Sendable {
+  struct State: Hashable, Sendable {
     /// The token of the last grant that anybody knows of; zero before the first.
-    public var token: Int64 = 0
+    var token: Int64 = 0
     /// Whether it was not given back yet.
-    public var isHeld = false
+    var isHeld = false
   }
 
   /// A lock operation as the model sees it.
-  public enum Action: Hashable, Sendable {
+  enum Action: Hashable, Sendable {
     /// A grant with a token.
     case acquire(Int64)
     /// A release with a token, and whether it was accepted.
@@ -23,13 +23,13 @@ public struct FencedLockSpecification: DeterministicSpecification {
   }
 
   /// Free, without a token.
-  public let initialState = State()
+  let initialState = State()
 
   /// Creates the specification.
-  public init() {}
+  init() {}
 
   /// Translates `acquire` and `release`; operations on resources constrain nothing here.
-  public func action(for operation: Operation) throws(SpecificationError) -> Action? {
+  func action(for operation: Operation) throws(SpecificationError) -> Action? {
     switch (operation.invocation.function, operation.invocation.input, operation.completion) {
     case ("increment", _, _), ("act", _, _): return nil
     // An unknown grant may have taken a token, which leaves a gap and no trace.
@@ -47,7 +47,7 @@ public struct FencedLockSpecification: DeterministicSpecification {
   }
 
   /// The lock after the action, or nil when the action is impossible.
-  public func apply(_ action: Action, to state: State) -> State? {
+  func apply(_ action: Action, to state: State) -> State? {
     switch action {
     case .acquire(let token):
       return token > state.token ? State(token: token, isHeld: true) : nil
@@ -59,12 +59,12 @@ public struct FencedLockSpecification: DeterministicSpecification {
   }
 
   /// Whether it is a refused release.
-  public func isPure(_ action: Action) -> Bool {
+  func isPure(_ action: Action) -> Bool {
     if case .release(_, false) = action { true } else { false }
   }
 
   /// The state in words.
-  public func describe(_ state: State) -> String {
+  func describe(_ state: State) -> String {
     state.isHeld ? "held with token \(state.token)" : "free after token \(state.token)"
   }
 }

@@ -1,30 +1,30 @@
 import Determinism
 import Histories
-public import ProtocolKit
+import ProtocolKit
 
 /// A node that increments counters under locks: read, compute, write, as real programs do.
 ///
 /// Between looking at its lease and sending the write there is always some work; a pause that falls
 /// there is what fencing is for. Marks tell pauses where to aim.
-public struct Worker<Holder: LockHolder>: StateMachine {
+struct Worker<Holder: LockHolder>: StateMachine {
   /// What the nodes of the cluster send each other.
-  public typealias Message = Holder.Message
+  typealias Message = Holder.Message
   /// What workers must not both believe.
-  public typealias Rules = WorkerRules<Holder>
+  typealias Rules = WorkerRules<Holder>
 
   /// What every worker is told.
-  public struct Configuration: Sendable {
+  struct Configuration: Sendable {
     /// What workers do.
-    public let workload: CriticalSectionWorkload
+    let workload: CriticalSectionWorkload
     /// What the client of the lock service is told.
-    public let holder: Holder.Configuration
+    let holder: Holder.Configuration
     /// The storages, of which each keeps some of the counters.
-    public let storages: [NodeID]
+    let storages: [NodeID]
     /// All workers, idle ones last.
-    public let clients: Membership
+    let clients: Membership
 
     /// Creates the configuration.
-    public init(
+    init(
       workload: CriticalSectionWorkload, holder: Holder.Configuration, storages: [NodeID],
       clients: Membership
     ) {
@@ -36,7 +36,7 @@ public struct Worker<Holder: LockHolder>: StateMachine {
   }
 
   /// A worker's own timers, and those of its lock client.
-  public typealias Timer = NestedTimer<WorkerTimer, Holder.Timer>
+  typealias Timer = NestedTimer<WorkerTimer, Holder.Timer>
 
   /// What a worker is doing.
   enum Stage: Hashable, Sendable {
@@ -66,7 +66,7 @@ public struct Worker<Holder: LockHolder>: StateMachine {
   var workload: CriticalSectionWorkload { configuration.workload }
 
   /// Creates a worker; it remembers nothing of an earlier life.
-  public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
+  init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     self.id = id
     self.configuration = configuration
     holder = Holder(
@@ -79,12 +79,12 @@ public struct Worker<Holder: LockHolder>: StateMachine {
   }
 
   /// Thinks of a first section, unless it is idle.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     think(&effects)
   }
 
   /// Hears from the lock service or a storage.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     if let reply = message.asStorageReply { return hear(reply, &effects) }
@@ -92,7 +92,7 @@ public struct Worker<Holder: LockHolder>: StateMachine {
   }
 
   /// Goes on after thinking or working, or stops waiting.
-  public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch timer {
     case .own(.think): beginSection(&effects)
     case .own(.work): write(&effects)
@@ -104,7 +104,7 @@ public struct Worker<Holder: LockHolder>: StateMachine {
 }
 
 /// What a worker itself waits for.
-public enum WorkerTimer: UInt64, Sendable {
+enum WorkerTimer: UInt64, Sendable {
   /// The next section.
   case think = 1
   /// What is computed from the value that was read.

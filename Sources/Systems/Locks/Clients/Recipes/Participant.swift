@@ -1,26 +1,26 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// A client that plays its part in a recipe.
-public struct Participant<Holder: Coordinator>: StateMachine {
+struct Participant<Holder: Coordinator>: StateMachine {
   /// What the nodes of the cluster send each other.
-  public typealias Message = Holder.Message
+  typealias Message = Holder.Message
   /// What participants must not do.
-  public typealias Rules = RecipeRules<Holder>
+  typealias Rules = RecipeRules<Holder>
 
   /// What every participant is told.
-  public struct Configuration: Sendable {
+  struct Configuration: Sendable {
     /// The recipe.
-    public let workload: RecipeWorkload
+    let workload: RecipeWorkload
     /// What the client of the service is told.
-    public let holder: Holder.Configuration
+    let holder: Holder.Configuration
     /// Where a leader acts, in recipes that have one.
-    public let storage: NodeID?
+    let storage: NodeID?
     /// All participants.
-    public let clients: Membership
+    let clients: Membership
 
     /// Creates the configuration.
-    public init(
+    init(
       workload: RecipeWorkload, holder: Holder.Configuration, storage: NodeID?, clients: Membership
     ) {
       self.workload = workload
@@ -31,7 +31,7 @@ public struct Participant<Holder: Coordinator>: StateMachine {
   }
 
   /// A participant's own timers, and those of its side of the service.
-  public typealias Timer = NestedTimer<RecipeTimer, Holder.Timer>
+  typealias Timer = NestedTimer<RecipeTimer, Holder.Timer>
 
   private enum Role: Sendable {
     case candidate(Candidate<Holder>)
@@ -45,7 +45,7 @@ public struct Participant<Holder: Coordinator>: StateMachine {
   private var role: Role
 
   /// Creates a participant; it remembers nothing of an earlier life.
-  public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
+  init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     let life = recovery.incarnation
     context = RecipeContext(id: id, configuration: configuration, incarnation: life)
     role =
@@ -74,12 +74,12 @@ public struct Participant<Holder: Coordinator>: StateMachine {
   }
 
   /// Thinks of a first step.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     context.think(&effects)
   }
 
   /// Hears from the service or the storage.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     if let reply = message.asStorageReply { return take(.reply(reply), &effects) }
@@ -88,7 +88,7 @@ public struct Participant<Holder: Coordinator>: StateMachine {
   }
 
   /// Goes on after thinking, or stops waiting.
-  public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch timer {
     case .own(.step): take(.step, &effects)
     case .own(.timeout): take(.timeout, &effects)

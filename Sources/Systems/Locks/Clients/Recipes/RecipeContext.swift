@@ -49,7 +49,7 @@ struct RecipeContext<Holder: Coordinator>: Sendable {
 }
 
 /// The timers of clients, apart from those of their side of the service.
-public enum RecipeTimer: UInt64, Sendable {
+enum RecipeTimer: UInt64, Sendable {
   /// The next step is due.
   case step = 1
   /// The storage has not answered.

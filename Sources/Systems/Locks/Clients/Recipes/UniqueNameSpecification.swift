@@ -1,22 +1,22 @@
-public import Histories
+import Histories
 
 /// A name that at most one user has: what claims, releases and look-ups may answer.
 ///
 /// A claim returns who has the name now and since which version. A name that was claimed for a session
 /// only may become free at any time, which no client sees.
-public struct UniqueNameSpecification: SequentialSpecification {
+struct UniqueNameSpecification: SequentialSpecification {
   /// Who has the name.
-  public struct State: Hashable, Sendable {
+  struct State: Hashable, Sendable {
     /// The owner, if there is one.
-    public var owner: Int64?
+    var owner: Int64?
     /// How often the name was claimed or released.
-    public var version: Int64 = 0
+    var version: Int64 = 0
     /// Whether it goes with a session.
-    public var isReserved = false
+    var isReserved = false
   }
 
   /// An operation on a name as the model sees it.
-  public enum Action: Hashable, Sendable {
+  enum Action: Hashable, Sendable {
     /// A claim by a user, and who had the name afterwards, if that is known.
     case claim(Int64, isReserving: Bool, found: [Int64]?)
     /// A release of what a user has had since a version, and whether it was his, if that is known.
@@ -26,13 +26,13 @@ public struct UniqueNameSpecification: SequentialSpecification {
   }
 
   /// Free, and never claimed.
-  public let initialState = State()
+  let initialState = State()
 
   /// Creates the specification.
-  public init() {}
+  init() {}
 
   /// Translates `claim`, `release` and `lookup`.
-  public func action(for operation: Operation) throws(SpecificationError) -> Action? {
+  func action(for operation: Operation) throws(SpecificationError) -> Action? {
     let input: [Value] =
       if case .list(let values) = operation.invocation.input { values } else { [] }
     switch (operation.invocation.function, input.first, input.last, operation.completion) {
@@ -59,7 +59,7 @@ public struct UniqueNameSpecification: SequentialSpecification {
   }
 
   /// Appends what the action leads to, with and without an expiry before it.
-  public func step(_ action: Action, from state: State, into successors: inout [State]) {
+  func step(_ action: Action, from state: State, into successors: inout [State]) {
     if let next = apply(action, to: state) { successors.append(next) }
     guard state.isReserved else { return }
     let expired = State(owner: nil, version: state.version)
@@ -85,12 +85,12 @@ public struct UniqueNameSpecification: SequentialSpecification {
   }
 
   /// Whether it is a look that found an owner; one that found none may show an expiry.
-  public func isPure(_ action: Action) -> Bool {
+  func isPure(_ action: Action) -> Bool {
     if case .lookup(let found) = action { !found.isEmpty } else { false }
   }
 
   /// The state in words.
-  public func describe(_ state: State) -> String {
+  func describe(_ state: State) -> String {
     guard let owner = state.owner else { return "free after version \(state.version)" }
     return "\(state.isReserved ? "reserved" : "owned") by \(owner) since version \(state.version)"
   }

@@ -1,16 +1,16 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// How a client reads, writes and watches entries.
 extension LockClient {
   /// The number of its session, if it believes to have one.
-  public var sessionNumber: UInt64? { session?.id.number }
+  var sessionNumber: UInt64? { session?.id.number }
 
   /// Until when its session lives at least.
-  public var sessionLease: Lease? { session?.lease }
+  var sessionLease: Lease? { session?.lease }
 
   /// Begins to read entries, and to watch from there on if it is told to; needs no session.
-  public mutating func read(
+  mutating func read(
     _ range: ClosedRange<EntryName>, watches: Bool, _ effects: inout Effects<Message>
   ) {
     intent = .read(range, watches: watches)
@@ -18,7 +18,7 @@ extension LockClient {
   }
 
   /// Begins to write an entry, after opening a session if there is none.
-  public mutating func write(_ write: EntryWrite, _ effects: inout Effects<Message>) {
+  mutating func write(_ write: EntryWrite, _ effects: inout Effects<Message>) {
     intent = .write(write)
     pursue(&effects)
   }

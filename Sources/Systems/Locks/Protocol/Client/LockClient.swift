@@ -1,43 +1,43 @@
 import Consensus
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// The client of the lock service: a session, kept alive, and one lock at a time.
 ///
 /// It counts its lease from when it *asked*, on its monotonic clock, shortened by the bound on drift:
 /// the servers began to count later and lengthen, so its lease is over before theirs.
-public struct LockClient: Coordinator {
+struct LockClient: Coordinator {
   /// What the nodes of the cluster send each other.
-  public typealias Message = LocksMessage
+  typealias Message = LocksMessage
 
   /// What every client is told.
-  public struct Configuration: Hashable, ValidatedConfiguration {
+  struct Configuration: Hashable, ValidatedConfiguration {
     /// The servers of the lock service.
-    public var servers: Membership
+    var servers: Membership
     /// How long a session lives without a keep-alive.
-    public var timeToLive = Nanoseconds.milliseconds(500)
+    var timeToLive = Nanoseconds.milliseconds(500)
     /// How much faster or slower than true time any clock may run, in parts per billion.
-    public var driftBound: Int64 = 1_000_000
+    var driftBound: Int64 = 1_000_000
     /// How much of the lease must be left before each use of the resource.
-    public var margin = Nanoseconds.milliseconds(1)
+    var margin = Nanoseconds.milliseconds(1)
     /// How long to wait for an answer before asking another server.
-    public var timeout = Nanoseconds.milliseconds(100)
+    var timeout = Nanoseconds.milliseconds(100)
     /// Known bugs that are switched on.
-    public var defects: LocksDefects = []
+    var defects: LocksDefects = []
 
     /// A lease must leave time to use the resource.
-    public var complaint: ConfigurationComplaint? {
+    var complaint: ConfigurationComplaint? {
       margin < timeToLive ? nil : ConfigurationComplaint("margin", "must be shorter than ttl")
     }
 
     /// Creates the configuration for clients of some servers.
-    public init(servers: Membership) {
+    init(servers: Membership) {
       self.servers = servers
     }
   }
 
   /// What a client waits for.
-  public enum Timer: UInt64, Sendable {
+  enum Timer: UInt64, Sendable {
     /// An answer.
     case call = 1
     /// The next keep-alive of its session.
@@ -85,14 +85,14 @@ public struct LockClient: Coordinator {
   /// Whether the watch is one of entries, which goes on for good.
   var watchesEntries = false
   /// The latest events that it never saw while it watched for them.
-  public internal(set) var missed: ClosedRange<Revision>?
+  var missed: ClosedRange<Revision>?
   /// Whom commands go to, and who tells events: any server can.
   private var server: NodeID
   private var watched: NodeID
   private var requests: RequestCounter
 
   /// Creates a client without a session.
-  public init(id: NodeID, configuration: Configuration, incarnation: Int) {
+  init(id: NodeID, configuration: Configuration, incarnation: Int) {
     self.id = id
     self.configuration = configuration
     server = configuration.servers.wrapping(id.denseIndex)
@@ -101,33 +101,33 @@ public struct LockClient: Coordinator {
   }
 
   /// The lock in its hands.
-  public var grant: LockGrant? {
+  var grant: LockGrant? {
     guard let held, let session else { return nil }
     return LockGrant(
       lock: held.lock, token: held.token, session: session.id, lease: session.lease)
   }
 
   /// Begins to ask for a lock, after opening a session if there is none.
-  public mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {
+  mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {
     intent = .acquire(lock)
     pursue(&effects)
   }
 
   /// Begins to give the lock back.
-  public mutating func release(_ effects: inout Effects<Message>) {
+  mutating func release(_ effects: inout Effects<Message>) {
     intent = .release
     pursue(&effects)
   }
 
   /// Whether enough of the lease is left, by the client's own clock.
-  public func mayAct(_ effects: Effects<Message>) -> Bool {
+  func mayAct(_ effects: Effects<Message>) -> Bool {
     guard let grant else { return false }
     if configuration.defects.contains(.checkThenAct) { return true }
     return grant.lease.remaining(effects) > configuration.margin
   }
 
   /// Understands an answer or an event.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) -> LockNews? {
     switch message {
@@ -139,7 +139,7 @@ public struct LockClient: Coordinator {
   }
 
   /// Asks again, keeps the session alive or resumes the watch.
-  public mutating func timerFired(
+  mutating func timerFired(
     _ timer: Timer, _ effects: inout Effects<Message>
   ) -> LockNews? {
     switch timer {

@@ -1,13 +1,13 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// The name of a lock, and of the resource that it protects.
-public struct LockName: WrappedNumber {
+struct LockName: WrappedNumber {
   /// The number; people see a letter.
-  public let number: UInt64
+  let number: UInt64
 
   /// Creates the name with this number.
-  public init(_ number: UInt64) {
+  init(_ number: UInt64) {
     self.number = number
   }
 }
@@ -19,7 +19,7 @@ extension LockName {
 
 extension LockName: CustomStringConvertible {
   /// A letter, or a number beyond the alphabet.
-  public var description: String {
+  var description: String {
     guard number < 26 else { return "x\(number)" }
     return String(UnicodeScalar(UInt8(97 + number)))
   }
@@ -28,33 +28,33 @@ extension LockName: CustomStringConvertible {
 /// A number that grows with every grant of a lock, so that a resource can tell old from new.
 ///
 /// Chubby's sequencer (Burrows, OSDI 2006, section 2.4) and Kleppmann's fencing token (2016).
-public struct FencingToken: WrappedNumber {
+struct FencingToken: WrappedNumber {
   /// The number, from one; zero where a lock gives no tokens.
-  public let number: UInt64
+  let number: UInt64
 
   /// Creates the token with this number.
-  public init(_ number: UInt64) {
+  init(_ number: UInt64) {
     self.number = number
   }
 
   /// What a lock without tokens gives.
-  public static let none = FencingToken(0)
+  static let none = FencingToken(0)
 }
 
 extension FencingToken: SentenceSubject {
   /// The token.
-  public var subject: Subject { Subject("token", self) }
+  var subject: Subject { Subject("token", self) }
 }
 
 extension FencingToken: CustomStringConvertible {
   /// The number.
-  public var description: String { String(number) }
+  var description: String { String(number) }
 }
 
 /// Until when a holder believes that nobody else may hold its lock, on a clock of its own.
-public struct Lease: Hashable, Sendable {
+struct Lease: Hashable, Sendable {
   /// The clocks that a holder may trust.
-  public enum ClockChoice: Hashable, Sendable {
+  enum ClockChoice: Hashable, Sendable {
     /// Never steps.
     case monotonic
     /// May step: only for locks that are known to be wrong, or that are published so.
@@ -62,35 +62,35 @@ public struct Lease: Hashable, Sendable {
   }
 
   /// When it ends on that clock.
-  public let end: LocalTime
+  let end: LocalTime
   /// The clock.
-  public let clock: ClockChoice
+  let clock: ClockChoice
 
   /// Creates a lease.
-  public init(end: LocalTime, clock: ClockChoice) {
+  init(end: LocalTime, clock: ClockChoice) {
     self.end = end
     self.clock = clock
   }
 
   /// How much of it is left, negative when it is over.
-  public func remaining<Message>(_ effects: Effects<Message>) -> Nanoseconds {
+  func remaining<Message>(_ effects: Effects<Message>) -> Nanoseconds {
     end - (clock == .monotonic ? effects.now : effects.wallClock)
   }
 }
 
 /// A lock in a holder's hands, as far as the holder knows.
-public struct LockGrant: Hashable, Sendable {
+struct LockGrant: Hashable, Sendable {
   /// What is locked.
-  public let lock: LockName
+  let lock: LockName
   /// The number to show to the resource.
-  public let token: FencingToken
+  let token: FencingToken
   /// The session that holds it, where locks belong to sessions.
-  public let session: LockSessionID?
+  let session: LockSessionID?
   /// Until when it may be used.
-  public let lease: Lease
+  let lease: Lease
 
   /// Creates a grant.
-  public init(
+  init(
     lock: LockName, token: FencingToken, session: LockSessionID? = nil, lease: Lease
   ) {
     self.lock = lock
@@ -106,7 +106,7 @@ public struct LockGrant: Hashable, Sendable {
 }
 
 /// What a holder learns about the lock or the entries that it wanted.
-public enum LockNews: Hashable, Sendable {
+enum LockNews: Hashable, Sendable {
   /// The lock is ours.
   case granted
   /// The lock is not ours, or not any more; whether it was for a while is unknown.
@@ -126,7 +126,7 @@ public enum LockNews: Hashable, Sendable {
 /// The client side of a lock service, inside a node that does something under the lock.
 ///
 /// It wants one lock at a time. Its timers are inner ones of whoever uses it.
-public protocol LockHolder: Sendable {
+protocol LockHolder: Sendable {
   /// What the nodes of the cluster send each other.
   associatedtype Message: StorageMessage
   /// What every holder is told.
@@ -163,12 +163,12 @@ public protocol LockHolder: Sendable {
 
 extension LockHolder {
   /// None: for holders that watch nothing.
-  public var missed: ClosedRange<Revision>? { nil }
+  var missed: ClosedRange<Revision>? { nil }
 }
 
 extension Nanoseconds {
   /// The span in seconds and tenths, for stories: `2.1 s`.
-  public var inWords: String {
+  var inWords: String {
     let tenths = count.magnitude / 100_000_000
     guard tenths > 0 else { return "\(count < 0 ? "-" : "")\(count.magnitude / 1_000_000) ms" }
     return "\(count < 0 ? "-" : "")\(tenths / 10).\(tenths % 10) s"

@@ -1,45 +1,45 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// The client of Redlock: a lock is held once a majority of independent stores has taken the key.
 ///
 /// After the published algorithm (redis.io, *Distributed locks with Redis*): one random value, all stores
 /// at once, and a validity of what is left of the time to live after the attempt and an allowance for drift.
 /// There is no token that a resource could check.
-public struct RedlockClient: LockHolder {
+struct RedlockClient: LockHolder {
   /// What the nodes of the cluster send each other.
-  public typealias Message = RedlockMessage
+  typealias Message = RedlockMessage
 
   /// What every client is told.
-  public struct Configuration: Hashable, ValidatedConfiguration {
+  struct Configuration: Hashable, ValidatedConfiguration {
     /// The stores, each independent of the others.
-    public var stores: Membership
+    var stores: Membership
     /// How long a key lives.
-    public var timeToLive = Nanoseconds.milliseconds(500)
+    var timeToLive = Nanoseconds.milliseconds(500)
     /// How much of the time to live is set aside for drift, in parts per billion; two milliseconds more.
-    public var driftFactor: Int64 = 10_000_000
+    var driftFactor: Int64 = 10_000_000
     /// How long an attempt may take.
-    public var timeout = Nanoseconds.milliseconds(50)
+    var timeout = Nanoseconds.milliseconds(50)
     /// The longest random time before another attempt.
-    public var retryLongest = Nanoseconds.milliseconds(100)
+    var retryLongest = Nanoseconds.milliseconds(100)
     /// How much of the lease must be left before each use of the resource.
-    public var margin = Nanoseconds.milliseconds(1)
+    var margin = Nanoseconds.milliseconds(1)
     /// Known bugs that are switched on.
-    public var defects: RedlockDefects = []
+    var defects: RedlockDefects = []
 
     /// A lease must leave time to use the resource.
-    public var complaint: ConfigurationComplaint? {
+    var complaint: ConfigurationComplaint? {
       margin < timeToLive ? nil : ConfigurationComplaint("margin", "must be shorter than ttl")
     }
 
     /// Creates the configuration for clients of some stores.
-    public init(stores: Membership) {
+    init(stores: Membership) {
       self.stores = stores
     }
   }
 
   /// What a client waits for.
-  public enum Timer: UInt64, Sendable {
+  enum Timer: UInt64, Sendable {
     /// The end of an attempt that took too long.
     case attempt = 1
     /// The next attempt.
@@ -67,14 +67,14 @@ public struct RedlockClient: LockHolder {
   private var requests: RequestCounter
 
   /// Creates a client that holds nothing.
-  public init(id: NodeID, configuration: Configuration, incarnation: Int) {
+  init(id: NodeID, configuration: Configuration, incarnation: Int) {
     self.id = id
     self.configuration = configuration
     requests = RequestCounter(incarnation: incarnation)
   }
 
   /// The lock in its hands.
-  public var grant: LockGrant? {
+  var grant: LockGrant? {
     switch stage {
     case .holding(let grant), .releasing(let grant): grant
     case .idle, .waiting, .acquiring: nil
@@ -82,7 +82,7 @@ public struct RedlockClient: LockHolder {
   }
 
   /// Begins to ask all stores for a lock.
-  public mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {
+  mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {
     value = LockValue(effects.choose().bits)
     stage = .acquiring(lock, began: effects.now)
     effects.setTimer(inner: Timer.attempt, after: configuration.timeout)
@@ -90,7 +90,7 @@ public struct RedlockClient: LockHolder {
   }
 
   /// Deletes the key at all stores.
-  public mutating func release(_ effects: inout Effects<Message>) {
+  mutating func release(_ effects: inout Effects<Message>) {
     guard let grant else { return }
     stage = .releasing(grant)
     effects.setTimer(inner: Timer.release, after: configuration.timeout)
@@ -98,13 +98,13 @@ public struct RedlockClient: LockHolder {
   }
 
   /// Whether enough of the validity is left, by the client's own clock.
-  public func mayAct(_ effects: Effects<Message>) -> Bool {
+  func mayAct(_ effects: Effects<Message>) -> Bool {
     guard case .holding(let grant) = stage else { return false }
     return grant.lease.remaining(effects) > configuration.margin
   }
 
   /// Counts an answer.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) -> LockNews? {
     guard case .stored(let id, let isDone) = message, id == request else { return nil }
@@ -118,7 +118,7 @@ public struct RedlockClient: LockHolder {
   }
 
   /// Ends an attempt that took too long, tries again, or stops waiting for deletions.
-  public mutating func timerFired(
+  mutating func timerFired(
     _ timer: Timer, _ effects: inout Effects<Message>
   ) -> LockNews? {
     switch (timer, stage) {

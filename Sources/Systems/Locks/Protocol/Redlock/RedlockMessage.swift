@@ -1,21 +1,21 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// The random value by which a client recognises its own key.
-public struct LockValue: WrappedNumber {
+struct LockValue: WrappedNumber {
   /// The bits.
-  public let number: UInt64
+  let number: UInt64
 
   /// Creates a value.
-  public init(_ number: UInt64) {
+  init(_ number: UInt64) {
     self.number = number
   }
 }
 
 /// What a client asks of one store.
-public struct StoreRequest: Hashable, Sendable {
+struct StoreRequest: Hashable, Sendable {
   /// The two commands that Redlock needs.
-  public enum Action: Hashable, Sendable {
+  enum Action: Hashable, Sendable {
     /// `SET key value NX PX ttl`: take the key if nobody has it, for so long.
     case set(timeToLive: Nanoseconds)
     /// Delete the key if it has the value.
@@ -23,17 +23,17 @@ public struct StoreRequest: Hashable, Sendable {
   }
 
   /// Identifies the attempt to its client.
-  public let id: RequestID
+  let id: RequestID
   /// The key.
-  public let lock: LockName
+  let lock: LockName
   /// The client's value.
-  public let value: LockValue
+  let value: LockValue
   /// What is asked.
-  public let action: Action
+  let action: Action
 }
 
 /// What the nodes of a cluster with Redlock send each other.
-public enum RedlockMessage: Sendable {
+enum RedlockMessage: Sendable {
   /// A client asks a store.
   case store(StoreRequest)
   /// A store did what was asked, or not.
@@ -45,7 +45,7 @@ public enum RedlockMessage: Sendable {
 }
 
 /// A key that went from a store: whose it was and how long it had, at whose wish and when.
-public struct KeyRemoval: Hashable, Sendable {
+struct KeyRemoval: Hashable, Sendable {
   let lock: LockName
   let owner: LockValue
   /// When it would have expired, on the store's wall clock.
@@ -56,36 +56,36 @@ public struct KeyRemoval: Hashable, Sendable {
 }
 
 /// What the machines of such a cluster tell rules.
-public enum RedlockObservation: StorageObservation {
+enum RedlockObservation: StorageObservation {
   /// A storage carried a request out.
   case served(ServedRequest)
   /// A store let go of a key.
   case removed(KeyRemoval)
 
   /// The request that a storage served, if it is one.
-  public var asServed: ServedRequest? {
+  var asServed: ServedRequest? {
     if case .served(let request) = self { request } else { nil }
   }
 }
 
 extension RedlockMessage: StorageMessage {
   /// What machines tell rules.
-  public typealias Observation = RedlockObservation
+  typealias Observation = RedlockObservation
 
   /// The request in this message, if it is one.
-  public var asStorageRequest: StorageRequest? {
+  var asStorageRequest: StorageRequest? {
     if case .storage(let request) = self { request } else { nil }
   }
 
   /// The reply in this message, if it is one.
-  public var asStorageReply: StorageReply? {
+  var asStorageReply: StorageReply? {
     if case .storageReply(let reply) = self { reply } else { nil }
   }
 }
 
 extension StoreRequest: Visitable {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id)
     visitor.visit(lock)
     visitor.visit(value)
@@ -100,7 +100,7 @@ extension StoreRequest: Visitable {
 
 extension RedlockMessage: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .store(let request):
       visitor.visit(case: 1)
@@ -119,7 +119,7 @@ extension RedlockMessage: Visitable, CustomStringConvertible {
   }
 
   /// The message in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .store(let request):
       switch request.action {

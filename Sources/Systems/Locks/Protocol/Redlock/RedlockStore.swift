@@ -1,17 +1,17 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// One of the independent stores that Redlock asks: keys that expire by the *wall clock*.
 ///
 /// As Redis does it: `SET NX PX`, and deletion of a key that has the expected value.
-public struct RedlockStore: StateMachine {
+struct RedlockStore: StateMachine {
   /// What the nodes of the cluster send each other.
-  public typealias Message = RedlockMessage
+  typealias Message = RedlockMessage
   /// What a store does with keys of others.
-  public typealias Rules = RedlockInvariants
+  typealias Rules = RedlockInvariants
 
   /// Whether keys survive a restart.
-  public enum Persistence: String, Hashable, Sendable, CaseIterable {
+  enum Persistence: String, Hashable, Sendable, CaseIterable {
     /// Keys are in memory only.
     case none
     /// A key is on the disk before it is acknowledged.
@@ -19,20 +19,20 @@ public struct RedlockStore: StateMachine {
   }
 
   /// What every store is told.
-  public struct Configuration: Hashable, Sendable {
+  struct Configuration: Hashable, Sendable {
     /// Whether keys survive a restart.
-    public var persistence = Persistence.none
+    var persistence = Persistence.none
     /// How long a store is silent after a restart: as long as any lock lives, as published.
-    public var restartDelay = Nanoseconds.milliseconds(500)
+    var restartDelay = Nanoseconds.milliseconds(500)
     /// Known bugs that are switched on.
-    public var defects: RedlockDefects = []
+    var defects: RedlockDefects = []
 
     /// Creates the configuration of a store that is silent after a restart.
-    public init() {}
+    init() {}
   }
 
   /// Nothing to wait for.
-  public typealias Timer = NoTimer
+  typealias Timer = NoTimer
 
   /// A key in the store.
   struct Key: Hashable, Sendable {
@@ -49,7 +49,7 @@ public struct RedlockStore: StateMachine {
   private var gate = PromiseGate<Message>()
 
   /// Creates a store from what survived in its journal.
-  public init(
+  init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
     self.id = id
@@ -62,7 +62,7 @@ public struct RedlockStore: StateMachine {
   }
 
   /// Begins to serve, after a delay if keys may have been forgotten.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
     guard isRestarted, configuration.persistence == .none else { return }
     guard !configuration.defects.contains(.restartWithoutDelay) else {
@@ -75,7 +75,7 @@ public struct RedlockStore: StateMachine {
   }
 
   /// Serves a client.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .store(let request) = message, !isSilent(effects) else { return }
@@ -89,7 +89,7 @@ public struct RedlockStore: StateMachine {
   }
 
   /// Lets the answers go whose records are on the disk.
-  public mutating func journalSynced(
+  mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
     gate.open(through: position, &effects)

@@ -1,6 +1,6 @@
-public import Consensus
+import Consensus
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// A server of the lock service: a Raft server that measures leases while it leads.
 ///
@@ -8,35 +8,35 @@ public import ProtocolKit
 /// when it applied a keep-alive, lengthened by the bound on drift. A new leader gives every session
 /// its full time anew. So a session never ends on the servers before its client, which counts from
 /// when it asked and shortens by the same bound, knows that it may have.
-public struct LockServer: StateMachine {
+struct LockServer: StateMachine {
   /// What the nodes of the cluster send each other.
-  public typealias Message = LocksMessage
+  typealias Message = LocksMessage
   /// The rules of Raft and of locks.
-  public typealias Rules = LocksInvariants
+  typealias Rules = LocksInvariants
 
   /// What every server is told.
-  public struct Configuration: Hashable, Sendable {
+  struct Configuration: Hashable, Sendable {
     /// What Raft is told.
-    public var raft: RaftConfiguration
+    var raft: RaftConfiguration
     /// How much faster or slower than true time any clock may run, in parts per billion.
-    public var driftBound: Int64 = 1_000_000
+    var driftBound: Int64 = 1_000_000
     /// Known bugs that are switched on.
-    public var defects: LocksDefects = []
+    var defects: LocksDefects = []
 
     /// Creates the configuration of a cluster.
-    public init(raft: RaftConfiguration) {
+    init(raft: RaftConfiguration) {
       self.raft = raft
     }
   }
 
   /// What a server waits for beside Raft.
-  public enum LeaseTimer: UInt64, Sendable {
+  enum LeaseTimer: UInt64, Sendable {
     /// The next deadline of a session.
     case deadline = 1
   }
 
   /// Raft's timers, and its own.
-  public typealias Timer = NestedTimer<LeaseTimer, Raft<LockService>.Timer>
+  typealias Timer = NestedTimer<LeaseTimer, Raft<LockService>.Timer>
 
   /// What the leader knows about the time that a session has left.
   private struct Deadline: Sendable {
@@ -62,14 +62,14 @@ public struct LockServer: StateMachine {
   private var deadlines = SortedMap<LockSessionID, Deadline>()
   /// The keep-alives of sessions before our election; only a defect looks at them.
   private var inherited = SortedMap<LockSessionID, UInt64>()
-  private var ledTerm: Term?
+  private var ledTerm: RaftTerm?
   private var seenChanges: UInt64 = 0
   /// The events that were told to people who read along, or passed while we did not lead.
   private var told = Revision(0)
   private var watchers: [Watcher] = []
 
   /// Creates a server from what survived in its journal.
-  public init(
+  init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
     self.id = id
@@ -84,17 +84,17 @@ public struct LockServer: StateMachine {
   var service: LockService { raft.application }
 
   /// Whether it claims to lead.
-  public var isLeading: Bool { raft.isLeading }
+  var isLeading: Bool { raft.isLeading }
 
   /// Begins to work.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     effects.lend(to: &sink)
     raft.start(&sink)
     finish(&effects)
   }
 
   /// Handles a message from another server or a client.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
     switch message {
@@ -112,7 +112,7 @@ public struct LockServer: StateMachine {
   }
 
   /// Handles a timer.
-  public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     effects.lend(to: &sink)
     switch timer {
     case .inner(let timer): raft.timerFired(timer, &sink)
@@ -123,7 +123,7 @@ public struct LockServer: StateMachine {
   }
 
   /// Learns that journal records are durable.
-  public mutating func journalSynced(
+  mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
     effects.lend(to: &sink)

@@ -1,9 +1,9 @@
-public import Determinism
+import Determinism
 import ProtocolKit
 
 extension LockService: Visitable {
   /// Shows sessions, locks, entries, and how many events there were.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(sessionCount)
     visitor.visit(sessionChanges)
     visitor.visit(revision)

@@ -1,11 +1,11 @@
-public import Determinism
+import Determinism
 import ProtocolKit
 
 extension LockService {
   /// What changes the service.
-  public struct Command: Hashable, Sendable {
+  struct Command: Hashable, Sendable {
     /// The kinds of command.
-    public enum Body: Hashable, Sendable {
+    enum Body: Hashable, Sendable {
       /// Open a session that lives for this long after each keep-alive.
       case open(Nanoseconds)
       /// Let a session live for this long from now on.
@@ -23,15 +23,15 @@ extension LockService {
     }
 
     /// Whose command it is; ignored by `open`.
-    public let session: LockSessionID
+    let session: LockSessionID
     /// The number of the command in its session, from one; ignored by those that may come twice.
-    public let sequence: UInt64
+    let sequence: UInt64
     /// What is asked.
-    public let body: Body
+    let body: Body
   }
 
   /// What reads the service.
-  public enum Query: Hashable, Sendable {
+  enum Query: Hashable, Sendable {
     /// Who holds a lock.
     case lock(LockName)
     /// What an entry holds.
@@ -41,7 +41,7 @@ extension LockService {
   }
 
   /// What the service answers.
-  public enum Response: Hashable, Sendable {
+  enum Response: Hashable, Sendable {
     /// A session is open.
     case opened(LockSessionID)
     /// The session lives.
@@ -69,7 +69,7 @@ extension LockService {
   }
 
   /// Something that watchers learn; the nth event has revision n.
-  public enum Event: Hashable, Sendable {
+  enum Event: Hashable, Sendable {
     /// A session got a lock with a token.
     case granted(LockName, LockSessionID, FencingToken)
     /// A lock was given back.
@@ -85,7 +85,7 @@ extension LockService {
 
 extension LockService.Command: BinaryCodable {
   /// Reads a command.
-  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+  init(from reader: inout ByteReader) throws(DecodingFailure) {
     session = try LockSessionID(from: &reader)
     sequence = try reader.readNumber()
     switch try reader.readByte() {
@@ -103,7 +103,7 @@ extension LockService.Command: BinaryCodable {
 
 extension EntryWrite: BinaryCodable, Visitable {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(name)
     visitor.visit(signed: value)
     visitor.visit(expected)
@@ -111,7 +111,7 @@ extension EntryWrite: BinaryCodable, Visitable {
   }
 
   /// Reads a write.
-  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+  init(from reader: inout ByteReader) throws(DecodingFailure) {
     self.init(
       name: try EntryName(from: &reader), value: try reader.readSigned(),
       expected: try reader.readOptional(UInt64.self),
@@ -121,7 +121,7 @@ extension EntryWrite: BinaryCodable, Visitable {
 
 extension LockService.Command: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(session)
     visitor.visit(sequence)
     switch body {
@@ -149,7 +149,7 @@ extension LockService.Command: Visitable, CustomStringConvertible {
   }
 
   /// The command in words.
-  public var description: String {
+  var description: String {
     let name = "session \(session)"
     return switch body {
     case .open(let span): "open a session of \(span.inWords)"
@@ -165,7 +165,7 @@ extension LockService.Command: Visitable, CustomStringConvertible {
 
 extension EntryState: Visitable {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(name)
     visitor.visit(signed: value)
     visitor.visit(version)
@@ -174,7 +174,7 @@ extension EntryState: Visitable {
 
 extension LockService.Query: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .lock(let name):
       visitor.visit(case: 1)
@@ -190,7 +190,7 @@ extension LockService.Query: Visitable, CustomStringConvertible {
   }
 
   /// The query in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .lock(let name): "who holds lock/\(name)"
     case .entry(let name): "read entry \(name.number)"
@@ -202,7 +202,7 @@ extension LockService.Query: Visitable, CustomStringConvertible {
 
 extension LockService.Response: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .opened(let session):
       visitor.visit(case: 1)
@@ -237,7 +237,7 @@ extension LockService.Response: Visitable, CustomStringConvertible {
   }
 
   /// The response in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .opened(let session): "session \(session) is open"
     case .alive: "the session lives"
@@ -257,7 +257,7 @@ extension LockService.Response: Visitable, CustomStringConvertible {
 
 extension LockService.Event: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .granted(let lock, let session, let token):
       visitor.visit(case: 1)
@@ -294,5 +294,5 @@ extension LockService.Event: Visitable, CustomStringConvertible {
   }
 
   /// The event in words.
-  public var description: String { sentence.text }
+  var description: String { sentence.text }
 }

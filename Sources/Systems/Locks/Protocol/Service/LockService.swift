@@ -1,49 +1,49 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// Identifies a session with the lock service; never given out twice.
-public struct LockSessionID: WrappedNumber {
+struct LockSessionID: WrappedNumber {
   /// The number, from one.
-  public let number: UInt64
+  let number: UInt64
 
   /// Creates the identity with this number.
-  public init(_ number: UInt64) {
+  init(_ number: UInt64) {
     self.number = number
   }
 }
 
 extension LockSessionID: SentenceSubject {
   /// The session.
-  public var subject: Subject { Subject("session", self) }
+  var subject: Subject { Subject("session", self) }
 }
 
 extension LockSessionID: CustomStringConvertible {
   /// The number.
-  public var description: String { String(number) }
+  var description: String { String(number) }
 }
 
 /// A place in the service's sequence of events; what a watcher has seen is one number.
-public struct Revision: WrappedNumber {
+struct Revision: WrappedNumber {
   /// The number of events up to here.
-  public let number: UInt64
+  let number: UInt64
 
   /// Creates the revision with this number.
-  public init(_ number: UInt64) {
+  init(_ number: UInt64) {
     self.number = number
   }
 
   /// The revision after this one.
-  public var next: Revision { Revision(number + 1) }
+  var next: Revision { Revision(number + 1) }
 }
 
 extension Revision: SentenceSubject {
   /// The revision.
-  public var subject: Subject { Subject("revision", self) }
+  var subject: Subject { Subject("revision", self) }
 }
 
 extension Revision: CustomStringConvertible {
   /// The number.
-  public var description: String { String(number) }
+  var description: String { String(number) }
 }
 
 /// A lock service behind a replicated log: sessions, queues for locks, tokens, entries and events.
@@ -51,7 +51,7 @@ extension Revision: CustomStringConvertible {
 /// After Chubby (Burrows, OSDI 2006) and etcd's leases and concurrency package. It knows no time: the
 /// leader measures leases and puts an expiry behind the log like any other command, together with
 /// the number of keep-alives it had seen, so that one that came in between cancels it.
-public struct LockService: ReplicatedApplication {
+struct LockService: ReplicatedApplication {
   /// A client's session: what it owns goes when it ends.
   struct Session: Hashable, Sendable {
     /// How long it lives without a keep-alive.
@@ -94,13 +94,13 @@ public struct LockService: ReplicatedApplication {
   var sessionCount: UInt64 = 0
 
   /// Creates a service without sessions.
-  public init() {}
+  init() {}
 
   /// The revision of the last event.
   var revision: Revision { Revision(UInt64(events.count)) }
 
   /// Carries out a command.
-  public mutating func apply(_ command: Command) -> Response {
+  mutating func apply(_ command: Command) -> Response {
     switch command.body {
     case .open(let timeToLive):
       sessionCount += 1
@@ -115,7 +115,7 @@ public struct LockService: ReplicatedApplication {
   }
 
   /// Answers a query.
-  public func answer(_ query: Query) -> Response {
+  func answer(_ query: Query) -> Response {
     switch query {
     case .lock(let name):
       guard let lock = locks[name], lock.holder != nil else { return .free }
@@ -127,7 +127,7 @@ public struct LockService: ReplicatedApplication {
   }
 
   /// What a command did to its session: whether it lives decides who holds a lock.
-  public func telling(
+  func telling(
     of command: Command, to earlier: LockService, _ response: Response
   ) -> Sentence? {
     switch (command.body, response) {

@@ -1,9 +1,9 @@
-public import Consensus
-public import Determinism
-public import ProtocolKit
+import Consensus
+import Determinism
+import ProtocolKit
 
 /// What the nodes of a cluster with a lock service, storages and holders send each other.
-public enum LocksMessage: Sendable {
+enum LocksMessage: Sendable {
   /// Between servers, and commands with their replies.
   case raft(RaftMessage<LockService>)
   /// A client wants the events behind a revision, as soon as there are any.
@@ -17,46 +17,46 @@ public enum LocksMessage: Sendable {
 }
 
 /// What the machines of such a cluster tell rules.
-public enum LocksObservation: CoordinationObservation {
+enum LocksObservation: CoordinationObservation {
   /// A storage let a request in and carried it out.
   case served(ServedRequest)
   /// A watcher took over a version of the configuration.
   case adopted(Adoption)
 
   /// The request that a storage served, if it is one.
-  public var asServed: ServedRequest? {
+  var asServed: ServedRequest? {
     if case .served(let request) = self { request } else { nil }
   }
 
   /// The version that a watcher took over, if it is one.
-  public var asAdopted: Adoption? {
+  var asAdopted: Adoption? {
     if case .adopted(let adoption) = self { adoption } else { nil }
   }
 }
 
 extension LocksMessage: StorageMessage {
   /// What machines tell rules.
-  public typealias Observation = LocksObservation
+  typealias Observation = LocksObservation
 
   /// The request in this message, if it is one.
-  public var asStorageRequest: StorageRequest? {
+  var asStorageRequest: StorageRequest? {
     if case .storage(let request) = self { request } else { nil }
   }
 
   /// The reply in this message, if it is one.
-  public var asStorageReply: StorageReply? {
+  var asStorageReply: StorageReply? {
     if case .storageReply(let reply) = self { reply } else { nil }
   }
 
   /// Raft's messages as Raft says; others are small.
-  public var wireSize: Int {
+  var wireSize: Int {
     if case .raft(let message) = self { message.wireSize } else { 40 }
   }
 }
 
 extension LocksMessage: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .raft(let message):
       visitor.visit(case: 1)
@@ -80,7 +80,7 @@ extension LocksMessage: Visitable, CustomStringConvertible {
   }
 
   /// The message in words.
-  public var description: String {
+  var description: String {
     switch self {
     case .raft(let message): message.description
     case .watch(let id, let after):

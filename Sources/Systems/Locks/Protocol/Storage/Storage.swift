@@ -1,17 +1,17 @@
 import Determinism
-public import ProtocolKit
+import ProtocolKit
 
 /// A server that keeps resources on its disk and, if it is told to, refuses holders of old tokens.
 ///
 /// Check, change and journal record are one step, and no answer leaves before the record is synced.
 /// Kleppmann's picture checks writes; here reads show their token too, because a value that was read
 /// before a later holder came must not be the ground of a write.
-public struct Storage<Message: StorageMessage>: StateMachine {
+struct Storage<Message: StorageMessage>: StateMachine {
   /// The rules at the resource.
-  public typealias Rules = StorageInvariants<Message>
+  typealias Rules = StorageInvariants<Message>
 
   /// How tokens are compared.
-  public enum Fencing: String, Hashable, Sendable, CaseIterable {
+  enum Fencing: String, Hashable, Sendable, CaseIterable {
     /// Not at all.
     case none
     /// Token and sequence must be above the highest: each operation happens once, in order.
@@ -21,18 +21,18 @@ public struct Storage<Message: StorageMessage>: StateMachine {
   }
 
   /// What every storage is told.
-  public struct Configuration: Hashable, Sendable {
+  struct Configuration: Hashable, Sendable {
     /// How tokens are compared.
-    public var fencing = Fencing.strict
+    var fencing = Fencing.strict
     /// Known bugs that are switched on.
-    public var defects: StorageDefects = []
+    var defects: StorageDefects = []
 
     /// Creates the configuration of a storage with strict fencing.
-    public init() {}
+    init() {}
   }
 
   /// Nothing to wait for.
-  public typealias Timer = NoTimer
+  typealias Timer = NoTimer
 
   let configuration: Configuration
   /// The resources as they are.
@@ -42,7 +42,7 @@ public struct Storage<Message: StorageMessage>: StateMachine {
   private var checked: [(request: StorageRequest, client: NodeID)] = []
 
   /// Creates a storage from what survived in its journal.
-  public init(
+  init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
     self.configuration = configuration
@@ -53,12 +53,12 @@ public struct Storage<Message: StorageMessage>: StateMachine {
   }
 
   /// Brings to the disk what an earlier life wrote; nothing is answered on its strength before.
-  public mutating func start(_ effects: inout Effects<Message>) {
+  mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
   }
 
   /// Serves a request.
-  public mutating func receive(
+  mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard let request = message.asStorageRequest else { return }
@@ -66,7 +66,7 @@ public struct Storage<Message: StorageMessage>: StateMachine {
   }
 
   /// Lets the answers go whose records are on the disk.
-  public mutating func journalSynced(
+  mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
     for (request, client) in checked { carryOut(request, for: client, &effects) }

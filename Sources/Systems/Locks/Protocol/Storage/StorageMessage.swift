@@ -1,74 +1,74 @@
-public import Determinism
-public import ProtocolKit
+import Determinism
+import ProtocolKit
 
 /// Who writes under which grant: what a resource needs to tell one critical section from another.
-public struct GrantID: Hashable, Comparable, Sendable {
+struct GrantID: Hashable, Comparable, Sendable {
   /// The holder.
-  public let holder: NodeID
+  let holder: NodeID
   /// How often that holder took a lock before, in all its lives.
-  public let ordinal: UInt64
+  let ordinal: UInt64
 
   /// Creates the identity of a grant.
-  public init(holder: NodeID, ordinal: UInt64) {
+  init(holder: NodeID, ordinal: UInt64) {
     self.holder = holder
     self.ordinal = ordinal
   }
 
   /// An arbitrary order, the same in every run.
-  public static func < (left: GrantID, right: GrantID) -> Bool {
+  static func < (left: GrantID, right: GrantID) -> Bool {
     (left.holder, left.ordinal) < (right.holder, right.ordinal)
   }
 }
 
 /// The place of an operation on a resource in the order of grants, and within one grant.
-public struct FencePoint: Hashable, Comparable, Sendable {
+struct FencePoint: Hashable, Comparable, Sendable {
   /// The token of the grant.
-  public let token: FencingToken
+  let token: FencingToken
   /// How many operations the holder sent under it before, plus one.
-  public let sequence: UInt64
+  let sequence: UInt64
 
   /// Creates a place.
-  public init(token: FencingToken, sequence: UInt64) {
+  init(token: FencingToken, sequence: UInt64) {
     self.token = token
     self.sequence = sequence
   }
 
   /// Before any grant.
-  public static let start = FencePoint(token: .none, sequence: 0)
+  static let start = FencePoint(token: .none, sequence: 0)
 
   /// Whether one place comes before another.
-  public static func < (left: FencePoint, right: FencePoint) -> Bool {
+  static func < (left: FencePoint, right: FencePoint) -> Bool {
     (left.token, left.sequence) < (right.token, right.sequence)
   }
 }
 
 extension FencePoint: BinaryCodable, Visitable {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(token)
     visitor.visit(sequence)
   }
 
   /// Reads a place.
-  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+  init(from reader: inout ByteReader) throws(DecodingFailure) {
     self.init(token: try FencingToken(from: &reader), sequence: try reader.readNumber())
   }
 }
 
 extension FencePoint: SentenceSubject {
   /// The token, whatever was done under it.
-  public var subject: Subject { token.subject }
+  var subject: Subject { token.subject }
 }
 
 extension FencePoint: CustomStringConvertible {
   /// Token and sequence.
-  public var description: String { "\(token).\(sequence)" }
+  var description: String { "\(token).\(sequence)" }
 }
 
 /// What a holder asks of the storage that keeps a resource.
-public struct StorageRequest: Hashable, Sendable {
+struct StorageRequest: Hashable, Sendable {
   /// The two things that can be done.
-  public enum Action: Hashable, Sendable {
+  enum Action: Hashable, Sendable {
     /// Return the value.
     case read
     /// Replace the value.
@@ -76,18 +76,18 @@ public struct StorageRequest: Hashable, Sendable {
   }
 
   /// Identifies the request to its sender.
-  public let id: RequestID
+  let id: RequestID
   /// The resource, named like its lock.
-  public let resource: LockName
+  let resource: LockName
   /// Under which grant it is asked.
-  public let grant: GrantID
+  let grant: GrantID
   /// Its place in the order of grants.
-  public let point: FencePoint
+  let point: FencePoint
   /// What is asked.
-  public let action: Action
+  let action: Action
 
   /// Creates a request.
-  public init(
+  init(
     id: RequestID, resource: LockName, grant: GrantID, point: FencePoint, action: Action
   ) {
     self.id = id
@@ -99,9 +99,9 @@ public struct StorageRequest: Hashable, Sendable {
 }
 
 /// What a storage answers.
-public struct StorageReply: Hashable, Sendable {
+struct StorageReply: Hashable, Sendable {
   /// The kinds of answer.
-  public enum Body: Hashable, Sendable {
+  enum Body: Hashable, Sendable {
     /// The value.
     case value(Int64)
     /// The value was replaced.
@@ -111,27 +111,27 @@ public struct StorageReply: Hashable, Sendable {
   }
 
   /// The request that is answered.
-  public let id: RequestID
+  let id: RequestID
   /// The answer.
-  public let body: Body
+  let body: Body
 
   /// Creates a reply.
-  public init(id: RequestID, body: Body) {
+  init(id: RequestID, body: Body) {
     self.id = id
     self.body = body
   }
 }
 
 /// A request that a storage let in and carried out.
-public struct ServedRequest: Hashable, Sendable {
+struct ServedRequest: Hashable, Sendable {
   /// The request.
-  public let request: StorageRequest
+  let request: StorageRequest
   /// The journal record without which nobody is told.
-  public let until: JournalPosition
+  let until: JournalPosition
 }
 
 /// What machines tell rules where there are storages.
-public protocol StorageObservation: Sendable {
+protocol StorageObservation: Sendable {
   /// A storage let a request in and carried it out.
   static func served(_ request: ServedRequest) -> Self
 
@@ -140,7 +140,7 @@ public protocol StorageObservation: Sendable {
 }
 
 /// A message type that can carry requests to a storage, and its replies.
-public protocol StorageMessage: WireMessage where Observation: StorageObservation {
+protocol StorageMessage: WireMessage where Observation: StorageObservation {
   /// Wraps a request.
   static func storage(_ request: StorageRequest) -> Self
 
@@ -156,7 +156,7 @@ public protocol StorageMessage: WireMessage where Observation: StorageObservatio
 
 extension StorageRequest: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id)
     visitor.visit(resource)
     visitor.visit(grant.holder)
@@ -171,7 +171,7 @@ extension StorageRequest: Visitable, CustomStringConvertible {
   }
 
   /// The request in words.
-  public var description: String {
+  var description: String {
     let token = point.token == .none ? "" : " with token \(point)"
     switch action {
     case .read: return "read file/\(resource)\(token)"
@@ -182,7 +182,7 @@ extension StorageRequest: Visitable, CustomStringConvertible {
 
 extension StorageReply: Visitable, CustomStringConvertible {
   /// Shows every field.
-  public func visitFields(_ visitor: inout some FieldVisitor) {
+  func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id)
     switch body {
     case .value(let value):
@@ -196,7 +196,7 @@ extension StorageReply: Visitable, CustomStringConvertible {
   }
 
   /// The reply in words.
-  public var description: String {
+  var description: String {
     switch body {
     case .value(let value): "the value is \(value)"
     case .written: "written"

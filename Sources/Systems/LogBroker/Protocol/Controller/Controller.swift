@@ -28,7 +28,7 @@ struct Controller: StateMachine {
   /// The version of the metadata that each broker had then.
   private var seen = SortedMap<NodeID, UInt64>()
   /// The term in which it leads.
-  private var term: Term?
+  private var term: RaftTerm?
   /// The latest version that it told anybody of.
   private var told: UInt64 = 0
 

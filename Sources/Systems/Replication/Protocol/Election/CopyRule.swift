@@ -24,8 +24,7 @@ struct CopyRule: Hashable, Sendable {
 
   /// The last position that enough members have reached.
   func reached(_ position: (NodeID) -> LogPosition) -> LogPosition {
-    var positions = ContiguousArray(members.map(position))
-    return quorums.reached(&positions)
+    quorums.reached(members.map(position))
   }
 }
 

@@ -1,33 +1,32 @@
 public import Exploration
-public import Scenarios
+import Scenarios
 import Simulation
-public import Text
+import Text
 
-extension Scenario {
+extension System {
   /// The worlds of a scenario that a benchmark keeps in its own code, so that it needs no file and never
   /// changes silently; a mistake in it traps.
-  public static func benchmark<Machine>(
-    _ text: String, setUp: (Scenario) throws(ScenarioError) -> Setup<Machine>
-  ) -> SimulationExperiment<Machine> {
+  public func benchmarkWorlds(_ text: String) -> SimulationExperiment {
     do throws(ScenarioError) {
       let scenario = try Scenario(SourceText(text, file: "benchmark"))
-      return try scenario.simulation(of: setUp(scenario))
+      return try simulate(scenario, [])
     } catch {
       fatalError("the benchmark scenario is malformed:\n\(error.render())")
     }
   }
 
-  /// The worlds of a benchmark of a system with everything on; `system` and `clients` are what a scenario
-  /// says of them, without braces.
-  public static func benchmark<Machine>(
-    system: String, clients: String, setUp: (Scenario) throws(ScenarioError) -> Setup<Machine>
-  ) -> SimulationExperiment<Machine> {
+  /// The benchmark of this system with every fault, rule and judge on, and a share of the bare loop's
+  /// speed as its bar; `system` and `clients` are what a scenario says of them, without braces.
+  public func benchmark(
+    _ title: String, of cluster: String, bar: Double, seeds: UInt64 = 20, system: String,
+    clients: String
+  ) -> Benchmark {
     let text = """
       {
         orrery: 1,
         name: "benchmark",
         summary: "Everything on.",
-        system: { \(system) },
+        system: { protocol: "\(name)", \(system) },
         clients: { \(clients) },
         network: {
           delay: { kind: "exponential", shortest: "200us", mean: "1ms" },
@@ -45,6 +44,16 @@ extension Scenario {
         phases: { chaos: "3s", quiet: "1500ms" },
       }
       """
-    return benchmark(text, setUp: setUp)
+    return Benchmark(
+      title, summary: "\(cluster), faults, all invariants, histories recorded and checked",
+      bar: .ofReference(bar)
+    ) { benchmarkWorlds(text).events(inSeeds: seeds) }
+  }
+}
+
+extension SimulationExperiment {
+  /// Runs and judges the first seeds, and returns how many events they had.
+  public func events(inSeeds count: UInt64) -> UInt64 {
+    (1...count).reduce(0) { $0 + run(seed: $1, recording: .none).outcome.events }
   }
 }

@@ -1,0 +1,89 @@
+public import Determinism
+public import Histories
+
+/// A timer that is set, moved or cancelled.
+public struct TimerRequest: Sendable {
+  /// The timer's raw value.
+  public let timer: UInt64
+  /// How long from now on the node's monotonic clock, or nil to cancel.
+  public let delay: Nanoseconds?
+}
+
+/// Something a client asks or learns.
+public enum ClientEvent: Sendable {
+  /// The client asks.
+  case invoke(Invocation)
+  /// The client learns how an operation ended.
+  case complete(OperationID, Completion)
+}
+
+/// What a handler asks for besides messages, kind by kind, each in the order of asking.
+///
+/// It is the same for all protocols, so it is compiled once and never inlined (decision 0023).
+public struct Requests: Sendable {
+  /// Whether nothing is asked for, as after many inputs: one look instead of one for each kind.
+  public private(set) var isEmpty = true
+  /// The timers to set, move or cancel.
+  public private(set) var timers: ContiguousArray<TimerRequest> = []
+  /// What to do with the journal.
+  public private(set) var journal: ContiguousArray<JournalRequest> = []
+  /// What clients asked and learned.
+  public private(set) var clientEvents: ContiguousArray<ClientEvent> = []
+  /// The places in the protocol that were reached, such as `leader-elected`.
+  public private(set) var marks: ContiguousArray<StaticString> = []
+  /// What happened, in words, for people who read along.
+  public private(set) var notes: ContiguousArray<Sentence> = []
+
+  @inline(never)
+  mutating func add(_ request: TimerRequest) {
+    isEmpty = false
+    timers.append(request)
+  }
+
+  @inline(never)
+  mutating func add(_ request: consuming JournalRequest) {
+    isEmpty = false
+    journal.append(request)
+  }
+
+  @inline(never)
+  mutating func add(_ event: consuming ClientEvent) {
+    isEmpty = false
+    clientEvents.append(event)
+  }
+
+  @inline(never)
+  mutating func add(mark: StaticString) {
+    isEmpty = false
+    marks.append(mark)
+  }
+
+  @inline(never)
+  mutating func add(note: Sentence) {
+    isEmpty = false
+    notes.append(note)
+  }
+
+  /// Takes over what a machine inside of this one asked for.
+  mutating func add(inner: Requests) {
+    if inner.isEmpty { return }
+    isEmpty = false
+    for request in inner.timers {
+      timers.append(TimerRequest(timer: request.timer.asInnerTimer, delay: request.delay))
+    }
+    if !inner.journal.isEmpty { journal += inner.journal }
+    if !inner.clientEvents.isEmpty { clientEvents += inner.clientEvents }
+    if !inner.marks.isEmpty { marks += inner.marks }
+    if !inner.notes.isEmpty { notes += inner.notes }
+  }
+
+  /// Forgets all requests, keeping their storage.
+  mutating func removeAll() {
+    isEmpty = true
+    while !timers.isEmpty { timers.removeLast() }
+    if !journal.isEmpty { journal.removeAll(keepingCapacity: true) }
+    if !clientEvents.isEmpty { clientEvents.removeAll(keepingCapacity: true) }
+    if !marks.isEmpty { marks.removeAll(keepingCapacity: true) }
+    if !notes.isEmpty { notes.removeAll(keepingCapacity: true) }
+  }
+}

@@ -1,0 +1,155 @@
+import Determinism
+import ProtocolKit
+
+/// The part of a world that depends on the protocol: machines, what their messages say, and rules.
+///
+/// What stands here is compiled again for every system. All that needs no type of the protocol belongs
+/// to `Simulator` (decision 0023).
+struct Machines<Machine: StateMachine>: Sendable {
+  /// The ways into code that is specialised, which a protocol's witnesses are not (decision 0002).
+  ///
+  /// They capture nothing, so the world stays a value.
+  struct Specialized: Sendable {
+    let run:
+      @Sendable (inout Machines, inout Simulator, Horizon) throws(InvariantViolation) ->
+        PendingEvent?
+    let start:
+      @Sendable (inout Machines, inout Simulator, NodeID, Recovery) throws(InvariantViolation) ->
+        Void
+  }
+
+  let specialized: Specialized
+  let configuration: Machine.Configuration
+  var seats: ContiguousArray<Seat<Machine>> = []
+  /// What the messages under way say.
+  var messages = Slab<Machine.Message>()
+  var rules: Machine.Rules
+  var effects: Effects<Machine.Message>
+
+  init(_ configuration: Machine.Configuration, nodeCount: Int, isNarrated: Bool) {
+    specialized = Specialized(
+      run: { (machines, world, horizon) throws(InvariantViolation) in
+        try machines.takeInputs(in: &world, to: horizon)
+      },
+      start: { (machines, world, node, recovery) throws(InvariantViolation) in
+        try machines.startMachine(node, from: recovery, in: &world)
+      })
+    self.configuration = configuration
+    rules = Machine.Rules(configuration: configuration, nodeCount: nodeCount)
+    effects = Effects(isNarrated: isNarrated)
+    for _ in 0..<nodeCount { seats.append(Seat()) }
+  }
+
+  /// The loop that runs most.
+  private mutating func takeInputs(
+    in world: inout Simulator, to horizon: Horizon
+  ) throws(InvariantViolation) -> PendingEvent? {
+    while let step = world.nextStep(before: horizon) {
+      switch step {
+      case .message(let slot, let sender, let node, let cause, let loss):
+        let message = messages.take(slot)
+        message.absorb(into: &world.digest)
+        world.recordEvent(
+          .deliver, node: node, cause: cause, content: .message(message.description, from: sender))
+        if let loss {
+          world.recorder.add(.isLost(loss))
+          continue
+        }
+        effects.begin(world.circumstances(of: node))
+        try seats[world.seat(of: node)].receive(message, from: sender, &effects)
+        try carryOutEffects(of: node, in: &world)
+      case .timer(let timer, let node, let cause):
+        let seat = world.seat(of: node)
+        world.recordEvent(
+          .timer, node: node, cause: cause, content: .timer(name(ofTimer: timer, at: seat)))
+        effects.begin(world.circumstances(of: node))
+        try seats[seat].fire(timer, &effects)
+        try carryOutEffects(of: node, in: &world)
+      case .synced(let position, let node):
+        effects.begin(world.circumstances(of: node))
+        try seats[world.seat(of: node)].tellSynced(position, &effects)
+        try carryOutEffects(of: node, in: &world)
+      case .ofWorld(let event): return event
+      }
+    }
+    return nil
+  }
+
+  private mutating func startMachine(
+    _ node: NodeID, from recovery: Recovery, in world: inout Simulator
+  ) throws(InvariantViolation) {
+    let seat = world.seat(of: node)
+    do throws(RecoveryFailure) {
+      seats[seat].machine = try Machine(id: node, configuration: configuration, recovery: recovery)
+    } catch {
+      throw InvariantViolation(error, at: node)
+    }
+    world.nodes[node].process.isUp = true
+    effects.begin(world.circumstances(of: node))
+    try seats[seat].machine?.start(&effects)
+    try carryOutEffects(of: node, in: &world)
+  }
+
+  /// Carries out everything that a handler asked for, then checks the rules.
+  @inline(never)
+  mutating func carryOutEffects(
+    of node: NodeID, in world: inout Simulator
+  ) throws(InvariantViolation) {
+    if world.nodes[node].draws.choices != effects.choiceCount {
+      world.nodes[node].draws.choices = effects.choiceCount
+    }
+    if !effects.requests.isEmpty { world.carryOut(effects.requests, of: node, at: effects.now) }
+    let seat = world.seat(of: node)
+    let isJudged = world.configuration.checksInvariants && !world.isCopy(node)
+    if effects.isNarrated { world.recorder.noteRole(of: node, leads: isLeading(at: seat)) }
+    for place in effects.outboxPlaces {
+      let (message, recipient) = effects.takeMessage(at: place)
+      assert(
+        !effects.isNarrated || HiddenFields(of: message).isEmpty, "\(HiddenFields(of: message))")
+      if isJudged { try rules.observeSend(of: message, from: node, to: recipient) }
+      let slot = messages.insert(message)
+      if let fate = world.send(
+        slot, from: node, to: recipient, bytes: self.message(in: slot).wireSize)
+      {
+        disturb(slot, from: node, to: recipient, fate: fate, in: &world)
+      }
+    }
+    if isJudged, !effects.observations.isEmpty {
+      for deed in effects.observations { try rules.observe(deed, by: node) }
+    }
+    effects.removeAll()
+    guard isJudged else { return }
+    try seats[seat].show(to: &rules, at: node, synced: world.nodes[node].journal.synced)
+    guard Machine.Rules.watchesClocks else { return }
+    try rules.observeClocks(after: node, Simulator.Readings(nodes: world.nodes, instant: world.now))
+  }
+
+  /// Loses, damages or duplicates the message in a slot.
+  @inline(never)
+  private mutating func disturb(
+    _ slot: Int, from sender: NodeID, to node: NodeID, fate: MessageFate, in world: inout Simulator
+  ) {
+    var message = messages.take(slot)
+    guard fate.delay != nil else {
+      return world.lose(message.description, from: sender, to: node, fate.loss)
+    }
+    if let damage = fate.damage {
+      guard let altered = message.corrupted(damage) else {
+        return world.lose(message.description, from: sender, to: node, .corrupted)
+      }
+      world.alter(message.description, into: altered.description, from: sender, to: node)
+      message = altered
+    }
+    let duplicate = fate.duplicateDelay == nil ? nil : messages.insert(message)
+    world.send(messages.insert(message), duplicate: duplicate, from: sender, to: node, fate: fate)
+  }
+}
+
+extension InvariantViolation {
+  /// A machine cannot read what it has written itself.
+  init(_ failure: RecoveryFailure, at node: NodeID) {
+    self.init(
+      property: "recovery", kind: "a node refused its own journal",
+      detail: "\(node) refused journal record \(failure.position.count): \(failure.reason)")
+  }
+}

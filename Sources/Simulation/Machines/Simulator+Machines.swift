@@ -1,0 +1,43 @@
+import Determinism
+public import ProtocolKit
+
+/// How the world reaches its machines.
+extension Simulator {
+  /// The machine of a node, or nil while the node is down.
+  public func machine(of node: NodeID) -> (any StateMachine)? {
+    nodes[node].process.isUp ? machines.machine(at: seat(of: node)) : nil
+  }
+
+  /// How often each rule of the system had something to decide, in the order of its properties.
+  public var exercisedRules: [Int] { machines.exercisedRules }
+
+  func isLeading(_ node: NodeID) -> Bool {
+    nodes[node].process.isUp && machines.isLeading(at: seat(of: node))
+  }
+
+  var machines: any AnyMachines {
+    get {
+      guard let restingMachines else { preconditionFailure("the machines are at work") }
+      return restingMachines
+    }
+    _modify {
+      var machines = takeMachines()
+      defer { restingMachines = machines }
+      yield &machines
+    }
+  }
+
+  /// Lets the machines act on the rest of the world; they leave it meanwhile, so that nothing is copied.
+  mutating func withMachines<Result>(
+    _ act: (inout any AnyMachines, inout Simulator) throws(InvariantViolation) -> Result
+  ) throws(InvariantViolation) -> Result {
+    var machines = takeMachines()
+    defer { restingMachines = machines }
+    return try act(&machines, &self)
+  }
+
+  private mutating func takeMachines() -> any AnyMachines {
+    defer { restingMachines = nil }
+    return machines
+  }
+}

@@ -1,0 +1,9 @@
+import Consensus
+import OrreryCommands
+
+/// Every verb over Raft alone, for work on Raft: the families that stand on it are not built again.
+@main struct OrreryRaft {
+  static func main() async {
+    await OrreryMain.run(systems: [.raft], benchmarks: RaftBenchmarks.all)
+  }
+}
