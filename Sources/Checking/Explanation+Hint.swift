@@ -2,7 +2,7 @@ import Determinism
 public import Histories
 
 extension Explanation {
-  /// What the impossible operation found in a register although nobody had written it by then.
+  /// What the impossible operation found in a register although no operation had written it by then.
   ///
   /// Nearly always the register held it before the history began. Cost: O(n) for n operations.
   public func unwrittenValue(in history: History) -> Value? {

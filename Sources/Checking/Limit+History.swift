@@ -2,7 +2,7 @@ import Determinism
 public import Histories
 
 extension Limit {
-  /// What makes a whole history hard to judge, for whoever gave up for want of something.
+  /// What makes a whole history hard to judge, for a checker that gave up for want of something.
   ///
   /// Cost: O(n log n) for n operations.
   public init(of history: History, lacking resource: Resource) {

@@ -75,7 +75,7 @@ extension ChunkedLog: ExpressibleByArrayLiteral {
 }
 
 extension ChunkedLog: CustomReflectable {
-  /// The elements; pages are nobody's business.
+  /// The elements; pages are an implementation detail.
   public var customMirror: Mirror {
     Mirror(self, unlabeledChildren: self, displayStyle: .collection)
   }

@@ -56,7 +56,7 @@ public enum Completion: Hashable, Sendable {
   case ok(Value)
   /// It certainly did not happen.
   case fail
-  /// Nobody knows: it may take effect at any later time, or never.
+  /// The outcome is unknown: it may take effect at any later time, or never.
   case info
 }
 

@@ -108,7 +108,7 @@ public struct Effects<Message: WireMessage>: Sendable {
     requests.add(mark: place)
   }
 
-  /// Tells the rules of the system what the machine does; nobody else learns of it.
+  /// Tells the rules of the system what the machine does; no other node learns of it.
   public mutating func observe(_ deed: Message.Observation) {
     observations.append(deed)
   }
@@ -157,7 +157,7 @@ extension Effects {
   }
 }
 
-/// The side of the sink that belongs to whoever runs the machine.
+/// The side of the sink that belongs to the code that runs the machine.
 extension Effects {
   /// Prepares the sink for the next input.
   @inline(__always)

@@ -9,7 +9,7 @@ import Determinism
 /// the frames, then write and flush both copies of the mark, and only then to report success.
 ///
 /// The mark is what tells the two kinds of damage apart. After a power loss any subset of the
-/// unsynced blocks may be there, so bad frames behind the mark are a *torn tail*: nobody was
+/// unsynced blocks may be there, so bad frames behind the mark are a *torn tail*: no node was
 /// promised anything, and the journal is cut off there, valid frames further on included. A bad
 /// frame up to the mark was durable once, so the disk has lost or changed it: a *corrupt middle*.
 /// Cutting it off would forget what others rely on, so it is refused. Frames alone cannot tell:

@@ -4,7 +4,7 @@ import Determinism
 public struct NodeSet: Hashable, Sendable {
   private var bits: UInt64
 
-  /// Creates the set of nobody.
+  /// Creates the empty set.
   public init() {
     bits = 0
   }

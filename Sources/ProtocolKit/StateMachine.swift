@@ -82,6 +82,6 @@ extension StateMachine {
   /// The timer's own description.
   public func name(of timer: Timer) -> String { "\(timer)" }
 
-  /// False: for machines among which nobody leads.
+  /// False: for machines that have no leader.
   public var isLeading: Bool { false }
 }

@@ -16,9 +16,9 @@ public struct Scenario: Sendable {
   public internal(set) var name: String
   /// What it shows, in one sentence.
   public let summary: String
-  /// The system under test; its options are decoded by whoever knows it.
+  /// The system under test; its options are decoded by the system itself.
   public let system: System
-  /// The clients and what they do; decoded by whoever knows the workload.
+  /// The clients and what they do; decoded by the code that knows the workload.
   public let clients: StrictValue
   /// Who is there.
   public let cluster: ClusterShape

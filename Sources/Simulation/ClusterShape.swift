@@ -9,7 +9,7 @@ public struct ClusterShape: Hashable, Sendable {
   public struct Role: Hashable, Sendable {
     /// The name that scenarios use.
     public let name: String
-    /// The nodes, by the groups in which they work together; a role that nobody plays has none.
+    /// The nodes, by the groups in which they work together; a role that no node plays has none.
     public let groups: [Membership]
 
     /// All nodes of the role, in order.
@@ -30,7 +30,7 @@ public struct ClusterShape: Hashable, Sendable {
   /// The clients, in order.
   public let clients: [NodeID]
 
-  /// Numbers the nodes of roles with groups of these sizes; groups of nobody are left out.
+  /// Numbers the nodes of roles with groups of these sizes; empty groups are left out.
   public init(_ sizes: [(role: String, groups: [Int])]) {
     var next = 0
     roles = sizes.map { role, groups in
@@ -65,7 +65,7 @@ public struct ClusterShape: Hashable, Sendable {
   /// The nodes of a role; none if there is no such role.
   public func nodes(of role: String) -> [NodeID] { groups(of: role).flatMap(\.nodes) }
 
-  /// The nodes of a role as one group; a role that nobody plays traps.
+  /// The nodes of a role as one group; a role that no node plays traps.
   public func members(of role: String) -> Membership { Membership(nodes(of: role)) }
 
   /// The node, role, group of a role (such as `shard/2`), or `all`, that has a name; nil if none has.

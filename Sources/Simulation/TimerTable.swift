@@ -133,7 +133,7 @@ struct TimerTable: Sendable {
     return Ticket(position: UInt32(position), number: entries[position].ticketNumber)
   }
 
-  /// The place of a timer; one that nobody waits for any more makes room for a new one.
+  /// The place of a timer; one that is no longer awaited makes room for a new one.
   private mutating func position(of rawTimer: UInt64) -> Int {
     var free: Int?
     for position in entries.indices {

@@ -1,4 +1,4 @@
-/// Work by which speed is measured; whoever runs it brings the clock.
+/// Work by which speed is measured; the caller brings the clock.
 public struct Benchmark: Sendable {
   /// What must not be lost.
   public enum Bar: Hashable, Sendable {

@@ -34,7 +34,7 @@ extension Key {
         rest.removeFirst(known.text.count)
         keys.append(known.key)
       } else if next == "[" || next == "O" {
-        // The rest of a sequence that nobody here knows ends with a letter or a tilde.
+        // The rest of an unknown sequence ends with a letter or a tilde.
         let end = rest.dropFirst().firstIndex { $0.isLetter || $0 == "~" }
         rest = end.map { rest[rest.index(after: $0)...] } ?? ""
         keys.append(.unknown)

@@ -59,7 +59,7 @@ public enum RawTerminal {
       if isEnding.load(ordering: .relaxed) { return .closed }
       if isToStop.exchange(false, ordering: .relaxed) { suspend() }
       if isChanged.exchange(false, ordering: .relaxed) {
-        // Whoever had the terminal meanwhile may have left it otherwise.
+        // A program that had the terminal meanwhile may have left it otherwise.
         resume()
         return .resized
       }

@@ -2,7 +2,7 @@ import Glibc
 
 /// How a process listens to signals.
 public enum Signals {
-  /// Lets a handler have a signal, even if whoever started this process has blocked it.
+  /// Lets a handler have a signal, even if the parent process has blocked it.
   ///
   /// Interrupted system calls are not restarted, so that a waiting `read` or `poll` returns at once.
   public static func handle(

@@ -1,6 +1,6 @@
 import Glibc
 
-/// What an output stream can show: decided once at start, then passed to whoever prints.
+/// What an output stream can show: decided once at start, then passed to the code that prints.
 public struct TerminalCapabilities: Equatable, Sendable {
   /// Whether a person looks at the stream, rather than a file or another program.
   public let isTerminal: Bool

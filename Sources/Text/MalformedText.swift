@@ -1,4 +1,4 @@
-/// Why a piece of text does not mean what it should, whoever supplied it.
+/// Why a piece of text does not mean what it should, wherever it came from.
 ///
 /// The complaint continues a sentence that begins with the name of the culprit: a scenario says
 /// "timeout needs a unit", the command line "--for needs a unit".

@@ -30,7 +30,7 @@ extension Audits {
       worlds: (0...8).flatMap { first in (0...4).map { [first, $0] } })
   }
 
-  /// Only the total is known, and there may be an account that nobody mentions.
+  /// Only the total is known, and there may be an account that no operation mentions.
   private static var openBankWithTotal: Audit {
     let two: [[Int64]] = (0...4).map { [$0, 4 - $0] }
     let three: [[Int64]] = (0...4).flatMap { first in

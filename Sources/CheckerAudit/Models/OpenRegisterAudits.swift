@@ -2,13 +2,13 @@ import Checking
 import Histories
 
 extension Audits {
-  /// Registers that nobody knows the first values of: some value makes the history valid, or none.
+  /// Registers whose first values are unknown: some value makes the history valid, or none.
   static var openRegisters: [Audit] {
     [openRegister("linearizable", isRealTime: true), openRegister("sequential", isRealTime: false)]
   }
 
   private static func openRegister(_ property: String, isRealTime: Bool) -> Audit {
-    // The last one stands for everything that nobody reads.
+    // The last one stands for everything that is never read.
     let candidates: [Value] = [.none, .integer(1), .integer(2), .integer(3)]
     let sources = candidates.map { initial in
       RandomHistories(

@@ -10,7 +10,7 @@ extension DistinctHistories {
     /// The values used so far.
     var known: [Value] { calls.map(\.call.input).filter { $0 != .none } }
 
-    /// A value that nobody has used.
+    /// A value that no operation has used.
     var fresh: Value { .integer(Int64(calls.count + 1)) }
 
     var history: History {

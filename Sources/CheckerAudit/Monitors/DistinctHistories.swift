@@ -26,7 +26,7 @@ struct DistinctHistories: Sendable {
 
   /// What a client knows when it decides what to do next.
   struct View {
-    /// A value that nobody has used.
+    /// A value that no operation has used.
     var fresh: Value
     /// The values used so far.
     var known: [Value]

@@ -42,7 +42,7 @@ struct SwapSpecification: DeterministicSpecification {
     if case .read = action { true } else { false }
   }
 
-  /// Nil, for whoever wants one object: it holds all registers.
+  /// Nil, for a caller that wants one object: it holds all registers.
   func partition(of operation: Operation) -> Value? { nil }
 
   func partitions(of operation: Operation) -> [Value]? {

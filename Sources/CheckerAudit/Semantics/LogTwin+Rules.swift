@@ -6,7 +6,7 @@ extension LogTwin {
     steps.filter(\.isOK).flatMap(\.sends).count { !isPolled($0) }
   }
 
-  /// Messages that happened and lie below what was polled, but that nobody polled.
+  /// Messages that happened and lie below what was polled, but that no consumer polled.
   var lostWrites: Int {
     located.count { item in
       guard !isPolled(item), writers(of: item).contains(where: hasHappened) else { return false }

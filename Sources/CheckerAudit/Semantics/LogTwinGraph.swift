@@ -44,7 +44,7 @@ struct LogTwinGraph {
     }
   }
 
-  /// Not only neighbours: whoever wrote before depends on nobody less.
+  /// Not only neighbours: a writer depends on every earlier writer of the key.
   private func writes(_ twin: LogTwin, among isMeant: (Int) -> Bool) -> Edges {
     var edges: Edges = []
     for key in Broker.keys {

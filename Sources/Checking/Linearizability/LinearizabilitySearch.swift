@@ -115,7 +115,7 @@ public struct LinearizabilitySearch: ~Copyable {
     return outcome
   }
 
-  /// Gives each undecided partition a new budget, or ends when there is nobody or nothing left to
+  /// Gives each undecided partition a new budget, or ends when there is no such partition or no budget left to
   /// give.
   private mutating func beginRound() {
     undecided = paused

@@ -3,9 +3,9 @@ import Histories
 
 /// The search for a small part of an invalid history that fails in the same way.
 ///
-/// Leaving operations out of a history also leaves out what others observed of them, so whoever
+/// Leaving operations out of a history also leaves out what others observed of them, so a search that
 /// just looks for the smallest invalid part of "1 was written, 2 was written, 1 was read" is left
-/// with a read of a value that nobody wrote. Therefore the operation to blame has to remain possible
+/// with a read of a value that no operation wrote. Therefore the operation to blame has to remain possible
 /// in itself: some of what is left leads to a state that allows it. Under this condition the history
 /// shrinks by delta debugging (Zeller and Hildebrandt 2002, section 3).
 struct Minimizer {

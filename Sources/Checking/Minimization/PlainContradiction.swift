@@ -4,8 +4,8 @@ import Histories
 /// Contradictions about collections that need no search, and name the element that they are about.
 ///
 /// Leaving operations out of an invalid history soon leaves a read of a thousand elements of which
-/// nobody added any, which is invalid, too, but for another reason. So the element comes first: what
-/// was added and is missing, what is there although nobody added it, what was taken twice.
+/// none was added, which is invalid, too, but for another reason. So the element comes first: what
+/// was added and is missing, what is there although no operation added it, what was taken twice.
 struct PlainContradiction {
   private static let putting: Set = [
     "add", "insert", "append", "enqueue", "enq", "push", "put",

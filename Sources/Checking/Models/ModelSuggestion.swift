@@ -3,7 +3,7 @@ public import Histories
 extension Models {
   /// The name of the model that a history's functions and values point to, or nil in doubt.
   ///
-  /// Without it, whoever checks a file has to know the convention of the tool that wrote it:
+  /// Without it, a user who checks a file has to know the convention of the tool that wrote it:
   /// Porcupine's registers of integers begin at zero, Jepsen's are empty, and stores of strings
   /// begin with the empty string. Where functions and values leave a choice there is no suggestion:
   /// `enqueue` and `dequeue` are those of a queue with order and of one without.

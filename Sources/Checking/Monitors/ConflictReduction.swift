@@ -2,7 +2,7 @@ import Determinism
 
 /// Drops from a conflict what it does not need: values first, then single observations.
 ///
-/// The additions and removals of a value stay together, since a value that nobody added would be a
+/// The additions and removals of a value stay together, since a value that no operation added would be a
 /// conflict of another kind. The budget bounds the cost: a large conflict may stay larger than it
 /// could be.
 struct ConflictReduction {

@@ -78,7 +78,7 @@ struct LeaseMonitor {
 
   /// The tokens that were given out, in ascending order.
   ///
-  /// A token that nobody got is that of an acquisition with an unknown outcome; the smallest of them
+  /// A token that no client got is that of an acquisition with an unknown outcome; the smallest of them
   /// goes with the first of these.
   private func sortedTenures() throws(Obstacle) -> [Tenure] {
     let unknown = timeline.steps.indices.filter { timeline.steps[$0].kind == .unknown }

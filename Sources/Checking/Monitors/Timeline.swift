@@ -125,8 +125,8 @@ struct Timeline {
 extension Timeline {
   /// Finds an order without open additions of values that other steps add, too.
   ///
-  /// A client that hears nothing tries again, and whether the first attempt added the value, nobody
-  /// knows. If there is no order without it, that proves nothing.
+  /// A client that hears nothing tries again, and whether the first attempt added the value is
+  /// unknown. If there is no order without it, that proves nothing.
   func withoutSpareAdditions(
     of isConcerned: (Int) -> Bool = { _ in true }, by judge: Judge
   ) throws(Obstacle) -> ContiguousArray<Int> {

@@ -45,7 +45,7 @@ extension Lifetimes {
   ///
   /// The sooner a value came, the sooner it has to go, unless peeks tell otherwise. A value that is
   /// known to be removed later, by a step that is still open, gets one only if that is too late for
-  /// it; where steps found the queue empty, nobody knows when that is.
+  /// it; where steps found the queue empty, that time is unknown.
   private mutating func assignUnknownRemovals() -> Bool {
     guard !unknownRemovals.isEmpty else { return true }
     let deadlines = self.deadlines()

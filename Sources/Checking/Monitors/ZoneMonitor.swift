@@ -42,7 +42,7 @@ struct ZoneMonitor {
   static func order(of timeline: Timeline) throws(Obstacle) -> ContiguousArray<Int> {
     var isRead = ContiguousArray(repeating: false, count: timeline.values.elements.count)
     for step in timeline.steps where step.isCompletedRead { isRead[Int(step.value)] = true }
-    // Values that nobody read need not be distinct.
+    // Values that no operation read need not be distinct.
     return try timeline.withoutSpareAdditions(of: { isRead[$0] }) { (timeline) throws(Obstacle) in
       let monitor = try ZoneMonitor(timeline, isRead: isRead)
       return monitor.insertIdleSteps(into: monitor.steps(inOrderOf: try monitor.sequence()))

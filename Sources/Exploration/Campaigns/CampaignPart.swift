@@ -1,6 +1,6 @@
 /// Which runs of a campaign are made here, when several machines share it: every nth, from one on.
 ///
-/// A part is a function of seeds, number and count alone, so whoever lost one can have it again.
+/// A part is a function of seeds, number and count alone, so a lost part can be run again.
 public struct CampaignPart: Codable, Hashable, Sendable {
   /// The number of the part, from one.
   public let number: UInt64

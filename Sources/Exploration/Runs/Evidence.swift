@@ -2,7 +2,7 @@ public import Checking
 public import Determinism
 import Histories
 
-/// What a violation rests on, for whoever explains it.
+/// What a violation rests on, for the report that explains it.
 public struct Evidence: Sendable {
   /// What happened, with nodes and values.
   public let detail: Sentence

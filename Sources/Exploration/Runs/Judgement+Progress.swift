@@ -60,7 +60,7 @@ extension Judgement {
       evidence: Evidence(detail: Sentence(detail), rationale: Self.rationale))
   }
 
-  /// Whether nobody has ever answered an operation whose client still waits.
+  /// Whether an operation has never been answered and its client still waits.
   private func isStuck(_ place: Int, waiting: [String]) -> Bool {
     let operation = world.history.operations[place]
     return operation.completedAt == nil && world.isRunning(world.askers[place])

@@ -15,7 +15,7 @@ struct Snapshots: Sendable {
   private var spacing: UInt64 = 1_024
   /// The worlds in order; the first one is the beginning.
   private var worlds: [Simulator]
-  /// The worlds that were looked at last: whoever goes step by step stays near them.
+  /// The worlds that were looked at last: a user who goes step by step stays near them.
   private var recent: [Simulator] = []
 
   init(_ beginning: Simulator) {

@@ -14,7 +14,7 @@ public struct HistoryFile: Sendable {
   public internal(set) var processNames: [String] = []
   /// How many events belong to no client, such as those of a nemesis.
   public internal(set) var foreignEvents = 0
-  /// What was assumed about the file that whoever trusts the verdict should know, in sentences.
+  /// What was assumed about the file that a user who trusts the verdict should know, in sentences.
   public internal(set) var notices: [String] = []
   /// Where the events are in the file, if that is known.
   public internal(set) var places: EventPlaces?

@@ -10,13 +10,13 @@ public struct HistoryReadingOptions: Hashable, Sendable {
     case evident
   }
 
-  /// What a completion is that nobody invoked.
+  /// How a completion without an invocation is treated.
   public enum LoneCompletions: Hashable, Sendable {
     /// An error.
     case refused
     /// An operation that began and ended at that instant, as in Elle's hand-written histories.
     case instantaneous
-    /// An error, unless nobody ever invokes anything: then the history consists of completions, and
+    /// An error, unless there is no invocation at all: then the history consists of completions, and
     /// nothing is known about when operations began.
     case evident
   }
@@ -33,7 +33,7 @@ public struct HistoryReadingOptions: Hashable, Sendable {
 
   /// What a value such as `[1 2]` is.
   public var keys: Keys
-  /// What a completion is that nobody invoked.
+  /// How a completion without an invocation is treated.
   public var loneCompletions: LoneCompletions
   /// What puts events in order.
   public var order: Order

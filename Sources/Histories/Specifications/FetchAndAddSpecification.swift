@@ -8,7 +8,7 @@ public struct FetchAndAddSpecification: DeterministicSpecification {
     case read(Int64)
     /// An addition to this number.
     case add(Int64, to: Int64)
-    /// An addition of which nobody knows what it was added to.
+    /// An addition to an unknown value.
     case blindAdd(Int64)
   }
 

@@ -1,6 +1,6 @@
 /// What registers hold before the first write: one value, one for each key, or whatever reads say.
 ///
-/// A value that nobody knows is a state of its own, written `anything`. The first operation that tells
+/// An unknown value is a state of its own, written `anything`. The first operation that tells
 /// what the register holds decides it; until then only values that it certainly does not hold are known.
 public struct InitialValues: Hashable, Sendable {
   /// The value of every register that has no value of its own here.
@@ -10,7 +10,7 @@ public struct InitialValues: Hashable, Sendable {
   /// Whether some register may hold anything.
   public private(set) var hasOpen: Bool
 
-  /// What nobody can read or write, because no file can spell it.
+  /// What no operation can read or write, because no file can spell it.
   private static let nobodysValue = Value.number("?")
   /// A register that may hold anything.
   private static let anything = Value.list([nobodysValue])
@@ -68,7 +68,7 @@ public struct InitialValues: Hashable, Sendable {
     exceptions.isEmpty ? common : exceptions[key ?? .none] ?? common
   }
 
-  // MARK: States that nobody knows
+  // MARK: Unknown states
 
   /// The state after an operation found a value in a register, or nil if it cannot be there.
   static func finding(_ value: Value, in state: Value) -> Value? {
@@ -110,8 +110,8 @@ extension InitialValues {
 
   /// The same, with registers decided that a history leaves no choice about.
   ///
-  /// A value that is read although it cannot come from a write was there at first: nobody ever writes
-  /// it, or in real time only later. Other registers that may hold anything hold what nobody reads.
+  /// A value that is read although it cannot come from a write was there at first: no operation ever writes
+  /// it, or in real time only later. Other registers that may hold anything hold what is never read.
   func decided(
     by history: History, inRealTime: Bool,
     accesses: (Operation) throws(SpecificationError) -> (found: [Access], left: [Access])

@@ -9,7 +9,7 @@ public struct LeaseSpecification: SequentialSpecification {
   public enum Action: Hashable, Sendable {
     /// Took the lease and got this token.
     case acquire(token: Int64)
-    /// Took the lease and got a token that nobody knows.
+    /// Took the lease and got an unknown token.
     case acquireUnknown
     /// Was refused, as the lease was held.
     case refusedAcquire
@@ -35,7 +35,7 @@ public struct LeaseSpecification: SequentialSpecification {
     fileprivate var holder = Holder.nobody
   }
 
-  /// Nobody holds the lease, and every token is yet to come.
+  /// No client holds the lease, and every token is yet to come.
   public let initialState = State(latest: -1)
   /// Whether a lease may end without a release.
   public let expires: Bool

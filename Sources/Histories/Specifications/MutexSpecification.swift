@@ -1,6 +1,6 @@
 /// A lock with `acquire` and `release` that does not care who holds it, free at first.
 ///
-/// An operation that returned `false` was refused: the lock was held, or nobody held it.
+/// An operation that returned `false` was refused: the lock was held, or it was free.
 public struct MutexSpecification: DeterministicSpecification {
   /// A lock operation as the model sees it.
   public enum Action: Hashable, Sendable {

@@ -1,4 +1,4 @@
-/// A register of sets whose `put-any` keeps some subset of its arguments, and nobody knows which.
+/// A register of sets whose `put-any` keeps some subset of its arguments, and it is unknown which.
 ///
 /// `get-any` returns some subset of what is kept, `get-all` everything. It is the model with which
 /// Porcupine tests nondeterminism, and here it serves the same end.

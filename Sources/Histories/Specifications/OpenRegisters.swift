@@ -1,4 +1,4 @@
-/// A specification of registers of which nobody may know what they hold at first.
+/// A specification of registers whose initial values may be unknown.
 public protocol OpenRegisters: SequentialSpecification {
   /// What the registers hold before the first write.
   var initialValues: InitialValues { get }
@@ -16,7 +16,7 @@ extension OpenRegisters {
   /// The specifications to judge a history by, one after the other until one accepts it.
   ///
   /// Reads that decide what a register held make a search slow. So the registers that the history
-  /// leaves no choice about are decided first, and the others hold what nobody reads. That is nearly
+  /// leaves no choice about are decided first, and the others hold what is never read. That is nearly
   /// always enough; where it is not, the second specification leaves them open. Cost: O(n).
   public func alternatives(
     for history: History, inRealTime: Bool

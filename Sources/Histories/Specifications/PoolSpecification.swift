@@ -30,7 +30,7 @@ public struct PoolSpecification: SequentialSpecification {
     case foundEmpty
     /// Found so many elements.
     case count(Int64)
-    /// Took out the next element, if there was one, and nobody knows which.
+    /// Took out the next element, if there was one, and it is unknown which.
     case takeUnknown
   }
 

@@ -29,7 +29,7 @@ public struct ReentrantMutexSpecification: DeterministicSpecification {
     fileprivate var depth = 0
   }
 
-  /// Nobody holds the lock.
+  /// No client holds the lock.
   public let initialState = State()
 
   /// Creates the specification.

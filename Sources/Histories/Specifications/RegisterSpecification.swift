@@ -63,7 +63,7 @@ public struct RegisterSpecification: DeterministicSpecification, OpenRegisters {
     case "write", "put":
       return .write(operation.invocation.input)
     case "delete", "remove":
-      // Whoever is told that there was nothing to delete has read just that.
+      // A client that is told that there was nothing to delete has read just that.
       return operation.completion == .ok(.boolean(false)) ? .read(.none) : .write(.none)
     case "cas" where allowsCompareAndSet:
       guard case .list(let pair) = operation.invocation.input, pair.count == 2 else {

@@ -6,7 +6,7 @@ import Terminal
 
 /// `orrery bench workers [SCENARIO]`: what a campaign costs beside its runs, on one core and on all.
 ///
-/// The same runs are made by bare processes, which talk to nobody, and by a campaign. Bare processes
+/// The same runs are made by bare processes, which talk to no other process, and by a campaign. Bare processes
 /// slow each other too where cores share caches, memory or a host; so many workers are held against as
 /// many of them.
 struct WorkerBench {

@@ -69,7 +69,7 @@ struct CommandContext {
     print("wrote \(path)")
   }
 
-  /// Writes a hint for a person, unless nobody wants one.
+  /// Writes a hint for a person, unless the output is quiet, JSON or plain.
   func hint(_ line: String) {
     if !options.isQuiet && !options.wantsJSON && !options.wantsPlain { print(line) }
   }

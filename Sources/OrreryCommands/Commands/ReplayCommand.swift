@@ -47,7 +47,7 @@ struct ReplayCommand {
       context.print("wrote \(golden.path) (\(TextLayout.counted(digests.count, noun: "event")))")
       return .clean
     }
-    // Whoever names a digest wants this very run, whatever the reason for another one.
+    // A user who names a digest wants this very run, whatever the reason for another one.
     if let expected = context.arguments[.expectDigest],
       expected != record.outcome.digest.value
     {

@@ -7,7 +7,7 @@ import Reporting
 /// line behind it. Ends when its input does. `--ballast N` holds N blocks of memory of odd sizes, so
 /// that everything else comes to lie elsewhere.
 struct WorkerCommand {
-  /// The seeds of a worker that asks nobody.
+  /// The seeds of a worker that asks no campaign for them.
   static let ownSeeds = CampaignSeeds.drawn(from: 1)
 
   let context: CommandContext

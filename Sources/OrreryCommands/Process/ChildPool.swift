@@ -36,7 +36,7 @@ struct ChildPool {
     var requests = members.flatMap { member in
       member.process.openDescriptors.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
     }
-    // A child that has closed its pipes but not ended yet wakes nobody: look again soon.
+    // A child that has closed its pipes but not ended yet does not wake the pool: look again soon.
     let hasSilentMember = members.contains { $0.process.openDescriptors.isEmpty }
     let patience = hasSilentMember ? min(milliseconds, 5) : milliseconds
     guard poll(&requests, nfds_t(requests.count), patience) >= 0 else { return [] }

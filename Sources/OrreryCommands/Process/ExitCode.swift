@@ -30,7 +30,7 @@ enum ExitCode: Int32, CaseIterable {
   /// The code for a run of several parts: the one that the caller most needs to know.
   ///
   /// A bug in the lab outranks all; nondeterminism outranks a violation, since nothing else can
-  /// then be trusted; whoever asked for an end hears of that whatever was found; a confirmed violation
+  /// then be trusted; a user who asked for an end hears of that whatever was found; a confirmed violation
   /// outranks "unknown".
   static func worst(_ codes: some Sequence<ExitCode>) -> ExitCode {
     codes.min { $0.rank < $1.rank } ?? .clean

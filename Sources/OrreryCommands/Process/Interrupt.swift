@@ -15,7 +15,7 @@ enum Interrupt {
   /// Whether somebody has asked the process to stop.
   static var isRequested: Bool { firstSignal.load(ordering: .relaxed) != 0 }
 
-  /// The code to end with once the work has been put in order; nil if nobody asked.
+  /// The code to end with once the work has been put in order; nil if no signal asked.
   static var exitCode: ExitCode? {
     switch firstSignal.load(ordering: .relaxed) {
     case 0: nil

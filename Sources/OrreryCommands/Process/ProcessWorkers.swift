@@ -53,7 +53,7 @@ struct ProcessWorkers: WorkerPool {
   private var pool = ChildPool()
   private var workers: [Worker] = []
   /// The seconds spent on waiting for workers, but for those in which the machine or all of its
-  /// processes stood still: nobody is hung because somebody closed a lid.
+  /// processes stood still: no worker is hung because somebody closed a lid.
   private var waited: TimeInterval = 0
   private var isStopping = false
 

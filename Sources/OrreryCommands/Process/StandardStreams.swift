@@ -3,7 +3,7 @@ import Glibc
 /// The result of writing a whole text to a descriptor.
 enum WriteOutcome: Equatable {
   case complete
-  /// Nobody reads any more.
+  /// The reader has closed the stream.
   case closed
   /// The operating system's error code.
   case failed(Int32)

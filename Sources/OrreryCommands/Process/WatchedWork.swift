@@ -4,7 +4,7 @@ import Synchronization
 
 /// Work on a thread of its own that is given up when it takes too long or too much.
 ///
-/// What computes a verdict looks at no clock. So whoever waits for it looks at the clock, at the memory
+/// What computes a verdict looks at no clock. So the thread that waits for it looks at the clock, at the memory
 /// of the process and at signals, several times a second, whatever the work is busy with. Work that was
 /// given up runs on until the process ends, which should be soon.
 struct WatchedWork {
@@ -19,7 +19,7 @@ struct WatchedWork {
     case interrupted
   }
 
-  /// Where a result waits for whoever asked for it.
+  /// Where a result waits for the thread that asked for it.
   private final class Box<Result: Sendable>: Sendable {
     let result = Mutex<Result?>(nil)
   }

@@ -52,7 +52,7 @@ private struct PartialHistory {
     return Set(inputs + [.none]).inNaturalOrder
   }
 
-  /// Operations that change something and of which nobody knows whether they did.
+  /// Operations that change something and whose outcome is unknown.
   var undecided: [Histories.Invocation] {
     history.operations.filter { $0.completion == .info && $0.invocation.function != "read" }
       .map(\.invocation)

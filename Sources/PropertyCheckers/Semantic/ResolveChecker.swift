@@ -9,7 +9,7 @@ extension Checker {
   /// aborting") does not: once its client has given up, it has taken effect or never will, as far
   /// as operations that begin later can tell. This is what a protocol promises whose later reads
   /// and writes finish or fence off what they find half done. A timed-out write of a value that
-  /// somebody read is therefore judged as if it had completed at its timeout, and one that nobody
+  /// a client read is therefore judged as if it had completed at its timeout, and one that no client
   /// read as if it had never happened. Writes that never ended have no timeout and stay open.
   ///
   /// Values must be distinct, so that zones decide (Gibbons and Korach 1997, theorem 4.1). A `cas`

@@ -1,11 +1,11 @@
 public import Determinism
 
-/// Whoever makes versions of something: a replica in one of its lives, say.
+/// A maker of versions of something: a replica in one of its lives, say.
 ///
 /// Two that make versions under one name contradict each other, so a replica that may have forgotten
 /// what it made must go on under a new one.
 public struct ActorID: WrappedNumber {
-  /// A number that nobody else has.
+  /// A number that no other actor has.
   public let number: UInt64
 
   /// Creates the identity of an actor.

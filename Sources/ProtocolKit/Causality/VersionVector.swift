@@ -55,7 +55,7 @@ public struct VersionVector: Sendable, Equatable {
 
   /// Takes in all that another past knows.
   public mutating func merge(_ other: VersionVector) {
-    // Whoever knows less goes on with the other's memory, which costs nothing.
+    // The vector that knows less goes on with the other's memory, which costs nothing.
     if other.covers(self) { self = other } else { for dot in other.dots { include(dot) } }
   }
 

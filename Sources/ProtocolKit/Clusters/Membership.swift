@@ -51,7 +51,7 @@ public struct Membership: Hashable, Sendable {
 /// A map from every member of a group to a value; access is O(1).
 ///
 /// It is an array by node number: reading costs no look-up of a place, and copying one reference.
-/// Nodes between members have values too, which nobody should ask for.
+/// Nodes between members have values too, which callers should not ask for.
 public struct MemberMap<Value: Sendable>: Sendable {
   private var values: DenseMap<NodeID, Value>
 

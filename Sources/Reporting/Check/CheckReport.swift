@@ -144,7 +144,7 @@ public struct CheckReport: Encodable, Sendable {
     }
   }
 
-  /// What to try when an object seems to have held a value that nobody wrote.
+  /// What to try when an object seems to have held a value that no operation wrote.
   private static func hint(
     _ explanation: Explanation?, on history: History, model: String?
   ) -> String? {

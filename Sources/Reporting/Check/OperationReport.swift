@@ -13,7 +13,7 @@ public struct OperationReport: Encodable, Sendable {
   public var function: String
   /// The object.
   public var key: String?
-  /// The arguments, and the result unless the operation did not happen or nobody knows.
+  /// The arguments, and the result unless the operation did not happen or its outcome is unknown.
   private let values: (input: Value, output: Value?)
   /// The place of the invocation among the history's events, from zero.
   public var invoked_at: Int

@@ -43,7 +43,7 @@ extension Diagram.Row {
     }
   }
 
-  /// A message on its way, at the time of its arrival; nil if nobody knows when that will be.
+  /// A message on its way, at the time of its arrival; nil if that time is unknown.
   fileprivate init?(travelling message: MessageUnderWay) {
     guard case .travelling(let arrival) = message.place else { return nil }
     self.init(kind: .travelling, ns: arrival.nanosecondsSinceStart)

@@ -28,7 +28,7 @@ struct StoryRoots {
       let last = events.count - 1
       let others = (cluster.servers + cluster.clients).filter { $0 != events[last].node }
       let named = others.filter { evidence.detail.subjects.contains($0.subject) }
-      // Where nobody is named, whoever spoke of the matter last takes part.
+      // Where no other node is named, the nodes that spoke of the matter last take part.
       places =
         named.isEmpty
         ? others.compactMap(notable.lastOnTopic).sorted().suffix(Self.mostUnnamed)

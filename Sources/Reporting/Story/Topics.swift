@@ -2,7 +2,7 @@ import Determinism
 import Exploration
 import Simulation
 
-/// What a violation is about: the terms, entries and tokens in its sentence, whoever did it.
+/// What a violation is about: the terms, entries and tokens in its sentence, but not the nodes.
 struct Topics {
   private let subjects: [Subject]
 

@@ -48,7 +48,7 @@ public struct Clock: Hashable, Sendable {
 
   /// How much true time passes until the clock has advanced by a span, rounded up.
   ///
-  /// Slews are left out: timers run on clocks that nobody slews.
+  /// Slews are left out: timers run on clocks that are never slewed.
   @inline(__always)
   public func trueSpan(for span: Nanoseconds) -> Nanoseconds {
     guard drift != 0, span.count > 0 else { return max(span, .zero) }

@@ -71,7 +71,7 @@ struct VirtualJournal: Sendable {
     syncUnderWay = nil
     let newFailure = sectors?.sync(through: covered)
     if newFailure == nil { synced = covered }
-    // A failure of which nobody has taken note yet is not made good by a later success.
+    // A failure that has not been noticed yet is not made good by a later success.
     failure = failure ?? newFailure
     return synced
   }

@@ -9,7 +9,7 @@ public struct CutFault: FaultType {
   public enum Shape: String, Hashable, Sendable, CaseIterable {
     /// Two groups that do not hear each other.
     case split
-    /// One server that hears and reaches nobody, clients included.
+    /// One server that hears and reaches no other node, clients included.
     case isolate
     /// One group that still hears the other but is not heard.
     case oneWay = "one-way"
@@ -17,7 +17,7 @@ public struct CutFault: FaultType {
     case bridge
     /// A circle of servers of which each hears only its two neighbours; clients hear all.
     case ring
-    /// Like `isolate`, at whoever leads when the fault begins.
+    /// Like `isolate`, at the node that leads when the fault begins.
     case isolateLeader = "isolate-leader"
     /// A split that comes and goes: cut for the first half of every period.
     case flapping
@@ -59,7 +59,7 @@ public struct CutFault: FaultType {
   public let shape: Shape
   /// The nodes on one side; of a ring, all servers in their circle.
   public let group: [NodeID]
-  /// The nodes on the other side; of a ring, nobody.
+  /// The nodes on the other side; of a ring, none.
   public let others: [NodeID]
   /// Where the shape that isolates a leader looks for it; among all nodes if this is empty.
   let leaderAmong: [NodeID]

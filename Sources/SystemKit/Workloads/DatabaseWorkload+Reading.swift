@@ -15,7 +15,7 @@ extension DatabaseWorkload: ReadableWorkload {
   /// Reads the section about clients, and lets changes end in the middle of the quiet phase.
   ///
   /// A database says what it offers: the kinds of `data`, whether it compares and sets, and whether it
-  /// heeds the levels of reads and of writes. Whoever asks for anything else gets an error.
+  /// heeds the levels of reads and of writes. A scenario that asks for anything else gets an error.
   public init(
     _ scenario: Scenario, data offered: [DataType] = DataType.allCases,
     comparesAndSets: Bool = false, readLevels heedsReads: Bool = false,

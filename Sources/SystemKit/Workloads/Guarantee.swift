@@ -16,7 +16,7 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
   case monotonicWrites = "monotonic-writes"
   /// What a user writes takes effect after what the user had seen.
   case writesFollowReads = "writes-follow-reads"
-  /// Nobody sees an effect without its cause.
+  /// No user sees an effect without its cause.
   case causal
   /// Everybody sees beginnings of one order of changes.
   case consistentPrefix = "consistent-prefix"

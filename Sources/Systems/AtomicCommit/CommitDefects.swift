@@ -56,7 +56,7 @@ struct CommitDefects: DefectSet {
   /// Kafka's `enable.auto.commit`: a consumer that dies after the commit and before its work has lost the message.
   static let takenBeforeEffect = CommitDefects(rawValue: 1 << 9)
 
-  /// Whoever takes over a group of participants does not lock what those in doubt have touched.
+  /// A new leader of a group of participants does not lock what those in doubt have touched.
   ///
   /// Corbett and others, *Spanner* (2012), section 4: the lock table is at the leader, and what was prepared is in the
   /// log of the group.

@@ -50,7 +50,7 @@ extension CommitMachine {
   ) throws(ScenarioError) -> Setup<CommitMachine> {
     let cluster = scenario.cluster
     let queue = cluster.nodes(of: CommitConfiguration.queueRole).first
-    // Nobody pays for what is added to a counter, so there is no order.
+    // No account pays for what is added to a counter, so there is no order.
     let workload = try DatabaseWorkload(
       scenario, data: queue == nil ? [.accounts, .counter] : [.accounts])
     var configuration = CommitConfiguration(

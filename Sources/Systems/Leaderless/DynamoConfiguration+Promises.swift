@@ -50,7 +50,7 @@ extension DynamoConfiguration {
         + (meetings.readsMeetReads ? [.linearizable] : [])
     case (.lastWriteWins, .register):
       let isAtomicRegister = meetings.readsMeetReads && meetings.writesMeetAll
-      // Two deletions leave the same: only whoever looks for one order of all can tell them apart.
+      // Two deletions leave the same: only a checker that looks for one order of all can tell them apart.
       guard workload.mix.deletions == 0 else { return isAtomicRegister ? [.linearizable] : [] }
       return (isRepaired ? [.convergence] : []) + (isAtomicRegister ? [.linearizable] : [])
         + sessionPromises(workload, meetings)

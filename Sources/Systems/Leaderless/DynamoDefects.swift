@@ -22,13 +22,13 @@ struct DynamoDefects: DefectSet {
   ///
   /// Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995).
   static let repairAfterAnswer = DynamoDefects(rawValue: 1 << 2)
-  /// A write that reached too few replicas is reported as failed, though nobody takes it back.
+  /// A write that reached too few replicas is reported as failed, though it is not rolled back.
   static let partialWriteFails = DynamoDefects(rawValue: 1 << 3)
   /// A stand-in counts towards a strict write quorum.
   ///
   /// DeCandia and others, *Dynamo* (2007), section 4.6, gives exactly this as a feature: a sloppy quorum.
   static let standInsCount = DynamoDefects(rawValue: 1 << 4)
-  /// Deletions are forgotten after the grace period, though nobody asked whether all replicas know them.
+  /// Deletions are forgotten after the grace period, though no server asked whether all replicas know them.
   ///
   /// scylladb/scylladb#3560 and #8970.
   static let forgetsUnrepaired = DynamoDefects(rawValue: 1 << 5)
@@ -44,9 +44,9 @@ struct DynamoDefects: DefectSet {
   ///
   /// basho/riak_core#613.
   static let prunedClocks = DynamoDefects(rawValue: 1 << 8)
-  /// Whoever writes without having read is taken for somebody who has seen everything.
+  /// A user who writes without having read is taken for one who has seen everything.
   static let blindWriteReplaces = DynamoDefects(rawValue: 1 << 9)
-  /// A proposer looks at what replicas hold, and not at what they have accepted and nobody has committed.
+  /// A proposer looks at what replicas hold, and not at what they have accepted and is not committed yet.
   ///
   /// Lamport, *Paxos Made Simple* (2001), section 2.2, P2c.
   static let openProposalsIgnored = DynamoDefects(rawValue: 1 << 10)

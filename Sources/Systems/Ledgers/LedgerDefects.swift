@@ -5,7 +5,7 @@ struct LedgerDefects: DefectSet {
   /// One bit for each defect.
   let rawValue: UInt32
 
-  /// Whoever recovers a ledger fences bookies when it asks how far that is, and not when it reads.
+  /// A client that recovers a ledger fences bookies when it asks how far that is, and not when it reads.
   ///
   /// apache/bookkeeper issue 2614, found with a model in TLA+.
   static let unfencedRead = LedgerDefects(rawValue: 1 << 0)

@@ -15,7 +15,7 @@ struct LogBrokerDefects: DefectSet {
   /// Kafka before KIP-279 (KAFKA-6361).
   static let endWithoutEpoch = LogBrokerDefects(rawValue: 1 << 1)
 
-  /// A replica that is not in sync is elected when nobody else is there.
+  /// A replica that is not in sync is elected when no other replica is there.
   ///
   /// `unclean.leader.election.enable`, which was on by default until Kafka 0.11.
   static let uncleanElection = LogBrokerDefects(rawValue: 1 << 2)

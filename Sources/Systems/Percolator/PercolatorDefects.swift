@@ -5,7 +5,7 @@ struct PercolatorDefects: DefectSet {
   /// One bit for each defect.
   let rawValue: UInt32
 
-  /// Who meets a lock that nobody cares for rolls it back without asking the primary.
+  /// A shard that meets an abandoned lock rolls it back without asking the primary.
   ///
   /// Peng and Dabek (2010), section 2.2: the primary is the one place where cleaning up and committing meet.
   static let secondaryFirst = PercolatorDefects(rawValue: 1 << 0)
@@ -57,7 +57,7 @@ struct PercolatorDefects: DefectSet {
 
   /// A coordinator that gives up rolls back a transaction that is committed, as all its keys are locked.
   ///
-  /// Issue 48301 of CockroachDB: whoever recovers such a transaction commits it, and its own coordinator must not
+  /// Issue 48301 of CockroachDB: a node that recovers such a transaction commits it, and its own coordinator must not
   /// know better.
   static let rollsBackCommitted = PercolatorDefects(rawValue: 1 << 10)
 

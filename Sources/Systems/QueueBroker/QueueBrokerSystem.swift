@@ -7,7 +7,7 @@ import Simulation
 public import SystemKit
 import Text
 
-/// Whoever stands on a queue.
+/// The clients of a queue.
 typealias QueueUsers = Roles<Publisher, Roles<Consumer, LockUser>>
 
 /// Brokers that vote or mirror, and all who use them.

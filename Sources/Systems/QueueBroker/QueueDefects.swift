@@ -30,7 +30,7 @@ struct QueueDefects: DefectSet {
   /// RabbitMQ issue 3100.
   static let unconfirmedDeadLetters = QueueDefects(rawValue: 1 << 4)
 
-  /// After a restart nobody knows how often messages came back.
+  /// After a restart no broker knows how often messages came back.
   ///
   /// LavinMQ issue 1911.
   static let forgottenReturns = QueueDefects(rawValue: 1 << 5)

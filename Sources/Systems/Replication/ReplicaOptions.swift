@@ -66,7 +66,7 @@ extension ReplicaConfiguration {
       })
   }
 
-  /// What the servers of the coordination service are told; without any, nobody asks.
+  /// What the servers of the coordination service are told; without any, it is unused.
   var coordination: RaftConfiguration { RaftConfiguration(members: coordinators ?? members) }
 
   /// What monitors are told.
@@ -93,7 +93,7 @@ extension ReplicaConfiguration {
     guard losesNothing else { return despiteLosses }
     let promised = promisesOfReads(to: workload)
     guard !keeps(workload.writeLevels.weakest) else { return promised }
-    // Only what the policy has copied is shown, so nobody sees a loss.
+    // Only what the policy has copied is shown, so no reader sees a loss.
     return promised.filter { (despiteLosses + [.monotonicReads]).contains($0) }
   }
 

@@ -10,12 +10,12 @@ struct ReplicationDefects: DefectSet {
   /// Redis with Sentinel, as Kingsbury (2013) lost more than half of what was acknowledged.
   static let localAcknowledgement = ReplicationDefects(rawValue: 1 << 0)
 
-  /// A leader goes on when its lease is over, as if nobody else could have been elected.
+  /// A leader goes on when its lease is over, as if no other server could have been elected.
   ///
   /// GitHub's incident of 21 October 2018; Elasticsearch issue 10407.
   static let noFence = ReplicationDefects(rawValue: 1 << 1)
 
-  /// A new row has the highest identifier in the table plus one, whoever had that one before.
+  /// A new row has the highest identifier in the table plus one, even if another row had that one before.
   ///
   /// GitHub's incident of September 2012, with MySQL's AUTO_INCREMENT and keys in Redis.
   static let reusedIdentifiers = ReplicationDefects(rawValue: 1 << 2)

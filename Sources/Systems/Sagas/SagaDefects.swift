@@ -10,7 +10,7 @@ struct SagaDefects: DefectSet {
     self.rawValue = rawValue
   }
 
-  /// A step is asked for before the log says so on the disk: after a loss of power nobody compensates it.
+  /// A step is asked for before the log says so on the disk: after a loss of power it is never compensated.
   static let asksBeforeLogged = SagaDefects(rawValue: 1 << 0)
 
   /// A service forgets that it compensated a step that it never saw, and carries it out when it comes.

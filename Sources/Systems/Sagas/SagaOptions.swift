@@ -16,7 +16,7 @@ struct SagaOptions: Hashable, ValidatedConfiguration {
   enum Isolation: String, Hashable, Sendable, CaseIterable {
     /// Everything.
     case none
-    /// A mark on what may be given back: it is not shown, and whoever wants it waits.
+    /// A mark on what may be given back: it is not shown, and a saga that wants it waits.
     case semanticLocks = "semantic-locks"
   }
 
@@ -49,7 +49,7 @@ struct SagaOptions: Hashable, ValidatedConfiguration {
     }
   }
 
-  /// What makes no sense: a hotel that can always take whoever has a seat.
+  /// What makes no sense: a hotel that can always take every customer who has a seat.
   var complaint: ConfigurationComplaint? {
     guard rooms > seats else { return nil }
     return ConfigurationComplaint(

@@ -1,6 +1,6 @@
-/// An object being decoded, which accepts no key that nobody asks for.
+/// An object being decoded, which accepts no key that the caller does not ask for.
 ///
-/// Ask for every key with `required` or `optional`; whoever hands out the object then calls
+/// Ask for every key with `required` or `optional`; the code that hands out the object then calls
 /// `finish`, which rejects the rest. The keys asked for are, by that, the keys allowed.
 public struct StrictObject: Sendable {
   private let members: [JSON5Member]

@@ -5,7 +5,7 @@ import Determinism
 /// The name is that of Cassandra's documentation; what a level is worth depends on the level of the
 /// operations that it meets.
 public enum ConsistencyLevel: String, Hashable, Sendable, CaseIterable {
-  /// One copy, of whoever answers first.
+  /// One copy, of the replica that answers first.
   case one
   /// More than half of the copies.
   case quorum
@@ -26,12 +26,12 @@ public struct LevelWeights: Hashable, Sendable {
   /// The weights in the order of `ConsistencyLevel.allCases`.
   public var weights: [UInt64]
 
-  /// Creates weights in the order of `ConsistencyLevel.allCases`; without any nobody asks for a level.
+  /// Creates weights in the order of `ConsistencyLevel.allCases`; without any, no user asks for a level.
   public init(_ weights: [UInt64] = []) {
     self.weights = weights
   }
 
-  /// The weakest level that somebody may ask for; nil when nobody asks for any.
+  /// The weakest level that a user may ask for; nil when no user asks for any.
   public var weakest: ConsistencyLevel? {
     weights.firstIndex { $0 > 0 }.map { ConsistencyLevel.allCases[$0] }
   }

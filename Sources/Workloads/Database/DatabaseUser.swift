@@ -46,7 +46,7 @@ struct DatabaseUser<Token: SessionToken>: Sendable {
     self.tokens = Array(repeating: Token(), count: tokens)
   }
 
-  /// A value that nobody writes twice.
+  /// A value that is never written twice.
   private mutating func freshValue() -> Int64 {
     valueCount += 1
     return valueCount * Int64(total) + Int64(client.place)
@@ -134,7 +134,7 @@ extension DataType {
   func result(_ contents: [Int64]) -> Value {
     switch self {
     case .register, .counter:
-      // Several values that nobody has decided between are no value of a register.
+      // Several values in unresolved conflict are no value of a register.
       contents.count > 1
         ? .list(contents.map(Value.integer)) : contents.first.map(Value.integer) ?? .none
     case .list, .set: .list(contents.map(Value.integer))

@@ -6,7 +6,7 @@ public import ProtocolKit
 public struct DatabaseWorkload: Hashable, ValidatedConfiguration {
   /// Which server a user asks.
   public enum Route: String, Hashable, Sendable, CaseIterable {
-    /// Whoever leads, following hints.
+    /// The leader, following hints.
     case leader
     /// Always the same server, user by user.
     case home

@@ -48,7 +48,7 @@ struct KeyValueLane: Sendable {
     writeCount = Int64(incarnation) * 1_000_000
   }
 
-  /// A value that nobody writes twice.
+  /// A value that is never written twice.
   mutating func freshValue() -> Int64 {
     writeCount += 1
     return writeCount * Int64(laneTotal) + Int64(client.place)

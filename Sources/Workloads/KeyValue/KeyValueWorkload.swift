@@ -5,7 +5,7 @@ public import ProtocolKit
 public struct KeyValueWorkload: Hashable, ValidatedConfiguration {
   /// Whom a client asks to read.
   public enum ReadTarget: String, Hashable, Sendable, CaseIterable {
-    /// Whoever leads, following redirects.
+    /// The leader, following redirects.
     case leader
     /// Always the same server, client by client, even if it says that it does not lead.
     case pinned

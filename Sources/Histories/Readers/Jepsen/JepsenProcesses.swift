@@ -6,7 +6,7 @@ struct JepsenProcesses {
     case process
     /// They name their client, which stands for the process.
     case client
-    /// They name nobody: all belong to one.
+    /// They name no process: all belong to one.
     case nobody
   }
 

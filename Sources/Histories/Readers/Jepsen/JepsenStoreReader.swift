@@ -6,7 +6,7 @@
 struct JepsenStoreReader {
   /// What every file begins with.
   static let magic = Array("JEPSEN".utf8)
-  /// Length, checksum and type; the type has room that nobody uses.
+  /// Length, checksum and type; the type has unused room.
   private static var headerLength: Int { 28 }
 
   private enum Kind: UInt64 {

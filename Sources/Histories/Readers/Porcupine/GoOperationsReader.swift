@@ -4,7 +4,7 @@
 /// {"ClientId":0,"Input":{"Op":"put","Key":"x","Value":"a"},"Call":1,"Output":null,"Return":5}
 /// ```
 ///
-/// Inputs and outputs are structs of whoever wrote the test. The fields that name function, key and
+/// Inputs and outputs are structs defined by the test's author. The fields that name function, key and
 /// arguments are found by their usual names; a function that is a number keeps it for a name. Intervals
 /// are closed. What returns at the last instant that there is never returned.
 struct GoOperationsReader {

@@ -1,7 +1,7 @@
 /// Reads the text of Plume and PolySI: `w(key,value,session,transaction)` and `r(…)`, one a line.
 ///
 /// The lines of a session stand in its order. The transaction -1 holds writes that were aborted. A read
-/// of a 0 that nobody wrote reads the value before the first write.
+/// of a 0 that no transaction wrote reads the value before the first write.
 struct PlumeReader {
   private var source: SourceText
   private var history = SessionHistory()

@@ -21,7 +21,7 @@ struct SessionHistory {
 
   var sessions: [[Transaction]] = []
 
-  /// Takes reads of 0 for reads of the value before the first write, where nobody wrote a 0.
+  /// Takes reads of 0 for reads of the value before the first write, where no transaction wrote a 0.
   mutating func readZerosAsInitial() {
     var zeroed: Set<Value> = []
     for transaction in sessions.joined() where transaction.isCommitted {

@@ -1,4 +1,4 @@
-/// Passing forms whose content does not matter, such as what stands under keys that nobody reads.
+/// Passing forms whose content does not matter, such as what stands under keys that are never read.
 extension EDNReader {
   /// Passes the next form without looking into it; false at the end or before a closing bracket.
   mutating func skipForm(depth: Int = 0) throws(HistoryError) -> Bool {

@@ -4,7 +4,7 @@ import Histories
 import Synchronization
 import Terminal
 
-/// The judgement of one history, step by step; whoever watches it sees what is known so far.
+/// The judgement of one history, step by step; a thread that watches it sees what is known so far.
 final class CheckJob: Sendable {
   /// What is known about a history.
   struct Knowledge: Sendable {
@@ -58,7 +58,7 @@ final class CheckJob: Sendable {
     }
   }
 
-  /// Searches may use what is left of the memory; time is looked at by whoever waits.
+  /// Searches may use what is left of the memory; time is looked at by the waiting thread.
   private func limits() -> SearchLimits {
     let isLimited = arguments[.memory] != nil || arguments[.timeout] != nil
     return SearchLimits(

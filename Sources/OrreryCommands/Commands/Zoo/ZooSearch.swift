@@ -29,7 +29,7 @@ struct ZooSearch {
   private(set) var starts: [Start] = []
   /// How many runs the same scenario had without the bug.
   private(set) var cleanRuns: UInt64 = 0
-  /// What broke without the bug: a false alarm, or a bug that nobody planted.
+  /// What broke without the bug: a false alarm, or a bug that was not planted.
   private(set) var falseAlarm: Finding?
 
   /// Looks for the bug of a scenario, and then for anything in the scenario without it.
@@ -66,7 +66,7 @@ struct ZooSearch {
 
   /// The shortest run that any campaign led to, and how long the middle one of them is.
   ///
-  /// The shortest stands for the schedule that somebody would write by hand: nobody knows a shorter one.
+  /// The shortest stands for the schedule that somebody would write by hand: no shorter one is known.
   var shrunk: (least: UInt64, median: UInt64)? {
     let events = starts.compactMap(\.shrunkEvents).sorted()
     return events.first.map { ($0, events[events.count / 2]) }

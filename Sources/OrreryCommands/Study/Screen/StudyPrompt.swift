@@ -15,7 +15,7 @@ struct StudyPrompt {
     guard isTerminal, RawTerminal.enter(fullScreen: false) else {
       StandardOutput.write(session.prompt)
       let line = readLine()
-      // Whoever reads the answers wants to see what was asked.
+      // A reader of the answers wants to see what was asked.
       StandardOutput.write((line ?? "") + "\n")
       return line
     }

@@ -6,7 +6,7 @@ extension Checker {
   ///
   /// After the last write has ended and a quiet period has passed, the final reads of an object
   /// must return the same; and that must be a value that some write wrote, or for sets and lists
-  /// hold every acknowledged element and none that nobody added. A process that has read the final
+  /// hold every acknowledged element and none that no write added. A process that has read the final
   /// content after the quiet period must not read another one later. An indeterminate write counts
   /// as ended when its client gave up; give late messages a quiet period if that is too early.
   static let convergence = Checker(

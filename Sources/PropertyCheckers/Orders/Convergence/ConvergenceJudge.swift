@@ -46,7 +46,7 @@ struct ConvergenceJudge {
     }
   }
 
-  /// What the agreed content misses, or holds although nobody wrote it.
+  /// What the agreed content misses, or holds although no operation wrote it.
   private func wrongContent(_ read: ConvergenceHistory.Read) -> [Anomaly] {
     let known = Set(object.writes.map(\.value))
     let acknowledged = object.writes.filter(\.isAcknowledged)

@@ -5,7 +5,7 @@ import Histories
 /// What writes did to registers and lists, and which of them reads saw.
 ///
 /// Understands `write`, `append` and `read` of a key, and `txn` with any number of them, as long as
-/// it only writes or only reads. Failed writes and indeterminate ones that nobody saw are left out.
+/// it only writes or only reads. Failed writes and indeterminate ones that no read saw are left out.
 struct PrefixHistory {
   /// A write or an append of one value.
   struct Effect: Hashable {
@@ -27,14 +27,14 @@ struct PrefixHistory {
 
   let operations: ChunkedLog<Operation>
   private(set) var keys: [Value] = []
-  /// Whether each key holds a list or one value; nil for keys that nobody wrote.
+  /// Whether each key holds a list or one value; nil for keys that no operation wrote.
   private(set) var isList: [Bool?] = []
   /// The operations that wrote each key, in order of invocation.
   private(set) var writers: [[Int]] = []
   /// Whether an operation wrote anything, and certainly or visibly did.
   private(set) var isWrite: [Bool]
   private(set) var reads: [Read] = []
-  /// Reads of what nobody can have written.
+  /// Reads of what no operation can have written.
   private(set) var anomalies: [Anomaly] = []
   /// What keeps reads from being tied to writes: a value that was written twice, and read.
   private(set) var advice: String?

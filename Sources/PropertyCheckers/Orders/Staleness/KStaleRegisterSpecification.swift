@@ -26,7 +26,7 @@ struct KStaleRegisterSpecification: DeterministicSpecification {
     }
   }
 
-  /// Translates `read` and `write`; an indeterminate write that nobody read constrains nothing.
+  /// Translates `read` and `write`; an indeterminate write that was never read constrains nothing.
   func action(for operation: Operation) throws(SpecificationError) -> RegisterSpecification.Action?
   {
     let action = try base.action(for: operation)

@@ -3,7 +3,7 @@ import Histories
 
 /// Whether transactions depend on one another in a circle (Adya 1999: G0 and G1c).
 ///
-/// The order of a process and that of real time count, too (Kingsbury and Alvaro 2020): nobody
+/// The order of a process and that of real time count, too (Kingsbury and Alvaro 2020): no transaction
 /// depends on what began when it was over.
 extension LogAnalysis {
   /// From the transaction that sends a message to those that poll it.

@@ -44,7 +44,7 @@ struct LogLag {
     }
   }
 
-  /// The longest lag of all polls; nil if the history has no times, or nobody polls.
+  /// The longest lag of all polls; nil if the history has no times, or no consumer polls.
   ///
   /// The lag of a key in a poll is the time since a message behind the last one that the consumer
   /// has seen was known to exist. A consumer that is assigned a key anew begins at its start.

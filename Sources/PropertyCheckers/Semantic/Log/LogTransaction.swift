@@ -82,7 +82,7 @@ struct LogHistory {
   /// `[:send k [offset v]]`, and `[:poll]`, completed as `[:poll {k [[offset v] …]}]`. Without a
   /// list of them a `send` addresses its key with a value and returns the offset, and a `poll`
   /// addresses its key and returns `[[offset v] …]`. What a failed or indeterminate operation
-  /// learned counts, too: nobody should ever poll what is not there.
+  /// learned counts, too: no consumer should ever poll what is not there.
   init(_ history: History) throws(SpecificationError) {
     for (position, operation) in history.operations.enumerated() {
       var transaction = LogTransaction(OperationID(position), operation: operation)

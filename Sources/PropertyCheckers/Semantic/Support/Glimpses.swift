@@ -12,7 +12,7 @@ struct Glimpse {
   let key: Int
   /// The value; the least number stands for "nothing there yet".
   let rank: Int64
-  /// Whether the operation made the value, so that nobody can have seen it before.
+  /// Whether the operation made the value, so that no client can have seen it before.
   let isIncrement: Bool
 
   /// The value in words.

@@ -20,7 +20,7 @@ struct ObservedLog {
 
   /// Notes an `append` that returned an offset, or a `log` that returned all entries.
   ///
-  /// An append that returned `nil` happened, but nobody knows where.
+  /// An append that returned `nil` happened, but its offset is unknown.
   mutating func note(_ id: OperationID, operation: Operation) throws(SpecificationError) {
     guard let output = operation.output else { return }
     if operation.invocation.function == "log" {

@@ -7,7 +7,7 @@ enum QueueAction {
   case put(Value)
   /// It took these elements out.
   case take([Value])
-  /// It may have taken elements out that nobody saw; at most so many, or any number.
+  /// It may have taken elements out that no client saw; at most so many, or any number.
   case blindTake(atMost: Int?)
   /// It took nothing out.
   case nothing

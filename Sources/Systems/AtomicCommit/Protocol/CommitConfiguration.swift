@@ -13,7 +13,7 @@ struct CommitConfiguration: ValidatedConfiguration {
     case presumedCommit = "presumed-commit"
     /// Three phases: participants in doubt can find an end while the coordinator is away.
     case threePhase = "three-phase"
-    /// Two phases with presumed abort, decided by whoever leads a group that keeps one journal.
+    /// Two phases with presumed abort, decided by the leader of a group that keeps one journal.
     case consensus
   }
 
@@ -41,7 +41,7 @@ struct CommitConfiguration: ValidatedConfiguration {
     case cooperative
   }
 
-  /// Who decides: the first, or whoever leads them where they share a journal.
+  /// Who decides: the first, or their leader where they share a journal.
   var coordinators: Membership
   /// Who keeps the accounts, each those whose turn it is; a group goes by its first node.
   var participants: Membership
@@ -73,7 +73,7 @@ struct CommitConfiguration: ValidatedConfiguration {
   var journalLength = 64
   /// How many further participants vote on a transfer although nothing changes there.
   var guarantors = 0
-  /// How long anybody may wait for a transaction in doubt where nobody was away; nil for any time.
+  /// How long anybody may wait for a transaction in doubt where no node was away; nil for any time.
   ///
   /// Two-phase commit cannot promise any bound: this is for those who want to see it broken.
   var doubtBound: Nanoseconds?
@@ -167,7 +167,7 @@ struct CommitConfiguration: ValidatedConfiguration {
   /// What an action means for those who take part.
   ///
   /// With a queue a transfer is an order: one account pays, and a message says what the other one gets. That is
-  /// added by whoever takes the message, in the same transaction.
+  /// added by the consumer that takes the message, in the same transaction.
   func work(of action: DatabaseAction) -> [(participant: NodeID, work: Work)] {
     let work: Work
     var messages: [Amount] = []

@@ -37,13 +37,13 @@ enum CommitWord: Hashable, Sendable {
   case wounded
   /// Is the branch still needed? Nothing was heard of it for long.
   case idle(BranchID)
-  /// It is not: whoever asked has not voted on it, and never will.
+  /// It is not: the participant that asked has not voted on it, and never will.
   case release(BranchID)
   /// Promise to commit the branch or abort it as you are told; the voters are all who can tell.
   case prepare(BranchID, voters: [NodeID])
   /// The answer to that.
   case vote(Vote)
-  /// Commit the branch at once if you can: nobody else takes part.
+  /// Commit the branch at once if you can: there is no other participant.
   case commitAlone(BranchID, Answer)
   /// Everybody voted yes: do not abort on your own, whatever becomes of the coordinator.
   case precommit
@@ -53,7 +53,7 @@ enum CommitWord: Hashable, Sendable {
   case decision(Decision)
   /// The transaction has ended here as it was decided, and that is on the disk.
   case acknowledgement(Decision)
-  /// What became of the transaction? Asked by whoever has to know.
+  /// What became of the transaction? Asked by any node that has to know.
   case inquiry
   /// The coordinator is still busy with it.
   case underWay

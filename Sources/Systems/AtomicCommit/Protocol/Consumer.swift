@@ -5,7 +5,7 @@ import Workloads
 /// Takes messages from the queue and credits accounts as they say, each in a transaction of its own.
 ///
 /// Bernstein, Hsu and Mann, *Implementing Recoverable Requests Using Queues* (1990). It needs no memory: a message
-/// stays in the queue until the transaction commits that takes it, and whoever starts again finds it there.
+/// stays in the queue until the transaction commits that takes it, and a consumer that starts again finds it there.
 struct Consumer: StateMachine {
   typealias Message = CommitMessage
   typealias Configuration = CommitConfiguration

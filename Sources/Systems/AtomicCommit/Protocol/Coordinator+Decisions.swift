@@ -70,7 +70,7 @@ extension Coordinator {
     }
   }
 
-  /// Notes that a participant has ended a transaction, and forgets it when nobody will ask any more.
+  /// Notes that a participant has ended a transaction, and forgets it when no participant will ask any more.
   mutating func strike(
     _ participant: NodeID, off transaction: TransactionID, having decision: Decision,
     _ effects: inout Effects<Message>
@@ -118,7 +118,7 @@ extension Coordinator {
 extension Coordinator {
   /// Sees to the end of a transaction on which participants may have voted in an earlier life.
   ///
-  /// With two phases nobody can have committed it, so it is aborted. With three the participants may
+  /// With two phases no participant can have committed it, so it is aborted. With three the participants may
   /// have done either, and the coordinator has to ask.
   mutating func takeUp(_ commitment: Commitment, _ effects: inout Effects<Message>) {
     let transaction = commitment.transaction

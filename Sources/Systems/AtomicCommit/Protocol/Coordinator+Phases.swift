@@ -6,7 +6,7 @@ import Workloads
 extension Coordinator {
   /// Asks everybody whose answer is missing.
   ///
-  /// Where that is written down, nobody may vote before it is on the disk who was asked.
+  /// Where that is written down, no participant may vote before it is on the disk who was asked.
   mutating func ask(about transaction: TransactionID, _ effects: inout Effects<Message>) {
     guard let waiting = open[transaction] else { return }
     for part in waiting.missing {
@@ -35,12 +35,12 @@ extension Coordinator {
   mutating func insist(
     on transaction: TransactionID, as waiting: OpenTransaction, _ effects: inout Effects<Message>
   ) {
-    // A lone participant decides, so nobody else knows whether it has.
+    // A lone participant decides, so no other node knows whether it has.
     guard effects.now - waiting.since > configuration.patience, !waiting.isLone else {
       return ask(about: transaction, &effects)
     }
     if waiting.phase == .readiness {
-      // Whoever is silent has crashed, and will ask. One at least must know that all voted yes.
+      // A participant that is silent has crashed, and will ask. One at least must know that all voted yes.
       return waiting.isReady
         ? commit(transaction, &effects) : ask(about: transaction, &effects)
     }

@@ -91,7 +91,7 @@ extension Coordinator {
     if !request.action.isRead, let answer = log.state.answers[request.user],
       answer.sequence >= request.sequence
     {
-      // Nobody waits for the answer to an earlier operation than the last.
+      // No user waits for the answer to an earlier operation than the last.
       guard answer.sequence == request.sequence else { return }
       return tell(asker, that: answer.isDone ? .done : .failed, &effects)
     }

@@ -27,7 +27,7 @@ struct Decisions: DurableState {
     /// These are about to be asked for votes.
     case collecting(Commitment)
     case committed(Commitment)
-    /// Nobody will ask, or the presumption is right.
+    /// No participant will ask, or the presumption is right.
     case settled(TransactionID)
     case answered(Answer)
   }

@@ -9,7 +9,7 @@ struct MessageQueue: Sendable {
   /// All that wait, oldest first.
   var messages: [Amount] = []
 
-  /// The oldest message for every account: nobody can take another one.
+  /// The oldest message for every account: no consumer can take another one.
   var next: [Amount] {
     messages.indices.filter { place in
       !messages[..<place].contains { $0.account == messages[place].account }

@@ -101,7 +101,7 @@ extension Participant {
 /// Three phases: how participants find an end without the coordinator.
 ///
 /// Skeen, *Nonblocking Commit Protocols* (1981), and Bernstein, Hadzilacos and Goodman, section 7.5. Who is
-/// silent has crashed: that holds only if no message takes longer than half of `inquiry`, and nobody pauses.
+/// silent has crashed: that holds only if no message takes longer than half of `inquiry`, and no node pauses.
 extension Participant {
   /// Ends a transaction by what the others have told; returns whether it has ended.
   ///
@@ -126,7 +126,7 @@ extension Participant {
       conclude(.commit, on: prepared, &effects)
       return true
     }
-    // Should it die now, whoever leads next must not find everybody free to abort.
+    // Should it die now, the next leader must not find everybody free to abort.
     getReady(for: prepared, &effects)
     for node in unready {
       effects.send(.transaction(prepared.transaction, .precommit), to: node)

@@ -20,7 +20,7 @@ extension Participant {
     return inDoubt + active.filter { $0.value.isWorking }.map { ($0.key, $0.value.work) }
   }
 
-  /// Gives locks to whoever waits and can have them now, oldest first.
+  /// Gives locks to the transactions that wait and can have them now, oldest first.
   mutating func letOthersWork(_ effects: inout Effects<Message>) {
     while locksChanged {
       locksChanged = false

@@ -196,7 +196,7 @@ extension Participant {
     return .yes
   }
 
-  /// Commits a transaction in which nobody else takes part: both phases at once.
+  /// Commits a transaction that has no other participant: both phases at once.
   ///
   /// The coordinator writes nothing about it. If it dies before it can tell the user, the user asks again,
   /// in a new transaction, and only this participant knows that the operation is done.
@@ -214,7 +214,7 @@ extension Participant {
         effects.mark("ended")
         finish(transaction, by: .commit, &effects)
       } else {
-        // A refusal is written down as well: no late copy of the work begins a branch that nobody needs.
+        // A refusal is written down as well: no late copy of the work begins a needless branch.
         drop(transaction, &effects)
         end(transaction, by: isDone ? .commit : .abort, &effects)
       }
@@ -228,7 +228,7 @@ extension Participant {
 
 /// The second phase, and the third.
 extension Participant {
-  /// Writes down that everybody voted yes, so that nobody aborts who hears of it.
+  /// Writes down that everybody voted yes, so that no participant that hears of it aborts.
   mutating func getReady(for prepared: Prepared, _ effects: inout Effects<Message>) {
     let transaction = prepared.transaction
     guard !prepared.isReady else { return }
@@ -249,7 +249,7 @@ extension Participant {
     } else {
       drop(transaction, &effects)
       reportDamage(to: transaction, decided: decision, &effects)
-      // Whoever knows nothing of a commitment may have been replaced before its group voted on it.
+      // A leader that knows nothing of a commitment may have been replaced before its group voted on it.
       if decision != configuration.presumption { proveLeadership(&effects) }
     }
     guard decision != configuration.presumption else { return }

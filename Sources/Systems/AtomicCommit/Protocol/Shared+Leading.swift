@@ -2,7 +2,7 @@ import Consensus
 import Determinism
 import ProtocolKit
 
-/// The machine inside, at whoever leads.
+/// The machine inside, at the leader.
 extension Shared {
   /// Begins to act with what the log says, like somebody who starts again.
   mutating func takeOver(_ effects: inout Effects<Message>) throws(InvariantViolation) {

@@ -5,7 +5,7 @@ import Workloads
 
 /// A coordinator or participant whose journal is a Raft log: when its node is away, another one takes it up.
 ///
-/// Whoever leads the group runs the same machine as a node of its own would. What that one writes goes
+/// The leader of the group runs the same machine as a node of its own would. What that one writes goes
 /// into the log, and counts as synced when it is committed there; a new leader is to it a restart. Corbett
 /// and others, *Spanner: Google's Globally-Distributed Database* (2012), section 4.2, commit like this.
 struct Shared<Machine: Shareable>: StateMachine {
@@ -115,7 +115,7 @@ struct Shared<Machine: Shareable>: StateMachine {
     }
   }
 
-  /// Whoever applies an entry knows that it is decided, whatever becomes of the leader.
+  /// A node that applies an entry knows that it is decided, whatever becomes of the leader.
   private mutating func showEntries(_ effects: inout Effects<Message>) {
     shown = max(shown, raft.log.start)
     while shown < raft.appliedIndex {

@@ -26,7 +26,7 @@ struct Store: DurableState {
     case ready(TransactionID)
     case ended(TransactionID, Decision)
     case balance(Amount)
-    /// Nobody else took part in what this operation did, so nobody else knows that it is done.
+    /// No other participant took part in what this operation did, so no other node knows that it is done.
     case done(Answer)
     /// That with the change itself: one record, as a loss of power may spare the first of several.
     case alone(Prepared, Answer)
@@ -45,10 +45,10 @@ struct Store: DurableState {
   private(set) var ended = SortedMap<TransactionID, Decision>()
   /// The last operation of every user that took effect here alone.
   private(set) var done = SortedMap<UserID, Answer>()
-  /// The latest life of a coordinator that was heard of: whoever led before leads no longer.
+  /// The latest life of a coordinator that was heard of: any earlier leader leads no longer.
   private(set) var life: UInt64 = 0
 
-  /// How many ends are remembered; whoever asks about an earlier one asks the coordinator.
+  /// How many ends are remembered; a participant that asks about an earlier one asks the coordinator.
   private let memory: Int
 
   init() { self.init([], memory: 0) }

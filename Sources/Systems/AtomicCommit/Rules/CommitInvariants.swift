@@ -6,7 +6,7 @@ import Workloads
 struct CommitInvariants: Invariants {
   typealias Machine = CommitCluster
 
-  /// What somebody said about a transaction, to be held against the disk of whoever said it.
+  /// What a node said about a transaction, to be held against the disk of the node that said it.
   private struct Claim: Sendable {
     let transaction: TransactionID
     let word: CommitWord
@@ -250,7 +250,7 @@ extension CommitInvariants {
     let ghost = transactions[claim.transaction] ?? TransactionGhost()
     let written = place(of: claim.word, by: node, in: ghost)
     if let written, written <= synced { return }
-    // Who never voted has nothing to forget, and a wrong presumption misleads nobody who knows the end.
+    // A node that never voted has nothing to forget, and a wrong presumption misleads no node that knows the end.
     if case .acknowledgement(.abort) = claim.word, ghost.prepared[node] == nil { return }
     if case .decision = claim.word, coordinators.contains(node), ghost.isOver { return }
     throw CommitRule.durable.broken(

@@ -7,17 +7,17 @@ enum CommitObservation: Sendable {
   case prepared(TransactionID, at: JournalPosition)
   /// A participant wrote down that everybody voted yes.
   case ready(TransactionID, at: JournalPosition)
-  /// Whoever decides wrote down that a transaction is committed.
+  /// The node that decides wrote down that a transaction is committed.
   case decided(Commitment, at: JournalPosition)
   /// A participant carried out a decision.
   case ended(TransactionID, Decision, at: JournalPosition)
   /// Transactions have waited so long for one whose participant asks in vain what became of it.
   case blocked([TransactionID], by: TransactionID, for: Nanoseconds)
-  /// A coordinator has nobody left to tell of a commitment.
+  /// A coordinator has no participant left to tell of a commitment.
   case settled(TransactionID)
   /// A transaction lost its locks to another one.
   case gaveWay(TransactionID, to: TransactionID)
-  /// These have locked at a participant what they touch, and nobody else has.
+  /// These have locked at a participant what they touch, and no other transaction has.
   case locked([(transaction: TransactionID, work: Work)])
   /// A coordinator settled what a user is told.
   case answered(Answer, at: JournalPosition)

@@ -25,7 +25,7 @@ extension Raft {
   /// The application as this server has applied the log to it.
   public var application: Application { state.application }
 
-  /// Puts a command of the leader's own behind the log; nobody waits for its response.
+  /// Puts a command of the leader's own behind the log; no client waits for its response.
   public mutating func propose(_ command: Application.Command, _ effects: inout Effects<Message>) {
     guard role.isLeader else { return }
     append(
@@ -46,7 +46,7 @@ extension Raft {
     replicate(&effects)
   }
 
-  /// Advances the commit index, applies what is new and answers whoever waits for it.
+  /// Advances the commit index, applies what is new and answers any client that waits for it.
   mutating func commit(upTo index: LogIndex, _ effects: inout Effects<Message>) {
     guard index > commitIndex else { return }
     if role.isLeader { effects.note(committing(index)) }

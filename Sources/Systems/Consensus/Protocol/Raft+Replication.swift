@@ -15,7 +15,7 @@ extension Raft {
   mutating func startRound(_ effects: inout Effects<Message>) {
     role.leadership?.round += 1
     for peer in peers { sendAppend(to: peer, mayBeEmpty: true, &effects) }
-    // Where a server alone is a quorum, nobody's answer will end its round.
+    // Where a server alone is a quorum, no follower's answer will end its round.
     if configuration.quorums.deciding == 1 { confirmRound(&effects) }
   }
 
@@ -88,7 +88,7 @@ extension Raft {
     }
   }
 
-  /// Follows whoever leads our term; false if we do, which makes two: the invariants report it.
+  /// Follows the leader of our term; false if we do, which makes two: the invariants report it.
   mutating func follow(_ leader: NodeID, _ effects: inout Effects<Message>) -> Bool {
     if case .leader = role { return false }
     role = .follower(leader: leader)

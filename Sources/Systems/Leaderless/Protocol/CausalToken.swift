@@ -4,7 +4,7 @@ import Workloads
 
 /// What a user has seen: the causal context that Dynamo's clients hand back with every write.
 ///
-/// It also has the contents that go with it. Whoever puts something into a cart merges what it has seen,
+/// It also has the contents that go with it. A user who puts something into a cart merges what it has seen,
 /// adds its own, and replaces exactly those versions; what it has not seen stays beside it.
 struct CausalToken: SessionToken {
   /// What a user has seen of one key.

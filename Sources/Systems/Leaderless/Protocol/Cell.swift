@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// What a replica holds under a key: the versions that nobody has replaced, and all that it knows of.
+/// What a replica holds under a key: the versions that no write has replaced, and all that it knows of.
 ///
 /// Merging is commutative, associative and idempotent, so replicas agree once they know the same. A
 /// version that a cell knows of but does not hold was replaced. Preguiça, Baquero, Almeida, Fonte and
@@ -17,7 +17,7 @@ struct Cell: Equatable, Sendable {
 
   /// The known versions; knowing one of an actor is knowing all that it had made before.
   private(set) var known = VersionVector()
-  /// The versions that nobody has replaced, in the order of their dots.
+  /// The versions that no write has replaced, in the order of their dots.
   private(set) var versions: [Version] = []
 
   /// Whether nothing but deletions are left.

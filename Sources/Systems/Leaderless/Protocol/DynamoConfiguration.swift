@@ -25,7 +25,7 @@ struct DynamoConfiguration: ValidatedConfiguration {
 
   /// Who may answer for a replica.
   enum QuorumKind: String, Hashable, Sendable, CaseIterable {
-    /// Nobody.
+    /// No other server.
     case strict
     /// A stand-in.
     case sloppy
@@ -71,7 +71,7 @@ struct DynamoConfiguration: ValidatedConfiguration {
   var joining: NodeID?
   /// The server that leaves the ring while users go on; nil for none.
   var leaving: NodeID?
-  /// When they do, by the clock of whoever leads the change.
+  /// When they do, by the clock of the server that leads the change.
   var changeAt = Nanoseconds.seconds(1)
 
   /// Known bugs that are switched on.

@@ -7,7 +7,7 @@ enum DynamoMessage: DatabaseMessage {
   /// What servers tell the rules.
   typealias Observation = ReplicaDeed
 
-  /// A client asks whoever it likes.
+  /// A client asks any server it likes.
   case request(DatabaseRequest<CausalToken>)
   /// The coordinator answers the client.
   case reply(DatabaseReply<CausalToken>)
@@ -29,15 +29,15 @@ enum DynamoMessage: DatabaseMessage {
   case compare([BranchDigest])
   /// All that one of two replicas holds in a leaf that differs; the other side answers once.
   case exchange(leaf: UInt64, [KeyedCell], isAnswer: Bool)
-  /// Whoever wants to forget a deletion asks all servers whether anything older is left.
+  /// A server that wants to forget a deletion asks all servers whether anything older is left.
   case survey(KeyedCell)
   /// Nothing older is left here, and this deletion is on the disk if the key is kept here.
   case surveyed(KeyedCell)
   /// Nothing older is left anywhere: the deletion can go.
   case forget(KeyedCell)
-  /// Whoever leads a change of the ring wants everybody at this stage.
+  /// The server that leads a change of the ring wants all servers at this stage.
   case enter(RingStage)
-  /// Nobody here works at an earlier stage any more.
+  /// Nothing here works at an earlier stage any more.
   case entered(RingStage)
   /// A proposer opens a ballot about a key, or proposes something in it.
   case ballot(BallotQuestion)

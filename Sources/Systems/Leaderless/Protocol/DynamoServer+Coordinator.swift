@@ -184,7 +184,7 @@ extension DynamoServer {
     guard let task = tasks[number] else { return }
     finish(number, &effects)
     guard task.stage != .answered else { return }
-    // What some replicas have taken in stays there and will spread: nobody can call it failed.
+    // What some replicas have taken in stays there and will spread: the coordinator cannot call it failed.
     let isUndone = task.stage == .asking || task.stage == .agreeing && task.proposed.isEmpty
     let isCertain = isUndone || options.defects.contains(.partialWriteFails)
     if let version = task.version {

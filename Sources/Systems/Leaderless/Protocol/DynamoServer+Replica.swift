@@ -18,7 +18,7 @@ extension DynamoServer {
 
   /// Takes in what another replica holds.
   mutating func take(_ keyed: KeyedCell, _ effects: inout Effects<Message>) {
-    // Who has left the ring keeps nothing more; nobody would ask for it.
+    // A server that has left the ring keeps nothing more; no coordinator would ask for it.
     guard !keyed.cell.isEmpty, !hasLeft(keyed.key) else { return }
     var holding = holding(of: keyed.key)
     let before = holding.cell

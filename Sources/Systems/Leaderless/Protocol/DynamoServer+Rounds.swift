@@ -22,7 +22,7 @@ extension DynamoServer {
     rounds += 1
     let partner = others[rounds % others.count]
     tell(.compare([HashTree(shared(with: partner)).root]), to: partner, &effects)
-    // While the ring changes, replicas come and go that nobody could ask.
+    // While the ring changes, replicas come and go that a survey could not ask.
     let isSettled = store.stage == .old || store.stage == .new
     if options.grace > .zero, isSettled { lookAfterDeletions(&effects) }
   }

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// A server of a leaderless database: a replica of some keys, and a coordinator for whoever asks it.
+/// A server of a leaderless database: a replica of some keys, and a coordinator for any client that asks it.
 ///
 /// After DeCandia and others, *Dynamo: Amazon's Highly Available Key-value Store* (2007).
 struct DynamoServer: StateMachine {
@@ -133,7 +133,7 @@ struct DynamoServer: StateMachine {
     switch message {
     case .request(let request): coordinate(request, for: sender, &effects)
     case .passedOn(let request, let client): coordinate(request, for: client, &effects)
-    case .reply: break  // Servers ask nobody for data.
+    case .reply: break  // Servers send no client requests.
     case .fetch(let number, let key): tell(.held(number, view(of: key)), to: sender, &effects)
     case .held(let number, let cell): hear(cell, from: sender, for: number, &effects)
     case .store(let number, let keyed, let replica):

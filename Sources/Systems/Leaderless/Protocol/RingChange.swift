@@ -4,7 +4,7 @@ import ProtocolKit
 /// How far a server is with a change of the ring: servers that join, leave or replace each other.
 ///
 /// Neighbouring stages can stand side by side, because every read quorum of one meets every write quorum
-/// of the other. So a stage begins when nobody works in the one before the last any more.
+/// of the other. So a stage begins when no server works in the one before the last any more.
 enum RingStage: UInt64, Hashable, Comparable, Sendable, CaseIterable {
   /// Nothing has changed.
   case old

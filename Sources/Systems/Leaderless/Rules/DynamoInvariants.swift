@@ -6,7 +6,7 @@ struct DynamoInvariants: Invariants {
   /// The servers that are judged.
   typealias Machine = DynamoServer
 
-  /// A version that nobody has replaced, and what its writer had seen.
+  /// A version that no write has replaced, and what its writer had seen.
   private struct Current: Sendable {
     let version: Version
     let seen: VersionVector
@@ -17,7 +17,7 @@ struct DynamoInvariants: Invariants {
   /// How far the change of the ring is, if there is one.
   private var stage = RingStage.old
   private var ghosts: DenseMap<NodeID, ReplicaGhost>
-  /// Of every key the versions that nobody has replaced, whether any replica still has them or not.
+  /// Of every key the versions that no write has replaced, whether any replica still has them or not.
   private var current = SortedMap<UInt64, [Current]>()
   /// The latest ballot in which replicas agreed about a key, and on what.
   private var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()

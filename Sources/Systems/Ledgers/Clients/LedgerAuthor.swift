@@ -2,7 +2,8 @@ import Determinism
 import Histories
 import ProtocolKit
 
-/// A client that writes the log: it closes the last ledger, whoever writes to it, and goes on in one of its own.
+/// A client that writes the log: it closes the last ledger, whichever client writes to it, and goes on
+/// in one of its own.
 struct LedgerAuthor: StateMachine {
   typealias Message = LedgerMessage
   typealias Configuration = LedgerClient.Configuration
@@ -83,7 +84,7 @@ struct LedgerAuthor: StateMachine {
     writer.add(value)
   }
 
-  /// Asks whatever nobody has answered.
+  /// Asks whatever is still unanswered.
   private mutating func ask(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.retry, after: workload.timeout)
     switch stage {
@@ -131,7 +132,7 @@ extension LedgerAuthor {
     case .recovering(var recovery):
       guard let change = recovery.change else { return }
       let state = client.known[Int(change.id.number)]
-      // Whoever closed it may have gone on in another one.
+      // The client that closed it may have gone on in another one.
       if state.end != nil { return takeLog(&effects) }
       // Somebody else recovers it as well: one of us will close it.
       guard state == change else { return state.version >= change.version ? rest(&effects) : () }

@@ -16,7 +16,7 @@ struct LedgerWorkload: ValidatedConfiguration {
   /// The shortest and the longest time between two entries.
   var thinkShortest = Nanoseconds.milliseconds(1)
   var thinkLongest = Nanoseconds.milliseconds(10)
-  /// The shortest and the longest time before a client takes the log from whoever writes it.
+  /// The shortest and the longest time before a client takes the log from its current author.
   var pauseShortest = Nanoseconds.milliseconds(100)
   var pauseLongest = Nanoseconds.milliseconds(600)
   /// How long a client waits for an answer before it asks again.

@@ -56,7 +56,7 @@ struct Ledger: Hashable, Sendable {
   }
 
   let id: LedgerID
-  /// One life of one client: nobody else may add entries, except to save them.
+  /// One life of one client: no other author may add entries, except to save them.
   let author: UInt64
   /// Grows with every change: who wants one must know the last.
   var version: UInt64 = 0

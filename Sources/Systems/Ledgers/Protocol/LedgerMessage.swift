@@ -16,7 +16,7 @@ enum LedgerMessage: Sendable {
 /// A question to the metadata.
 struct MetadataRequest: Sendable {
   let id: RequestID
-  /// What a ledger shall be, if nobody else has changed it meanwhile; nil changes nothing.
+  /// What a ledger shall be, if no other client has changed it meanwhile; nil changes nothing.
   let change: Ledger?
 }
 

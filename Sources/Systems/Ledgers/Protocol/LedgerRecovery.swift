@@ -9,7 +9,7 @@ import ProtocolKit
 /// first one of which so many know nothing that it never can be is the end.
 struct LedgerRecovery: Sendable {
   private enum Step: Sendable {
-    /// Nobody but the metadata can say whether the author may still have its ledger changed.
+    /// Only the metadata can say whether the author may still have its ledger changed.
     case claiming
     case fencing(known: EntryNumber)
     case reading(EntryNumber)

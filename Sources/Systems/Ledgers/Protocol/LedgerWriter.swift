@@ -1,9 +1,9 @@
 import Determinism
 import ProtocolKit
 
-/// The author of a ledger, for as long as nobody closes it.
+/// The author of a ledger, for as long as no client closes it.
 ///
-/// Bookies do not know of each other. The author counts who has what, and does without whoever is silent: but
+/// Bookies do not know of each other. The author counts who has what, and does without silent bookies: but
 /// what others have in its place counts only when the metadata say so, where the next author looks.
 struct LedgerWriter: Sendable {
   /// An entry that too few bookies have confirmed.
@@ -32,7 +32,7 @@ struct LedgerWriter: Sendable {
     next = next.next
   }
 
-  /// Wants no more entries, so that nobody has to find out where the ledger ends.
+  /// Wants no more entries, so that no other client has to find out where the ledger ends.
   mutating func close() {
     guard change == nil, pending.isEmpty else { return }
     change = ledger.changed { $0.state = .closed(next) }
@@ -60,7 +60,7 @@ struct LedgerWriter: Sendable {
 
   /// Confirms entries in their order.
   private mutating func confirm() -> [Entry] {
-    // While the metadata name others, nobody would look for the entries where they are.
+    // While the metadata name others, no reader would look for the entries where they are.
     let isKnown = change == nil || configuration.defects.contains(.deferredChange)
     var confirmed: [Entry] = []
     while isKnown, let first = pending.first,

@@ -31,7 +31,7 @@ struct LocksDefects: DefectSet {
   /// A late keep-alive brings a session back that has expired, locks of others notwithstanding.
   static let reviveExpired = LocksDefects(rawValue: 1 << 4)
 
-  /// Whoever asks for it releases the lock: no comparison of session and token.
+  /// Any client that asks for it releases the lock: no comparison of session and token.
   static let releaseNotOwner = LocksDefects(rawValue: 1 << 5)
 
   /// A token is given out again when its holder's session expired without a release.
@@ -48,7 +48,7 @@ struct LocksDefects: DefectSet {
 
   /// A new leader measures only sessions that are kept alive after its election.
   ///
-  /// Whoever died before it holds its locks for ever.
+  /// A client that died before it holds its locks for ever.
   static let forgetsInherited = LocksDefects(rawValue: 1 << 10)
 
   /// A watch of entries begins at the present and not behind what was read.

@@ -11,7 +11,7 @@ struct LockQueues: Sendable {
   /// How many locks were granted while somebody waited.
   private(set) var count = 0
 
-  /// Judges a grant: of those who still wait nobody may have been there before.
+  /// Judges a grant: of the sessions that still wait, none may have been there before.
   mutating func judge(
     _ lock: LockName, grantedTo session: LockSessionID, in service: LockService
   ) throws(InvariantViolation) {

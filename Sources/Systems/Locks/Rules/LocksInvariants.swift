@@ -44,7 +44,7 @@ struct LocksInvariants: Invariants {
   private var raft: RaftInvariants<LockService>
   /// How many events of the service each server had applied when last seen.
   private var seen: MemberMap<Int>
-  /// The events of the service that were judged already, whoever applied them first.
+  /// The events of the service that were judged already, whichever server applied them first.
   private var judged = 0
   private var tokens = SortedMap<LockName, FencingToken>()
   private var grantCount = 0
@@ -163,7 +163,7 @@ extension LocksInvariants {
     }
   }
 
-  /// Whoever holds a lock has a session, or nothing would ever take the lock away.
+  /// Every holder of a lock has a session, or nothing would ever take the lock away.
   private mutating func judgeHolders(of service: LockService) throws(InvariantViolation) {
     for (name, lock) in service.locks {
       guard let holder = lock.holder else { continue }

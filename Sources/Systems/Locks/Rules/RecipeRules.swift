@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// What the clients of a recipe must never do, whoever looks at all of them at once.
+/// What the clients of a recipe must never do, judged by looking at all of them at once.
 struct RecipeRules<Holder: Coordinator>: Invariants {
   /// The clients that are judged.
   typealias Machine = Participant<Holder>

@@ -94,7 +94,7 @@ struct StorageInvariants<Message: StorageMessage>: Invariants {
     }
   }
 
-  /// Forgets what nobody was told of and nothing remembers.
+  /// Forgets what no client was told of and nothing remembers.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     pending[node]?.removeAll { $0.until > journalEnd }
   }

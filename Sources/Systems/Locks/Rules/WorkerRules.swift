@@ -64,7 +64,7 @@ struct WorkerRules<Holder: LockHolder>: Invariants {
     }
   }
 
-  /// By what rights two grants are held, for whoever follows them back to where they came from.
+  /// By what rights two grants are held, for a reader who follows them back to where they came from.
   private static func titles(_ grants: [(holder: NodeID, grant: LockGrant)]) -> Sentence {
     let titles =
       grants.compactMap { holder, grant in grant.title.map { "\(holder) \($0)" } }

@@ -10,7 +10,7 @@ enum OffsetReset: String, Hashable, Sendable, CaseIterable {
   case latest
 }
 
-/// Reads one partition in order, from whoever leads it.
+/// Reads one partition in order, from its leader.
 struct PartitionReader: Sendable {
   /// A record with its place.
   struct Item: Sendable {

@@ -52,7 +52,7 @@ struct PlainConsumer: StateMachine {
     else { return }
     arrived[place] += items
     finish(&effects)
-    // Whoever was sent elsewhere waits a little, so that elections can end.
+    // A consumer that was sent elsewhere waits a little, so that elections can end.
     if case .notLeader = reply.content { return }
     readers[place].ask(as: requests.next(), patience: workload.timeout, &effects)
   }

@@ -135,7 +135,7 @@ struct Producer: Sendable {
     return false
   }
 
-  /// Sends again what nobody has answered for too long, perhaps to somebody else.
+  /// Sends again what no broker has answered for too long, perhaps to another broker.
   mutating func retry(_ effects: inout Effects<LogMessage>) {
     for place in deliveries.indices {
       guard case .sent(let time) = deliveries[place].stage, effects.now - time >= settings.timeout

@@ -4,7 +4,7 @@ import ProtocolKit
 
 /// An application that writes records in transactions: all of them count, or none does.
 ///
-/// Several clients may share a name, as the lives of one application do: whoever begins takes it over.
+/// Several clients may share a name, as the lives of one application do: the one that begins takes it over.
 struct TransactionClient: StateMachine {
   typealias Message = LogMessage
   typealias Configuration = ProducerClient.Configuration

@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// The part of an application that writes in transactions: it takes a name over, writes, and ends what it began.
 ///
-/// It sets no timers: whoever has it lets it ask again when nobody answers.
+/// It sets no timers: its owner lets it ask again when no broker answers.
 struct TransactionSession: Sendable {
   /// What was written, with the offsets as far as they are known.
   typealias Written = [(partition: PartitionID, record: Record, offset: Offset?)]
@@ -14,7 +14,7 @@ struct TransactionSession: Sendable {
     case ready(after: TransactionOutcome?, Written)
     /// All records are there, and it is time to say how the transaction shall end.
     case written
-    /// The transaction has ended otherwise, or nobody knows how if this one was asked for.
+    /// The transaction has ended otherwise, or its outcome is unknown if this one was asked for.
     case fenced(TransactionOutcome?)
     /// Nothing yet: it is worth to ask again in a moment.
     case wait
@@ -88,7 +88,7 @@ extension TransactionSession {
     ask(&effects)
   }
 
-  /// Asks again for whatever nobody has answered.
+  /// Asks again for whatever no broker has answered.
   mutating func askAgain(_ effects: inout Effects<LogMessage>) {
     if isWriting { producer.retry(&effects) } else { ask(&effects) }
   }
@@ -112,7 +112,7 @@ extension TransactionSession {
   mutating func hear(_ message: LogMessage, _ effects: inout Effects<LogMessage>) -> News? {
     switch message {
     case .produced(let reply) where isWriting && producer.awaits(reply):
-      // Nobody asked for a commit yet, and nobody else can.
+      // This session has not asked for a commit yet, and no other can.
       if reply.outcome == .fenced { return lose(nil) }
       if producer.hear(reply, &effects) { return .wait }
       return producer.isDone ? .written : nil

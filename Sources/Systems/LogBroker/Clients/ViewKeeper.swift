@@ -5,7 +5,7 @@ import ProtocolKit
 /// A client that knows the last value of every key by reading all partitions from their beginning, and then
 /// does so again: caches and indexes are made like this.
 ///
-/// A deletion outlives what it deletes only for so long, and on each broker by itself. So whoever takes longer,
+/// A deletion outlives what it deletes only for so long, and on each broker by itself. So a client that takes longer,
 /// or goes on with another broker, begins the partition again.
 struct ViewKeeper: StateMachine {
   typealias Message = LogMessage

@@ -79,7 +79,7 @@ extension Consumer {
     share = nil
     let known = Array(claims.keys)
     own(partitions, &effects)
-    // What nobody owns yet is somebody's as soon as everybody has joined without it.
+    // What no member owns yet gets an owner as soon as all members have joined without it.
     if leavesOver { group.rejoin() }
     for partition in partitions where !known.contains(partition) {
       let begin = offsets.first { $0.partition == partition }

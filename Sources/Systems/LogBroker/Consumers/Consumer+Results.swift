@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// Results that go back to the log, in one transaction with the offsets of what they were made of (KIP-98, KIP-447).
 ///
-/// The group takes the offsets only from the owner of the partition. So whoever has lost it commits neither.
+/// The group takes the offsets only from the owner of the partition. So a consumer that has lost it commits neither.
 extension Consumer {
   /// Whether offsets are committed beside the transaction: a known bug.
   private var commitsOutside: Bool { options.defects.contains(.offsetOutside) }

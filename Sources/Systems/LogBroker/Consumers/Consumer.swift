@@ -88,13 +88,13 @@ struct Consumer: StateMachine {
       let items = claims[reply.partition]?.reader.hear(
         reply, among: configuration.brokers, &effects)
       claims[reply.partition]?.arrived += items ?? []
-      // Whoever was sent elsewhere waits a little, so that elections can end.
+      // A consumer that was sent elsewhere waits a little, so that elections can end.
       if case .notLeader = reply.content { return }
     case .applied(let reply):
       if reply.id == effect { finishRecord(&effects) }
     case .produced, .transacted:
       if let news = session?.hear(message, &effects) { hear(news, &effects) }
-    default: return  // nobody else speaks to consumers
+    default: return  // no other node speaks to consumers
     }
     poll(&effects)
   }

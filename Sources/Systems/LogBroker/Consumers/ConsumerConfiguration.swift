@@ -10,7 +10,7 @@ struct ConsumerConfiguration: Sendable {
   /// Where they write results, if these go back to the log.
   let results: [PartitionID]
   let consumers: [NodeID]
-  /// Where records take effect; nil where nobody consumes.
+  /// Where records take effect; nil where there are no consumers.
   let sink: NodeID?
   /// Everybody who takes part in histories.
   let observers: Membership
@@ -19,7 +19,7 @@ struct ConsumerConfiguration: Sendable {
   /// Whether the log keeps what it acknowledged, and every record once.
   let isLogIntact: Bool
 
-  /// Tells consumers and their sink what clients and brokers do; without them nobody hears it.
+  /// Tells consumers and their sink what clients and brokers do; without them it is unused.
   init(
     _ brokers: BrokerConfiguration, workload: LogWorkload, clients: Membership,
     consumers: [NodeID], sink: NodeID?

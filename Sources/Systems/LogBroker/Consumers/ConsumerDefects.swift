@@ -10,7 +10,7 @@ struct ConsumerDefects: DefectSet {
   /// Early versions of Kafka's consumer with `enable.auto.commit`; apache/kafka pull request 1502.
   static let commitsBeforeProcessing = ConsumerDefects(rawValue: 1 << 0)
 
-  /// A coordinator takes offsets from whoever sends them, whatever its generation.
+  /// A coordinator takes offsets from any consumer that sends them, whatever its generation.
   ///
   /// What Kafka's generations are there for; KAFKA-2555.
   static let staleCommits = ConsumerDefects(rawValue: 1 << 1)
@@ -20,7 +20,7 @@ struct ConsumerDefects: DefectSet {
   /// `auto.offset.reset` as Kafka ships it; KAFKA-12261, KIP-1327.
   static let resetsToLatest = ConsumerDefects(rawValue: 1 << 2)
 
-  /// The store learns the offset from nobody: it is committed beside the transaction, not in it.
+  /// The store never learns the offset: it is committed beside the transaction, not in it.
   ///
   /// What KIP-98 and KIP-447 put an end to.
   static let offsetOutside = ConsumerDefects(rawValue: 1 << 3)

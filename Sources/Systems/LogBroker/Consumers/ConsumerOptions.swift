@@ -48,7 +48,7 @@ struct ConsumerOptions: ValidatedConfiguration {
 
   init() {}
 
-  /// A session ends unless a few signs of life get through, and a rebalance waits for whoever still works.
+  /// A session ends unless a few signs of life get through, and a rebalance waits for any member that still works.
   var complaint: ConfigurationComplaint? {
     if group.session < group.heartbeat * 3 {
       return ConfigurationComplaint(

@@ -5,7 +5,7 @@ import ProtocolKit
 struct GroupClient: Sendable {
   /// What an answer means to the consumer.
   enum News: Sendable {
-    /// It has a place in the next generation; whoever leads that hears what all members keep.
+    /// It has a place in the next generation; the member that leads that hears what all members keep.
     case joined([GroupAssignment])
     /// These partitions are its own from now on; the group was that far.
     case owns([PartitionID], from: [GroupOffset])
@@ -43,7 +43,7 @@ struct GroupClient: Sendable {
     effects.send(.group(request), to: coordinator)
   }
 
-  /// Asks again what nobody has answered, perhaps somebody else.
+  /// Asks again what no broker has answered, perhaps at another broker.
   mutating func askAgain(_ effects: inout Effects<LogMessage>) {
     guard let open else { return }
     coordinator = brokers.choose(effects.choose())

@@ -10,7 +10,7 @@ struct ResultReader: StateMachine {
   enum Timer: UInt64, Sendable {
     /// Time to ask again.
     case retry = 1
-    /// Time to show the books to whoever checks them.
+    /// Time to show the books to the checker.
     case books
   }
 

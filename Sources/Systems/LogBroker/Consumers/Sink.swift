@@ -11,7 +11,7 @@ struct Sink: StateMachine {
   typealias Configuration = ConsumerConfiguration
 
   enum Timer: UInt64, Sendable {
-    /// Time to show the books to whoever checks them.
+    /// Time to show the books to the checker.
     case books = 1
   }
 

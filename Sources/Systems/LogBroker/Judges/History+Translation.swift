@@ -22,7 +22,7 @@ struct Translation {
 extension History {
   /// What the operations mean, at the times of the operations, and which each was part of.
   ///
-  /// Whoever translates an operation hears whether it is the last of its kind.
+  /// The closure that translates an operation hears whether it is the last of its kind.
   func translated(
     _ translate: (Operation, _ isLast: Bool) -> [Translation]
   ) -> HistoryJudge.View {

@@ -11,9 +11,9 @@ struct BrokerConfiguration: ValidatedConfiguration {
     case inBackground = "in-background"
   }
 
-  /// Who may lead a partition when nobody is left who has everything.
+  /// Who may lead a partition when no replica is left that has everything.
   enum UncleanElection: String, Hashable, Sendable, CaseIterable {
-    /// Nobody: the partition waits.
+    /// No replica: the partition waits.
     case never
     /// Any replica: what it lacks is lost.
     case allowed
@@ -52,7 +52,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var reassignmentsEnd = LocalTime(nanoseconds: .min)
   /// How long a broker may be silent.
   var session = Nanoseconds.milliseconds(200)
-  /// How often a broker says that it lives, and looks after whoever waits.
+  /// How often a broker says that it lives, and looks after waiting requests.
   var heartbeat = Nanoseconds.milliseconds(25)
   /// How long a replica may be behind and still be in sync.
   var replicaLag = Nanoseconds.milliseconds(150)
@@ -97,7 +97,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
     events + results + (hasGroup ? [.groups] : []) + (hasTransactions ? [.transactions] : [])
   }
 
-  /// Who has a copy of a partition, whoever is preferred as its leader first.
+  /// The brokers that have a copy of a partition, its preferred leader first.
   func replicas(of partition: PartitionID) -> [NodeID] {
     (0..<replicationFactor).map { brokers.wrapping(partition.place + $0) }
   }

@@ -57,7 +57,7 @@ struct ClusterUpdate: Sendable {
 
 /// Who must have a record before its producer is answered: in Kafka `acks` of 0, 1 and all.
 enum Acknowledgement: String, Hashable, Sendable, CaseIterable {
-  /// Nobody: there is no answer.
+  /// No replica: there is no answer.
   case none
   /// The leader.
   case leader
@@ -86,7 +86,7 @@ struct ProduceReply: Hashable, Sendable {
     case outOfOrder
     /// A later life of the producer has written already.
     case fenced
-    /// The producer's last transaction is still ending, or nobody can say so.
+    /// The producer's last transaction is still ending, or no coordinator can say so.
     case busy
   }
 
@@ -115,7 +115,7 @@ struct FetchRequest: Hashable, Sendable {
   let id: RequestID
   let partition: PartitionID
   let reader: Reader
-  /// The first record that is wanted: whoever asks has all before it.
+  /// The first record that is wanted: the requester has all before it.
   let offset: Offset
   /// The leader epoch of the record before that; zero if there is none.
   let lastEpoch: LeaderEpoch
@@ -128,7 +128,7 @@ struct FetchReply: Sendable {
   enum Content: Sendable {
     /// The records from the offset on, as far as they may be shown; none if there is nothing new.
     case batches([RecordBatch])
-    /// The log of whoever asks is another one: the last epoch that could be common, and where it ends here.
+    /// The log of the requester is another one: the last epoch that could be common, and where it ends here.
     case diverging(EpochEnd)
     /// What a follower would need is not kept any more: it has to begin anew where this log does.
     case beginning(LogBeginning)

@@ -9,7 +9,7 @@ struct GroupAudit: Sendable {
     var generation = Generation.none
     var members: [MemberID] = []
     var owners = SortedMap<PartitionID, MemberID>()
-    /// Who owned what before nobody did.
+    /// The last owners of partitions, from before they had none.
     var lastOwners = SortedMap<PartitionID, MemberID>()
     var offsets = SortedMap<PartitionID, GroupOffset>()
   }

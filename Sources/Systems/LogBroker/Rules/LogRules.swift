@@ -78,7 +78,7 @@ struct LogRules: Invariants {
     )
   }
 
-  /// Whether a loss in a partition was admitted, so that nobody knows what counts.
+  /// Whether a loss in a partition was admitted, so that the rules cannot know what counts.
   func isForfeited(_ partition: PartitionID) -> Bool {
     partitions[partition]?.isForfeited ?? false
   }
@@ -176,7 +176,7 @@ extension LogRules {
     try require(
       .oneLeader, other == node, "two brokers lead a partition in one epoch",
       "\(other) and \(node) both lead \(partition) in epoch \(epoch)")
-    // One that takes up its office late leads nobody any more.
+    // A leader that takes up its office late leads no follower any more.
     guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited,
       cluster.partitions[partition]?.epoch == epoch
     else { return }

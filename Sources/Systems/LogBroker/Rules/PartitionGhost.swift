@@ -96,7 +96,7 @@ struct PartitionGhost: Sendable {
   }
 
   /// Takes note that the next batch counts, as a copy has it; returns it and whether it was its turn, or
-  /// nil if nobody knows the batch.
+  /// nil if the batch is unknown.
   mutating func commitNext(
     of copy: Copy
   ) -> (batch: RecordBatch, verdict: ProducerTable.Verdict)? {

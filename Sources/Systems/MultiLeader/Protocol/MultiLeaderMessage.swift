@@ -24,7 +24,7 @@ struct ClientRequest: Sendable {
   /// Numbers the actions of the session; attempts of one action share it.
   let sequence: UInt64
   let action: Action
-  /// What must be known to whoever answers.
+  /// What must be known to the replica that answers.
   let seen: VersionVector
   /// Who waits for the answer, if it is not the sender.
   var client: NodeID?

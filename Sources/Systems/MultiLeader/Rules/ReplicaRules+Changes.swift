@@ -82,7 +82,7 @@ extension ReplicaRules {
     ghosts[node].contents.removeAll()
   }
 
-  /// Whoever knows the same changes of a key must hold the same.
+  /// Replicas that know the same changes of a key must hold the same.
   mutating func judge(_ key: UInt64, of replica: Replica) throws(InvariantViolation) {
     guard let entry = replica.store.entries[key] else { return }
     let contents = replica.contents(of: key)

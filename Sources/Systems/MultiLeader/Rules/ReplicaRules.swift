@@ -8,7 +8,7 @@ struct ReplicaRules: Invariants {
   /// A change, and how it came to be.
   struct Origin: Sendable {
     let change: Change
-    /// Who made it; nobody, once that replica has lost its disk.
+    /// Who made it; nil, once that replica has lost its disk.
     var maker: NodeID?
     let request: ClientRequest
     /// Where it stands in the journal of its maker.
@@ -98,7 +98,7 @@ struct ReplicaRules: Invariants {
     }
   }
 
-  /// Forgets the changes that went with the memory of their maker; nobody knows them.
+  /// Forgets the changes that went with the memory of their maker; no replica knows them.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     ghosts[node].isRestarted = true
     ghosts[node].served.removeAll()

@@ -3,8 +3,8 @@ import ProtocolKit
 
 /// Timestamps from clocks in the place of an oracle: each is wrong by no more than is known.
 ///
-/// Corbett and others, *Spanner: Google's Globally-Distributed Database* (2012), sections 3 and 4.1.2. Whoever
-/// needs a timestamp takes the latest time that it may be, and shows nobody what it did before that has passed for
+/// Corbett and others, *Spanner: Google's Globally-Distributed Database* (2012), sections 3 and 4.1.2. A node that
+/// needs a timestamp takes the latest time that it may be, and shows no user what it did before that has passed for
 /// sure. A timestamp counts microseconds, with the number of its node behind them.
 struct BoundedClock: Hashable, Sendable {
   /// How far any clock may be from true time.
@@ -22,7 +22,7 @@ struct BoundedClock: Hashable, Sendable {
     timestamp(LocalTime(nanoseconds: now.nanoseconds - error.count), 0)
   }
 
-  /// A time that nobody has taken for a timestamp yet: this clock may be slow, and another one fast.
+  /// A time that no node has taken for a timestamp yet: this clock may be slow, and another one fast.
   func horizon(at now: LocalTime) -> Timestamp { timestamp(now + error * 3, 0) }
 
   /// How long it takes until a time has certainly passed; nil if it has.

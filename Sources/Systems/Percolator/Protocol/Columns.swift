@@ -80,7 +80,7 @@ struct Columns: Sendable {
       + locks.map { .locked($0.key, $0.value) }
   }
 
-  /// Forgets the versions that nobody sees from a time on, and how older transactions ended.
+  /// Forgets the versions that no transaction sees from a time on, and how older transactions ended.
   private mutating func collect(before time: Timestamp) {
     memory = time
     for key in versions.keys {

@@ -108,7 +108,7 @@ extension Coordinator {
     effects.send(.reply(DatabaseReply(id: asked.request.id, body: answer)), to: asked.client)
   }
 
-  /// Tells a user what a receipt says, unless it is about a later operation: nobody waits for this one.
+  /// Tells a user what a receipt says, unless it is about a later operation: no user waits for this one.
   private func tell(
     _ receipt: Receipt, to operation: RequestID, _ effects: inout Effects<Message>
   ) {

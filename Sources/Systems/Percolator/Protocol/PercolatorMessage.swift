@@ -12,7 +12,7 @@ enum PercolatorMessage: Sendable {
   case question(RequestID)
   /// The oracle answers.
   case time(RequestID, Timestamp)
-  /// The oracle wants to forget what nobody needs who begins at a time or later: end older transactions.
+  /// The oracle wants to forget what no transaction needs that begins at a time or later: end older transactions.
   case close(Timestamp)
   /// A shard has no lock of an older transaction left, and grants them none.
   case closed(Timestamp)
@@ -27,7 +27,7 @@ enum PercolatorMessage: Sendable {
     case read
     /// That; nothing if it was never written.
     case found(Version?)
-    /// Lock the key, if nobody else has changed or locked it since the start.
+    /// Lock the key, if no other transaction has changed or locked it since the start.
     case prewrite(Lock)
     /// It is locked, and that is on the disk; not to be committed before that time, if one is given.
     case locked(Timestamp?)
@@ -37,7 +37,7 @@ enum PercolatorMessage: Sendable {
     case end(Fate)
     /// It ended so here, for good.
     case ended(Fate)
-    /// The transaction is so old that nobody remembers how it ended, if it did.
+    /// The transaction is so old that the shard no longer remembers how it ended, if it did.
     case tooOld
     /// What does the primary say? Asked for another key that is locked.
     case inquiry(Inquiry)

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// Forgetting what nobody needs.
+/// Forgetting what no transaction needs.
 ///
 /// First no shard may have a lock of an old transaction, nor grant one: only then is it safe to forget how
 /// old transactions ended.

@@ -5,14 +5,14 @@ import Workloads
 /// Keeps keys in versions, and the locks of transactions that are about to change them.
 ///
 /// Peng and Dabek, *Large-scale Incremental Processing Using Distributed Transactions and Notifications*
-/// (2010), section 2.2. Whoever gets no answer asks again, so a shard keeps nobody in mind who waits for a
+/// (2010), section 2.2. A node that gets no answer asks again, so a shard keeps no list of requests that wait for a
 /// lock: it only sees to it that the lock goes.
 struct Shard: StateMachine {
   typealias Message = PercolatorMessage
   typealias Configuration = PercolatorConfiguration
 
   enum Timer: UInt64, Sendable {
-    /// Are there locks that nobody cares for any more?
+    /// Are there abandoned locks?
     case look = 1
   }
 
@@ -226,7 +226,7 @@ extension Shard {
 
   /// What became of a transaction, as its primary says; nil while it may still be committed.
   ///
-  /// One that nobody cares for any more is rolled back here first: then nobody can commit it.
+  /// An abandoned one is rolled back here first: then it cannot be committed.
   private mutating func fate(
     of transaction: Timestamp, by primary: Key, isAbandoned: Bool,
     _ effects: inout Effects<Message>

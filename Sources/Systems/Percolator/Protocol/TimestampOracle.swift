@@ -68,7 +68,7 @@ struct TimestampOracle: StateMachine {
 
   /// Asks the shards to end what began before it last looked, and then to forget it.
   ///
-  /// The order matters: whoever still has a lock asks the primary how its transaction ended.
+  /// The order matters: a shard that still has a lock asks the primary how its transaction ended.
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     if let clock = configuration.clock { last = clock.earliest(at: effects.wallClock) }
     if unsettled.isEmpty { (horizon, unsettled) = (earlier, configuration.shards.nodes) }

@@ -22,7 +22,7 @@ extension PlanWorkload {
         seen.append((plan, ended, id))
         reads.append((plan, operation.invokedAt, id))
       case ("read", _, .ok(.none)): reads.append((0, operation.invokedAt, id))
-      case ("apply", _, _), ("read", _, _): break  // It showed nobody a plan.
+      case ("apply", _, _), ("read", _, _): break  // It showed no client a plan.
       default: preconditionFailure("enactors apply and read")
       }
     }
@@ -47,7 +47,7 @@ extension PlanWorkload {
     return Assessment(.valid)
   }
 
-  /// The first read of a plan that nobody had asked to apply by then.
+  /// The first read of a plan that no enactor had asked to apply by then.
   private static func unaskedPlan(in history: History) -> Anomaly? {
     var asked = SortedMap<Int64, Int>()
     for operation in history.operations where operation.invocation.function == "apply" {

@@ -92,7 +92,7 @@ struct Consumer: StateMachine {
     where tag == task.delivery.tag && channel == task.channel:
       stage = .idle
       if message != nil { work(on: task, &effects) }
-    case (.published, _), (.settled, _), (.holds, _), (.done, _): break  // nobody waits for it
+    case (.published, _), (.settled, _), (.holds, _), (.done, _): break  // not awaited
     }
   }
 }

@@ -2,8 +2,8 @@ import Determinism
 import Histories
 import ProtocolKit
 
-/// An application that takes a queue with one message for a lock: whoever has the message has the lock, and gives it
-/// back to unlock.
+/// An application that takes a queue with one message for a lock: the client that has the message has the lock, and
+/// gives it back to unlock.
 ///
 /// What it cannot know is when the queue gives the message to somebody else.
 struct LockUser: StateMachine {

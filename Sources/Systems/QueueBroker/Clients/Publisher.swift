@@ -53,7 +53,7 @@ struct Publisher: StateMachine {
       line.turn(to: hint, &effects)
       effects.setTimer(
         Timer.retry, after: effects.choose().between(.milliseconds(1), .milliseconds(10)))
-    case .sessionOpened, .sessionExpired: break  // nobody asked for one
+    case .sessionOpened, .sessionExpired: break  // no session was requested
     }
   }
 
@@ -80,7 +80,7 @@ extension Publisher {
     count += 1
     // A life has fewer than a million messages.
     let message = MessageID(publisher.number * 1_000_000 + UInt64(count))
-    // Nobody who takes a queue for a lock knows of queues.
+    // Where the queue serves as a lock, the history has no queue operations.
     if workload.purpose == .work {
       client.invoke("enqueue", key: .none, input: message.asValue, &effects)
     }

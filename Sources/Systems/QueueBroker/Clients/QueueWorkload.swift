@@ -15,9 +15,9 @@ struct QueueWorkload: ValidatedConfiguration {
 
   /// When a consumer tells the queue that a message is done.
   enum Acknowledgement: String, Hashable, Sendable, CaseIterable {
-    /// When it is: whoever is interrupted has it done again.
+    /// When it is: if the consumer is interrupted, the work is done again.
     case afterProcessing = "after-processing"
-    /// Before it begins: whoever is interrupted has it lost.
+    /// Before it begins: if the consumer is interrupted, the work is lost.
     case beforeProcessing = "before-processing"
   }
 
@@ -25,7 +25,7 @@ struct QueueWorkload: ValidatedConfiguration {
   enum Purpose: String, Hashable, Sendable, CaseIterable {
     /// It says what to do.
     case work
-    /// There is but one, and whoever has it holds a lock.
+    /// There is but one, and the client that has it holds a lock.
     case lock
   }
 

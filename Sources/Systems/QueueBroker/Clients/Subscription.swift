@@ -13,7 +13,7 @@ struct Subscription: Sendable {
   private var lastTag = DeliveryTag.none
   /// What has come and is not begun.
   private var arrived: [Delivery] = []
-  /// What it said and nobody has answered.
+  /// What it said and no broker has answered.
   private var unanswered: [Settlement] = []
   /// Whether anything has come since it asked last.
   private var isAnswered = true
@@ -24,7 +24,7 @@ struct Subscription: Sendable {
     line = BrokerLine(to: brokers, of: consumer, incarnation: incarnation)
   }
 
-  /// Asks for messages, and says again what nobody has answered; somebody else if there was no answer at all.
+  /// Asks for messages, and says again what is unanswered; to another broker if there was no answer at all.
   mutating func ask(_ effects: inout Effects<BrokerMessage>) {
     if !isAnswered { turn(&effects) }
     isAnswered = false
@@ -65,7 +65,7 @@ struct Subscription: Sendable {
       }
       return response
     case .notLeader(let hint): turn(to: hint, &effects)
-    case .sessionOpened, .sessionExpired: break  // nobody asked for one
+    case .sessionOpened, .sessionExpired: break  // no session was requested
     }
     return nil
   }

@@ -4,7 +4,7 @@ import Histories
 
 /// Looks for a message that was done after one that had been published later.
 ///
-/// Only what nobody can doubt counts: the one was confirmed before the other was published, and the other was done
+/// Only what is certain counts: the one was confirmed before the other was published, and the other was done
 /// before anybody who was free began with the one. Of a message that is done several times the first time counts.
 /// O(n log n).
 struct OvertakenMessages {

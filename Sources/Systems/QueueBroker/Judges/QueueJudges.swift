@@ -27,7 +27,7 @@ enum QueueJudges {
       brokers.losesNothing && brokers.deduplication == .on
       && workload.acknowledgement == .beforeProcessing
     return [
-      // A message counts as taken when it is done: whoever was interrupted has taken nothing.
+      // A message counts as taken when it is done: a consumer that was interrupted has taken nothing.
       HistoryJudge(
         noneLost, by: "total-queue?crashed-dequeues=take-nothing", needsWholeRun: true,
         isPromised: losesNothing),
@@ -36,7 +36,7 @@ enum QueueJudges {
     ]
   }
 
-  /// No broker promises an order: whoever is interrupted, or has several messages at a time, breaks it.
+  /// No broker promises an order: a consumer that is interrupted, or has several messages at a time, breaks it.
   private static let orderJudge = HistoryJudge(
     inOrder.name, needsWholeRun: true, isPromised: false
   ) { history in

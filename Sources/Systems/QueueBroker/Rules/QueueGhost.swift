@@ -7,7 +7,7 @@ struct QueueGhost: Sendable {
   private struct Channel: Sendable {
     /// The messages, in the order of their tags.
     var messages: ContiguousArray<MessageID> = []
-    /// The last place that nobody had been given before.
+    /// The last place that no consumer had been given before.
     var lastPlace = Place(0)
   }
 
@@ -35,7 +35,7 @@ struct QueueGhost: Sendable {
     let place = Int(delivery.place.number)
     while areKnown.count <= place { areKnown.append(false) }
     defer { areKnown[place] = true }
-    // One that was given to somebody and taken back at once was told to nobody.
+    // One that was given to a consumer and taken back at once was told to no consumer.
     guard !areKnown[place], delivery.returns == 0 else { return .again }
     let last = channels[channel]?.lastPlace ?? Place(0)
     channels[channel]?.lastPlace = delivery.place

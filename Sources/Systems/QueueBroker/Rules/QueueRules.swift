@@ -12,7 +12,7 @@ struct QueueRules: Invariants {
   private var fates = SortedMap<MessageID, MessageFate>()
   /// What was confirmed in the present step.
   private var confirmations: [MessageID] = []
-  /// Whether two queues may go by one name, or a disk was lost: nobody knows any more what should be where.
+  /// Whether two queues may go by one name, or a disk was lost: the rules no longer know what should be where.
   private var isForfeited: Bool
   private(set) var exercised = [Int](repeating: 0, count: QueueRule.allCases.count)
 

@@ -67,7 +67,7 @@ extension Replica {
     }
     if answer.claim != nil, !answer.isClaimed { candidacy = nil }
     guard let entry = answer.tenure else { return stand(&effects) }
-    // The lease counts from when it was asked for: whoever waits for its end saw it entered later.
+    // The lease counts from when it was asked for: a server that waits for its end saw it entered later.
     let leaseEnd = answer.askedAt + configuration.lease.shortened(by: configuration.driftBound)
     if answer.isClaimed, isLeading, entry.epoch == epoch {
       leadership?.leaseEnd = leaseEnd
@@ -119,7 +119,7 @@ extension Replica {
     if candidacy?.standings.count == electionRule.members.count { decide(&effects) }
   }
 
-  /// Takes over if enough others have answered and nobody is further.
+  /// Takes over if enough others have answered and none is further.
   mutating func decide(_ effects: inout Effects<Message>) {
     guard let candidacy else { return }
     guard directory?.isBusy == false else {
@@ -143,7 +143,7 @@ extension Replica {
 
   /// Of how many servers a candidate must know how far they are.
   ///
-  /// Without synchronous copies nobody can know all that was acknowledged; what a user wanted a
+  /// Without synchronous copies no candidate can know all that was acknowledged; what a user wanted a
   /// quorum to have is found all the same.
   private var electing: Int {
     guard configuration.acknowledgement == .leaderOnly else { return electionRule.electing }

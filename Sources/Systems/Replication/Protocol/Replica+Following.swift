@@ -110,7 +110,7 @@ extension Replica {
     isLeading ? (mayLead(at: now) ? .zero : nil) : freshAt.map { now - $0 }
   }
 
-  /// Says that it lives, asks again what was not answered, and looks after whoever waits.
+  /// Says that it lives, asks again what was not answered, and looks after waiting requests.
   mutating func tick(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.tick, after: configuration.heartbeat)
     serveFollowers(isDue: true, &effects)

@@ -12,7 +12,7 @@ struct Leadership: Sendable {
   var rule: CopyRule
   /// The rule that is about to be entered there; until it is, both must hold.
   var wanted: CopyRule?
-  /// Until when it leads, on its monotonic clock; nil if nobody else ever will.
+  /// Until when it leads, on its monotonic clock; nil if no other server ever will.
   var leaseEnd: LocalTime?
   /// The users whose records wait for copies.
   var writers: [WaitingWriter] = []
@@ -156,7 +156,7 @@ extension Replica {
         + "\(Sentence.list(others.map(\.description))) \(others.count == 1 ? "has" : "have") it too"
   }
 
-  /// Tells writers who have waited too long, or wait in vain, that nobody knows what becomes of it.
+  /// Tells writers who have waited too long, or wait in vain, that the outcome is unknown.
   mutating func giveUp(
     on isHopeless: (WaitingWriter) -> Bool, succeeds: Bool, _ effects: inout Effects<Message>
   ) {
@@ -202,7 +202,7 @@ extension Replica {
     }
   }
 
-  /// Leads no longer: what waits for copies may still be kept by whoever comes next.
+  /// Leads no longer: what waits for copies may still be kept by the next leader.
   mutating func stepDown(_ effects: inout Effects<Message>) {
     guard leadership != nil else { return }
     effects.mark("leader-stepped-down")

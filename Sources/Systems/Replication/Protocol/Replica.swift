@@ -3,7 +3,7 @@ import Determinism
 import ProtocolKit
 import Workloads
 
-/// A server that has a copy of a database by way of its log: it leads, or follows whoever does.
+/// A server that has a copy of a database by way of its log: it leads, or follows the leader.
 ///
 /// Followers fetch, and tell with every fetch what they have on disk; so a leader learns how many copies a
 /// record has, and sees from the epochs of a follower's log where that is not its own.
@@ -14,7 +14,7 @@ struct Replica: StateMachine {
 
   /// What a server waits for.
   enum Timer: UInt64, Sendable {
-    /// Time to say that it lives, and to look after whoever waits.
+    /// Time to say that it lives, and to look after waiting requests.
     case tick = 1
     /// Time to look into the directory.
     case look

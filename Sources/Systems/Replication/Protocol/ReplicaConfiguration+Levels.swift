@@ -3,7 +3,7 @@ import Workloads
 /// What it means when a write says itself how many copies it wants.
 ///
 /// `one` asks for less than the cluster's policy: the answer does not wait for it, and the record is shown
-/// to nobody before it is copied as usual. The other levels ask for more: the policy holds as well, because
+/// to no reader before it is copied as usual. The other levels ask for more: the policy holds as well, because
 /// it is what elections go by. Copies count on all servers that may lead, whether the leader does without
 /// some of them or not.
 extension ReplicaConfiguration {
@@ -20,7 +20,7 @@ extension ReplicaConfiguration {
   /// Whether what a writer was told survives every failover.
   func keeps(_ level: ConsistencyLevel?) -> Bool {
     switch (failover, level) {
-    // Only one server ever leads, or whoever does has everything.
+    // Only one server ever leads, or every leader has everything.
     case (.none, _), (_, .all): true
     // A monitor may promote anybody.
     case (.monitor, _), (.coordinated, .one): false

@@ -33,7 +33,7 @@ struct ReplicaConfiguration: ValidatedConfiguration {
 
   /// Who finds a new leader.
   enum Failover: String, Hashable, Sendable, CaseIterable {
-    /// Nobody: the first server leads for ever.
+    /// No node: the first server leads for ever.
     case none
     /// A monitor that pings servers, by what it sees.
     case monitor

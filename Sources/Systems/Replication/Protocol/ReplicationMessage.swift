@@ -61,7 +61,7 @@ struct Shipment: Sendable {
   /// The request that is answered.
   let id: RequestID
   let epoch: Epoch
-  /// Up to where records count, if whoever answers knows.
+  /// Up to where records count, if the server that answers knows.
   let committed: LogPosition?
   /// How long ago that was all that counted.
   let age: Nanoseconds?

@@ -139,7 +139,7 @@ extension ReplicationInvariants {
       throw ReplicationRule.oneLeader.broken(
         "two servers lead one epoch", detail: "\(other) and \(node) both lead epoch \(epoch)")
     }
-    // One that takes up its office late, after the next has answered users, leads nobody any more.
+    // A leader that takes up its office late, after the next has answered users, leads no follower any more.
     guard latest > .start, epoch >= answering else { return }
     counts[4] += 1
     guard !log.contains(latest) else { return }

@@ -17,7 +17,7 @@ struct TravelWorkload: Hashable, ValidatedConfiguration {
   var timeout = Nanoseconds.milliseconds(100)
   /// The highest price of a trip.
   var priceMost: UInt64 = 100
-  /// From when on nobody begins a trip, so that all sagas can end.
+  /// From when on no customer begins a trip, so that all sagas can end.
   var tripsEnd = LocalTime(nanoseconds: .max)
 
   init() {}

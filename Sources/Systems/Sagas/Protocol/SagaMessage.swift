@@ -7,7 +7,7 @@ struct SagaOrder: Hashable, Sendable {
   let task: SagaTask
   /// What the saga is about.
   let trip: Trip
-  /// All sagas of this customer with lower numbers have ended: nobody waits for anything of theirs.
+  /// All sagas of this customer with lower numbers have ended: no orchestrator waits for anything of theirs.
   let settled: UInt64
 }
 
@@ -61,7 +61,7 @@ struct SagaDeed: Hashable, Sendable {
   let task: SagaTask
   /// What became of it.
   let kind: Kind
-  /// The journal record without which nobody is told.
+  /// The journal record that must be synced before any other node is told.
   let until: JournalPosition
 }
 

@@ -16,7 +16,7 @@ struct SagaOrchestrator: StateMachine {
     /// What each service has to give.
     let services: [(node: NodeID, kind: ServiceKind)]
 
-    /// The node of a service; a kind that nobody plays traps.
+    /// The node of a service; a kind that no node plays traps.
     func node(of kind: ServiceKind) -> NodeID {
       guard let found = services.first(where: { $0.kind == kind }) else {
         preconditionFailure("nobody is the \(kind) service")

@@ -45,7 +45,7 @@ struct ServiceLedger: Sendable {
     self.capacity = capacity
   }
 
-  /// How much nobody has taken.
+  /// How much no saga has taken.
   func free(_ stock: StockID) -> Int64 { left[stock] ?? capacity }
 
   /// How much of a stock may be given back.
@@ -75,7 +75,7 @@ struct ServiceLedger: Sendable {
     }
   }
 
-  /// Forgets who got nothing, where nobody will ask again, and returns what has to be remembered.
+  /// Forgets the sagas that got nothing, where no orchestrator will ask again, and returns what has to be remembered.
   mutating func tidy() -> [ServiceRecord] {
     var kept = SortedMap<SagaID, Reservation>()
     for (saga, reservation) in reservations {

@@ -81,7 +81,7 @@ extension TravelService {
     _ order: SagaOrder, for sender: NodeID, _ effects: inout Effects<Message>
   ) {
     let saga = order.task.saga
-    // A copy that the network kept for so long that nobody waits for it; what it meant may be forgotten.
+    // A copy that the network kept for so long that no orchestrator waits for it; what it meant may be forgotten.
     guard saga.number >= ledger.settled[saga.customer] ?? 0 else { return }
     ledger.apply(.settled(saga.customer, below: order.settled))
     let outcome = order.task.isCompensation ? compensate(order, &effects) : perform(order, &effects)

@@ -44,7 +44,7 @@ extension Worker {
       client.complete(.info, &effects)
       think(&effects)
     case (.granted, _), (.released, _):
-      break  // News of a lock that was given up meanwhile: nobody uses it, and its lease will end.
+      break  // News of a lock that was given up meanwhile: it is unused, and its lease will end.
     case (.entries, _), (.written, _), (.mismatch, _), (.changed, _):
       preconditionFailure("a worker asks for its lock alone")
     }

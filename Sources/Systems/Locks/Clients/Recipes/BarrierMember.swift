@@ -61,7 +61,7 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
     }
   }
 
-  /// Goes on where an earlier life stopped; whether that one passed the door nobody knows.
+  /// Goes on where an earlier life stopped; whether that one passed the door is unknown.
   private mutating func resume(
     _ context: inout RecipeContext<Holder>, _ effects: inout Effects<Holder.Message>
   ) {

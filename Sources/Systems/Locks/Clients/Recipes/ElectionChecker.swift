@@ -68,7 +68,7 @@ struct ElectionChecker {
     return nil
   }
 
-  /// The first time, from an instant on, at which nobody led for longer than a bound.
+  /// The first time, from an instant on, at which there was no leader for longer than a bound.
   func vacancy(from start: Instant, until end: Instant, longest: Nanoseconds) -> Anomaly? {
     var last = start
     for action in actions.sorted(by: { $0.ended < $1.ended }) {

@@ -5,7 +5,7 @@ import ProtocolKit
 /// A user who claims names that only one user may have: for good, or for as long as a session lives.
 ///
 /// A claim looks who has the name and then writes on the condition that nothing has changed since. A
-/// name is free if its entry is gone, or holds nobody.
+/// name is free if its entry is gone, or holds no owner.
 struct NameUser<Holder: Coordinator>: Sendable {
   /// A name that this user got in this life.
   private struct Ownership: Hashable, Sendable {

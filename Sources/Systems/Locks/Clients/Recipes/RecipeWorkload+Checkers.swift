@@ -22,7 +22,7 @@ extension RecipeWorkload {
 
   /// Decides whether a leader acted all the time once nothing was broken any more.
   ///
-  /// A dead leader's lease must run out first, so nobody may act for that long, and for `bound` more.
+  /// A dead leader's lease must run out first, so there may be no acting leader for that long, and for `bound` more.
   func checkElections(
     _ history: History, healedAt start: Instant, until end: Instant, timeToLive: Nanoseconds
   ) -> Assessment {

@@ -37,7 +37,7 @@ struct EntryWrite: Hashable, Sendable {
   let value: Int64
   /// The version that it must have, zero if it must not exist; nil writes in any case.
   let expected: UInt64?
-  /// Whether it disappears with the session of whoever writes it.
+  /// Whether it disappears with the session of the client that writes it.
   let isEphemeral: Bool
 
   /// Creates a write.

@@ -51,7 +51,7 @@ extension FencingToken: CustomStringConvertible {
   var description: String { String(number) }
 }
 
-/// Until when a holder believes that nobody else may hold its lock, on a clock of its own.
+/// Until when a holder believes that no other client may hold its lock, on a clock of its own.
 struct Lease: Hashable, Sendable {
   /// The clocks that a holder may trust.
   enum ClockChoice: Hashable, Sendable {
@@ -125,7 +125,7 @@ enum LockNews: Hashable, Sendable {
 
 /// The client side of a lock service, inside a node that does something under the lock.
 ///
-/// It wants one lock at a time. Its timers are inner ones of whoever uses it.
+/// It wants one lock at a time. Its timers are inner ones of the node that uses it.
 protocol LockHolder: Sendable {
   /// What the nodes of the cluster send each other.
   associatedtype Message: StorageMessage

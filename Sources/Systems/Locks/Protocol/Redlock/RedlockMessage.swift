@@ -16,7 +16,7 @@ struct LockValue: WrappedNumber {
 struct StoreRequest: Hashable, Sendable {
   /// The two commands that Redlock needs.
   enum Action: Hashable, Sendable {
-    /// `SET key value NX PX ttl`: take the key if nobody has it, for so long.
+    /// `SET key value NX PX ttl`: take the key if no client has it, for so long.
     case set(timeToLive: Nanoseconds)
     /// Delete the key if it has the value.
     case delete

@@ -12,7 +12,7 @@ extension LockService {
       case keepAlive(Nanoseconds)
       /// End a session that was not kept alive since this many keep-alives; the leader asks for it.
       case expire(epoch: UInt64)
-      /// End the session of whoever asks.
+      /// End the session of the client that asks.
       case close
       /// Get a lock, or a place in its queue.
       case acquire(LockName)
@@ -56,7 +56,7 @@ extension LockService {
     case queued(Revision)
     /// The lock was given back, or was not the client's to give.
     case released(Bool)
-    /// Nobody holds the lock.
+    /// No session holds the lock.
     case free
     /// What the entry holds, and how often it was written.
     case entry(value: Int64, version: UInt64)

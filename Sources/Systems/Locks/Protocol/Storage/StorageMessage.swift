@@ -126,7 +126,7 @@ struct StorageReply: Hashable, Sendable {
 struct ServedRequest: Hashable, Sendable {
   /// The request.
   let request: StorageRequest
-  /// The journal record without which nobody is told.
+  /// The journal record that must be synced before the client is answered.
   let until: JournalPosition
 }
 

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// How a broker lets go of what nobody has to keep: old records, replaced ones, and the journal behind them.
+/// How a broker lets go of what need not be kept: old records, replaced ones, and the journal behind them.
 ///
 /// Nothing goes before it counts and every transaction around it has ended.
 extension Broker {

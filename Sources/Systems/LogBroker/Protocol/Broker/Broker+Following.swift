@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// How a copy follows its leader.
 extension Broker {
-  /// Begins to follow whoever leads now; only its log can tell where ours is another one.
+  /// Begins to follow the current leader; only its log can tell where ours is another one.
   mutating func follow(_ place: Int, _ effects: inout Effects<Message>) {
     let (state, partition) = (replicas[place].state, replicas[place].partition)
     effects.note("\(id) follows in \(partition): \(state.inWords)")

@@ -18,7 +18,7 @@ extension Broker {
     advance(place, &effects)
   }
 
-  /// Keeps an eye on those who have copies by now, and on nobody else.
+  /// Keeps an eye on the followers that have copies by now, and on no others.
   mutating func knowFollowers(_ place: Int, at now: LocalTime) {
     guard var leadership = replicas[place].leadership else { return }
     let (others, end) = (

@@ -172,7 +172,7 @@ extension Broker {
 
   /// What a fetch gets; nil as long as there is nothing new.
   private func content(for request: FetchRequest, at place: Int) -> FetchReply.Content? {
-    // Whoever has seen more than this follower has to wait for it; its log may still end earlier.
+    // A consumer that has seen more than this follower has to wait for it; its log may still end earlier.
     let isBehind = request.offset > replicas[place].highWatermark
     if isBehind, replicas[place].leadership == nil { return nil }
     let common = divergence(of: request, at: place)

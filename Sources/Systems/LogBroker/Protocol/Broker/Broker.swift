@@ -10,7 +10,7 @@ struct Broker: StateMachine {
 
   /// What a broker waits for.
   enum Timer: UInt64, Sendable {
-    /// Time to say that it lives, and to look after whoever waits.
+    /// Time to say that it lives, and to look after waiting requests.
     case tick = 1
   }
 
@@ -219,7 +219,7 @@ extension Broker {
     if let leader = update.controller { controller = (leader, effects.now) }
     guard let image = update.image, image.version > cluster.version else { return }
     if release < BrokerRelease.tellsChanges {
-      // It would take for all there is what only tells changes, so nobody sends it that.
+      // It would take for all there is what only tells changes, so no controller sends it that.
       cluster = image
     } else {
       guard update.base <= cluster.version else { return }
@@ -268,7 +268,7 @@ extension Broker {
 }
 
 extension Replica {
-  /// Whether nobody has answered its last question for so long, or it has none.
+  /// Whether its last question has gone unanswered for so long, or it has none.
   fileprivate func isOverdue(at now: LocalTime, after patience: Nanoseconds) -> Bool {
     fetching.map { now - $0.askedAt > patience } ?? true
   }

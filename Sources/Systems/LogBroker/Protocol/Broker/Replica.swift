@@ -15,7 +15,7 @@ struct Replica: Sendable {
   var compactions: [(end: Offset, at: LocalTime)] = []
   /// What it keeps in mind while it leads.
   var leadership: Leadership?
-  /// Whoever waits for something new.
+  /// The fetches that wait for something new.
   var parked: [ParkedFetch] = []
   /// What it asked its leader, and when.
   var fetching: (id: RequestID, askedAt: LocalTime)?
@@ -90,7 +90,7 @@ struct Replica: Sendable {
 
 /// What a broker keeps in mind while it leads a partition.
 struct Leadership: Sendable {
-  /// Where the log ended when it began to lead: whoever is in sync has all before, whether it counts or not.
+  /// Where the log ended when it began to lead: a replica that is in sync has all before, whether it counts or not.
   let start: Offset
   var followers = SortedMap<NodeID, Follower>()
   /// What it wants to be changed about who is in sync, and when it asked.

@@ -10,7 +10,7 @@ struct ClusterImage: Sendable {
     let incarnation: Int
     /// The release that it runs.
     let release: UInt64
-    /// Whether nobody may rely on it: it is silent, or has not heard yet what there is to know.
+    /// Whether it must not be relied on: it is silent, or has not heard yet what there is to know.
     var isFenced: Bool
   }
 
@@ -54,11 +54,11 @@ struct PartitionState: Hashable, Sendable {
   var inSync: [NodeID] = []
   /// Those who were in sync when nothing more could count, and so have everything, too (KIP-966).
   var eligible: [NodeID] = []
-  /// Who led last; it is taken back when nobody is left who is known to have everything.
+  /// Who led last; it is taken back when no replica is left that is known to have everything.
   var lastLeader: NodeID?
   /// Whether the leader may lack records that had counted.
   var isUnclean = false
-  /// Who shall have a copy in the end, while others still have one; nil if nobody comes or goes.
+  /// Who shall have a copy in the end, while others still have one; nil if no replica comes or goes.
   var target: [NodeID]?
 }
 

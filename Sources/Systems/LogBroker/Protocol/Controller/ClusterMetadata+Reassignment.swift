@@ -19,7 +19,7 @@ extension ClusterMetadata {
     guard let target = state.target, target.allSatisfy(state.inSync.contains) else { return }
     (state.replicas, state.target) = (target, nil)
     state.inSync.removeAll { !target.contains($0) }
-    // Whoever leads now does so in a new epoch: what those who go had said counts no more, should they come back.
+    // The next leader leads in a new epoch: what those who go had said counts no more, should they come back.
     state.leader = nil
   }
 

@@ -17,7 +17,7 @@ struct ClusterMetadata: ReplicatedApplication {
     case unfence(NodeID, BrokerEpoch)
     /// A leader wants others to be in sync.
     case alterInSync(InSyncProposal)
-    /// Whoever is preferred shall lead again.
+    /// The preferred replicas shall lead again.
     case electPreferred
     /// Other brokers shall have a partition, whose version was this.
     case reassign(PartitionID, to: [NodeID], after: UInt64)
@@ -34,7 +34,7 @@ struct ClusterMetadata: ReplicatedApplication {
   var image = ClusterImage()
   /// How many replicas must be in sync for anything to count.
   private var least = 1
-  /// Whether a replica may lead that is not known to have everything, if nobody else is there.
+  /// Whether a replica may lead that is not known to have everything, if no other replica is there.
   private var isUncleanAllowed = false
   private var defects: LogBrokerDefects = []
 

@@ -4,7 +4,7 @@ import ProtocolKit
 
 /// A controller: a Raft server with the cluster's metadata behind its log.
 ///
-/// Whoever leads hears the brokers' signs of life, on a clock of its own, and tells them what has changed.
+/// The leader hears the brokers' signs of life, on a clock of its own, and tells them what has changed.
 struct Controller: StateMachine {
   typealias Message = LogMessage
   typealias Configuration = BrokerConfiguration
@@ -100,7 +100,7 @@ struct Controller: StateMachine {
     let ledTerm = raft.isLeading ? raft.term : nil
     if ledTerm != term {
       term = ledTerm
-      // Nobody is silent for longer than we listen.
+      // No broker is silent for longer than we listen.
       for node in configuration.brokers.nodes { heard[node] = effects.now }
       if term != nil { for timer in [Watch.sessions, .balance] { set(timer, &effects) } }
     }
@@ -132,7 +132,7 @@ extension Controller {
     }
   }
 
-  /// Moves some partition by one replica, as whoever balances the load of brokers does all the time.
+  /// Moves some partition by one replica, as an operator who balances the load of brokers does all the time.
   private mutating func movePartition() {
     let partition = configuration.partitions[
       Int(sink.choose().below(UInt64(configuration.partitions.count)))]

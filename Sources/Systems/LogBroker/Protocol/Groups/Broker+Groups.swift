@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// The broker as the coordinator of groups: whoever leads the partition in which they are kept.
+/// The broker as the coordinator of groups: the leader of the partition in which they are kept.
 extension Broker {
   /// Takes over from the last coordinator: all that it wrote is here.
   mutating func takeOverGroups(at place: Int, _ effects: inout Effects<Message>) {
@@ -60,7 +60,7 @@ extension Broker {
     return place
   }
 
-  /// Writes what the coordinator wants to be remembered; nobody hears of it before that counts.
+  /// Writes what the coordinator wants to be remembered; no member hears of it before that counts.
   private mutating func attend(
     _ place: Int, _ effects: inout Effects<Message>,
     _ work: (inout GroupCoordinator, inout GroupOutbox) -> Void

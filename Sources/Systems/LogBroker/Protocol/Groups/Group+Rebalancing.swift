@@ -34,7 +34,7 @@ extension Group {
     members[earlier] = nil
     if leader == earlier { leader = member }
     if phase.isSharing {
-      // Whoever shares the partitions out knows only the earlier life.
+      // The member that shares the partitions out knows only the earlier life.
       rebalance(&outbox) { "\(member) comes back to \($0)" }
     } else if phase == .stable {
       write(.generation(id, generation, assignments), &outbox)
@@ -125,7 +125,7 @@ extension Group {
 
 /// How a group goes on without some of its members.
 extension Group {
-  /// Looks for members that are silent for too long, and for offsets that nobody needs.
+  /// Looks for members that are silent for too long, and for offsets that are no longer needed.
   mutating func look(_ outbox: inout GroupOutbox) {
     let silent = members.filter {
       $0.value.waiting == nil && outbox.now - $0.value.lastHeard > options.session

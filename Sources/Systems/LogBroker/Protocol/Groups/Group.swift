@@ -6,7 +6,7 @@ import ProtocolKit
 /// What it writes is all that the next coordinator knows: generations with their owners, and offsets.
 struct Group: Sendable {
   enum Phase: Hashable, Sendable {
-    /// Nobody is in it.
+    /// It has no members.
     case empty(since: LocalTime)
     /// The members come together for the next generation: from one moment on, and until another at most.
     case joining(from: LocalTime, until: LocalTime)
@@ -37,7 +37,7 @@ struct Group: Sendable {
   var members = SortedMap<MemberID, Member>()
   /// The member that shares the partitions out.
   var leader: MemberID?
-  /// Whose each partition is, and as long as it is nobody's, whose it was last.
+  /// Whose each partition is, and as long as it has no owner, whose it was last.
   private(set) var owners = SortedMap<PartitionID, MemberID>()
   private(set) var offsets = SortedMap<PartitionID, GroupOffset>()
   /// The offsets of transactions that have not ended.
@@ -83,7 +83,7 @@ struct Group: Sendable {
     }
   }
 
-  /// Whether it is known how far the group is with a partition: whoever begins with it while a transaction is
+  /// Whether it is known how far the group is with a partition: a consumer that begins with it while a transaction is
   /// open repeats what that may still commit (KIP-447).
   func isSettled(_ partition: PartitionID) -> Bool {
     !pending.values.contains { $0.contains { $0.partition == partition } }

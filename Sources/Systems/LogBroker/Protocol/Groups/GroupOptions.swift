@@ -5,7 +5,7 @@ import ProtocolKit
 struct GroupOptions: Hashable, Sendable {
   /// What consumers give up before they are told what they own next.
   enum Rebalancing: String, Hashable, Sendable, CaseIterable {
-    /// Everything: nobody works until all know what they own.
+    /// Everything: no member works until all know what they own.
     case eager
     /// Nothing: a partition changes hands in two generations, and all others go on (KIP-429).
     case cooperative

@@ -5,7 +5,7 @@ import ProtocolKit
 struct GroupOffset: Hashable, Sendable {
   /// The partition.
   let partition: PartitionID
-  /// The offset of the first record that nobody has to process again.
+  /// The offset of the first record that no consumer has to process again.
   let next: Offset
   /// The leader epoch of the last record before it, by which a shortened log is noticed (KIP-320).
   let epoch: LeaderEpoch
@@ -36,7 +36,7 @@ enum GroupRecord: Hashable, Sendable {
   case generation(GroupID, Generation, [GroupAssignment])
   /// How far the group is done, as one of its members said in a generation.
   case offset(GroupID, GroupOffset, by: MemberID, Generation)
-  /// Nobody needs the offsets of the group any more.
+  /// The offsets of the group are no longer needed.
   case forgotten(GroupID)
 }
 

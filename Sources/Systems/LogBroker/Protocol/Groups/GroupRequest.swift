@@ -7,7 +7,7 @@ struct GroupRequest: Sendable {
   enum Body: Sendable {
     /// Take me into the generation behind this one; until then I keep some partitions.
     case join(after: Generation, keeping: [PartitionID])
-    /// Tell me what I own in this generation; whoever leads it says what everybody owns.
+    /// Tell me what I own in this generation; its leader says what every member owns.
     case sync(Generation, [GroupAssignment])
     /// I am still there.
     case heartbeat(Generation)
@@ -54,7 +54,7 @@ enum GroupRefusal: String, Hashable, Sendable {
 struct GroupReply: Sendable {
   /// The kinds of answer.
   enum Body: Sendable {
-    /// The consumer is a member of this generation; whoever leads it hears what all members keep.
+    /// The consumer is a member of this generation; the generation's leader hears what all members keep.
     case joined(Generation, members: [GroupAssignment])
     /// The consumer owns these partitions; in those that the group knows, it goes on from there.
     case owns(Generation, [PartitionID], from: [GroupOffset])

@@ -1,10 +1,10 @@
 import ProtocolKit
 
 extension [GroupAssignment] {
-  /// Shares partitions out among members that keep some: nobody gets two more than another, and everybody
+  /// Shares partitions out among members that keep some: none gets two more than another, and each
   /// keeps as much of its own as that allows.
   ///
-  /// What changes hands is nobody's in this generation: whoever has it must give it up first (KIP-429).
+  /// What changes hands has no owner in this generation: its last owner must give it up first (KIP-429).
   /// Cost: O(partitions squared).
   func sharing(_ partitions: [PartitionID]) -> [GroupAssignment] {
     let fair = partitions.count / count

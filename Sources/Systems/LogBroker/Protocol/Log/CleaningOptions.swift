@@ -5,17 +5,17 @@ struct CleaningOptions: Hashable, Sendable {
   /// Where of every key only the last record is kept.
   enum Compaction: String, Hashable, Sendable, CaseIterable {
     case nowhere
-    /// In what coordinators remember, which nobody else reads.
+    /// In what coordinators remember, which only they read.
     case coordinators
     case everywhere
   }
 
-  /// How long records are kept at least, by the clock of whoever leads.
+  /// How long records are kept at least, by the clock of the leader.
   var retention = Nanoseconds(.max)
   /// How many records are kept at least, the last ones; all others go, however new they are.
   var retainedRecords = Int.max
   var compaction = Compaction.nowhere
-  /// How long deletions outlive what they delete: nobody may take longer to read a log from its beginning.
+  /// How long deletions outlive what they delete: no reader may take longer to read a log from its beginning.
   var deletionRetention = Nanoseconds.seconds(1)
 
   /// Whether anything ever goes.

@@ -42,7 +42,7 @@ struct EpochCache: Hashable, Sendable {
 
   /// The latest epoch up to one, and where it ends in a log of this length.
   ///
-  /// The epoch is part of the answer: an end alone would not tell whoever asks that its last epoch was
+  /// The epoch is part of the answer: an end alone would not tell the requester that its last epoch was
   /// never here (KIP-279).
   func end(upTo epoch: LeaderEpoch, in logEnd: Offset) -> EpochEnd {
     let next = starts.firstIndex { $0.epoch > epoch } ?? starts.count

@@ -12,7 +12,7 @@ extension PartitionLog {
   /// Takes out what later records before an offset have replaced, what was aborted, and some deletions.
   ///
   /// Before that offset every transaction must have ended. A deletion outlives what it deletes for as long as
-  /// anybody may take to read the log, and so does the marker of a transaction: whoever has seen the one and
+  /// any reader may take to read the log, and so does the marker of a transaction: a reader that has seen the one and
   /// misses the other is wrong for ever (KIP-534). A follower without the marker would take what was aborted for
   /// a part of the producer's next transaction.
   mutating func compact(before bound: Offset, forgettingDeletionsBefore horizon: Offset) {
@@ -58,7 +58,7 @@ private struct Compaction {
     return batch.marker == nil && aborted[stamp.id]?[stamp.epoch] == nil
   }
 
-  /// What is left of a batch; nil if nobody needs it at all.
+  /// What is left of a batch; nil if it is not needed at all.
   mutating func compact(_ batch: RecordBatch, isNeeded: Bool) -> RecordBatch? {
     let isNeeded = isNeeded || producers.needs(batch)
     if let end = batch.marker {

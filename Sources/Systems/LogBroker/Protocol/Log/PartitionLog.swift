@@ -85,7 +85,7 @@ struct PartitionLog: Sendable {
     for batch in batches { append(batch) }
   }
 
-  /// Where it would begin without the segments at its beginning of which nobody needs any batch; the last
+  /// Where it would begin without the segments at its beginning of which no batch is needed; the last
   /// one stays.
   func start(without isNeedless: (RecordBatch) -> Bool) -> Offset {
     segments.dropLast().first { !$0.batches.allSatisfy(isNeedless) }?.base ?? closedEnd
@@ -112,7 +112,7 @@ struct PartitionLog: Sendable {
   /// Where another log that ends at an offset, after a record of this epoch, may part from this one; nil if
   /// it is the beginning of this one.
   ///
-  /// Whoever names no epoch knows no record before that offset.
+  /// A requester that names no epoch knows no record before that offset.
   func divergence(of offset: Offset, after epoch: LeaderEpoch) -> EpochEnd? {
     guard epoch > .zero else { return nil }
     let common = epochs.end(upTo: epoch, in: end)

@@ -55,7 +55,7 @@ struct ProducerTable: Sendable {
     return stamp.sequence == producer.next ? .next : .outOfOrder
   }
 
-  /// Whether a batch has to stay, if only as an empty one, so that whoever reads the log knows as much.
+  /// Whether a batch has to stay, if only as an empty one, so that a replica that reads the log knows as much.
   func needs(_ batch: RecordBatch) -> Bool {
     guard let stamp = batch.producer, let producer = producers[stamp.id] else { return false }
     guard producer.epoch == stamp.epoch else { return false }

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// The broker as the coordinator of transactions: whoever leads the partition in which they are kept.
+/// The broker as the coordinator of transactions: the leader of the partition in which they are kept.
 extension Broker {
   /// Takes over from the last coordinator: all that it wrote is here.
   mutating func takeOverTransactions(at place: Int, _ effects: inout Effects<Message>) {
@@ -50,7 +50,7 @@ extension Broker {
     return place
   }
 
-  /// Writes what the coordinator wants to be remembered; nobody hears of it before that counts.
+  /// Writes what the coordinator wants to be remembered; no answer goes out before that counts.
   private mutating func carryOut(at place: Int, _ effects: inout Effects<Message>) {
     guard let records = transactions?.records, let letters = transactions?.letters else { return }
     transactions?.clearOutbox()
@@ -66,7 +66,7 @@ extension Broker {
     advance(place, &effects)
   }
 
-  /// Tells whoever leads a partition how a transaction has ended, once that is decided for good.
+  /// Tells the leader of a partition how a transaction has ended, once that is decided for good.
   private mutating func tell(
     _ marker: TransactionMarker, at place: Int, _ effects: inout Effects<Message>
   ) {
@@ -118,7 +118,7 @@ extension Broker {
       case (.group(let request), .fenced):
         let refusal = GroupReply(id: request.id, .refused(.lateForTransaction))
         effects.send(.grouped(refusal), to: waiting.client)
-      case (.group, _): break  // whoever is not answered asks again
+      case (.group, _): break  // a client that is not answered asks again
       default: preconditionFailure("only what writes to a partition waits for its transaction")
       }
     }

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// Names a producer across its lives: whoever begins under the name ends what the one before left open (KIP-98).
+/// Names a producer across its lives: a life that begins under the name ends what the one before left open (KIP-98).
 struct TransactionalID: WrappedNumber {
   let number: UInt64
 

@@ -6,7 +6,7 @@ struct TransactionState: Hashable, Sendable {
   enum Stage: UInt64, Sendable {
     /// Nothing is written yet.
     case idle = 1
-    /// Partitions have records, and nobody knows whether they count.
+    /// Partitions have records, and it is undecided whether they count.
     case open
     /// It is decided how it ends, and partitions have to hear of it.
     case ending

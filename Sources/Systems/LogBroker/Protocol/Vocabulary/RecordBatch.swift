@@ -46,7 +46,7 @@ struct RecordBatch: Hashable, Sendable {
   var epoch = LeaderEpoch.zero
   /// What that leader's wall clock showed.
   var written = LocalTime(nanoseconds: 0)
-  /// Who sent it; nil where nobody looks for repetition.
+  /// Who sent it; nil where no broker looks for repetition.
   var producer: ProducerStamp?
   /// The records, at least one.
   var records: [Record]

@@ -14,7 +14,7 @@ extension EditingWorkload {
 
   /// The judges of this document.
   ///
-  /// That nobody books a room twice is never promised: it would take leaders that ask each other.
+  /// That no room is booked twice is never promised: it would take leaders that ask each other.
   var judges: [HistoryJudge] {
     switch document {
     case .text: [HistoryJudge("words-stay-whole") { Self.checkWords($0) }]

@@ -10,7 +10,7 @@ struct EditingWorkload: Hashable, ValidatedConfiguration {
     case text
     /// Appointments that are made and cancelled.
     case calendar
-    /// Rooms that belong to whoever books them first.
+    /// Rooms that belong to the user who books them first.
     case rooms
   }
 
@@ -38,7 +38,7 @@ struct EditingWorkload: Hashable, ValidatedConfiguration {
   var thinkLongest = Nanoseconds.milliseconds(50)
   /// How long an editor waits for an answer before it asks again.
   var timeout = Nanoseconds.milliseconds(300)
-  /// From when on nobody changes anything, so that all can settle.
+  /// From when on no editor changes anything, so that all can settle.
   var changesEnd = LocalTime(nanoseconds: .max)
 
   init(_ document: Document) {

@@ -2,7 +2,7 @@ import Determinism
 import Histories
 import ProtocolKit
 
-/// Somebody who works on a shared document by way of the leader at home, whoever else does.
+/// A user who works on a shared document by way of the leader at home, regardless of other users.
 struct Editor: StateMachine {
   typealias Message = MultiLeaderMessage
 
@@ -89,7 +89,7 @@ extension Editor {
       after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
   }
 
-  /// Plans a round; whoever has done enough only looks.
+  /// Plans a round; an editor that has done enough only looks.
   private mutating func begin(_ effects: inout Effects<Message>) {
     round += 1
     let draw = effects.choose()

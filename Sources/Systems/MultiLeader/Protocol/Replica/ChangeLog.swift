@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// The changes that a replica can still tell others, in the order in which it applied them.
 ///
-/// Causes come before effects, so that whoever gets a beginning can apply it.
+/// Causes come before effects, so that a replica that gets a beginning can apply it.
 struct ChangeLog: Sendable {
   /// What was known before the first of them.
   private var start: VersionVector
@@ -11,7 +11,7 @@ struct ChangeLog: Sendable {
   /// Where the younger half begins.
   private var middle: (place: Int, known: VersionVector)
 
-  /// Creates the log of a replica that knows this much and can tell nobody how it came about.
+  /// Creates the log of a replica that knows this much and cannot tell others how it came about.
   init(after known: VersionVector = VersionVector()) {
     start = known
     middle = (0, known)

@@ -6,7 +6,7 @@ import ProtocolKit
 /// A leader makes changes without asking anybody and tells the others later. Each change has a name of
 /// its own and says what its maker knew, so every replica applies it once and after its causes,
 /// whatever the network does. Followers are replicas that make none. Replicas tell what is new at once,
-/// and ask now and then for what they have missed (anti-entropy): nobody keeps account of what others
+/// and ask now and then for what they have missed (anti-entropy): no replica keeps account of what others
 /// have got. Terry and others, *Managing Update Conflicts in Bayou* (1995).
 struct Replica: StateMachine {
   typealias Message = MultiLeaderMessage

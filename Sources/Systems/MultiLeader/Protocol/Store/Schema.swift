@@ -19,7 +19,7 @@ struct Schema: Hashable, Sendable {
     case register
     /// Elements; siblings are united.
     case collection
-    /// A number; of siblings the highest counts, because nobody can tell what they have in common.
+    /// A number; of siblings the highest counts, because no replica can tell what they have in common.
     case number
   }
 

@@ -6,7 +6,7 @@ import ProtocolKit
 /// Letters form a tree: each hangs to the left or to the right of another, and the text is the tree read
 /// from left to right. Letters that hang at one place were typed at the same time, and the newest comes
 /// first. With right sides alone this is RGA (Roh and others, 2011), which mixes words that several
-/// users type backwards at one place; a left side for whoever types before something keeps them apart.
+/// users type backwards at one place; a left side for a user who types before something keeps them apart.
 /// Weidner and Kleppmann, *The Art of the Fugue* (2023), section 4.
 struct SharedText: Equatable, Sendable {
   /// On which side of another letter one hangs.

@@ -69,7 +69,7 @@ extension Broker {
 
 /// Dead letters, and releases.
 extension Broker {
-  /// Sends a dead letter again that nobody has confirmed for long.
+  /// Sends a dead letter again that no broker has confirmed for long.
   mutating func lookAfterDeadLetters(_ effects: inout Effects<Message>) {
     let patience = configuration.visibility
     service?.route?.giveUp(after: patience, &effects)
@@ -97,7 +97,7 @@ extension Broker {
     case .notLeader(let hint):
       service?.route?.line.turn(to: hint, &effects)
       service?.route?.open = nil
-    case .sessionOpened, .sessionExpired: break  // nobody asked for one
+    case .sessionOpened, .sessionExpired: break  // no session was requested
     }
   }
 

@@ -89,7 +89,7 @@ struct Broker<Copies: QueueCopies>: StateMachine {
     effects.reclaim(from: &sink) { Copies.wrap($0) }
   }
 
-  /// Ends every step: whoever decides tells consumers what is new for them.
+  /// Ends every step: the broker that decides tells consumers what is new for them.
   private mutating func finishStep(_ effects: inout Effects<Message>) {
     effects.reclaim(from: &sink) { Copies.wrap($0) }
     let isNews = content.clock != clock

@@ -30,7 +30,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
   /// The brokers of the queue, and those of its dead letters if there are any.
   var groups: [Membership]
   var replication = Replication.quorum
-  /// Nil where nobody mirrors, or for the usual one.
+  /// Nil where no broker mirrors, or for the usual one.
   var partitionPolicy: PartitionPolicy?
   var deduplication = Deduplication.off
   /// How often a message may come back before it is a dead letter; nil for ever.

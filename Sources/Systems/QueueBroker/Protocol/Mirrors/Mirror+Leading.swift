@@ -51,14 +51,14 @@ extension Mirror {
   private func givesWay(to sign: MirrorSign, of node: NodeID, at now: LocalTime) -> Bool {
     switch configuration.policy {
     case .ignore: false
-    // Whoever was in a later time knows that most were.
+    // A mirror that was in a later time knows that most were.
     case .pauseMinority: sign.reign > reign
     case .autoheal:
       sign.master == node && (sign.followers, sign.reign) > (self.sign(at: now).followers, reign)
     }
   }
 
-  /// Gives up a master that is silent, and takes over if nobody else should.
+  /// Gives up a master that is silent, and takes over if no other mirror should.
   mutating func seekMaster(_ effects: inout Effects<Message>) {
     let live = live(at: effects.now)
     if let master {
@@ -110,7 +110,7 @@ extension Mirror {
     if counted >= foundation.end, followers == others.count { foundation.isLaid = true }
   }
 
-  /// Carries out commands that count from now on, and answers whoever waits for them.
+  /// Carries out commands that count from now on, and answers any client that waits for them.
   mutating func letCount(upTo number: UInt64, _ effects: inout Effects<Message>) {
     while counted < number {
       let response = carryOutNext()
@@ -155,7 +155,7 @@ extension Mirror {
       replace(by: content, pending: update.pending)
       follow(sender, in: update.reign, &effects)
     } else if master == sender, update.reign == reign {
-      // Whoever has missed something that counts needs everything.
+      // A mirror that has missed something that counts needs everything.
       guard end >= update.counted else { return follow(nil, &effects) }
       append(Array(update.pending.dropFirst(Int(end - update.counted))), &effects)
       letCount(upTo: update.counted, &effects)

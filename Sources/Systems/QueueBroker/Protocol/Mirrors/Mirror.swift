@@ -4,7 +4,7 @@ import ProtocolKit
 /// A broker that mirrors a queue, after the classic mirrored queues of RabbitMQ.
 ///
 /// The master puts commands in order, and a command counts once every broker that seems to live has it on disk. When
-/// the master falls silent, whoever has most takes over. Nobody votes: all rests on who hears whom.
+/// the master falls silent, the mirror that has most takes over. There is no vote: all rests on who hears whom.
 struct Mirror: StateMachine {
   typealias Message = MirrorMessage
   typealias Configuration = BrokerConfiguration
@@ -126,7 +126,7 @@ extension Mirror {
   mutating func follow(_ master: NodeID?, in reign: Reign? = nil, _ effects: inout Effects<Message>)
   {
     if configuration.defects.contains(.confirmedAtFailure) { letCount(upTo: end, &effects) }
-    // Whether their commands will count, nobody can say.
+    // Whether their commands will count is unknown.
     waiting.removeAll()
     (self.master, masterlessSince) = (master, effects.now)
     self.reign = reign ?? self.reign

@@ -42,7 +42,7 @@ struct MirrorUpdate: Sendable {
   let reign: Reign
   /// How many commands count.
   let counted: UInt64
-  /// What they have made of the queue, for whoever does not follow yet.
+  /// What they have made of the queue, for a mirror that does not follow yet.
   let content: QueueContent?
   /// All commands behind them.
   let pending: [QueueCommand]

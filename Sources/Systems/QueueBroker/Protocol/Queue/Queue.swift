@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// A queue as each of its brokers has it: nothing but commands changes it.
 ///
-/// Messages go out in the order of their publication, each to one consumer: of those with room, whoever was served
+/// Messages go out in the order of their publication, each to one consumer: of those with room, the one served
 /// longest ago. What comes back takes its old place. So every broker that carries out the same commands knows who has
 /// what, and any of them can go on.
 struct Queue: ReplicatedApplication {
@@ -152,7 +152,7 @@ extension Queue {
     }
   }
 
-  /// Of those with room, whoever was served longest ago.
+  /// Of the consumers with room, the one served longest ago.
   private var nextConsumer: NodeID? {
     var next: (consumer: NodeID, turn: UInt64)?
     for (consumer, channel) in content.channels

@@ -5,7 +5,7 @@ import ProtocolKit
 enum QueueCommand: Sendable {
   /// Somebody publishes a message.
   case publish(Publication)
-  /// A consumer wants messages, up to so many at a time; whoever has a channel is told again what is on it.
+  /// A consumer wants messages, up to so many at a time; one that has a channel is told again what is on it.
   case open(NodeID, life: UInt64, prefetch: Int)
   /// A consumer is done with a message.
   case settle(Settlement)
@@ -33,7 +33,7 @@ enum DeliveryOutcome: UInt64, Sendable {
   case accepted = 1
   /// Somebody else may have it.
   case released
-  /// Nobody can do anything with it: a dead letter.
+  /// No consumer can do anything with it: a dead letter.
   case rejected
 }
 

@@ -11,7 +11,7 @@ struct QueueContent: Equatable, Sendable {
   var returns = SortedMap<Place, UInt64>()
   /// Who consumes, and what each has.
   var channels = SortedMap<NodeID, Channel>()
-  /// Messages that nobody could do anything with, and that still have to go elsewhere, oldest first.
+  /// Messages that no consumer could do anything with, and that still have to go elsewhere, oldest first.
   var deadLetters: [MessageID] = []
   /// How many others have arrived there.
   var movedCount: UInt64 = 0

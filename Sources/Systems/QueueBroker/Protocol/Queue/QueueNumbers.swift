@@ -13,7 +13,7 @@ struct MessageID: WrappedNumber, SentenceSubject {
   var description: String { "\(number)" }
 }
 
-/// Whoever publishes, in one of its lives.
+/// A publisher, in one of its lives.
 struct PublisherID: WrappedNumber {
   let number: UInt64
 
@@ -25,7 +25,7 @@ struct PublisherID: WrappedNumber {
   static let queue = PublisherID(0)
 }
 
-/// The place of a message in its queue: nobody else gets it, even while the message is away.
+/// The place of a message in its queue: no other message gets it, even while the message is away.
 struct Place: WrappedNumber {
   let number: UInt64
 

@@ -22,10 +22,10 @@ struct Tenure: Hashable, Sendable {
   var epoch: Epoch { version.epoch }
 }
 
-/// The coordination service of replicated databases: one entry for each shard, changed by whoever knows
+/// The coordination service of replicated databases: one entry for each shard, changed by any server that knows
 /// what it was.
 ///
-/// It has no clocks. Whoever finds an entry unchanged for the time of a lease, on a clock of its own,
+/// It has no clocks. A server that finds an entry unchanged for the time of a lease, on a clock of its own,
 /// may take over; so do clients of Kubernetes' leases and of the lock client for DynamoDB.
 struct Directory: ReplicatedApplication {
   /// Replaces the entry of a shard if it still has the expected version.

@@ -4,7 +4,7 @@ import ProtocolKit
 /// A node that pings the servers of a database and promotes one when it does not hear from the leader.
 ///
 /// It goes by its own view, as early versions of Redis Sentinel and many scripts do: the old leader may be
-/// alive and well on the other side of a broken link, where nobody tells it anything.
+/// alive and well on the other side of a broken link, where no node tells it anything.
 struct Monitor: StateMachine {
   typealias Message = ReplicationMessage
 

@@ -48,7 +48,7 @@ struct LogPlace: Hashable, Comparable, Sendable {
   /// Before the first record.
   static let start = LogPlace(epoch: .zero, position: .start)
 
-  /// Whether one place is behind another for whoever has followed all leaders up to the later one.
+  /// Whether one place is behind another for a replica that has followed all leaders up to the later one.
   static func < (left: LogPlace, right: LogPlace) -> Bool {
     (left.epoch, left.position) < (right.epoch, right.position)
   }

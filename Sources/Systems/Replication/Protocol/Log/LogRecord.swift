@@ -17,7 +17,7 @@ struct LogRecord: Hashable, Sendable {
     let user: UserID
     /// Which of the user's operations it was.
     let sequence: UInt64
-    /// What the user had seen of other shards: whoever sees the effect must find its causes there.
+    /// What the user had seen of other shards: a reader that sees the effect must find its causes there.
     let seen: ReplicationToken
     let content: Content
   }
