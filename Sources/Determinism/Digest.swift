@@ -40,6 +40,23 @@ public struct Digest: Hashable, Sendable, Codable {
     absorb(UInt64(text.utf8.count))
   }
 
+  /// Creates the fingerprint of many bytes, such as a file, eight at a time.
+  public init(of bytes: [UInt8]) {
+    self.init()
+    var place = 0
+    // A whole program has to go through here in a moment, in a debug build too.
+    bytes.withUnsafeBytes { raw in
+      guard let start = raw.baseAddress else { return }
+      let last = raw.count - 8
+      while place <= last {
+        absorb(start.loadUnaligned(fromByteOffset: place, as: UInt64.self))
+        place += 8
+      }
+    }
+    for byte in bytes[place...] { absorb(UInt64(byte)) }
+    absorb(UInt64(bytes.count))
+  }
+
   /// Absorbs any value that knows how to be fingerprinted.
   @inline(__always)
   public mutating func absorb(_ value: some Digestible) {

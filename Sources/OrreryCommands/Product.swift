@@ -9,14 +9,29 @@ struct Product: Sendable {
   let benchmarks: [Benchmark]
   /// The folder in which scenarios are looked up by name.
   let folder: String
+  /// Whether the command line has named that folder.
+  var isFolderGiven = false
+
+  /// Where the scenarios of an installed program lie.
+  private var installed: String { Program.folder + "/../share/\(Program.name)/\(folder)" }
+
+  /// Where scenarios were looked for, as a hint.
+  var whereabouts: String {
+    guard allScenarios().isEmpty else {
+      return "\(Program.name) list shows the scenarios below \(folder)/"
+    }
+    let others = isFolderGiven || ScenarioFile.isFolder(folder) ? "" : " or \(installed)/"
+    return "there are no scenarios in \(folder)/\(others)\n  --scenarios DIR says where they are"
+  }
 
   /// The same with its scenarios where the options say, or where they are.
   func placed(by options: GlobalOptions) -> Product {
-    let installed = Program.folder + "/../share/\(Program.name)/\(folder)"
     let isHere = FileManager.default.fileExists(atPath: folder)
     let isInstalled = FileManager.default.fileExists(atPath: installed)
     let place = options.scenarios ?? (!isHere && isInstalled ? installed : folder)
-    return Product(systems: systems, benchmarks: benchmarks, folder: place)
+    return Product(
+      systems: systems, benchmarks: benchmarks, folder: place,
+      isFolderGiven: options.scenarios != nil)
   }
 
   /// Finds a scenario by its path or by its name, reads it and prepares it.

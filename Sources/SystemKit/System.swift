@@ -120,6 +120,13 @@ public struct System: Sendable {
     }
   }
 
+  /// Whether the system, as a scenario configures it, promises a property that the scenario checks.
+  public func promises(_ property: String, in scenario: Scenario) throws(ScenarioError) -> Bool {
+    try simulate(scenario, []).judges.histories.allSatisfy {
+      $0.property != property || $0.isPromised
+    }
+  }
+
   /// Every property that a finding can be about.
   private var properties: [String] {
     rules.map(\.slug) + judges.map(\.name)

@@ -1,5 +1,10 @@
 /// Arranges plain text for a fixed-width screen; colour is added afterwards, as it takes no room.
 public enum TextLayout {
+  /// The first items of a list, and in place of the others how many there are.
+  public static func first(_ most: Int, of items: [String]) -> [String] {
+    items.count > most ? items.prefix(most) + ["and \(items.count - most) more"] : items
+  }
+
   /// Breaks text between words so that no line is wider than given, unless a single word is.
   public static func wrap(_ text: String, width: Int) -> [String] {
     wrap(words: text.split(separator: " ").map(String.init), width: width)

@@ -1,4 +1,5 @@
 import Checking
+import Exploration
 import Histories
 import Reporting
 import Testing
@@ -20,7 +21,7 @@ import Testing
       {:process 1, :type :invoke, :f :read, :value nil}
       {:process 1, :type :ok, :f :read, :value 1}
       """)
-    #expect(report.verdict == "valid")
+    #expect(report.verdict == .valid)
     #expect(report.linearization?.map(\.order) == [[0, 1]])
     #expect(report.linearization?.first?.key == nil)
     #expect(report.operations.total == 2)
@@ -36,7 +37,7 @@ import Testing
       {:process 1, :type :invoke, :f :read, :value nil}
       {:process 1, :type :ok, :f :read, :value nil}
       """)
-    #expect(report.verdict == "invalid")
+    #expect(report.verdict == .invalid)
     #expect(report.explanation?.operation.text == "process 1 read -> nil")
     #expect(report.explanation?.valid_prefix == [0])
     #expect(report.explanation?.possible_states == ["1"])
@@ -44,7 +45,7 @@ import Testing
 
   @Test func `an empty history is unknown, for nothing was checked`() throws {
     let report = try report("")
-    #expect(report.verdict == "unknown")
+    #expect(report.verdict == .unknown)
     #expect(report.advice == "the history holds no operations")
     #expect(report.linearization == nil)
   }

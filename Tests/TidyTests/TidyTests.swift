@@ -107,6 +107,15 @@ struct TidyTests {
     for file in Repository.sources { expectNone(Laws.privateWords(in: file.code), file) }
   }
 
+  @Test func `comments name the actor`() {
+    for file in Repository.sources where file.text.contains("hoever") {
+      let vague = file.text.split(separator: "\n").filter {
+        $0.contains("// ") && $0.contains("hoever")
+      }
+      expectNone(vague.map(String.init), file)
+    }
+  }
+
   @Test func `nothing is left for later`() {
     for file in Repository.sources + Repository.tests {
       expectNone(Laws.leftovers(in: file.text), file)

@@ -21,4 +21,4 @@ jobs:
             --results findings.jsonl --junit junit.xml --sarif findings.sarif
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
-        with: { name: findings, path: "findings.jsonl\njunit.xml", if-no-files-found: ignore }
+        with: { name: findings, path: "findings.jsonl\njunit.xml\nfindings.sarif", if-no-files-found: ignore }

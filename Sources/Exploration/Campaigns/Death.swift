@@ -42,3 +42,8 @@ public struct Death: Hashable, Sendable {
     return place.map { "at \($0): \(cause)" } ?? cause
   }
 }
+
+extension Finding {
+  /// Whether the run was ended from outside, for the time or the memory that it took.
+  public var isExhaustion: Bool { [24, 25].contains { Death(signal: $0).kind == kind } }
+}

@@ -17,6 +17,9 @@ public struct Finding: Codable, Hashable, Sendable {
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
 
+  /// The last setting in the name of a scenario whose runs end at the first impossible answer.
+  public static let earlyStop = "check.early_stop=true"
+
   /// Creates a finding of a scenario.
   public init(
     scenario: String, property: String, kind: String, detail: String, seed: UInt64,
@@ -28,7 +31,9 @@ public struct Finding: Codable, Hashable, Sendable {
     self.detail = detail
     self.seed = seed
     var digest = Digest()
-    digest.absorb(scenario)
+    // When a run is stopped says nothing about what is wrong with it.
+    let stop = Self.earlyStop
+    digest.absorb(scenario.hasSuffix(stop) ? String(scenario.dropLast(stop.count + 1)) : scenario)
     digest.absorb(property)
     digest.absorb(kind)
     if breach != nil { digest.absorb("outside") }

@@ -12,6 +12,9 @@ enum Invocation: Sendable {
 
 /// Reads a command line by the table of verbs.
 struct ArgumentParser {
+  /// What other tools call some options.
+  private static let synonyms = ["shard": "part", "budget": "for", "shrink-budget": "shrink"]
+
   private let table: CommandTable
   private var remaining: ArraySlice<String>
   private var command: CommandSpecification?
@@ -78,7 +81,8 @@ struct ArgumentParser {
       separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     let name = String(halves[0])
     let attached = halves.count == 2 ? String(halves[1]) : nil
-    guard let option = options.first(where: { $0.name == name }) else {
+    guard let option = options.first(where: { $0.name == name || $0.name == Self.synonyms[name] })
+    else {
       throw unknownOption("--\(name)")
     }
     guard let kind = option.kind else {

@@ -31,6 +31,7 @@ extension CommandSpecification {
         help: "End a run for which a worker needs more memory: a finding (default: 4GiB)."),
       .value(
         .results, "FILE", .text, help: "Append findings to this file as soon as they are made."),
+      .value(.out, "DIR", .text, help: "The same, to a file for this part in a folder for all."),
       .flag(.resume, help: "Go on with the campaign at the end of that file, if there is one."),
       .value(
         .baseline, "FILE", .text,
@@ -57,7 +58,8 @@ extension CommandSpecification {
     "merge", summary: "Put the parts of a campaign together",
     positionals: [
       PositionalSpecification(
-        "FILE", isRepeated: true, help: "What fuzz --part K/N --results FILE wrote.")
+        "FILE", isRepeated: true,
+        help: "What fuzz --part K/N --results FILE wrote, or a folder of --out.")
     ],
     options: [
       .value(.junit, "FILE", .text, help: "Write a report in JUnit's XML as well."),
@@ -108,7 +110,7 @@ extension CommandSpecification {
       .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
       .value(
         .shrink, "DURATION", .duration,
-        help: "Make what each finds small within this time, and say how short it gets."),
+        help: "Make what each finds small within this time, and replay it without the bug."),
       .flag(.markdown, help: "Print a table for a page."),
     ],
     example: "\(Program.name) zoo raft --starts 1")

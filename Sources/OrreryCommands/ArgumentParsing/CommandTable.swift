@@ -37,7 +37,9 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "KIND",
-        .choice(["scenarios", "faults", "rules", "models", "checkers", "formats", "protocols"]),
+        .choice([
+          "scenarios", "faults", "rules", "models", "checkers", "formats", "protocols", "failures",
+        ]),
         isRequired: false, help: "What to list (default: scenarios).")
     ],
     example: "\(Program.name) list scenarios")

@@ -1,6 +1,6 @@
 /// Writes the script by which a shell completes verbs, options and fixed choices.
 enum CompletionScript {
-  /// A script for bash; zsh reads it after `autoload bashcompinit && bashcompinit`.
+  /// A script for bash.
   ///
   /// Where the table knows no words, the shell offers file names.
   static func bash(_ table: CommandTable = .orrery) -> String {
@@ -9,24 +9,34 @@ enum CompletionScript {
     return """
       _\(Program.name)() {
         local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]}
-        local verb= word words=
-        for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+        local verb= word offers=
+        for word in "${COMP_WORDS[@]:1:$((COMP_CWORD-1))}"; do
           case $word in
             \(names.joined(separator: "|"))) verb=$word; break ;;
           esac
         done
         case $verb in
-          "") words="\((names + optionNames(GlobalOptions.specifications)).joined(separator: " "))" ;;
+          "") offers="\((names + optionNames(GlobalOptions.specifications)).joined(separator: " "))" ;;
       \(verbs.map { branch($0.name, words: words(of: $0, in: table)) }.joined(separator: "\n"))
         esac
         case $verb$previous in
       \(choices(of: verbs).joined(separator: "\n"))
         esac
-        COMPREPLY=($(compgen -W "$words" -- "$current"))
+        COMPREPLY=($(compgen -W "$offers" -- "$current"))
       }
       complete -o default -F _\(Program.name) \(Program.name)
 
       """
+  }
+
+  /// The same for zsh, to be read by `source` or to be found on its path of functions.
+  static func zsh() -> String {
+    """
+    #compdef \(Program.name)
+    autoload -U +X bashcompinit && bashcompinit
+    \(bash())if (( ${+compstate} )); then _bash_complete -o default -F _\(Program.name); fi
+
+    """
   }
 
   private static func words(of verb: CommandSpecification, in table: CommandTable) -> [String] {
@@ -54,7 +64,7 @@ enum CompletionScript {
   }
 
   private static func branch(_ pattern: String, words: [String]) -> String {
-    "    \(pattern)) words=\"\(words.joined(separator: " "))\" ;;"
+    "    \(pattern)) offers=\"\(words.joined(separator: " "))\" ;;"
   }
 }
 

@@ -102,8 +102,6 @@ struct BenchCommand {
       ratio_to_reference: rounded(speed.ratio), slowdown: slowdown, bar: bar, meets_bar: isMet)
   }
 
-  private func rounded(_ value: Double) -> Double { (value * 1_000).rounded() / 1_000 }
-
   private func show(_ results: [Result], reference: Double) {
     if context.options.wantsJSON {
       context.print(
@@ -132,4 +130,9 @@ struct BenchCommand {
     }
     for line in TextLayout.columns(rows) { context.print(line) }
   }
+}
+
+/// A figure as reports have it: more places would only show noise.
+func rounded(_ value: Double, places: Double = 3) -> Double {
+  (value * pow(10, places)).rounded() / pow(10, places)
 }

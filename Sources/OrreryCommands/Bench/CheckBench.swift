@@ -62,9 +62,8 @@ struct CheckBench {
     if !context.options.isQuiet { StandardError.write("\n") }
     let ratio = measurement.millionsOfReferenceEvents
     return Result(
-      name: benchmark.name, seconds: Self.rounded(measurement.seconds),
-      ratio_to_reference: Self.rounded(ratio), bar: benchmark.bar, meets_bar: ratio < benchmark.bar)
+      name: benchmark.name, seconds: rounded(measurement.seconds, places: 4),
+      ratio_to_reference: rounded(ratio, places: 4), bar: benchmark.bar,
+      meets_bar: ratio < benchmark.bar)
   }
-
-  private static func rounded(_ value: Double) -> Double { (value * 10_000).rounded() / 10_000 }
 }

@@ -98,8 +98,6 @@ struct WorkerBench {
 
   private static func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
 
-  private func rounded(_ value: Double) -> Double { (value * 1_000).rounded() / 1_000 }
-
   private func show(_ results: [Result]) {
     if context.options.wantsJSON {
       context.print(StableJSON.line(["workers": results]))

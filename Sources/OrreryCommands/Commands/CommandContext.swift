@@ -35,11 +35,13 @@ struct CommandContext {
   }
 
   /// The run that the command line names: one by its seed, or the one that a capsule keeps.
-  func run() throws(CommandFailure) -> (file: ScenarioFile, run: RunReference) {
-    if let run = arguments.runReferences.first {
+  func run(at place: Int = 0) throws(CommandFailure) -> (file: ScenarioFile, run: RunReference) {
+    if case .runReference(let run) = arguments.positionals[place] {
       return (try product.scenario(run.scenario), run)
     }
-    let path = arguments.words[0]
+    guard case .text(let path) = arguments.positionals[place] else {
+      preconditionFailure("a run is named by its seed or by a file")
+    }
     let file = try product.scenario(path)
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
@@ -64,9 +66,8 @@ struct CommandContext {
 
   /// Writes a page to a file and says so, or to stdout if it is `-`.
   func write(_ page: String, to path: String) throws(CommandFailure) {
-    guard path != "-" else { return StandardOutput.write(page) }
     try OutputFile.write(page, to: path)
-    print("wrote \(path)")
+    if path != "-" { print("wrote \(path)") }
   }
 
   /// Writes a hint for a person, unless the output is quiet, JSON or plain.

@@ -15,9 +15,7 @@ struct CompletionsCommand {
     let kind = context.arguments.words.first.flatMap(Kind.init(rawValue:)) ?? .bash
     switch kind {
     case .bash: StandardOutput.write(CompletionScript.bash())
-    case .zsh:
-      StandardOutput.write(
-        "autoload -U +X bashcompinit && bashcompinit\n" + CompletionScript.bash())
+    case .zsh: StandardOutput.write(CompletionScript.zsh())
     case .fish: StandardOutput.write(FishCompletions.text())
     case .names: for name in context.product.scenarioNames { context.print(name) }
     }

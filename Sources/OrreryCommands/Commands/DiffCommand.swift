@@ -1,3 +1,5 @@
+import Text
+import Scenarios
 import Determinism
 import Exploration
 import ProtocolKit
@@ -9,6 +11,7 @@ import Terminal
 struct DiffCommand {
   /// How many events of each run are shown from where they part.
   private static let shownEvents = 4
+  private static let shownSettings = 8
 
   let context: CommandContext
 
@@ -17,6 +20,8 @@ struct DiffCommand {
     let name: String
     let reference: RunReference
     let record: RunRecord
+    /// What its world is made of: options, conditions and faults.
+    let settings: [String]
 
     var events: [TraceEvent] { Array(record.recorder.events) }
   }
@@ -29,16 +34,18 @@ struct DiffCommand {
             + "  \(Program.name) replay tells which, and where\n", .violation)
       }
     }
-    let references = context.arguments.runReferences
-    guard references.count == 2 else {
+    guard context.arguments.positionals.count == 2 else {
       throw CommandFailure(
-        "\(Program.name) diff: two runs are needed, each as SCENARIO@SEED\n", .usage)
+        "\(Program.name) diff: two runs are needed, each as SCENARIO@SEED or a capsule\n", .usage)
     }
     var sides: [Side] = []
-    for (name, reference) in zip(["left", "right"], references) {
-      let file = try context.product.scenario(reference.scenario)
+    for (place, name) in ["left", "right"].enumerated() {
+      let (file, reference) = try context.run(at: place)
+      let settings = try ScenarioFile.translating { () throws(ScenarioError) in
+        try file.scenario.draft(for: reference.seed).settings
+      }
       let record = file.experiment.run(seed: reference.seed, recording: .events)
-      sides.append(Side(name: name, reference: reference, record: record))
+      sides.append(Side(name: name, reference: reference, record: record, settings: settings))
     }
     let common = zip(sides[0].events, sides[1].events).prefix(while: Self.areAlike).count
     let isSame = sides.allSatisfy { $0.events.count == common }
@@ -53,21 +60,27 @@ struct DiffCommand {
   }
 
   private func show(_ sides: [Side], common: Int, isSame: Bool) {
+    let own = zip(sides, sides.reversed()).map { side, other in
+      side.settings.filter { !other.settings.contains($0) }
+    }
     if context.options.wantsJSON {
       let next = sides.map { side in side.events.dropFirst(common).first.map(EventLog.line) }
       context.print(
         StableJSON.line(
           DiffRecord(
             is_same: isSame, common_events: common, left: next[0], right: next[1],
-            verdicts: sides.map(\.record.outcome.verdict))))
+            verdicts: sides.map(\.record.outcome.verdict), only_left: own[0], only_right: own[1])))
       return
     }
     let events = TextLayout.counted(common, noun: "event")
     guard !isSame else { return context.print("the same: \(events)") }
     let last = common > 0 ? ", until \(sides[0].events[common - 1].instant)" : ""
     context.print("the same for \(events)\(last)")
-    for side in sides {
+    for (side, own) in zip(sides, own) {
       context.print("\n\(side.name)  \(side.reference)")
+      for line in TextLayout.first(Self.shownSettings, of: own) {
+        context.print("  only here: \(line)")
+      }
       let rest = side.events.dropFirst(common)
       if rest.isEmpty { context.print("    the run has ended") }
       for event in rest.prefix(Self.shownEvents) {
@@ -92,4 +105,6 @@ struct DiffRecord: Encodable {
   let left: String?
   let right: String?
   let verdicts: [Outcome.Verdict]
+  let only_left: [String]
+  let only_right: [String]
 }

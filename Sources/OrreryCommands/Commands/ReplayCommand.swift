@@ -12,12 +12,17 @@ struct ReplayCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let (runs, capsules) = (context.arguments.runReferences, context.arguments.words)
-    guard let run = runs.first else { return try CapsuleReplay(context: context).run(capsules) }
-    guard runs.count == 1, capsules.isEmpty else {
+    let isAboutOneRun =
+      context.arguments.has(.log) || context.arguments[.expectDigest] != nil
+    if runs.isEmpty, context.arguments.has(.record) {
+      throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", .usage)
+    }
+    if runs.isEmpty, !isAboutOneRun { return try CapsuleReplay(context: context).run(capsules) }
+    guard runs.count + capsules.count == 1 else {
       throw CommandFailure(
         "\(Program.name) replay: one SCENARIO@SEED at a time, or any number of capsules\n", .usage)
     }
-    return try replay(run)
+    return try replay(context.run().run)
   }
 
   private func replay(_ reference: RunReference) throws(CommandFailure) -> ExitCode {
@@ -25,7 +30,8 @@ struct ReplayCommand {
     let file = try context.product.scenario(reference.scenario)
     let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
-    let recorded = try golden.read()
+    // A capsule bears the name of its origin, but is another run.
+    let recorded = file.scenario.capsule == nil ? try golden.read() : nil
     // A trap cannot be caught, so the other process goes first.
     var worker = try SoleWorker(in: ProcessWorkers([file]))
     let others: [UInt64]

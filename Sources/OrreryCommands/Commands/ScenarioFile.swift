@@ -1,3 +1,4 @@
+import Determinism
 import Text
 import Exploration
 import Foundation
@@ -8,10 +9,12 @@ import SystemKit
 
 /// A scenario file that was found and understood.
 struct ScenarioFile {
-  /// The words by which the user named it.
+  /// The words by which the user named it; its path, if another command would not find it by them.
   let reference: String
   /// Where it lies.
   let path: String
+  /// The fingerprint of its text.
+  let digest: Digest
   let scenario: Scenario
   let experiment: Experiment
   private let system: System
@@ -20,13 +23,14 @@ struct ScenarioFile {
 
   /// Finds a scenario by its path or by its name, reads it and prepares it.
   init(_ reference: String, of product: Product) throws(CommandFailure) {
-    self.reference = reference
     folder = product.folder
     let (name, settings) = try Self.translating { () throws(ScenarioError) in
       try ScenarioSetting.split(reference)
     }
     path = try Self.path(of: name, in: product)
+    self.reference = product.isFolderGiven ? path + reference.dropFirst(name.count) : reference
     let bytes = try Self.read(path)
+    digest = Digest(of: bytes)
     (scenario, system, experiment) = try Self.translating { [path] () throws(ScenarioError) in
       let scenario = try Scenario(SourceText(bytes: bytes, file: path), settings: settings)
       let system = try product.systems.system(of: scenario)
@@ -41,6 +45,11 @@ struct ScenarioFile {
   func run(_ text: String, seed: UInt64) throws(ScenarioError) -> Outcome {
     let scenario = try Scenario(SourceText(text, file: "a variant"))
     return try system.experiment(for: scenario).run(seed: seed).outcome
+  }
+
+  /// Whether another scenario of the same system promises a property.
+  func promises(_ property: String, in text: String) -> Bool {
+    (try? system.promises(property, in: Scenario(SourceText(text, file: "a variant")))) ?? false
   }
 
   /// The rules that its runs are checked against after every event.
@@ -75,7 +84,7 @@ struct ScenarioFile {
 
   /// The reference by which runs end soon after clients have seen something impossible.
   static func stoppingEarly(_ reference: String) -> String {
-    reference + (reference.contains("?") ? "&" : "?") + "check.early_stop=true"
+    reference + (reference.contains("?") ? "&" : "?") + Finding.earlyStop
   }
 
   /// The content of a file.
@@ -107,7 +116,7 @@ struct ScenarioFile {
     let lookalike =
       Suggestion.hint(for: reference, among: names)
       ?? Suggestion.hint(for: reference, among: names.map { "\(folder)/\($0).json5" })
-    let hint = lookalike ?? "\(Program.name) list shows the scenarios below \(folder)/"
+    let hint = lookalike ?? product.whereabouts
     throw CommandFailure(badInput: "\(Program.name): no scenario \"\(reference)\"\n  \(hint)\n")
   }
 

@@ -6,10 +6,11 @@ struct NewCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let name = context.arguments.words[1]
-    guard name.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil else {
+    guard name.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil, name != "orrery" else {
       throw CommandFailure(
         "\(Program.name) new: a package cannot be called \"\(name)\"\n"
-          + "  small letters, digits and hyphens, such as my-queue\n", .usage)
+          + "  small letters, digits and hyphens, such as my-queue; not orrery, which it depends on\n",
+        .usage)
     }
     guard !FileManager.default.fileExists(atPath: name) else {
       throw CommandFailure(

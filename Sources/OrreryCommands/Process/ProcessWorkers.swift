@@ -62,7 +62,7 @@ struct ProcessWorkers: WorkerPool {
     _ files: [ScenarioFile], in surroundings: Surroundings = .plain,
     interruption: Interruption = .thrown, patience: Nanoseconds? = nil, memory: Int? = nil
   ) {
-    self.patience = patience.map { TimeInterval($0.count) / 1e9 } ?? 120
+    self.patience = patience.map { $0.timeInterval } ?? 120
     self.memory = memory ?? 4 << 30
     let folder = files.first.map { ["--scenarios", $0.folder] } ?? []
     words = ["worker"] + files.map(\.reference) + folder

@@ -1,3 +1,4 @@
+import Determinism
 import Foundation
 import Synchronization
 
@@ -13,6 +14,10 @@ enum Program {
     URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent()
       .path
   }
+
+  /// The version and a digest of the program's file: another one after every change of the code.
+  static let fingerprint =
+    "\(OrreryMain.version)+\(Digest(of: (try? ScenarioFile.read("/proc/self/exe")) ?? []))"
 
   /// Takes the name from the word by which the process was started; call once at start.
   static func takeName(from word: String) {

@@ -16,28 +16,31 @@ public struct GitHubReport {
   /// Writes both; `replay` is the command that repeats the example of a group, `file` where its scenario
   /// lies.
   public init(
-    _ result: CampaignResult, replay: (CampaignResult.Group) -> String,
+    _ result: CampaignResult, besides checks: [SideCheck] = [],
+    replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String? = { _ in nil }
   ) {
-    annotations = result.groups.prefix(Self.mostAnnotations).map { group in
-      let example = group.example
-      let title = Self.property("\(example.signature) \(example.property)")
-      let place = file(group).map { "file=\(Self.property($0)),line=1," } ?? ""
+    let alerts = Alert.all(of: result, besides: checks, replay: replay, file: file)
+    annotations = alerts.prefix(Self.mostAnnotations).map { alert in
+      let title = Self.property("\(alert.identity) \(alert.rule)")
+      let place = alert.file.map { "file=\(Self.property($0)),line=1," } ?? ""
       return "::error \(place)title=\(title)::"
-        + Self.data("\(example.kind)\n\(example.detail)\n\(replay(group))")
+        + Self.data("\(alert.text)\n\(alert.replay)")
     }
-    var text = "### \(result.headline)\n\n"
-    if !result.groups.isEmpty {
+    let failed = alerts.count - result.groups.count
+    let besides = failed > 0 ? "\(failed) of \(checks.count) other checks failed; " : ""
+    var text = "### \(besides)\(result.headline)\n\n"
+    if !alerts.isEmpty {
       text += "| finding | property | seen | scenario | repeat it |\n|---|---|---|---|---|\n"
     }
-    for (place, group) in result.groups.enumerated() {
+    for (place, alert) in alerts.enumerated() {
       let cells = [
-        group.example.signature, group.example.property, "\(group.count)x", group.scenario,
-        "`\(replay(group))`",
+        alert.identity, alert.rule, "\(alert.count)x", alert.scenario,
+        "`\(alert.replay)`",
       ]
       let row = "| \(cells.map(Self.cell).joined(separator: " | ")) |\n"
       guard text.utf8.count + row.utf8.count < Self.mostBytes else {
-        text += "\n\(result.groups.count - place) more are left out\n"
+        text += "\n\(alerts.count - place) more are left out\n"
         break
       }
       text += row

@@ -3,30 +3,20 @@ public import Exploration
 /// What a campaign found in the form that most engines for continuous integration show: JUnit's XML.
 ///
 /// Each scenario is a suite and each property that was judged a case; goals that no run reached are
-/// skipped cases. The capsules that were replayed first are a suite of their own.
+/// skipped cases. Each kind of other check, such as capsules, is a suite of its own.
 public struct JUnitReport {
-  /// What became of the run that a capsule keeps.
-  public struct Capsule {
-    let path: String
-    let failure: String?
-
-    /// Creates it from the capsule's file and, if the run still fails, from what it violates.
-    public init(path: String, failure: String?) {
-      self.path = path
-      self.failure = failure
-    }
-  }
-
   /// The XML document.
   public let text: String
 
   /// Writes the report; `replay` is the command that repeats the example of a group.
   public init(
-    _ result: CampaignResult, capsules: [Capsule] = [],
+    _ result: CampaignResult, besides checks: [SideCheck] = [],
     replay: (CampaignResult.Group) -> String
   ) {
     let suites =
-      (capsules.isEmpty ? [] : [Self.suite(capsules)])
+      Set(checks.map(\.kind)).sorted().map { kind in
+        Self.suite(kind, of: checks.filter { $0.kind == kind })
+      }
       + result.judged.map { Self.suite($0.scenario, $0.properties, result, replay) }
     text = """
       <?xml version="1.0" encoding="UTF-8"?>
@@ -37,14 +27,14 @@ public struct JUnitReport {
       """
   }
 
-  private static func suite(_ capsules: [Capsule]) -> String {
-    let cases = capsules.map { capsule in
-      let failure = capsule.failure.map { "      <failure message=\"\(escaped($0))\"/>" }
-      return testCase("capsules", capsule.path, failure.map { [$0] } ?? [])
+  private static func suite(_ kind: String, of checks: [SideCheck]) -> String {
+    let cases = checks.map { check in
+      let failure = check.failure.map { "      <failure message=\"\(escaped($0))\"/>" }
+      return testCase(kind, check.path, failure.map { [$0] } ?? [])
     }
     return """
-        <testsuite name="capsules" tests="\(capsules.count)" \
-      failures="\(capsules.count { $0.failure != nil })">
+        <testsuite name="\(kind)" tests="\(checks.count)" \
+      failures="\(checks.count { $0.failure != nil })">
       \(cases.joined(separator: "\n"))
         </testsuite>
       """

@@ -55,26 +55,27 @@ public struct SarifReport: Encodable {
   /// Describes a campaign; `replay` is the command that repeats the example of a group, `file` where its
   /// scenario lies, seen from the root of the repository.
   public init(
-    _ result: CampaignResult, replay: (CampaignResult.Group) -> String,
+    _ result: CampaignResult, besides checks: [SideCheck] = [],
+    replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String?
   ) {
-    let properties = result.groups.map(\.example.property).reduce(into: [String]()) {
+    let alerts = Alert.all(of: result, besides: checks, replay: replay, file: file)
+    let properties = alerts.map(\.rule).reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
     let rules = properties.map {
       Rule(id: $0, shortDescription: Text(text: "A run violates \($0)."))
     }
-    let results = result.groups.map { group in
-      let example = group.example
-      let place = Artifact(uri: file(group) ?? group.scenario)
+    let results = alerts.map { alert in
+      let place = Artifact(uri: alert.file ?? alert.scenario)
       return Result(
-        ruleId: example.property, level: "error",
-        message: Text(text: "\(example.kind): \(example.detail)\n\(replay(group))"),
+        ruleId: alert.rule, level: "error",
+        message: Text(text: "\(alert.text)\n\(alert.replay)"),
         locations: [
           Location(
             physicalLocation: PhysicalLocation(
               artifactLocation: place, region: Region(startLine: 1)))
-        ], partialFingerprints: ["signature/v1": example.signature])
+        ], partialFingerprints: ["signature/v1": alert.identity])
     }
     runs = [Run(tool: Tool(driver: Driver(name: "orrery", rules: rules)), results: results)]
   }

@@ -1,3 +1,4 @@
+public import Exploration
 public import Checking
 import Determinism
 public import Histories
@@ -82,7 +83,7 @@ public struct CheckReport: Encodable, Sendable {
   /// The file by the name that the user gave it, to tell several apart.
   public var file: String?
   /// `valid`, `invalid` or `unknown`.
-  public let verdict: String
+  public let verdict: Outcome.Verdict
   /// The property that was examined.
   public let checker: String
   /// The model, for properties that need one.
@@ -117,13 +118,13 @@ public struct CheckReport: Encodable, Sendable {
     operations = counts
     switch assessment.outcome {
     case .valid:
-      verdict = "valid"
+      verdict = .valid
       advice = nil
     case .invalid:
-      verdict = "invalid"
+      verdict = .invalid
       advice = Self.hint(assessment.explanation, on: history, model: model)
     case .unknown(let help):
-      verdict = "unknown"
+      verdict = .unknown
       advice = narrator.inLines(help)
     }
     linearization = assessment.linearization.map { Self.orders($0, narrator) }

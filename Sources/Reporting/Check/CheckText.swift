@@ -1,3 +1,4 @@
+import Exploration
 import Terminal
 
 /// The verdict on a history laid out for people, with the reason if it is wanted.
@@ -37,7 +38,7 @@ public struct CheckText {
     }
     showAnomalies()
     let isBare = report.explanation == nil && report.anomalies.isEmpty
-    if report.verdict == "invalid", isBare, !explained { hintAtExplanation() }
+    if report.verdict == .invalid, isBare, !explained { hintAtExplanation() }
     if let advice = report.advice { paragraph(advice) }
     for fact in report.facts { paragraph("\(fact.name): \(fact.value)") }
     if explained, let orders = report.linearization { show(orders) }
@@ -46,15 +47,15 @@ public struct CheckText {
   private mutating func showVerdict() {
     let style: Style =
       switch report.verdict {
-      case "valid": .ok
-      case "invalid": .failure
+      case .valid: .ok
+      case .invalid: .failure
       default: .caution
       }
     let subject =
       report.model.map { "\(report.checker), model \($0)" } ?? report.checker
-    let negation = report.verdict == "invalid" ? "not " : ""
-    let text = report.verdict == "unknown" ? "undecided: \(subject)" : negation + subject
-    lines.append(StyledLine(text: report.verdict + "  " + text, style: style))
+    let negation = report.verdict == .invalid ? "not " : ""
+    let text = report.verdict == .unknown ? "undecided: \(subject)" : negation + subject
+    lines.append(StyledLine(text: report.verdict.rawValue + "  " + text, style: style))
   }
 
   private mutating func summarise(_ explanation: CheckReport.ExplanationReport) {

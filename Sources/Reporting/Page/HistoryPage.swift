@@ -1,3 +1,4 @@
+import Exploration
 public import Checking
 public import Histories
 
@@ -18,7 +19,7 @@ public struct HistoryPage {
       HTMLPage(
         title: report.file ?? "history",
         headline: "\(report.file ?? "history"): \(report.verdict), \(subject)",
-        holds: report.verdict == "valid", facts: [HTMLPage.command(command)],
+        holds: report.verdict == .valid, facts: [HTMLPage.command(command)],
         main: Self.charts(of: assessment, in: history) + [
           HTMLPage.section("In words", HTMLPage.lines(text.lines))
         ]

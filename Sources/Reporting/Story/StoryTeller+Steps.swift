@@ -94,7 +94,7 @@ extension StoryTeller {
         sentences.append("\(event.node) gets \"\(brief)\" from \(sender)\(delay(of: event)).")
       }
     case .fault(let fault, let entry, let lasts):
-      let name = faults.name(ofEntry: entry) ?? ""
+      let name = faults.name(ofEntry: entry) ?? "A fault"
       let span = StoryWords.milliseconds(UInt64(lasts.count))
       // What waits for a mark may never happen, and what happens lasts by a time of its own.
       let isAimed = [.aimedCrash, .aimedPause].contains(fault.kind)

@@ -31,7 +31,7 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
     public let ns: UInt64
     /// The number of the event.
     public let event: UInt64
-    /// What happened, in a sentence; empty if it did not lead to the violation.
+    /// What happened, in a sentence; empty if it only shows how things stood.
     public let text: String
     /// How many futures show the violation.
     public fileprivate(set) var with = 0
@@ -78,10 +78,14 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
     property = finding.property
     // What led there begins late in most runs, so some events before it show how things stood.
     let earlier = (0..<Self.earlierMoments).map { first.id.place * $0 / Self.earlierMoments }
-    moments =
-      Set(earlier).subtracting([first.id.place]).sorted()
-      .map { Moment(record.recorder.events[$0], text: "") }
-      + teller.past.map { Moment($0, text: teller.words($0)) }
+    // A fault acts through clocks, links and disks as well, where no chain of events leads back to it.
+    let faults = record.recorder.events.prefix((teller.past.last ?? first).id.place)
+      .filter { $0.kind == .faultBegins || $0.kind == .aimedCrash }
+    let suspects = Set((teller.past + faults).map(\.id.place))
+    moments = suspects.union(earlier).sorted().map { place in
+      let event = record.recorder.events[place]
+      return Moment(event, text: suspects.contains(place) ? teller.words(event) : "")
+    }
     horizon = record.evidence?.instant.map { $0 + ($0 - first.instant) / 2 }
   }
 

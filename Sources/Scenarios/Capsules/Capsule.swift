@@ -18,10 +18,13 @@ public struct Capsule: Hashable, Sendable {
   public let events: UInt64
   /// The run that was made smaller, as `scenario@seed`.
   public let origin: String
+  /// The fingerprint of the program that made the capsule, if one did.
+  public let build: String?
 
   /// Creates what a capsule says.
   public init(
-    seed: UInt64, property: String, kind: String, digest: String, events: UInt64, origin: String
+    seed: UInt64, property: String, kind: String, digest: String, events: UInt64, origin: String,
+    build: String? = nil
   ) {
     self.seed = seed
     self.property = property
@@ -29,6 +32,7 @@ public struct Capsule: Hashable, Sendable {
     self.digest = digest
     self.events = events
     self.origin = origin
+    self.build = build
   }
 
   /// The key of the section.
@@ -46,18 +50,20 @@ public struct Capsule: Hashable, Sendable {
     digest = try section.required("digest").string()
     events = try section.required("events").integer()
     origin = try section.required("from").string()
+    build = try section.optional("build")?.string()
   }
 
   /// The section as a file has it; seeds are texts, because not every reader of JSON keeps 64 bits.
   fileprivate var section: JSON5Value {
-    .object(of: [
-      ("seed", JSON5Value(made: .string("0x" + String(seed, radix: 16)))),
-      ("property", JSON5Value(made: .string(property))),
-      ("kind", JSON5Value(made: .string(kind))),
-      ("digest", JSON5Value(made: .string(digest))),
-      ("events", JSON5Value(made: .integer(Int128(events)))),
-      ("from", JSON5Value(made: .string(origin))),
-    ])
+    .object(
+      of: [
+        ("seed", JSON5Value(made: .string("0x" + String(seed, radix: 16)))),
+        ("property", JSON5Value(made: .string(property))),
+        ("kind", JSON5Value(made: .string(kind))),
+        ("digest", JSON5Value(made: .string(digest))),
+        ("events", JSON5Value(made: .integer(Int128(events)))),
+        ("from", JSON5Value(made: .string(origin))),
+      ] + (build.map { [("build", JSON5Value(made: .string($0)))] } ?? []))
   }
 }
 

@@ -64,7 +64,7 @@ extension ScenarioDraft {
 
   /// Shortens the times of faults and phases: to nothing, to a tenth, to half.
   public var withShorterTimes: [Change] {
-    document.paths.filter(Self.isTime).flatMap { path -> [Change] in
+    document.paths.filter(mayBeShorter).flatMap { path -> [Change] in
       [.max, 10, 2].map { divisor in
         { draft in draft.changing(path) { $0.changingTime { $0 / divisor } } }
       }
@@ -73,7 +73,7 @@ extension ScenarioDraft {
 
   /// Rounds times down, which makes them shorter to read.
   public var withRoundTimes: [Change] {
-    document.paths.filter(Self.isTime).flatMap { path -> [Change] in
+    document.paths.filter(mayBeShorter).flatMap { path -> [Change] in
       [10_000_000, 1_000_000, 10_000, 1_000].map { unit in
         { draft in draft.changing(path) { $0.changingTime { $0 / unit * unit } } }
       }
@@ -84,9 +84,21 @@ extension ScenarioDraft {
   /// What says which scenario this is and what it has to show.
   private static let kept = ["orrery", "name", "summary", "check", Capsule.key]
 
-  /// Whether a text here can only be a time, if it reads like one.
-  private static func isTime(_ path: [String]) -> Bool {
-    path[0] == "phases" || path.starts(with: script)
+  /// Whether a text here can only be a time, if it reads like one, and one that may be cut.
+  private func mayBeShorter(_ path: [String]) -> Bool {
+    // Without its time to recover a right system fails too, and no mend could ever show.
+    if path == ["phases", "quiet"] { return !judgesRecovery }
+    return path[0] == "phases" || path.starts(with: Self.script)
+  }
+
+  /// Whether anything may be owed at the end of a run; some invariants are.
+  private var judgesRecovery: Bool {
+    guard case .array(let always) = document[["check", "always"]]?.kind,
+      case .array(let eventually) = document[["check", "eventually"]]?.kind, eventually.isEmpty
+    else { return true }
+    return always.contains {
+      if case .string(Scenario.Checks.invariantsName) = $0.kind { true } else { false }
+    }
   }
 
   private func removingFaults(_ places: Range<Int>) -> ScenarioDraft? {

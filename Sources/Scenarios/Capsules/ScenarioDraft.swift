@@ -32,6 +32,9 @@ public struct ScenarioDraft: Hashable, Sendable {
     return ScenarioDraft(others.setting(InterventionSection.key, to: list))
   }
 
+  /// All that it says about its world, one line for each value and for each fault.
+  public var settings: [String] { document.removing(["name", "summary"]).settings(below: []) }
+
   /// Drafts are equal if their texts are.
   public static func == (left: ScenarioDraft, right: ScenarioDraft) -> Bool {
     left.text == right.text
@@ -63,6 +66,16 @@ extension Scenario {
 }
 
 extension JSON5Value {
+  fileprivate func settings(below path: [String]) -> [String] {
+    if case .object = kind {
+      return children.flatMap { $0.value.settings(below: path + [$0.step]) }
+    }
+    if path == ["faults", "script"] {
+      return children.map { "fault \(JSON5Writer.line($0.value))" }
+    }
+    return ["\(path.joined(separator: "."))=\(JSON5Writer.line(self))"]
+  }
+
   /// An entry of a plan as a script says it.
   fileprivate init(scripting entry: FaultPlan.Entry) {
     let time: [(String, JSON5Value)] = [

@@ -92,7 +92,8 @@ import Testing
     let finding = try #require(records.first { $0["kind"] as? String == "finding" })
     #expect(finding["property"] as? String == "no-trap")
     #expect(finding["violation"] as? String == kind)
-    #expect((finding["replay"] as? String)?.contains("@0x") == true)
+    let replay = try #require(finding["replay"] as? String).trimmingPrefix("orrery ")
+    #expect(try workbench.orrery(replay.filter { $0 != "'" }).output.contains(kind))
   }
 
   @Test func `limits that contradict each other are refused`() throws {

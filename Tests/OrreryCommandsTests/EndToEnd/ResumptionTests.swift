@@ -1,4 +1,5 @@
 import Foundation
+import TestKit
 import Testing
 
 /// Campaigns that are killed, and gone on with from the file of their results.
@@ -14,16 +15,19 @@ import Testing
   }
 
   @Test func `a campaign that is killed again and again loses nothing`() throws {
-    let line = "fuzz \(Self.scenarios) --seed 9 --runs 60 --no-story --json -q"
+    let (kills, runs) = isAuditing ? (50, 3_000) : (4, 60)
+    let line = "fuzz \(Self.scenarios) --seed 9 --runs \(runs) --no-story --json -q"
     let whole = try workbench.orrery(line).lines.last
     var dice = SystemRandomNumberGenerator()
     var delays: [Int] = []
-    for _ in 0..<4 {
+    for _ in 0..<kills {
       let command = try workbench.start("\(line) --results found.jsonl --resume")
-      delays.append(Int.random(in: 50...700, using: &dice))
+      delays.append(Int.random(in: 0...300, using: &dice))
       usleep(UInt32(delays[delays.count - 1]) * 1_000)
       kill(command.process.processIdentifier, SIGKILL)
-      _ = try command.result()
+      let told = try command.result().output.matches(of: /F-\w{8}/).map(\.output)
+      let kept = told.isEmpty ? "" : try workbench.orrery("merge found.jsonl --plain").output
+      #expect(told.allSatisfy { kept.contains($0) }, "killed after \(delays) ms")
     }
     let last = try workbench.orrery("\(line) --results found.jsonl --resume --jobs 1")
     #expect(last.lines.last == whole, "killed after \(delays) ms")
@@ -59,6 +63,53 @@ import Testing
     try workbench.edit("Scenarios/raft/steady.json5", "count: ", "count: 1")
     let changed = try workbench.orrery("fuzz raft/steady --results a.jsonl --resume")
     #expect(changed.code == 65 && changed.errors.contains("runs are not what they were"))
+  }
+
+  @Test(arguments: ["", #"{"dige"#])
+  func `a campaign that was killed before its first line begins anew`(rest: String) throws {
+    try workbench.write(rest, to: "a.jsonl")
+    #expect(try workbench.orrery("fuzz raft/steady --runs 1 --results a.jsonl --resume").code == 0)
+    #expect(try workbench.orrery("merge a.jsonl").code == 0)
+  }
+
+  @Test
+  func `a torn file serves as a baseline, also for runs that stop early, and for more results`()
+    throws
+  {
+    let line = "fuzz raft/defects/raft-ack-before-fsync --seeds 3..3 --no-story --results a.jsonl"
+    #expect(try workbench.orrery(line).code == 1)
+    try workbench.write(workbench.read("a.jsonl") + "{\"kind", to: "a.jsonl")
+    let again = try workbench.orrery(line + " --early-stop --baseline a.jsonl --fail-on new")
+    #expect(again.code == 0 && again.errors.contains("ONGOING"))
+    #expect(try workbench.orrery("merge a.jsonl").code == 1)
+  }
+
+  @Test func `a campaign goes on to its own limit`() throws {
+    #expect(try workbench.orrery("fuzz raft/steady --runs 2 --results a.jsonl").code == 0)
+    try workbench.write(records("header", in: "a.jsonl")[0] + "\n", to: "a.jsonl")
+    let rest = try workbench.orrery("fuzz raft/steady --results a.jsonl --resume")
+    #expect(rest.output.hasPrefix("no failures in 2 runs"))
+  }
+
+  @Test func `sixteen parts in a folder report what one machine does, unless one has other runs`()
+    throws
+  {
+    let line = "fuzz \(Self.scenarios) --seed 9 --no-story --json --jobs 1"
+    for part in 1...16 {
+      #expect(try workbench.orrery("\(line) --runs 16 --shard \(part)/16 --out parts").code <= 1)
+    }
+    let whole = try workbench.orrery("\(line) --runs 16").lines.last
+    #expect(try workbench.orrery("merge parts --json").lines.last == whole)
+    _ = try workbench.orrery("\(line) --runs 17 --shard 3/16 --out parts")
+    #expect(try workbench.orrery("merge parts").code == 65)
+    try workbench.edit("Scenarios/raft/steady.json5", "count: ", "count: 1")
+    _ = try workbench.orrery("\(line) --runs 16 --shard 3/16 --out parts")
+    #expect(try workbench.orrery("merge parts").code == 65)
+  }
+
+  @Test func `a report that could not be written is refused before the first run`() throws {
+    let result = try workbench.orrery("fuzz raft/steady --runs 1 --junit Scenarios")
+    #expect(result.code == 74 && result.output.isEmpty)
   }
 
   @Test func `results that cannot be written end a campaign`() throws {

@@ -85,7 +85,8 @@ final class Workbench {
 
   /// Starts a command line.
   func start(
-    _ line: String, input: String = "", by program: URL = program
+    _ line: String, input: String = "", by program: URL = program,
+    environment: [String: String] = [:]
   ) throws -> RunningCommand {
     commands += 1
     let names = ["in", "out", "err"].map { "command-\(commands).\($0)" }
@@ -94,6 +95,7 @@ final class Workbench {
     let process = Process()
     process.executableURL = program
     process.arguments = line.split(separator: " ").map(String.init)
+    process.environment = ProcessInfo.processInfo.environment.merging(environment) { $1 }
     process.currentDirectoryURL = folder
     process.standardInput = try FileHandle(forReadingFrom: folder.appending(path: names[0]))
     process.standardOutput = try FileHandle(forWritingTo: folder.appending(path: names[1]))

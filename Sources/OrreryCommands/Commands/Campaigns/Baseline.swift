@@ -18,10 +18,9 @@ struct Baseline {
   init?(_ context: CommandContext) throws(CommandFailure) {
     guard let path = context.arguments[.baseline] else { return nil }
     self.path = path
-    let text = String(decoding: try ScenarioFile.read(path), as: UTF8.self)
     var signatures: [String] = []
-    for (number, line) in text.split(separator: "\n").enumerated() {
-      guard let record = StableJSON.read(String(line), as: Record.self) else {
+    for (number, line) in try ResultsFile.lines(at: path).enumerated() {
+      guard let record = StableJSON.read(line, as: Record.self) else {
         throw CommandFailure(
           badInput: "\(path):\(number + 1):1: error: this is no record of a campaign\n"
             + "  a baseline is a file that --results wrote\n")
@@ -48,6 +47,8 @@ struct Baseline {
     for (signature, state) in states {
       if context.options.wantsJSON {
         context.print(StableJSON.line(BaselineRecord(signature: signature, state: state)))
+      } else if context.options.wantsPlain {
+        context.print("\(signature)\t\(state)")
       } else {
         context.print(
           "\(signature)  \(state == "not-seen" ? "not seen again" : state) since \(path)")

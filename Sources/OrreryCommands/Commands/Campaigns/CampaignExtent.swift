@@ -6,12 +6,9 @@ import Foundation
 struct CampaignExtent {
   let seeds: CampaignSeeds
   let part: CampaignPart
-  /// How many runs it has at the most, counted over all of its parts.
-  let runLimit: UInt64?
+  let limits: CampaignLimits
   let deadline: Date?
   private let mostFailures: Int
-  /// For how many seconds nothing new may be seen.
-  private let patience: TimeInterval?
   /// How many behaviours are known, and since when.
   private var known: (count: Int, since: Date)
 
@@ -21,18 +18,17 @@ struct CampaignExtent {
   ) throws(CommandFailure) {
     try Self.refuseContradictions(arguments)
     part = arguments[.part] ?? earlier?.header.part ?? .all
-    deadline = arguments[.budget].map { began.addingTimeInterval(TimeInterval($0.count) / 1e9) }
-    patience = arguments[.untilQuiet].map { TimeInterval($0.count) / 1e9 }
+    limits = CampaignLimits(arguments, otherwise: earlier?.limits)
+    deadline = limits.seconds.map(began.addingTimeInterval)
     mostFailures = arguments[.maxFailures] ?? .max
     known = (0, began)
     seeds =
       Self.seeds(arguments) ?? earlier.flatMap { CampaignSeeds(option: $0.header.seeds) }
       // The only place where a campaign draws on anything but its inputs, and it says what it drew.
       ?? .drawn(from: UInt64.random(in: 0 ... .max))
-    let isLimited = deadline != nil || patience != nil || arguments[.seeds] != nil
-    // Without a limit a campaign has a thousand runs.
-    runLimit = arguments[.runs].map(UInt64.init) ?? (isLimited ? nil : 1_000)
   }
+
+  var runLimit: UInt64? { limits.runs.map(UInt64.init) }
 
   private static func seeds(_ arguments: ParsedArguments) -> CampaignSeeds? {
     if let range = arguments[.seeds] { return .range(range) }
@@ -51,7 +47,9 @@ struct CampaignExtent {
     if Interrupt.isRequested { return "interrupted" }
     if let deadline, now >= deadline { return "its time is over" }
     if result.groups.count >= mostFailures { return "enough distinct failures" }
-    guard let patience, now.timeIntervalSince(known.since) >= patience else { return nil }
+    guard let patience = limits.quiet_seconds, now.timeIntervalSince(known.since) >= patience else {
+      return nil
+    }
     return "nothing new for \(Int(patience)) s"
   }
 
@@ -70,8 +68,11 @@ struct CampaignExtent {
     if arguments[.part] != nil, given.isEmpty {
       complaint = "--part needs the --seed that all parts have in common"
     }
-    if arguments.has(.resume), arguments[.results] == nil {
+    if arguments.has(.resume), ResultsFile.path(by: arguments) == nil {
       complaint = "--resume needs --results FILE"
+    }
+    if arguments[.results] != nil, arguments[.out] != nil {
+      complaint = "--results and --out exclude each other"
     }
     if let complaint { throw CommandFailure("\(Program.name) fuzz: \(complaint)\n", .usage) }
   }

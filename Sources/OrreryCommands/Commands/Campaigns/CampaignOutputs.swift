@@ -10,22 +10,25 @@ struct CampaignOutputs {
     self.context = context
   }
 
+  /// Refuses places where no report could be written, before the runs are made.
+  func prepare() throws(CommandFailure) {
+    for option in [OptionName.junit, .sarif, .page] {
+      if let path = context.arguments[option] { try OutputFile.prepare(path) }
+    }
+  }
+
   /// Writes the reports that were asked for, and those that the surroundings can show.
   func write(
-    _ result: CampaignResult, of header: CampaignHeader, capsules: [CapsuleReplay.Result] = []
+    _ result: CampaignResult, of header: CampaignHeader, besides checks: [SideCheck] = []
   ) throws(CommandFailure) {
     var findings = KeptFindings()
     findings.add(result, of: header)
     if let path = context.arguments[.junit] {
-      let capsules = capsules.map { capsule in
-        JUnitReport.Capsule(
-          path: capsule.path, failure: capsule.state == .fixed ? nil : capsule.detail)
-      }
-      let report = JUnitReport(result, capsules: capsules, replay: header.replay)
+      let report = JUnitReport(result, besides: checks, replay: header.replay)
       try OutputFile.write(report.text, to: path)
     }
     if let path = context.arguments[.sarif] {
-      let report = SarifReport(result, replay: header.replay, file: header.file)
+      let report = SarifReport(result, besides: checks, replay: header.replay, file: header.file)
       try OutputFile.write(StableJSON.line(report) + "\n", to: path)
     }
     if let path = context.arguments[.page] {
@@ -35,7 +38,7 @@ struct CampaignOutputs {
     }
     let surroundings = ProcessInfo.processInfo.environment
     guard surroundings["GITHUB_ACTIONS"] == "true" else { return }
-    let report = GitHubReport(result, replay: header.replay, file: header.file)
+    let report = GitHubReport(result, besides: checks, replay: header.replay, file: header.file)
     for annotation in report.annotations { StandardError.write(annotation + "\n") }
     if let path = surroundings["GITHUB_STEP_SUMMARY"] {
       // Other steps may have written there before.

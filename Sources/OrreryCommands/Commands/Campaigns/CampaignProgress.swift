@@ -41,7 +41,7 @@ struct CampaignProgress {
   }
 
   /// Tells of a finding as soon as it is made.
-  mutating func announce(_ group: CampaignResult.Group, replay: String) {
+  mutating func announce(_ group: CampaignResult.Group, replay: String, isNew: Bool) {
     if context.options.wantsJSON {
       context.print(StableJSON.line(CampaignReport.FindingRecord(group, replay: replay)))
     }
@@ -49,7 +49,8 @@ struct CampaignProgress {
     let example = group.example
     write(line.clear())
     let run = RunReference(scenario: group.scenario, seed: group.example.seed)
-    write("\(clock(Date())) NEW  \(example.signature) \(example.property)  \(run)\n")
+    let state = isNew ? "NEW" : "ONGOING"
+    write("\(clock(Date())) \(state)  \(example.signature) \(example.property)  \(run)\n")
   }
 
   /// Takes the status line away and says why the campaign ended.

@@ -1,3 +1,5 @@
+import Text
+import Determinism
 import Exploration
 import Reporting
 import Scenarios
@@ -16,17 +18,28 @@ struct CampaignHeader: Codable {
   let seeds: String
   let jobs: Int
   let part: CampaignPart
+  /// The fingerprints of the texts of its scenarios.
+  let digests: [String]
+  let limits: CampaignLimits
+  /// The options that limit the time and the memory of a run, where any were given.
+  let run_limits: [String]
 
-  init(_ files: [ScenarioFile], seeds: CampaignSeeds, jobs: Int, part: CampaignPart) {
+  init(_ files: [ScenarioFile], extent: CampaignExtent, jobs: Int, arguments: ParsedArguments) {
     scenarios = files.map(\.scenario.name)
     references = files.map(\.reference)
     self.files = files.map(\.path)
-    self.seeds = seeds.option
+    seeds = extent.seeds.option
     self.jobs = jobs
-    self.part = part
+    part = extent.part
+    digests = files.map(\.digest.description)
+    limits = extent.limits
+    run_limits = [
+      arguments[.runTimeout].map { "--run-timeout \(DurationText.format($0))" },
+      arguments[.runMemory].map { "--run-memory \(max(1, $0 >> 20))MiB" },
+    ].compactMap(\.self)
   }
 
-  /// Whether another one consists of the same runs, whoever makes them with however many jobs.
+  /// Whether another one consists of the same runs, on whatever machine and with however many jobs.
   func isOfSameCampaign(as other: CampaignHeader) -> Bool {
     references == other.references && seeds == other.seeds && part.count == other.part.count
   }
@@ -41,7 +54,11 @@ struct CampaignHeader: Codable {
   /// The command that repeats it.
   func replay(_ group: CampaignResult.Group) -> String {
     let run = example(of: group)
-    return CommandText.replay(run.scenario, run.seed)
+    guard group.example.isExhaustion, !run_limits.isEmpty else {
+      return CommandText.replay(run.scenario, run.seed)
+    }
+    // A run that was ended for its time or memory does not fail without the same limits.
+    return command(of: [run.scenario], seeds: CampaignSeeds.range(run.seed...run.seed).option)
   }
 
   /// The file of the scenario in which something was found.
@@ -50,9 +67,11 @@ struct CampaignHeader: Codable {
   }
 
   /// The command that makes the campaign, but for its limits.
-  var command: String {
-    let words = references.map { $0.contains("?") ? "'\($0)'" : $0 }.joined(separator: " ")
-    return "\(Program.name) fuzz \(words) \(seeds)"
+  var command: String { command(of: references, seeds: seeds) }
+
+  private func command(of references: [String], seeds: String) -> String {
+    let words = references.map { $0.contains("?") ? "'\($0)'" : $0 }
+    return ([Program.name, "fuzz"] + words + [seeds] + run_limits).joined(separator: " ")
   }
 
   /// The command that goes on with the campaign where a file of its results ends.
@@ -62,11 +81,12 @@ struct CampaignHeader: Codable {
   }
 }
 
-/// How a campaign stood when this was written, for `merge` and for whoever goes on with it.
+/// How a campaign stood when this was written, for `merge` and for `--resume`.
 struct CampaignRecord: Codable {
   var kind = "campaign"
   /// Whether it came to its end.
   let is_over: Bool
+  let limits: CampaignLimits
   let standing: CampaignStanding
 }
 

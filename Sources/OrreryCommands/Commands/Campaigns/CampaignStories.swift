@@ -28,26 +28,25 @@ struct CampaignStories {
     let signature: String
     let seed: String
     let shapes: [FindingShapes.Shape]
-    let story: Story
+    let story: Story?
   }
 
-  /// Tells them, unless someone is in a hurry.
+  /// Makes findings small and tells their stories, as far as either is wanted.
   func tell() throws(CommandFailure) {
     let telling = StoryTelling(context)
-    guard telling.isWanted, !context.options.wantsPlain else { return }
     let isInFull = result.groups.count <= Self.mostInFull
-    for group in result.groups.prefix(Self.most) where !Interrupt.isRequested {
-      // A run that died with its process left nothing to tell.
-      guard group.example.property != "no-trap",
-        let whole = files.first(where: { $0.scenario.name == group.scenario })
-      else { continue }
-      let shapes = isInFull ? try shapes(of: group, in: whole) : []
+    for (place, group) in result.groups.enumerated() where !Interrupt.isRequested {
+      guard let whole = files.first(where: { $0.scenario.name == group.scenario }) else { continue }
+      let shapes = try shapes(of: group, in: whole)
+      if context.options.wantsPlain { continue }
       let small = try shapes.first.map { (shape) throws(CommandFailure) in
         try context.product.scenario(shape.capsule)
       }
       let seed = small?.scenario.capsule?.seed ?? group.example.seed
-      guard let story = try telling.story(of: seed, in: small ?? whole, isTested: isInFull)
-      else { continue }
+      // A run that died with its process left nothing to tell.
+      let isTold = telling.isWanted && place < Self.most && group.example.property != "no-trap"
+      let story = isTold ? try telling.story(of: seed, in: small ?? whole, isTested: isInFull) : nil
+      guard story != nil || !shapes.isEmpty else { continue }
       if context.options.wantsJSON {
         context.print(
           StableJSON.line(
@@ -57,7 +56,7 @@ struct CampaignStories {
       } else {
         context.print("\n\(heading(group))")
         show(shapes)
-        telling.show(story, seed: seed, hasDiagram: isInFull)
+        if let story { telling.show(story, seed: seed, hasDiagram: isInFull) }
       }
     }
   }
@@ -66,7 +65,8 @@ struct CampaignStories {
   private func shapes(
     of group: CampaignResult.Group, in file: ScenarioFile
   ) throws(CommandFailure) -> [FindingShapes.Shape] {
-    guard let patience = context.arguments[.shrink] else { return [] }
+    // Every attempt at a run without end would take longer than there is for all.
+    guard let patience = context.arguments[.shrink], !group.example.isExhaustion else { return [] }
     return try FindingShapes(of: group, in: file, within: patience, context).shapes
   }
 

@@ -93,11 +93,11 @@ struct CampaignText {
         "sometimes",
         "\(reached.count) of \(result.goals.count) reached"
           + (result.missedGoals.isEmpty
-            ? "" : "; NOT REACHED: \(result.missedGoals.joined(separator: ", "))"))
+            ? "" : "; NOT REACHED: \(Self.list(result.missedGoals))"))
     }
     labelled("behaviours", behaviours)
     if !result.idleFaults.isEmpty {
-      let names = result.idleFaults.joined(separator: ", ")
+      let names = Self.list(result.idleFaults)
       labelled("idle", "CONFIGURED BUT NEVER HIT: \(names)")
     }
     if result.unknown.count > 0 {
@@ -105,6 +105,10 @@ struct CampaignText {
       let runs = TextLayout.counted(unknown.count, noun: "run")
       labelled("unknown", "\(runs) could not be judged: \(unknown.reason)")
     }
+  }
+
+  private static func list(_ names: [String]) -> String {
+    TextLayout.first(12, of: names).joined(separator: ", ")
   }
 
   /// How much was seen, and whether it is worth while to go on.
@@ -128,7 +132,7 @@ struct CampaignText {
 
   /// Suggests a command to go on with.
   func writeNextStep() {
-    guard let first = result.groups.first else { return }
+    guard let first = result.groups.first(where: { !$0.example.isExhaustion }) else { return }
     context.hint("\nTo see the events that led there:\n  \(replay(first)) --log | less")
   }
 

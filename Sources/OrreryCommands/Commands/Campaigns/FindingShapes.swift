@@ -36,7 +36,7 @@ struct FindingShapes {
     self.group = group
     self.file = file
     self.context = context
-    deadline = Date(timeIntervalSinceNow: TimeInterval(patience.count) / 1e9)
+    deadline = Date(timeIntervalSinceNow: patience.timeInterval)
     try look(at: group.example.seed)
     var seeds = [group.example.seed]
     while attempts < Self.most, let seed = unexplained(besides: seeds), !isOver {
@@ -62,7 +62,10 @@ struct FindingShapes {
     let path = ".orrery/failures/\(group.example.signature)\(number)\(CapsuleFile.suffix)"
     try OutputFile.write(CapsuleForm.capsule.text(of: result), to: path)
     let needs = try context.product.scenario(path).experiment.owedEvidence
-    guard !shapes.contains(where: { $0.needs == needs }) else { return }
+    guard !shapes.contains(where: { $0.needs == needs }) else {
+      try? FileManager.default.removeItem(atPath: path)
+      return
+    }
     shapes.append(Shape(needs: needs, capsule: path))
   }
 }

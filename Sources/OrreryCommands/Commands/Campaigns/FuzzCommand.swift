@@ -20,9 +20,10 @@ struct FuzzCommand {
     let earlier = try earlierCampaign()
     var extent = try CampaignExtent(context.arguments, since: began, goingOnWith: earlier)
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
-    let header = CampaignHeader(files, seeds: extent.seeds, jobs: jobs, part: extent.part)
+    let header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
     let baseline = try Baseline(context)
     let results = try openResults(header, of: files, goingOnWith: earlier)
+    try CampaignOutputs(context).prepare()
     announce(header)
     if context.arguments.has(.canary), try isBlind(files, seeds: extent.seeds) {
       return .inconclusive
@@ -33,22 +34,24 @@ struct FuzzCommand {
       earlier?.record?.standing
       ?? CampaignStanding(of: files.map(\.experiment), part: extent.part)
     try runCampaign(
-      header, of: files, within: &extent, from: &standing, into: results, sampling: &sample)
-    results?.append(CampaignRecord(is_over: !Interrupt.isRequested, standing: standing))
+      header, of: files, within: &extent, from: &standing, into: results, since: baseline,
+      sampling: &sample)
+    results?.save(standing, isOver: !Interrupt.isRequested)
     let result = standing.result
     try write(result, of: files, header: header)
     baseline?.show(result, context)
-    try CampaignOutputs(context).write(result, of: header, capsules: kept)
-    let mismatch = try differs(sample, files: files)
+    let mismatch = try differs(sample, files: files).map { [tell($0, files)] } ?? []
+    try CampaignOutputs(context).write(result, of: header, besides: kept.map(\.check) + mismatch)
+    let regressions = FindingsPolicy(context) == .none ? [] : kept.map(\.state.code)
     return .worst(
-      [code(of: result, since: baseline)] + kept.map(\.state.code)
-        + (mismatch.map { [tell($0, files)] } ?? []))
+      [code(of: result, in: extent.part, since: baseline)] + regressions
+        + mismatch.map { _ in .nondeterminism })
   }
 
   /// The campaign that is to be gone on with, if there is one.
   private func earlierCampaign() throws(CommandFailure) -> RecordedCampaign? {
-    guard context.arguments.has(.resume), let path = context.arguments[.results],
-      ScenarioFile.isFile(path)
+    guard context.arguments.has(.resume), let path = ResultsFile.path(by: context.arguments),
+      ScenarioFile.isFile(path), try !ResultsFile.lines(at: path).isEmpty
     else { return nil }
     return try RecordedCampaign(path)
   }
@@ -56,13 +59,10 @@ struct FuzzCommand {
   private func openResults(
     _ header: CampaignHeader, of files: [ScenarioFile], goingOnWith earlier: RecordedCampaign?
   ) throws(CommandFailure) -> ResultsFile? {
-    guard let earlier else {
-      return try context.arguments[.results].map { path throws(CommandFailure) in
-        try ResultsFile(path, begin: header)
-      }
-    }
-    try earlier.require(header, of: files)
-    return try ResultsFile(goingOnWith: earlier)
+    guard let path = ResultsFile.path(by: context.arguments) else { return nil }
+    try earlier?.require(header, of: files)
+    if context.arguments[.out] != nil { try OutputFile.prepare(path) }
+    return try ResultsFile(path, of: header, goesOn: earlier != nil)
   }
 
   /// How many turns each scenario has in a round: one that varies has many configurations to search.
@@ -75,7 +75,7 @@ struct FuzzCommand {
 
   private func runCampaign(
     _ header: CampaignHeader, of files: [ScenarioFile], within extent: inout CampaignExtent,
-    from standing: inout CampaignStanding, into results: ResultsFile?,
+    from standing: inout CampaignStanding, into results: ResultsFile?, since baseline: Baseline?,
     sampling sample: inout DeterminismSample
   ) throws(CommandFailure) {
     var progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)
@@ -97,8 +97,9 @@ struct FuzzCommand {
       receive: { outcome, run in
         sample.add(outcome, run)
         guard let group = standing.add(outcome, of: run) else { return }
-        progress.announce(group, replay: header.replay(group))
-        results?.append(CampaignReport.FindingRecord(group, replay: header.replay(group)))
+        let replay = header.replay(group)
+        results?.save(CampaignReport.FindingRecord(group, replay: replay), in: standing)
+        progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)
       })
     progress.end(because: reason ?? "all of its runs are made")
   }
@@ -121,6 +122,9 @@ struct FuzzCommand {
     let stopsEarly = context.arguments.has(.earlyStop)
     let isAll = context.arguments.has(.all)
     let words = isAll ? context.product.scenarioNames : context.arguments.words
+    if isAll, words.isEmpty {
+      throw CommandFailure(badInput: "\(Program.name) fuzz: \(context.product.whereabouts)\n")
+    }
     guard !words.isEmpty, !isAll || context.arguments.words.isEmpty else {
       throw CommandFailure(
         "\(Program.name) fuzz: name some scenarios, or ask for --all\n", .usage)
@@ -163,11 +167,15 @@ struct FuzzCommand {
     StandardError.write("canary: \(result.defect) was found after \(runs) (\(property))\n")
   }
 
-  private func code(of result: CampaignResult, since baseline: Baseline?) -> ExitCode {
+  private func code(of result: CampaignResult, in part: CampaignPart, since baseline: Baseline?)
+    -> ExitCode
+  {
     var codes: [ExitCode] = []
     if let interrupted = Interrupt.exitCode { codes.append(interrupted) }
     if FindingsPolicy(context).isBroken(by: result, since: baseline) { codes.append(.violation) }
-    if codes.isEmpty, result.groups.isEmpty, result.isInconclusive { codes.append(.inconclusive) }
+    // What one part has not reached, another may have: that is for `merge` to say.
+    let isInconclusive = part == .all ? result.isInconclusive : result.unknown.count > 0
+    if codes.isEmpty, result.groups.isEmpty, isInconclusive { codes.append(.inconclusive) }
     return .worst(codes)
   }
 
@@ -187,7 +195,7 @@ struct FuzzCommand {
     return try sample.firstMismatch(with: &worker, isEnough: { Interrupt.isRequested })
   }
 
-  private func tell(_ run: CampaignRun, _ files: [ScenarioFile]) -> ExitCode {
+  private func tell(_ run: CampaignRun, _ files: [ScenarioFile]) -> SideCheck {
     let file = files[run.scenario]
     let replay = CommandText.replay(file.reference, run.seed)
     if context.options.wantsJSON {
@@ -198,7 +206,8 @@ struct FuzzCommand {
     StandardError.write(
       "NONDETERMINISM  \(file.scenario.name) differed when it was run again in another process\n"
         + "  look:  \(replay)\n")
-    return .nondeterminism
+    return SideCheck(
+      "determinism", of: file.path, failure: "a run differed in another process", replay: replay)
   }
 
   private func announce(_ header: CampaignHeader) {

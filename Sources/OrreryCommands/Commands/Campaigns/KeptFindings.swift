@@ -15,6 +15,9 @@ struct KeptFindings {
     runs = (try? JSONDecoder().decode([String: String].self, from: data)) ?? [:]
   }
 
+  /// Every signature with its run, in alphabetical order.
+  var all: [(key: String, value: String)] { runs.sorted(by: <) }
+
   /// Adds what a campaign found; a folder in which nothing can be written keeps nothing.
   mutating func add(_ result: CampaignResult, of header: CampaignHeader) {
     guard !result.groups.isEmpty else { return }

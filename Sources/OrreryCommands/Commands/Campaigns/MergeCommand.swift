@@ -9,7 +9,9 @@ struct MergeCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     var parts: [RecordedCampaign] = []
-    for path in context.arguments.words { parts.append(try RecordedCampaign(path)) }
+    for path in context.arguments.words.flatMap(ResultsFile.paths) {
+      parts.append(try RecordedCampaign(path))
+    }
     try requireOneCampaign(parts)
     guard let result = Self.merged(parts) else {
       throw CommandFailure(
@@ -37,11 +39,13 @@ struct MergeCommand {
   /// Refuses parts of different campaigns, and one part given twice.
   private func requireOneCampaign(_ parts: [RecordedCampaign]) throws(CommandFailure) {
     for (place, part) in parts.enumerated() {
-      guard part.header.isOfSameCampaign(as: parts[0].header) else {
+      guard part.header.isOfSameCampaign(as: parts[0].header),
+        part.header.digests == parts[0].header.digests, part.limits.runs == parts[0].limits.runs
+      else {
         throw CommandFailure(
           badInput:
             "\(part.path):1:1: error: this is a part of another campaign than \(parts[0].path)\n"
-            + "  scenarios, seeds and the number of parts must be the same\n")
+            + "  scenarios, their texts, seeds, --runs and the number of parts must be the same\n")
       }
       if let twin = parts[..<place].first(where: { $0.header.part == part.header.part }) {
         throw CommandFailure(

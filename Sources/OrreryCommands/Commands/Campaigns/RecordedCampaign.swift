@@ -11,15 +11,10 @@ struct RecordedCampaign {
   let header: CampaignHeader
   /// How it stood in the end; nil if it was killed at once.
   let record: CampaignRecord?
-  /// How many bytes of the file are whole lines.
-  let length: Int
 
   init(_ path: String) throws(CommandFailure) {
     self.path = path
-    let bytes = try ScenarioFile.read(path)
-    length = bytes.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
-    let lines = String(decoding: bytes[..<length], as: UTF8.self)
-      .split(separator: "\n").map(String.init)
+    let lines = try ResultsFile.lines(at: path)
     guard let start = lines.lastIndex(where: Self.isHeader),
       let header = StableJSON.read(lines[start], as: CampaignHeader.self)
     else {
@@ -34,6 +29,9 @@ struct RecordedCampaign {
   }
 
   private static func isHeader(_ line: String) -> Bool { line.contains(#""kind":"header""#) }
+
+  /// The limits that it was given last.
+  var limits: CampaignLimits { record?.limits ?? header.limits }
 
   /// Whether it came to its end.
   var isOver: Bool { record?.is_over ?? false }

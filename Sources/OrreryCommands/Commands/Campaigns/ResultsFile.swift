@@ -8,23 +8,55 @@ import Reporting
 /// Whatever ends the process, `kill -9` included, every finding before that is in the file, and what was
 /// not written yet is made again by a campaign that goes on with it.
 final class ResultsFile {
+  private static let suffix = ".jsonl"
+  /// How a header begins, whose keys are sorted.
+  private static let beginning = #"{"digests":"#
+
   private let path: String
   private let descriptor: OwnedDescriptor
+  private let limits: CampaignLimits
   private let began = Date()
   private var lastSaved = Date()
 
-  /// Opens the file and begins a campaign behind what is in it.
-  init(_ path: String, begin header: CampaignHeader) throws(CommandFailure) {
+  /// Opens the file to begin a campaign behind what is in it, or to go on with the one at its end.
+  init(_ path: String, of header: CampaignHeader, goesOn: Bool) throws(CommandFailure) {
     self.path = path
+    limits = header.limits
     descriptor = try Self.open(path)
-    append(header)
+    if lseek(descriptor.number, 0, SEEK_END) > 0 { try dropTornLine() }
+    if !goesOn { append(header) }
   }
 
-  /// Opens the file to go on with the campaign at its end.
-  init(goingOnWith campaign: RecordedCampaign) throws(CommandFailure) {
-    path = campaign.path
-    descriptor = try Self.open(path)
-    ftruncate(descriptor.number, campaign.length)
+  /// The file that the command line names, by itself or as that of a part in a folder.
+  static func path(by arguments: ParsedArguments) -> String? {
+    arguments[.results]
+      ?? arguments[.out].map { "\($0)/part-\((arguments[.part] ?? .all).number)\(suffix)" }
+  }
+
+  /// The files that a path means: itself, or those of all parts in a folder.
+  static func paths(at path: String) -> [String] {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+    let parts = names.filter { $0.hasSuffix(suffix) }.sorted().map { "\(path)/\($0)" }
+    return parts.isEmpty ? [path] : parts
+  }
+
+  /// The lines of such a file; half a record at its end, as a killed process leaves it, is none.
+  static func lines(at path: String) throws(CommandFailure) -> [String] {
+    let bytes = try ScenarioFile.read(path)
+    return String(decoding: bytes[..<wholeLength(of: bytes)], as: UTF8.self)
+      .components(separatedBy: "\n").filter { !$0.isEmpty }
+  }
+
+  private static func wholeLength(of bytes: [UInt8]) -> Int {
+    let length = bytes.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+    return bytes[length...].first == UInt8(ascii: "{") ? length : bytes.count
+  }
+
+  /// Cuts half a record off the end, unless the file is not one of results: that loses nothing.
+  private func dropTornLine() throws(CommandFailure) {
+    let bytes = try ScenarioFile.read(path)
+    guard zip(bytes, Self.beginning.utf8).allSatisfy(==) else { return }
+    ftruncate(descriptor.number, Self.wholeLength(of: bytes))
   }
 
   private static func open(_ path: String) throws(CommandFailure) -> OwnedDescriptor {
@@ -36,9 +68,11 @@ final class ResultsFile {
     return OwnedDescriptor(number)
   }
 
-  /// Appends a record as a line of JSON, and sees it to the operating system.
-  func append(_ record: some Encodable) {
-    switch RawOutput.write(StableJSON.line(record) + "\n", to: descriptor.number) {
+  /// Appends records as lines of JSON, and sees them to the operating system together.
+  private func append(_ records: any Encodable...) {
+    switch RawOutput.write(
+      records.map { StableJSON.line($0) + "\n" }.joined(), to: descriptor.number)
+    {
     case .complete: return
     case .closed: StandardError.write("\(Program.name): nobody reads \(path) any more\n")
     case .failed(let code):
@@ -54,6 +88,15 @@ final class ResultsFile {
     let interval = max(0.1, now.timeIntervalSince(began) / 100)
     guard now.timeIntervalSince(lastSaved) >= interval else { return }
     lastSaved = now
-    append(CampaignRecord(is_over: false, standing: standing))
+    save(standing, isOver: false)
+  }
+
+  func save(_ standing: CampaignStanding, isOver: Bool) {
+    append(CampaignRecord(is_over: isOver, limits: limits, standing: standing))
+  }
+
+  /// Writes down a finding, and the standing that has it: `merge` goes by that.
+  func save(_ finding: CampaignReport.FindingRecord, in standing: CampaignStanding) {
+    append(finding, CampaignRecord(is_over: false, limits: limits, standing: standing))
   }
 }

@@ -7,8 +7,11 @@ enum CapsuleFile {
 
   /// Where the capsule of a run is kept.
   static func path(of run: RunReference) -> String {
-    let name = String(run.description.map { $0.isLetter || $0.isNumber ? $0 : "-" })
-    return "\(GoldenFile.folder)/\(name)\(suffix)"
+    "\(GoldenFile.folder)/\(name(of: run))"
+  }
+
+  static func name(of run: RunReference) -> String {
+    String(run.description.map { $0.isLetter || $0.isNumber ? $0 : "-" }) + suffix
   }
 
   /// The capsules that a path means: itself, or all in a folder in alphabetical order.
@@ -24,13 +27,13 @@ enum CapsuleFile {
 
   /// The capsules that are kept of some scenarios: what broke once, to be run first.
   ///
-  /// One that cannot be understood any more belongs to none; replaying it says why.
+  /// Settings do not count. One that cannot be understood any more may belong to any, so it is among them.
   static func kept(of scenarios: [String], in product: Product) -> [String] {
-    ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
-      guard let file = try? product.scenario(path), file.scenario.capsule != nil else {
-        return false
-      }
-      return scenarios.contains(file.scenario.name)
+    guard ScenarioFile.isFolder(GoldenFile.folder) else { return [] }
+    let names = scenarios.map { $0.prefix { $0 != "?" } }
+    return ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
+      guard let scenario = try? product.scenario(path).scenario else { return true }
+      return scenario.capsule != nil && names.contains(scenario.name.prefix { $0 != "?" })
     }
   }
 }

@@ -40,7 +40,7 @@ struct CapsuleMaker {
       throw CommandFailure(
         "\(Program.name): written down, \(run) does not fail any more\n", .internalError)
     }
-    try search(&shrinker)
+    try search(&shrinker, in: file)
     let fresh = try WorkerTeam(of: 1, in: ProcessWorkers([file], interruption: .ignored))
     guard try shrinker.isRepeated(by: fresh) else {
       throw CommandFailure(
@@ -50,7 +50,7 @@ struct CapsuleMaker {
     let capsule = Capsule(
       seed: shrinker.state.best.seed, property: finding.property, kind: finding.kind,
       digest: shrinker.outcome.digest.description, events: shrinker.outcome.events,
-      origin: run.description)
+      origin: run.description, build: Program.fingerprint)
     return Result(
       draft: shrinker.state.best.draft, capsule: capsule, finding: finding,
       events: (whole.events, shrinker.outcome.events), attempts: shrinker.state.attempts,
@@ -58,10 +58,12 @@ struct CapsuleMaker {
   }
 
   /// Searches until nothing more can go, time is up or somebody asks for an end; what was found stays.
-  private func search(_ shrinker: inout ScenarioShrinker) throws(CommandFailure) {
+  private func search(_ shrinker: inout ScenarioShrinker, in file: ScenarioFile)
+    throws(CommandFailure)
+  {
     var line = ProgressLine(on: context.diagnostics)
     let began = Date()
-    try shrinker.run { state, outcome in
+    try shrinker.run(in: file) { state, outcome in
       if !context.options.isQuiet {
         let status =
           "\(TextLayout.counted(outcome.events, noun: "event")) left after "

@@ -39,6 +39,13 @@ struct CapsuleReplay {
     let detail: String
     /// The scenario, and the run that still fails.
     var failure: (file: ScenarioFile, outcome: Outcome)?
+
+    /// The same for reports of a campaign.
+    var check: SideCheck {
+      SideCheck(
+        "capsules", of: path, failure: state == .fixed ? nil : "\(state.rawValue): \(detail)",
+        replay: "\(Program.name) replay \(path)")
+    }
   }
 
   func run(_ paths: [String]) throws(CommandFailure) -> ExitCode {
@@ -71,7 +78,7 @@ struct CapsuleReplay {
     if !results.isEmpty, !context.options.isQuiet {
       let failures = results.count { $0.state != .fixed }
       StandardError.write(
-        "\(TextLayout.counted(results.count, noun: "capsule")) replayed first, \(failures) still fail\n"
+        "\(TextLayout.counted(results.count, noun: "capsule")) replayed first, \(failures) not fixed\n"
       )
     }
     return results
@@ -83,7 +90,7 @@ struct CapsuleReplay {
     do throws(CommandFailure) {
       file = try context.product.scenario(path)
     } catch {
-      guard ScenarioFile.isFile(path) else { throw error }
+      guard ScenarioFile.isFile(path), path.hasSuffix(CapsuleFile.suffix) else { throw error }
       return Result(path: path, state: .stale, detail: error.text)
     }
     guard let capsule = file.scenario.capsule else {
@@ -104,7 +111,7 @@ struct CapsuleReplay {
       return result(
         finding, own,
         "\(finding.property): \(finding.kind)"
-          + (isExact ? "" : ", in another run than recorded"))
+          + (isExact ? "" : ", in another run than recorded\(Self.maker(of: capsule))"))
     }
     if let other = try failingNeighbour(of: capsule.seed, in: file, team: &team),
       let finding = other.finding
@@ -117,6 +124,11 @@ struct CapsuleReplay {
     return Result(
       path: path, state: .fixed,
       detail: "\(capsule.property) holds, with \(Self.neighbours) other seeds as well")
+  }
+
+  private static func maker(of capsule: Capsule) -> String {
+    capsule.build.map { $0 == Program.fingerprint ? " by this very build" : " by build \($0)" }
+      ?? ""
   }
 
   /// The first run of a scenario that fails with a seed drawn from `seed`, if any of them does.
@@ -143,7 +155,12 @@ struct CapsuleReplay {
       let style: Style = result.state == .fixed ? .ok : result.state == .stale ? .caution : .failure
       let state = context.palette.apply(style, to: TextLayout.padded(result.state.rawValue, to: 15))
       context.print("\(state)  \(result.path)")
-      for part in TextLayout.wrap(result.detail, width: 74) { context.print("      " + part) }
+      // A complaint about a file has lines of its own, one of which points at the place.
+      let lines =
+        result.state == .stale
+        ? result.detail.split(separator: "\n").map(String.init)
+        : TextLayout.wrap(result.detail, width: 74)
+      for part in lines { context.print("      " + part) }
     }
   }
 }

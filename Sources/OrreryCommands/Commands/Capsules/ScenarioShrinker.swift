@@ -41,9 +41,12 @@ struct ScenarioShrinker {
   }
 
   /// Leaves out and makes smaller what can be, until nothing more can or it is enough.
-  mutating func run(isEnough: (State, Outcome) -> Bool) throws(CommandFailure) {
+  mutating func run(in file: ScenarioFile, isEnough: (State, Outcome) -> Bool)
+    throws(CommandFailure)
+  {
     let (property, finding) = (finding.property, finding)
     var (outcome, team) = (outcome, team)
+    let isPromised = file.promises(property, in: state.best.draft.text)
     var fewest = outcome.events
     defer { (self.outcome, self.team) = (outcome, team) }
     let changes: [(ScenarioDraft) -> [Shrinking<ScenarioDraft>.Change]] = [
@@ -56,8 +59,10 @@ struct ScenarioShrinker {
       successes: { (witnesses) throws(CommandFailure) in
         // What is left out must not make the run longer, but for a few events by chance.
         let outcomes = try Self.outcomes(of: witnesses, within: fewest + fewest / 50, &team)
-        let successes = outcomes.map { next in
+        let successes = zip(witnesses, outcomes).map { witness, next in
           guard let next, Self.isAlike(next, finding) else { return false }
+          // With weaker options it would fail by design, bug or not.
+          if isPromised, !file.promises(property, in: witness.draft.text) { return false }
           // Another seed has to be worth it, or there would be no end.
           return next.seed == outcome.seed || next.events < fewest - fewest / 10
         }
@@ -106,8 +111,10 @@ struct ScenarioShrinker {
   private static func outcomes(
     of witnesses: [Witness], within events: UInt64, _ team: inout WorkerTeam<ProcessWorkers>
   ) throws(CommandFailure) -> [Outcome?] {
+    // A run that died with its process has no count of events, so there is none to stay within.
+    if events == 0 { return try outcomes(of: witnesses.map { ($0.draft.text, $0.seed) }, &team) }
     // One that was cut off may well show it, but takes another course when it is run to its end.
-    try outcomes(
+    return try outcomes(
       of: witnesses.map { ($0.draft.text(endingAfter: events + 1), $0.seed) }, &team
     ).map { $0.flatMap { $0.events > events ? nil : $0 } }
   }

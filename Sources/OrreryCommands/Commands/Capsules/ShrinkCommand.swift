@@ -16,15 +16,16 @@ struct ShrinkCommand {
   func run() throws(CommandFailure) -> ExitCode {
     Interrupt.install()
     let (file, run) = try context.run()
+    let form = context.arguments[.emit].flatMap(CapsuleForm.init(rawValue:)) ?? .capsule
+    if form != .capsule { try context.requirePeople(for: "--emit \(form.rawValue)") }
     let deadline = context.arguments[.budget].map {
-      began.addingTimeInterval(TimeInterval($0.count) / 1e9)
+      began.addingTimeInterval($0.timeInterval)
     }
     let maker = CapsuleMaker(context: context, deadline: deadline)
     guard let result = try maker.capsule(of: run, in: file) else {
       StandardError.write("\(Program.name) shrink: \(run) breaks nothing\n")
       return .inconclusive
     }
-    let form = context.arguments[.emit].flatMap(CapsuleForm.init(rawValue:)) ?? .capsule
     let path = context.arguments.has(.save) ? CapsuleFile.path(of: run) : nil
     if let path { try OutputFile.write(CapsuleForm.capsule.text(of: result), to: path) }
     show(result, as: form, of: run, at: path)

@@ -1,3 +1,4 @@
+import Exploration
 import Checking
 import Determinism
 import Foundation
@@ -34,7 +35,7 @@ struct CheckCommand {
       || context.arguments[.page] != nil
     let job = CheckJob(input, context.arguments, explains: explains)
     let work = WatchedWork(
-      seconds: context.arguments[.timeout].map { TimeInterval($0.count) / 1e9 }, bytes: job.memory)
+      seconds: context.arguments[.timeout].map { $0.timeInterval }, bytes: job.memory)
     var progress = CheckProgress(context)
     let ending = work.run {
       Result { () throws(CommandFailure) in try job.run() }
@@ -87,9 +88,9 @@ struct CheckCommand {
     }
     if let code = Interrupt.exitCode { return code }
     return switch report.verdict {
-    case "valid": .clean
-    case "invalid": .violation
-    default: .inconclusive
+    case .valid: .clean
+    case .invalid: .violation
+    case .unknown: .inconclusive
     }
   }
 
@@ -97,7 +98,8 @@ struct CheckCommand {
     guard !context.options.wantsJSON else { return context.print(StableJSON.line(report)) }
     guard !context.options.wantsPlain else {
       return context.print(
-        [report.file ?? "", report.model ?? report.checker, report.verdict].joined(separator: "\t"))
+        [report.file ?? "", report.model ?? report.checker, report.verdict.rawValue].joined(
+          separator: "\t"))
     }
     let hint = "--explain shows the smallest part of the history that is impossible"
     let text = CheckText(

@@ -8,6 +8,9 @@ import Text
 
 /// `orrery zoo`: a campaign for every known bug, to see what campaigns are worth.
 struct ZooCommand {
+  /// The setting that switches all known bugs off.
+  private static let mend = "?system.defects=[]"
+
   private let context: CommandContext
 
   init(context: CommandContext) {
@@ -20,25 +23,39 @@ struct ZooCommand {
     let references = try bugs()
     var searches: [ZooSearch] = []
     if context.arguments.has(.markdown) { ZooText.markdownHead.forEach { context.print($0) } }
-    let shrinkingTime = context.arguments[.shrink].map { TimeInterval($0.count) / 1e9 }
+    let shrinkingTime = context.arguments[.shrink].map { $0.timeInterval }
     for reference in references where !Interrupt.isRequested {
       let search = try ZooSearch(
         context.product.scenario(reference),
-        without: context.product.scenario(reference + "?system.defects=[]"),
+        without: context.product.scenario(reference + Self.mend),
         starts: context.arguments[.starts] ?? 3, seed: context.arguments[.seed] ?? 1,
         jobs: context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount,
-        patience: TimeInterval(patience.count) / 1e9,
+        patience: patience.timeInterval,
         shrink: { (run) throws(CommandFailure) in
           guard let shrinkingTime else { return nil }
-          let maker = CapsuleMaker(
-            context: context, deadline: Date(timeIntervalSinceNow: shrinkingTime))
-          return try maker.capsule(of: run, in: context.product.scenario(reference))?.events.after
+          return try shrink(run, within: shrinkingTime)
         })
       searches.append(search)
       ZooText(context).show(search)
     }
     ZooText(context).summarise(searches)
     return Interrupt.exitCode ?? .worst(searches.map(code))
+  }
+
+  /// Makes a run small, and replays its capsule as if the bug were mended.
+  private func shrink(
+    _ run: RunReference, within seconds: TimeInterval
+  ) throws(CommandFailure) -> ZooSearch.Shrunk? {
+    let maker = CapsuleMaker(context: context, deadline: Date(timeIntervalSinceNow: seconds))
+    guard let small = try maker.capsule(of: run, in: context.product.scenario(run.scenario))
+    else { return nil }
+    let path = ".orrery/zoo/\(CapsuleFile.name(of: run))"
+    try OutputFile.write(CapsuleForm.capsule.text(of: small), to: path)
+    let mended = try CapsuleReplay(context: context).examine(path + Self.mend)
+    if mended.state != .fixed {
+      StandardError.write("\(path) fails without its bug: \(mended.detail)\n")
+    }
+    return ZooSearch.Shrunk(events: small.events.after, isFixable: mended.state == .fixed)
   }
 
   /// The scenarios that plant a known bug, of all folders or of some.
@@ -55,7 +72,7 @@ struct ZooCommand {
   }
 
   private func code(of search: ZooSearch) -> ExitCode {
-    if search.falseAlarm != nil { return .violation }
+    if search.falseAlarm != nil || !search.isFixable { return .violation }
     return search.foundCount == search.starts.count ? .clean : .inconclusive
   }
 }

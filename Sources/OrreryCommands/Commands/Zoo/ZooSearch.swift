@@ -15,8 +15,15 @@ struct ZooSearch {
     let seconds: Double
     /// How many events the run has that shows it.
     let events: UInt64
-    /// How many events are left of it once nothing more can be left out, if that was wanted.
-    var shrunkEvents: UInt64?
+    /// What is left of it once nothing more can be left out, if that was wanted.
+    var shrunk: Shrunk?
+  }
+
+  /// A run that was made small.
+  struct Shrunk {
+    let events: UInt64
+    /// Whether its capsule says FIXED once the bug is switched off.
+    let isFixable: Bool
   }
 
   /// How many runs without the bug follow for each that it took to find it.
@@ -35,14 +42,14 @@ struct ZooSearch {
   /// Looks for the bug of a scenario, and then for anything in the scenario without it.
   init(
     _ file: ScenarioFile, without clean: ScenarioFile, starts count: Int, seed: UInt64, jobs: Int,
-    patience: TimeInterval, shrink: (RunReference) throws(CommandFailure) -> UInt64?
+    patience: TimeInterval, shrink: (RunReference) throws(CommandFailure) -> Shrunk?
   ) throws(CommandFailure) {
     scenario = file.scenario.name
     for number in 0..<UInt64(count) where !Interrupt.isRequested {
       let seeds = CampaignSeeds.drawn(from: seed &+ number)
       var start = try Self.search(file, seeds, jobs, for: patience)
       if let seed = start.finding?.seed {
-        start.shrunkEvents = try shrink(RunReference(scenario: file.reference, seed: seed))
+        start.shrunk = try shrink(RunReference(scenario: file.reference, seed: seed))
       }
       starts.append(start)
     }
@@ -54,6 +61,9 @@ struct ZooSearch {
 
   /// How many of the campaigns found it.
   var foundCount: Int { starts.count { $0.finding != nil } }
+
+  /// Whether every capsule that was made would show a mend.
+  var isFixable: Bool { starts.allSatisfy { $0.shrunk?.isFixable ?? true } }
 
   /// The property that it breaks, as the first campaign that found it says.
   var property: String? { starts.compactMap(\.finding).first?.property }
@@ -68,7 +78,7 @@ struct ZooSearch {
   ///
   /// The shortest stands for the schedule that somebody would write by hand: no shorter one is known.
   var shrunk: (least: UInt64, median: UInt64)? {
-    let events = starts.compactMap(\.shrunkEvents).sorted()
+    let events = starts.compactMap(\.shrunk?.events).sorted()
     return events.first.map { ($0, events[events.count / 2]) }
   }
 

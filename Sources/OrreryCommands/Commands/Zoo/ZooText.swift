@@ -49,6 +49,11 @@ struct ZooText {
         + "\(TextLayout.counted(alarms, noun: "false alarm"))\n")
     let shrunk = searches.compactMap(\.shrunk)
     guard !shrunk.isEmpty else { return }
+    let fixable = searches.count { $0.shrunk != nil && $0.isFixable }
+    StandardError.write(
+      "\(fixable) of \(shrunk.count) have capsules that say FIXED without the bug\n")
+    // A single campaign would be compared with itself.
+    guard searches.contains(where: { $0.starts.count > 1 }) else { return }
     let short = shrunk.count { $0.median <= 2 * $0.least }
     StandardError.write(
       "\(short) of \(shrunk.count) shrink to at most twice the shortest run that is known\n")

@@ -108,7 +108,7 @@ struct Register: StateMachine {
     }
   }
 
-  /// Answers whoever waited for what every server has on disk.
+  /// Answers the clients that waited for what every server has on disk.
   private mutating func answer(_ effects: inout Effects<Message>) {
     let everywhere = configuration.members.nodes.dropFirst().map { confirmed[$0] }.reduce(held, min)
     for (until, client, request) in waiting where until <= everywhere {

@@ -1,0 +1,47 @@
+import Exploration
+
+/// Something that a campaign has checked beside its runs: a capsule, or that runs repeat.
+public struct SideCheck {
+  let kind: String
+  let path: String
+  let failure: String?
+  let replay: String
+
+  /// Creates a check of some kind about a file; `replay` is the command that shows its failure, if any.
+  public init(_ kind: String, of path: String, failure: String?, replay: String) {
+    (self.kind, self.path, self.failure, self.replay) = (kind, path, failure, replay)
+  }
+}
+
+/// A reason why a campaign fails, as engines of continuous integration show it.
+struct Alert {
+  /// Equal for the same reason in another campaign.
+  let identity: String
+  let rule: String
+  let text: String
+  let count: Int
+  let scenario: String
+  let file: String?
+  let replay: String
+
+  /// The checks that failed, and then the findings.
+  static func all(
+    of result: CampaignResult, besides checks: [SideCheck],
+    replay: (CampaignResult.Group) -> String, file: (CampaignResult.Group) -> String?
+  ) -> [Alert] {
+    let failed = checks.compactMap { check in
+      check.failure.map {
+        Alert(
+          identity: check.path, rule: check.kind, text: $0, count: 1, scenario: check.path,
+          file: check.path, replay: check.replay)
+      }
+    }
+    return failed
+      + result.groups.map {
+        Alert(
+          identity: $0.example.signature, rule: $0.example.property,
+          text: "\($0.example.kind)\n\($0.example.detail)", count: $0.count, scenario: $0.scenario,
+          file: file($0), replay: replay($0))
+      }
+  }
+}
