@@ -1,29 +1,44 @@
-/// Numbers that travel as one text: a campaign reads as many lists as runs, and a text is read at once.
-@propertyWrapper
-public struct AsOneText: Codable, Hashable, Sendable {
-  /// The numbers.
-  public var wrappedValue: [UInt32]
+public import Determinism
 
-  /// Keeps numbers.
-  public init(wrappedValue: [UInt32]) {
+/// A list that travels as one text, two letters for each of its bytes.
+///
+/// A campaign reads some hundred values about every run. One by one, JSON takes a twentieth of its time for them.
+@propertyWrapper
+public struct AsOneText<Element: BinaryCodable & Hashable>: Codable, Hashable, Sendable {
+  /// The list.
+  public var wrappedValue: [Element]
+
+  /// Keeps a list.
+  public init(wrappedValue: [Element]) {
     self.wrappedValue = wrappedValue
   }
 
-  /// Reads numbers with spaces between them.
+  /// Reads the list from its letters.
   public init(from decoder: any Decoder) throws {
-    let container = try decoder.singleValueContainer()
-    wrappedValue = try container.decode(String.self).split(separator: " ").map { word in
-      guard let number = UInt32(word) else {
-        throw DecodingError.dataCorruptedError(
-          in: container, debugDescription: "\"\(word)\" is not a number")
-      }
-      return number
-    }
+    var reader = ByteReader(Letters.bytes(of: try String(from: decoder)))
+    wrappedValue = []
+    while !reader.isAtEnd { wrappedValue.append(try Element(from: &reader)) }
   }
 
-  /// Writes the numbers with spaces between them.
+  /// Writes the list as letters.
   public func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode(wrappedValue.map(String.init).joined(separator: " "))
+    var writer = ByteWriter()
+    for element in wrappedValue { element.encode(into: &writer) }
+    try Letters.text(of: writer.bytes).encode(to: encoder)
+  }
+}
+
+/// Halves of bytes as the letters from `a` to `p`.
+private enum Letters {
+  private static let zero = UInt8(ascii: "a")
+
+  static func text(of bytes: [UInt8]) -> String {
+    let letters = (0..<bytes.count * 2).map { zero + (bytes[$0 / 2] >> ($0 % 2 * 4) & 15) }
+    return String(decoding: letters, as: UTF8.self)
+  }
+
+  static func bytes(of text: String) -> [UInt8] {
+    let halves = Array(text.utf8).map { $0 &- zero }
+    return (0..<halves.count / 2).map { halves[$0 * 2] | halves[$0 * 2 + 1] << 4 }
   }
 }

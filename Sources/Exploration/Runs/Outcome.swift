@@ -13,7 +13,7 @@ public struct Outcome: Codable, Hashable, Sendable {
   }
 
   /// What is known about one property.
-  public struct PropertyResult: Codable, Hashable, Sendable {
+  public struct PropertyResult: Hashable, Sendable {
     /// When a property has to hold.
     public enum Kind: String, Codable, Hashable, Sendable {
       /// After every event.
@@ -81,13 +81,13 @@ public struct Outcome: Codable, Hashable, Sendable {
   /// The answer.
   public let verdict: Verdict
   /// The answer for each property.
-  public let properties: [PropertyResult]
+  @AsOneText public private(set) var properties: [PropertyResult]
   /// What clients did.
   public let operations: OperationCounts
   /// How often each kind of fault hit something, in the order in which reports show them.
-  public let faults: [NamedCount]
+  @AsOneText public private(set) var faults: [NamedCount]
   /// How often each marked place was reached, by name in alphabetical order.
-  public let marks: [NamedCount]
+  @AsOneText public private(set) var marks: [NamedCount]
   /// The number of events.
   public let events: UInt64
   /// How long the world existed.
@@ -100,25 +100,6 @@ public struct Outcome: Codable, Hashable, Sendable {
   @AsOneText public var behaviours: [UInt32] = []
   /// What the seed drew of the values that its scenario varies, as settings write them.
   public var drawn: [String] = []
-}
-
-extension Outcome.NamedCount {
-  /// Reads a count and its name: one text, since every run has some fifty and a campaign reads them all.
-  public init(from decoder: any Decoder) throws {
-    let container = try decoder.singleValueContainer()
-    let words = try container.decode(String.self).split(separator: " ", maxSplits: 1)
-    guard words.count == 2, let count = Int(words[0]) else {
-      throw DecodingError.dataCorruptedError(
-        in: container, debugDescription: "a number and a name should stand here")
-    }
-    self.init(name: String(words[1]), count: count)
-  }
-
-  /// Writes the count and its name as one text.
-  public func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode("\(count) \(name)")
-  }
 }
 
 extension Outcome {

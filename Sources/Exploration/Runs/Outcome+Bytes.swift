@@ -1,0 +1,46 @@
+public import Determinism
+
+extension Outcome.NamedCount: BinaryCodable {
+  /// Reads a name and its count.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+    self.init(name: try reader.readText(), count: Int(try reader.readSigned()))
+  }
+
+  /// Writes the name and the count.
+  public func encode(into writer: inout ByteWriter) {
+    writer.write(name)
+    writer.write(signed: Int64(count))
+  }
+}
+
+extension Outcome.PropertyResult: BinaryCodable {
+  /// Reads what is known about a property.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+    guard let kind = Kind(rawValue: try reader.readText()),
+      let status = Status(rawValue: try reader.readText())
+    else { throw reader.failure("the kind and the status of a property") }
+    self.init(
+      kind: kind, name: try reader.readText(), status: status, detail: try reader.readText())
+    let count = try reader.readSigned()
+    checked = count < 0 ? nil : Int(count)
+  }
+
+  /// Writes every field.
+  public func encode(into writer: inout ByteWriter) {
+    for text in [kind.rawValue, status.rawValue, name, detail] { writer.write(text) }
+    writer.write(signed: Int64(checked ?? -1))
+  }
+}
+
+extension UInt32: BinaryCodable {
+  /// Reads a number, such as that of a behaviour.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+    guard let number = UInt32(exactly: try reader.readNumber()) else {
+      throw reader.failure("a number of 32 bits")
+    }
+    self = number
+  }
+
+  /// Writes the number.
+  public func encode(into writer: inout ByteWriter) { writer.write(UInt64(self)) }
+}
