@@ -16,7 +16,11 @@ extension CampaignLimits {
     self.init(
       runs: arguments[.runs], seconds: arguments[.budget]?.timeInterval,
       quiet_seconds: arguments[.untilQuiet]?.timeInterval)
-    guard self == CampaignLimits() else { return }
+    guard self == CampaignLimits() else {
+      // More time for one part does not give it more runs than the others have.
+      if arguments[.part] != nil { runs = runs ?? earlier?.runs }
+      return
+    }
     // Without any limit a campaign has a thousand runs.
     self = earlier ?? CampaignLimits(runs: arguments[.seeds] == nil ? 1_000 : nil)
   }

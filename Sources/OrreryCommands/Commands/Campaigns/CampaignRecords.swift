@@ -41,7 +41,8 @@ struct CampaignHeader: Codable {
 
   /// Whether another one consists of the same runs, on whatever machine and with however many jobs.
   func isOfSameCampaign(as other: CampaignHeader) -> Bool {
-    references == other.references && seeds == other.seeds && part.count == other.part.count
+    scenarios == other.scenarios && seeds == other.seeds && part.count == other.part.count
+      && run_limits == other.run_limits
   }
 
   /// The run that shows a group of findings.

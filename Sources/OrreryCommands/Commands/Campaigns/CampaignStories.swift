@@ -37,7 +37,7 @@ struct CampaignStories {
     let isInFull = result.groups.count <= Self.mostInFull
     for (place, group) in result.groups.enumerated() where !Interrupt.isRequested {
       guard let whole = files.first(where: { $0.scenario.name == group.scenario }) else { continue }
-      let shapes = try shapes(of: group, in: whole)
+      let shapes = shapes(of: group, in: whole)
       if context.options.wantsPlain { continue }
       let small = try shapes.first.map { (shape) throws(CommandFailure) in
         try context.product.scenario(shape.capsule)
@@ -64,10 +64,16 @@ struct CampaignStories {
   /// The small runs behind a finding, if the command line gives time to look for them.
   private func shapes(
     of group: CampaignResult.Group, in file: ScenarioFile
-  ) throws(CommandFailure) -> [FindingShapes.Shape] {
+  ) -> [FindingShapes.Shape] {
     // Every attempt at a run without end would take longer than there is for all.
     guard let patience = context.arguments[.shrink], !group.example.isExhaustion else { return [] }
-    return try FindingShapes(of: group, in: file, within: patience, context).shapes
+    do {
+      return try FindingShapes(of: group, in: file, within: patience, context).shapes
+    } catch {
+      // The finding stands, and its reports are still to be written.
+      StandardError.write(error.text)
+      return []
+    }
   }
 
   private func show(_ shapes: [FindingShapes.Shape]) {

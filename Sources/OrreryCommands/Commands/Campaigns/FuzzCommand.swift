@@ -22,8 +22,8 @@ struct FuzzCommand {
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     let header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
     let baseline = try Baseline(context)
-    let results = try openResults(header, of: files, goingOnWith: earlier)
     try CampaignOutputs(context).prepare()
+    let results = try openResults(header, of: files, goingOnWith: earlier)
     announce(header)
     if context.arguments.has(.canary), try isBlind(files, seeds: extent.seeds) {
       return .inconclusive
@@ -191,7 +191,7 @@ struct FuzzCommand {
     _ sample: DeterminismSample, files: [ScenarioFile]
   ) throws(CommandFailure) -> CampaignRun? {
     guard !sample.runs.isEmpty else { return nil }
-    var worker = try SoleWorker(in: ProcessWorkers(files))
+    var worker = try SoleWorker(in: ProcessWorkers(files, interruption: .ignored))
     return try sample.firstMismatch(with: &worker, isEnough: { Interrupt.isRequested })
   }
 

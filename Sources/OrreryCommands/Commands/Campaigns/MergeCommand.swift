@@ -45,7 +45,7 @@ struct MergeCommand {
         throw CommandFailure(
           badInput:
             "\(part.path):1:1: error: this is a part of another campaign than \(parts[0].path)\n"
-            + "  scenarios, their texts, seeds, --runs and the number of parts must be the same\n")
+            + "  scenarios, their texts, seeds, limits and the number of parts must be the same\n")
       }
       if let twin = parts[..<place].first(where: { $0.header.part == part.header.part }) {
         throw CommandFailure(

@@ -20,7 +20,8 @@ struct RecordedCampaign {
     else {
       throw CommandFailure(
         badInput:
-          "\(path):1:1: error: no campaign begins here\n  fuzz --results writes such files\n")
+          "\(path):1:1: error: no campaign begins here\n  fuzz --results of this version writes such files\n"
+      )
     }
     self.header = header
     record =
@@ -28,7 +29,7 @@ struct RecordedCampaign {
       .compactMap { StableJSON.read($0, as: CampaignRecord.self) }.first
   }
 
-  private static func isHeader(_ line: String) -> Bool { line.contains(#""kind":"header""#) }
+  static func isHeader(_ line: String) -> Bool { line.contains(#""kind":"header""#) }
 
   /// The limits that it was given last.
   var limits: CampaignLimits { record?.limits ?? header.limits }

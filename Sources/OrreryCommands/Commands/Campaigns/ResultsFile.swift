@@ -55,7 +55,10 @@ final class ResultsFile {
   /// Cuts half a record off the end, unless the file is not one of results: that loses nothing.
   private func dropTornLine() throws(CommandFailure) {
     let bytes = try ScenarioFile.read(path)
-    guard zip(bytes, Self.beginning.utf8).allSatisfy(==) else { return }
+    let first = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+    guard RecordedCampaign.isHeader(first) || zip(first, Self.beginning).allSatisfy(==) else {
+      return
+    }
     ftruncate(descriptor.number, Self.wholeLength(of: bytes))
   }
 

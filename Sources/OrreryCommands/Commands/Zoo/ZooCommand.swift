@@ -45,10 +45,12 @@ struct ZooCommand {
   /// Makes a run small, and replays its capsule as if the bug were mended.
   private func shrink(
     _ run: RunReference, within seconds: TimeInterval
-  ) throws(CommandFailure) -> ZooSearch.Shrunk? {
+  ) throws(CommandFailure) -> ZooSearch.Shrunk {
     let maker = CapsuleMaker(context: context, deadline: Date(timeIntervalSinceNow: seconds))
     guard let small = try maker.capsule(of: run, in: context.product.scenario(run.scenario))
-    else { return nil }
+    else {
+      throw CommandFailure("\(Program.name) zoo: \(run) does not fail again\n", .nondeterminism)
+    }
     let path = ".orrery/zoo/\(CapsuleFile.name(of: run))"
     try OutputFile.write(CapsuleForm.capsule.text(of: small), to: path)
     let mended = try CapsuleReplay(context: context).examine(path + Self.mend)
