@@ -215,6 +215,7 @@ extension CommandSpecification {
           + "workers [SCENARIO]: campaigns beside bare runs.")
     ],
     options: [
+      .value(.jobs, "N", .integer(1...256), help: "For workers: measure only this many."),
       .value(.runs, "N", .integer(1 ... .max), help: "Runs a sample of workers (default: 200)."),
       .flag(.check, help: "Fail if slower than the committed threshold."),
       .flag(.scale, help: "Measure by size instead, and write docs/performance.md."),

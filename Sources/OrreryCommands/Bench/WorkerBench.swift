@@ -34,7 +34,7 @@ struct WorkerBench {
     let file = try context.product.scenario(scenario)
     let runs = UInt64(context.arguments[.runs] ?? 200)
     let most = max(2, ProcessInfo.processInfo.activeProcessorCount)
-    let counts = [1, most]
+    let counts = context.arguments[.jobs].map { [$0] } ?? [1, most]
     var pairs = counts.map { _ in [(bare: Double, campaign: Double)]() }
     for _ in 0..<Self.rounds {
       for (place, count) in counts.enumerated() {
