@@ -94,8 +94,11 @@ public struct FaultEvidence: Hashable, Sendable {
     case messagesToTwins
 
     /// The name that reports use: its own, in lower case with dashes.
-    public var name: String {
-      "\(self)".reduce(into: "") { name, letter in
+    public var name: String { Self.names[rawValue] }
+
+    /// Made once: reflection is slow, and every run asks for all of them.
+    private static let names: [String] = allCases.map { effect in
+      "\(effect)".reduce(into: "") { name, letter in
         name += letter.isUppercase ? "-\(letter.lowercased())" : String(letter)
       }
     }

@@ -78,8 +78,8 @@ struct ClockFaultTests {
     let fast = try world([.init(.clock(0, drift: 250_000_000), from: 10_000, to: 18_000)])
       .finished()
     let beats = try trueBeats(fast, of: 0, heardBy: 1)
-    #expect(Array(beats[0..<10]) == (1...10).map { $0 * 1_000 })
-    #expect(Array(beats[10..<20]) == (1...10).map { 10_000 + $0 * 800 })
+    #expect(Array(beats[0..<10]) == Array(stride(from: 1_000, through: 10_000, by: 1_000)))
+    #expect(Array(beats[10..<20]) == Array(stride(from: 10_800, through: 18_000, by: 800)))
     #expect(Array(beats[20..<22]) == [19_000, 20_000])
     let own = try fast.probe(0).beatsAt.map { $0.nanoseconds / 1_000 }
     #expect(own == Array(stride(from: 1_000, to: 1_000 * Int64(own.count + 1), by: 1_000)))

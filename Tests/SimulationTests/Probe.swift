@@ -73,6 +73,7 @@ struct Probe: StateMachine {
   }
 
   let id: NodeID
+  private let peers: [NodeID]
   let configuration: Configuration
   let incarnation: Int
   let version: Int
@@ -90,6 +91,7 @@ struct Probe: StateMachine {
   init(id: NodeID, configuration: Configuration, recovery: Recovery) throws(RecoveryFailure) {
     self.id = id
     self.configuration = configuration
+    peers = (0..<configuration.nodeCount).map { NodeID($0) }.filter { $0 != id }
     incarnation = recovery.incarnation
     version = recovery.version
     nextNumber = UInt64(recovery.incarnation) << 32
@@ -140,10 +142,6 @@ struct Probe: StateMachine {
 
   mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Message>) {
     reports.append(Report(position: position, at: effects.now))
-  }
-
-  private var peers: [NodeID] {
-    (0..<configuration.nodeCount).map { NodeID($0) }.filter { $0 != id }
   }
 
   private func broadcast(_ effects: inout Effects<Message>) {

@@ -153,7 +153,9 @@ struct SectoredDiskTests {
       disk.flipBit(place)
       let found = disk.read().bytes
       let changed = (0..<128).filter { bit in
-        (found[bit / 8] ^ UInt8(bit / 8)) >> UInt8(bit % 8) & 1 == 1
+        let (byte, shift) = bit.quotientAndRemainder(dividingBy: 8)
+        let difference = Int(found[byte]) ^ byte
+        return !(difference >> shift).isMultiple(of: 2)
       }
       #expect(changed.count == 1)
       flipped.formUnion(changed)

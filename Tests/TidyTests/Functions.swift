@@ -7,6 +7,9 @@ struct FunctionSpan: Equatable {
 }
 
 extension SwiftCode {
+  /// How the declarations of functions without a name begin.
+  private static let nameless = ["init", "init?", "subscript"].flatMap { ["\($0)(", "\($0)<"] }
+
   /// Every function with a body; braces are matched, so code must be well formed.
   var functions: [FunctionSpan] {
     var spans: [FunctionSpan] = []
@@ -19,11 +22,9 @@ extension SwiftCode {
 
   static func declaresFunction(_ line: Substring) -> Bool {
     guard line.utf8.contains(UInt8(ascii: "(")) else { return false }
-    guard line.contains("func ") || line.contains("init") || line.contains("subscript") else {
-      return false
+    return line.utf8.split(separator: UInt8(ascii: " ")).contains { word in
+      word.elementsEqual("func".utf8) || nameless.contains { word.starts(with: $0.utf8) }
     }
-    let declaration = /(^|\s)(func [`\w<>=!&|^~*\/%+.-]|(init[?]?|subscript)[(<])/
-    return line.contains(declaration)
   }
 
   /// The line on which the body of the function declared on a line ends; nil when it has none.
@@ -31,7 +32,7 @@ extension SwiftCode {
     var braces = 0
     var brackets = 0
     for index in first..<lines.count {
-      for character in lines[index] {
+      for character in lines[index].unicodeScalars {
         switch character {
         case "(", "[": brackets += 1
         case ")", "]": brackets -= 1

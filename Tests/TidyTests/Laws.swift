@@ -56,8 +56,9 @@ enum Laws {
 
   /// The cases that let a value pass which the code did not think of.
   static func ignoredCases(in code: SwiftCode) -> [String] {
-    code.lines.enumerated()
-      .filter { $1.utf8.contains(UInt8(ascii: ":")) && $1.contains(/default:\s*(break\b|\(\))/) }
+    guard code.contains("default: break") || code.contains("default: ()") else { return [] }
+    return code.lines.enumerated()
+      .filter { $1.contains(/default:\s*(break\b|\(\))/) }
       .map { index, _ in "line \(index + 1): ignores all other cases" }
   }
 

@@ -33,8 +33,8 @@ extension Audits {
   /// Only the total is known, and there may be an account that no operation mentions.
   private static var openBankWithTotal: Audit {
     let two: [[Int64]] = (0...4).map { [$0, 4 - $0] }
-    let three: [[Int64]] = (0...4).flatMap { first in
-      (0...4 - first).map { [first, $0, 4 - first - $0] }
+    let three: [[Int64]] = two.flatMap { pair in
+      (0...pair[1]).map { (second: Int64) in [pair[0], second, pair[1] - second] }
     }
     return openBank(
       "bank with unknown balances and a known total", specification: BankSpecification(total: 4),

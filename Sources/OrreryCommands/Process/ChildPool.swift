@@ -38,7 +38,7 @@ struct ChildPool {
     }
     // A child that has closed its pipes but not ended yet does not wake the pool: look again soon.
     let hasSilentMember = members.contains { $0.process.openDescriptors.isEmpty }
-    let patience = hasSilentMember ? min(milliseconds, 5) : milliseconds
+    let patience = hasSilentMember ? min(milliseconds, 1) : milliseconds
     guard poll(&requests, nfds_t(requests.count), patience) >= 0 else { return [] }
     var events: [Event] = []
     var ended: [Int] = []

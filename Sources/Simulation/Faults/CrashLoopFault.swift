@@ -81,7 +81,8 @@ extension FaultPlan.Entry {
   ) -> [FaultPlan.Entry] {
     var begins = begin
     var entries: [FaultPlan.Entry] = []
-    for turn in UInt64(0)..<1_000 where begins < end {
+    for turn in UInt64(0)..<1_000 {
+      guard begins < end else { break }
       let down = max(draw.purpose(2 * turn).between(down), Nanoseconds(1))
       entries.append(
         FaultPlan.Entry(

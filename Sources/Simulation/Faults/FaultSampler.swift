@@ -7,6 +7,9 @@ struct FaultSampler {
   private let cluster: ClusterShape
   private let span: Nanoseconds
   private let randomness: Randomness
+  private let budgets: [DownBudget]
+  /// Whether the budgets permit everything, so that downtimes need not be compared with each other.
+  private let canLoseAll: Bool
   private var planned: [FaultPlan.Entry] = []
   private var downtimes: [Downtime] = []
 
@@ -17,6 +20,8 @@ struct FaultSampler {
     self.cluster = cluster
     self.span = span
     self.randomness = randomness
+    budgets = [profile.maxDown, profile.contract?.maxDown].compactMap { $0 }
+    canLoseAll = budgets.allSatisfy { !cluster.exceeds($0, down: cluster.groups.flatMap(\.nodes)) }
   }
 
   mutating func plan() -> FaultPlan {
@@ -66,13 +71,14 @@ struct FaultSampler {
     }
     let added = occurrence.compactMap { $0.downtime(in: cluster, until: .start + span) }
     downtimes += added
-    guard added.allSatisfy(isBearable) else { return downtimes.removeLast(added.count) }
+    guard canLoseAll || added.allSatisfy(isBearable) else {
+      return downtimes.removeLast(added.count)
+    }
     planned += occurrence
   }
 
   /// Whether no more servers are down at any time of a downtime than may be.
   private func isBearable(_ time: Downtime) -> Bool {
-    let budgets = [profile.maxDown, profile.contract?.maxDown ?? profile.maxDown]
     let atOnce = downtimes.filter { $0.begins <= time.ends && time.begins <= $0.ends }
     return budgets.allSatisfy { !cluster.exceeds($0, down: atOnce.map(\.server)) }
   }

@@ -1,7 +1,7 @@
 /// A mistake in a scenario file, with the place, the cause and, where there is one, the remedy.
 public struct ScenarioError: Error, Equatable, Sendable {
   /// The name of the file as the user gave it.
-  public let file: String
+  public var file: String { source.file }
 
   /// The characters that are to blame.
   public let span: SourceSpan
@@ -16,19 +16,21 @@ public struct ScenarioError: Error, Equatable, Sendable {
   public let allowedKeys: [String]
 
   /// The line of the file that holds the culprit.
-  public let sourceLine: String
+  public var sourceLine: String { source.line(span.start.line) }
+
+  /// Searched only when the error is shown: readers try one form after the other and drop most errors.
+  private let source: SourceText
 
   /// Creates an error about a span of a source text.
   public init(
     in source: SourceText, at span: SourceSpan, _ message: String, hint: String? = nil,
     allowedKeys: [String] = []
   ) {
-    self.file = source.file
+    self.source = source
     self.span = span
     self.message = message
     self.hint = hint
     self.allowedKeys = allowedKeys
-    self.sourceLine = source.line(span.start.line)
   }
 
   /// Where the culprit begins.

@@ -2,7 +2,6 @@ import Testing
 
 /// `orrery replay` from outside: the same again, and what is said when it is not.
 @Suite struct ReplayTests {
-  private static let trace = "traces/raft-steady-0x1.trace"
   private let workbench: Workbench
 
   init() throws { workbench = try Workbench() }
@@ -14,17 +13,17 @@ import Testing
   }
 
   @Test func `the first event that differs from a golden run is named`() throws {
-    var lines = try workbench.read(Self.trace).split(separator: "\n").map(String.init)
+    var lines = try workbench.read(Workbench.trace).split(separator: "\n").map(String.init)
     // The sixth line holds events 1 to 48; its eleventh and twelfth digits are event 6.
     var digits = Array(lines[5])
     digits[10] = digits[10] == "0" ? "1" : "0"
     lines[5] = String(digits)
-    try workbench.write(lines.joined(separator: "\n") + "\n", to: Self.trace)
+    try workbench.write(lines.joined(separator: "\n") + "\n", to: Workbench.trace)
     let text = try workbench.orrery("replay raft/steady@1")
     #expect(text.code == 1)
     #expect(text.output.contains("CHANGED  runs agree for 5 events, then differ"))
     #expect(text.output.contains("#6 "))
-    #expect(text.output.contains(Self.trace))
+    #expect(text.output.contains(Workbench.trace))
     let record = try workbench.orrery("replay raft/steady@1 --json").record()
     #expect(record["kind"] as? String == "changed")
     #expect(record["first_divergent_event"] as? Int == 6)
@@ -49,14 +48,14 @@ import Testing
   func `a damaged golden run is refused and left alone`(
     old: String, new: String, complaint: String
   ) throws {
-    try workbench.edit(Self.trace, old, new)
-    let damaged = try workbench.read(Self.trace)
+    try workbench.edit(Workbench.trace, old, new)
+    let damaged = try workbench.read(Workbench.trace)
     for option in ["", "--record"] {
       let result = try workbench.orrery("replay raft/steady@1 \(option)")
       #expect(result.code == 65)
-      #expect(result.errors.contains(Self.trace))
+      #expect(result.errors.contains(Workbench.trace))
       #expect(result.errors.contains(complaint), "\(result.errors)")
-      #expect(try workbench.read(Self.trace) == damaged)
+      #expect(try workbench.read(Workbench.trace) == damaged)
     }
   }
 

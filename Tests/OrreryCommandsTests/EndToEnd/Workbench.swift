@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// A folder with copies of the scenarios and golden runs, in which the built program runs as users
+/// A folder with copies of the scenarios and of a golden run, in which the built program runs as users
 /// run it: with its output going to files, and no terminal anywhere.
 final class Workbench {
   /// What a command left behind.
@@ -20,6 +20,7 @@ final class Workbench {
     }
   }
 
+  static let trace = "traces/raft-steady-0x1.trace"
   static let repository = URL(fileURLWithPath: #filePath)
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
@@ -50,8 +51,9 @@ final class Workbench {
   init() throws {
     let manager = FileManager.default
     folder = manager.temporaryDirectory.appending(path: "orrery-\(UUID().uuidString)")
-    try manager.createDirectory(at: folder, withIntermediateDirectories: true)
-    for name in ["Scenarios", "traces"] {
+    try manager.createDirectory(
+      at: folder.appending(path: "traces"), withIntermediateDirectories: true)
+    for name in ["Scenarios", Self.trace] {
       try manager.copyItem(
         at: Self.repository.appending(path: name), to: folder.appending(path: name))
     }

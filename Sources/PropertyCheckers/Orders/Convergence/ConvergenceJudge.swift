@@ -25,7 +25,12 @@ struct ConvergenceJudge {
   /// What is wrong with the reads.
   var anomalies: [Anomaly] {
     guard let first = finalReads.first else { return [] }
-    if let other = finalReads.first(where: { content($0) != content(first) }) {
+    let agreed = content(first)
+    // Most reads list the same elements in the same order, which shows without hashing them.
+    let agrees = { (read: ConvergenceHistory.Read) in
+      read.result == first.result || content(read) == agreed
+    }
+    if let other = finalReads.first(where: { !agrees($0) }) {
       return [
         anomaly(
           "divergence", operations: [first.operation, other.operation],
@@ -33,7 +38,7 @@ struct ConvergenceJudge {
             + "\(other.process.number) read \(other.result)")
       ]
     }
-    return wrongContent(first) + reverted(content(first))
+    return wrongContent(first) + reverted(from: agrees)
   }
 
   /// What a read found, in a form in which equal contents are equal.
@@ -68,11 +73,11 @@ struct ConvergenceJudge {
   }
 
   /// Reads of another value after the same process had already found what all agree on.
-  private func reverted(_ agreed: Set<Value>) -> [Anomaly] {
+  private func reverted(from agrees: (ConvergenceHistory.Read) -> Bool) -> [Anomaly] {
     var arrival: [ProcessID: ConvergenceHistory.Read] = [:]
     var anomalies: [Anomaly] = []
     for read in object.reads {
-      if content(read) == agreed {
+      if agrees(read) {
         if arrival[read.process] == nil { arrival[read.process] = read }
       } else if let before = arrival[read.process] {
         anomalies.append(

@@ -44,9 +44,10 @@ struct Membership {
             operation, message: "\(output) is not a set",
             fix: "record what a read returned as #{a b}")
         }
-        let numbers = values.map { number(of: $0) }
         reads.append(
-          Read(id: id, invokedAt: operation.invokedAt, end: operation.end, numbers: numbers))
+          Read(
+            id: id, invokedAt: operation.invokedAt, end: operation.end, numbers: numbers(of: values)
+          ))
       default: throw operation.foreign(checker, fix: "use add and read")
       }
     }
@@ -54,6 +55,14 @@ struct Membership {
 
   /// The element with a number.
   func value(_ number: Int) -> Value { numbering.elements[number] }
+
+  /// A read mostly begins like the one before it, and that part needs no hashing.
+  private mutating func numbers(of values: [Value]) -> [Int] {
+    let before = reads.last?.numbers ?? []
+    return values.enumerated().map { place, element in
+      place < before.count && value(before[place]) == element ? before[place] : number(of: element)
+    }
+  }
 
   private mutating func number(of value: Value) -> Int {
     let number = Int(numbering.number(of: value))

@@ -49,9 +49,10 @@ extension Broker {
     guard replicas[place].leadership != nil else { return }
     let inSync = replicas[place].state.inSync
     if inSync.count >= configuration.leastInSync {
-      let proposed = replicas[place].leadership?.proposal?.content.members.map(\.node) ?? []
+      let proposed = replicas[place].leadership?.proposal?.content.members ?? []
       var reached = replicas[place].log.end
-      for node in inSync + proposed { reached = min(reached, end(of: node, at: place)) }
+      for node in inSync { reached = min(reached, end(of: node, at: place)) }
+      for member in proposed { reached = min(reached, end(of: member.node, at: place)) }
       count(upTo: reached, at: place, &effects)
     }
     tellWriters(place, &effects)
