@@ -85,11 +85,6 @@ extension Invariants {
   /// The names of the rules, as findings use them.
   public static var properties: [String] { rules.map(\.slug) }
 
-  /// Why a rule matters, in plain sentences for people who see it broken.
-  public static func rationale(of property: String) -> String? {
-    rules.first { $0.slug == property }?.rationale
-  }
-
   /// Nothing: most machines show in their state what they did.
   public mutating func observe(
     _ deed: Machine.Message.Observation, by node: NodeID

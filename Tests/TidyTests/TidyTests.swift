@@ -86,6 +86,22 @@ struct TidyTests {
     }
   }
 
+  @Test func `a system is declared on one screen`() {
+    for file in Repository.sources where file.isOfFamily && file.name.hasSuffix("System.swift") {
+      let lines = file.code.lines.count {
+        !$0.allSatisfy(\.isWhitespace) && !$0.contains("import ")
+      }
+      #expect(lines <= 40, "\(file.path): move what reads a scenario to …Setup.swift")
+    }
+  }
+
+  /// Rules do count for themselves: they must not share a mistake with what they judge.
+  @Test func `protocols leave majorities to the kit`() {
+    for file in Repository.sources where file.path.contains("/Protocol/") {
+      expectNone(file.code.contains("/ 2 + 1") ? ["use Quorums.majority(of:)"] : [], file)
+    }
+  }
+
   @Test func `calls say what their arguments are`() {
     let lists = Repository.sources.flatMap(\.code.parameterLists)
     let mute = lists.count { !$0.unlabelled.isEmpty }

@@ -25,7 +25,7 @@ public struct Membership: Hashable, Sendable {
   public var count: Int { nodes.count }
 
   /// How many members are more than half of them.
-  public var majority: Int { nodes.count / 2 + 1 }
+  public var majority: Int { Quorums.majority(of: nodes.count) }
 
   /// The number behind that of the last member in the order of the cluster.
   var bound: Int { (nodes.map(\.denseIndex).max() ?? 0) + 1 }

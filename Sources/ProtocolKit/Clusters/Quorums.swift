@@ -16,6 +16,9 @@ public struct Quorums: Hashable, Sendable {
     self.deciding = deciding
   }
 
+  /// The fewest that are more than half of so many members.
+  public static func majority(of count: Int) -> Int { count / 2 + 1 }
+
   /// How many it takes to learn what was decided: as few as meet every quorum that decides.
   ///
   /// Of an even number, half may decide if one more than half learn.

@@ -63,10 +63,10 @@ struct Observer {
         RaftEntry(term: RaftTerm(term), payload: .noop), at: JournalPosition(UInt64(offset) + 1))
     }
     if leads {
-      var progress = Leadership.Progress(nextIndex: .zero, resendIndex: .zero)
+      var progress = RaftLeadership.Progress(nextIndex: .zero, resendIndex: .zero)
       progress.matchIndex = LogIndex(counted)
       server.role = .leader(
-        Leadership(followers: .init(repeating: progress, of: .first(3)), firstIndex: .zero))
+        RaftLeadership(followers: .init(repeating: progress, of: .first(3)), firstIndex: .zero))
     }
     server.commitIndex = LogIndex(commit)
     server.appliedIndex = LogIndex(applied ?? commit)

@@ -41,7 +41,7 @@ extension Raft {
     let entry = RaftEntry(term: term, payload: payload)
     append(entry, &effects)
     effects.note("\(id) appends entry \(log.lastIndex) in term \(term): \(entry)")
-    role.leadership?.waiting[log.lastIndex] = Leadership.WaitingClient(
+    role.leadership?.waiting[log.lastIndex] = RaftLeadership.WaitingClient(
       client: client, request: request)
     replicate(&effects)
   }

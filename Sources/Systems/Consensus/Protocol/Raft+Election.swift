@@ -67,9 +67,9 @@ extension Raft {
       candidacy.votes.contains(id), candidacy.votes.count >= configuration.electionQuorum
     else { return }
     let next = log.lastIndex.next
-    let progress = Leadership.Progress(nextIndex: next, resendIndex: next)
+    let progress = RaftLeadership.Progress(nextIndex: next, resendIndex: next)
     role = .leader(
-      Leadership(
+      RaftLeadership(
         followers: MemberMap(repeating: progress, of: configuration.members),
         firstIndex: next))
     effects.mark("leader-elected")

@@ -8,7 +8,7 @@ public enum RaftRole: Sendable {
   /// Asks for votes.
   case candidate(Candidacy)
   /// Leads.
-  case leader(Leadership)
+  case leader(RaftLeadership)
 
   /// Whether this server leads.
   public var isLeader: Bool {
@@ -16,16 +16,16 @@ public enum RaftRole: Sendable {
   }
 
   /// The leadership, changed in place; nil unless this server leads.
-  var leadership: Leadership? {
+  var leadership: RaftLeadership? {
     get { if case .leader(let leadership) = self { leadership } else { nil } }
     _modify {
       guard case .leader(let current) = self else {
-        var nobody: Leadership?
+        var nobody: RaftLeadership?
         yield &nobody
         return
       }
       // The role lets go of its payload meanwhile, so that the change copies nothing.
-      var leadership: Leadership? = current
+      var leadership: RaftLeadership? = current
       self = .follower(leader: nil)
       defer { if let leadership { self = .leader(leadership) } }
       yield &leadership
@@ -42,7 +42,7 @@ public struct Candidacy: Sendable {
 }
 
 /// What a leader keeps in mind.
-public struct Leadership: Sendable {
+public struct RaftLeadership: Sendable {
   /// What is known about one follower.
   struct Progress: Sendable {
     /// The last entry known to be durable there and equal to ours.

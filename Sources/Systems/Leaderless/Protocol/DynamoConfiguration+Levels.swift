@@ -1,3 +1,4 @@
+import ProtocolKit
 import Workloads
 
 /// What it means when a request says itself how many copies it wants.
@@ -18,7 +19,8 @@ extension DynamoConfiguration {
     switch level {
     case nil: Copies(asked: readQuorum, told: writeQuorum)
     case .one: Copies(asked: 1, told: 1)
-    case .quorum: Copies(asked: replicas / 2 + 1, told: replicas / 2 + 1)
+    case .quorum:
+      Copies(asked: Quorums.majority(of: replicas), told: Quorums.majority(of: replicas))
     case .all: Copies(asked: replicas, told: replicas)
     }
   }

@@ -67,9 +67,11 @@ struct LedgerReader: StateMachine {
       switch reply.body {
       case .confirmed(let confirmed): end = max(end, confirmed)
       case .entry(let entry) where entry.number == next && next < end: take(entry.value)
-      default: return
+      case .entry, .missing: return  // Another bookie may have the one that is next.
+      case .added, .fenced: preconditionFailure("readers add nothing")
       }
-    default: return
+    case .reply: return  // It is about a ledger that has been read.
+    case .ask, .request: preconditionFailure("readers answer no questions")
     }
     turnPage()
     finish(&effects)

@@ -46,7 +46,7 @@ where Message.Application == PlanStore {
   private let id: NodeID
   private let configuration: Configuration
   private var stage = Stage.thinking
-  private var server = NodeID(0)
+  private var server: NodeID
   private var request: RequestID?
   private var requests: RequestCounter
   private var client: SequentialClient
@@ -58,6 +58,7 @@ where Message.Application == PlanStore {
   init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     self.id = id
     self.configuration = configuration
+    server = configuration.servers.nodes[0]
     requests = RequestCounter(incarnation: recovery.incarnation)
     client = SequentialClient(
       place: configuration.clients.place(of: id), of: configuration.workload.enactors,

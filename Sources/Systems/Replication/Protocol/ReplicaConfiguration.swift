@@ -98,7 +98,7 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   }
 
   /// More than half of the servers that may lead.
-  var majority: Int { electorate.count / 2 + 1 }
+  var majority: Int { Quorums.majority(of: electorate.count) }
 
   /// There must be enough followers, somebody who finds leaders, and time to renew a lease.
   var complaint: ConfigurationComplaint? {
