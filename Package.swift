@@ -229,7 +229,7 @@ let package = Package(
         swiftSettings: strict + lines, linkerSettings: standalone),
       .executableTarget(
         name: "orrery-raft",
-        dependencies: ["Consensus", "OrreryCommands"],
+        dependencies: ["Consensus", "OrreryCommands", "SystemKit"],
         swiftSettings: strict + lines, linkerSettings: standalone),
       // What several test targets share: dice, statistics, machines in scripts.
       .target(

@@ -104,6 +104,7 @@ extension CommandSpecification {
         help: "Only bugs of scenarios below these, such as raft or fencing/defects/lease.")
     ],
     options: [
+      .value(.family, "NAME", .text, help: "The same as a FOLDER; several with commas between."),
       .value(.starts, "N", .integer(1...100), help: "Campaigns for each bug (default: 3)."),
       .value(.budget, "DURATION", .duration, help: "How long each may take (default: 60s)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),

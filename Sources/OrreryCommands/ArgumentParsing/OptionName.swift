@@ -63,6 +63,7 @@ extension OptionName<String> {
   static let script = OptionName("script")
   static let vary = OptionName("vary")
   static let between = OptionName("between")
+  static let family = OptionName("family")
   static let out = OptionName("out")
   static let results = OptionName("results")
   static let baseline = OptionName("baseline")

@@ -78,8 +78,9 @@ struct DiffCommand {
     context.print("the same for \(events)\(last)")
     for (side, own) in zip(sides, own) {
       context.print("\n\(side.name)  \(side.reference)")
-      for line in TextLayout.first(Self.shownSettings, of: own) {
-        context.print("  only here: \(line)")
+      for setting in TextLayout.first(Self.shownSettings, of: own) {
+        let lines = TextLayout.wrap("only here: \(setting)", width: 76)
+        context.print("  " + lines.joined(separator: "\n    "))
       }
       let rest = side.events.dropFirst(common)
       if rest.isEmpty { context.print("    the run has ended") }

@@ -11,7 +11,13 @@ import Terminal
 struct DoctorCommand {
   /// One thing that was looked at.
   private struct Examination: Encodable {
-    let status: String
+    enum Status: String, Encodable {
+      case ok
+      case warn
+      case fail = "FAIL"
+    }
+
+    let status: Status
     let text: String
   }
 
@@ -35,14 +41,14 @@ struct DoctorCommand {
     let paths = context.product.allScenarios()
     examinations.append(
       paths.isEmpty
-        ? Examination(status: "warn", text: "no scenarios below \(context.product.folder)/ here")
+        ? Examination(status: .warn, text: "no scenarios below \(context.product.folder)/ here")
         : Examination(
-          status: "ok", text: "\(paths.count) scenarios below \(context.product.folder)/"))
+          status: .ok, text: "\(paths.count) scenarios below \(context.product.folder)/"))
     if let path = paths.first(where: { $0.hasSuffix("swarm.json5") }) ?? paths.first {
       examinations.append(try quickLook(context.product.scenario(path)))
     }
     show(examinations)
-    return examinations.contains { $0.status == "FAIL" } ? .nondeterminism : .clean
+    return examinations.contains { $0.status == .fail } ? .nondeterminism : .clean
   }
 
   private func examineDeterminism(
@@ -59,7 +65,7 @@ struct DoctorCommand {
     case .identical(let comparisons):
       show([
         Examination(
-          status: "ok",
+          status: .ok,
           text: "\(files.count) scenarios x \(runs) seeds: "
             + "\(TextLayout.grouped(comparisons)) comparisons, all identical")
       ])
@@ -91,7 +97,7 @@ struct DoctorCommand {
     show(
       results.map { result in
         Examination(
-          status: result.mismatches == 0 ? "ok" : "FAIL",
+          status: result.mismatches == 0 ? .ok : .fail,
           text: "\(result.name): \(TextLayout.grouped(result.histories)) histories, "
             + "\(result.valid * 100 / result.histories) % valid, "
             + "\(TextLayout.grouped(result.mismatches)) different"
@@ -127,14 +133,14 @@ struct DoctorCommand {
       "\(Program.name) \(OrreryMain.version), Swift \(BuildFacts.swift), "
       + "\(BuildFacts.target), \(BuildFacts.configuration) build"
     return isDebug
-      ? Examination(status: "warn", text: "\(facts): about 20 times slower than release")
-      : Examination(status: "ok", text: facts)
+      ? Examination(status: .warn, text: "\(facts): about 20 times slower than release")
+      : Examination(status: .ok, text: facts)
   }
 
   private var cores: Examination {
     let machine = ProcessInfo.processInfo
     return Examination(
-      status: "ok",
+      status: .ok,
       text: "\(machine.activeProcessorCount) cores, "
         + "\(machine.physicalMemory >> 30) GiB of memory")
   }
@@ -146,12 +152,12 @@ struct DoctorCommand {
     case .mismatch(let mismatch, let surroundings):
       let run = RunReference(scenario: file.scenario.name, seed: mismatch.seed)
       return Examination(
-        status: "FAIL",
+        status: .fail,
         text: "determinism: \(run) differs with \(surroundings); "
           + "\(Program.name) doctor determinism shows where")
     case .identical:
       return Examination(
-        status: "ok",
+        status: .ok,
         text: "determinism: \(file.scenario.name) x3 in \(examination.surroundings.count) "
           + "surroundings: identical")
     }
@@ -164,11 +170,12 @@ struct DoctorCommand {
     for examination in examinations {
       let style: Style =
         switch examination.status {
-        case "ok": .ok
-        case "warn": .caution
-        default: .failure
+        case .ok: .ok
+        case .warn: .caution
+        case .fail: .failure
         }
-      let status = context.palette.apply(style, to: TextLayout.padded(examination.status, to: 6))
+      let status = context.palette.apply(
+        style, to: TextLayout.padded(examination.status.rawValue, to: 6))
       context.print(status + examination.text)
     }
   }

@@ -81,20 +81,21 @@ extension StoryTeller {
     let span = events[first].instant...events[last].instant
     let begins = faults.named.map { ($0, $0.begins, "begins") }
     let ends = faults.named.filter { span.contains($0.ends) }.map { ($0, $0.ends, "ends") }
-    return (begins + ends).map { member, instant, word in
+    let rows = (begins + ends).map { member, instant, word in
       var row = Diagram.Row(kind: .fault, ns: instant.nanosecondsSinceStart)
       row.node = member.fault.victims.first { nodes.contains($0) }?.description
       row.label = member.name
       row.note = word
       return row
-    }.reduce(into: []) { rows, row in
+    }
+    let endings: [Diagram.Row] = rows.suffix(ends.count).reduce(into: []) { rows, row in
       // What ends together, as all faults do when the world heals, is one row.
-      guard let last = rows.last, row.note == "ends", row.ns == last.ns, last.note.hasPrefix("end")
-      else { return rows.append(row) }
+      guard row.ns == rows.last?.ns else { return rows.append(row) }
       rows[rows.count - 1].label += ", \(row.label)"
       rows[rows.count - 1].note = "end"
       rows[rows.count - 1].node = nil
     }
+    return rows.prefix(begins.count) + endings
   }
 
   /// Puts rows in order and a fold wherever nothing that matters happens for a while.

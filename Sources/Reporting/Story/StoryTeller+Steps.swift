@@ -96,12 +96,13 @@ extension StoryTeller {
     case .fault(let fault, let entry, let lasts):
       let name = faults.name(ofEntry: entry) ?? "A fault"
       let span = StoryWords.milliseconds(UInt64(lasts.count))
+      let duration = lasts == .zero ? "." : ", for \(span) ms."
       // What waits for a mark may never happen, and what happens lasts by a time of its own.
-      let isAimed = [.aimedCrash, .aimedPause].contains(fault.kind)
+      let isAimed = fault.kind.isAimed
       sentences.append(
         event.kind == .faultBegins
           ? fault.sentence(named: name)
-            + (isAimed ? ", if that comes within \(span) ms." : ", for \(span) ms.")
+            + (isAimed ? ", if that comes within \(span) ms." : duration)
           : "\(name) ends.")
     case .timer(let name):
       if notes.isEmpty { sentences.append("The \(name) timer fires at \(event.node).") }

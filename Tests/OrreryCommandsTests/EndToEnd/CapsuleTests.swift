@@ -45,15 +45,12 @@ import Testing
 
   @Test func `a small run becomes a test that compiles`() throws {
     let result = try workbench.orrery("shrink \(run) --for 2s -q --emit swift-test")
-    let systems =
-      "import Catalog\nimport SystemKit\nlet systems: [System] = OrreryCatalog.systems\n"
-    try workbench.write(systems, to: "Systems.swift")
     try workbench.write(result.output, to: "Tests.swift")
     let compiler = Process()
     compiler.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     let modules = Workbench.debugProgram.deletingLastPathComponent().appending(path: "Modules").path
-    let files = ["Systems.swift", "Tests.swift"].map { workbench.folder.appending(path: $0).path }
-    compiler.arguments = ["swiftc", "-typecheck", "-parse-as-library", "-I", modules] + files
+    let file = workbench.folder.appending(path: "Tests.swift").path
+    compiler.arguments = ["swiftc", "-typecheck", "-parse-as-library", "-I", modules, file]
     try compiler.run()
     compiler.waitUntilExit()
     #expect(compiler.terminationStatus == 0, "\(result.output)")

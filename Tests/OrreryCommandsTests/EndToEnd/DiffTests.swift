@@ -25,5 +25,6 @@ import Testing
     #expect(record["found"] as? Int == 1)
     #expect(record["false_alarm"] == nil)
     #expect(try workbench.orrery("zoo rfat").code == 65)
+    #expect(try workbench.orrery("zoo --family saga,rfat").errors.contains("below \"rfat\""))
   }
 }

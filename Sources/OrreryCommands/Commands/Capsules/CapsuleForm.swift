@@ -25,9 +25,12 @@ enum CapsuleForm: String, CaseIterable {
       import SystemKit
       import Testing
 
+      @testable import \(Program.name.replacing("-", with: "_"))
+
       /// Made by `orrery shrink` of \(capsule.origin).
       ///
-      /// `systems` is the list that the program hands to `OrreryMain.run`.
+      /// `systems` is the list that the program hands to `OrreryMain.run`. In `Package.swift`:
+      /// `.testTarget(name: "Regressions", dependencies: ["\(Program.name)"])`.
       @Test func `\(name)`() throws {
         let finding = try systems.finding(
           inCapsule: #\"""

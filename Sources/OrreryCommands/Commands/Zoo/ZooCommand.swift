@@ -63,7 +63,9 @@ struct ZooCommand {
   /// The scenarios that plant a known bug, of all folders or of some.
   private func bugs() throws(CommandFailure) -> [String] {
     let all = context.product.scenarioNames.filter { $0.contains("/defects/") }
-    let families = context.arguments.words
+    let families =
+      context.arguments.words
+      + (context.arguments[.family] ?? "").split(separator: ",").map(String.init)
     for family in families where !all.contains(where: { $0.hasPrefix(family) }) {
       let names = all.compactMap { $0.split(separator: "/").first.map(String.init) }
       throw CommandFailure(

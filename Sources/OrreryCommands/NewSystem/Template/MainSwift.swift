@@ -6,11 +6,14 @@ extension SystemTemplate {
     path: "Sources/own-system/Main.swift",
     text: #"""
       import OrreryCommands
+      import SystemKit
+
+      let systems: [System] = [.primaryBackup]
 
       /// Every verb of orrery, over the system of this package.
       @main struct Main {
         static func main() async {
-          await OrreryMain.run(systems: [.primaryBackup])
+          await OrreryMain.run(systems: systems)
         }
       }
 
