@@ -83,7 +83,7 @@ public struct RandomHistories: Sendable {
       calls.append(call)
     }
 
-    mutating func complete(_ operation: Int, _ completion: Completion) {
+    mutating func complete(_ operation: Int, as completion: Completion) {
       events.append(Event(operation: operation, completion: completion))
       if completion != .info { idle.append(processes[operation]) }
     }
@@ -107,7 +107,7 @@ public struct RandomHistories: Sendable {
     var ids: [OperationID] = []
     for event in run.events {
       if let completion = event.completion {
-        history.complete(ids[event.operation], completion)
+        history.complete(ids[event.operation], as: completion)
       } else {
         ids.append(history.invoke(run.invocation(event.operation)))
       }
@@ -132,15 +132,15 @@ public struct RandomHistories: Sendable {
       if random.chance(crashPercent / 2) {
         open.remove(at: chosen)
         let isKnown = output == nil && random.chance(50)
-        if isKnown || random.chance(50) { run.complete(operation, isKnown ? .fail : .info) }
+        if isKnown || random.chance(50) { run.complete(operation, as: isKnown ? .fail : .info) }
       } else if let output {
         open.remove(at: chosen)
-        run.complete(operation, .ok(output))
+        run.complete(operation, as: .ok(output))
       } else if let output = try takeEffect(run, operation: operation, &objects, &random) {
         open[chosen].output = output
       } else if random.chance(25) {
         open.remove(at: chosen)
-        run.complete(operation, .fail)
+        run.complete(operation, as: .fail)
       }
     }
     return run

@@ -6,7 +6,7 @@ public struct Subject: Hashable, Sendable {
   public let name: String
 
   /// Creates the subject of a kind with a name.
-  public init(_ kind: String, _ name: some CustomStringConvertible) {
+  public init(_ kind: String, name: some CustomStringConvertible) {
     self.kind = kind
     self.name = name.description
   }
@@ -44,7 +44,7 @@ public struct Sentence: Hashable, Sendable {
   }
 
   /// Names as a sentence lists them: `n1, n2 and n3`.
-  public static func list(_ names: [String], _ conjunction: String = "and") -> String {
+  public static func list(_ names: [String], with conjunction: String = "and") -> String {
     guard names.count > 1, let last = names.last else { return names.joined() }
     return names.dropLast().joined(separator: ", ") + " \(conjunction) " + last
   }

@@ -32,7 +32,7 @@ extension History {
         renamed[id] = history.invoke(operation.invocation, at: operation.invocationTime)
       } else if let open = renamed[id] {
         history.complete(
-          open, operation.completion, at: operation.completionTime,
+          open, as: operation.completion, at: operation.completionTime,
           partialResult: operation.partialResult)
       }
     }

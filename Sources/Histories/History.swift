@@ -23,7 +23,7 @@ public struct History: Sendable {
   ///
   /// An operation ends once; ending it again is a bug in the caller and traps.
   public mutating func complete(
-    _ id: OperationID, _ completion: Completion, at time: Instant? = nil,
+    _ id: OperationID, as completion: Completion, at time: Instant? = nil,
     partialResult: Value = .none
   ) {
     let event = eventCount

@@ -47,7 +47,8 @@ public enum OrreryMain {
       if let directory = options.directory { try enter(directory) }
       var arguments = arguments
       arguments.positionals = try arguments.positionals.map(KeptFindings.run)
-      let context = CommandContext(arguments, options, product.placed(by: options))
+      let context = CommandContext(
+        arguments, options: options, product: product.placed(by: options))
       if arguments.command.isForPeople { try context.requirePeople(for: arguments.command.name) }
       return try command(context)
     } catch {

@@ -6,7 +6,7 @@ public struct DurableDeeds<Message: WireMessage>: Sendable {
   public init() {}
 
   /// Notes a deed that rests on everything written so far.
-  public mutating func note(_ deed: Message.Observation, _ effects: borrowing Effects<Message>) {
+  public mutating func note(_ deed: Message.Observation, in effects: borrowing Effects<Message>) {
     waiting.append((until: effects.journalEnd, deed))
   }
 

@@ -99,7 +99,7 @@ public struct Effects<Message: WireMessage>: Sendable {
   }
 
   /// Records how an operation ended for its client.
-  public mutating func complete(_ operation: OperationID, _ completion: Completion) {
+  public mutating func complete(_ operation: OperationID, as completion: Completion) {
     requests.add(.complete(operation, completion))
   }
 

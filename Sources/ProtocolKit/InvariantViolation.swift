@@ -62,7 +62,7 @@ public protocol Invariants: Sendable {
 
   /// Looks at what the nodes' clocks show, right after `observe`.
   mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation)
 
   /// Learns that a node lost what it had in memory, and that its journal ends here now.
@@ -115,7 +115,7 @@ extension Invariants {
 
   /// Ignores clocks.
   public mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {}
 }
 

@@ -32,7 +32,7 @@ extension NodeID: CustomStringConvertible {
 
 extension NodeID: SentenceSubject {
   /// The node.
-  public var subject: Subject { Subject("node", self) }
+  public var subject: Subject { Subject("node", name: self) }
 }
 
 extension NodeID: BinaryCodable, Visitable {

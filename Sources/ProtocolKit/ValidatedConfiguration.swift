@@ -19,7 +19,7 @@ public struct ConfigurationComplaint: Error, Hashable, Sendable {
   public let hint: String?
 
   /// Creates a complaint about an option.
-  public init(_ option: String, _ text: String, hint: String? = nil) {
+  public init(_ option: String, text: String, hint: String? = nil) {
     self.option = option
     self.text = text
     self.hint = hint

@@ -50,7 +50,7 @@ public struct LineChart {
   public var svg: String {
     let top = series.flatMap(\.points).map(\.height).max() ?? 1
     let lines = series.enumerated().map { number, series in
-      draw(series, Self.colors[number % Self.colors.count], top, number)
+      draw(series, color: Self.colors[number % Self.colors.count], top: top, number: number)
     }
     return """
       <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(Self.width) \(Self.height)" \
@@ -67,7 +67,7 @@ public struct LineChart {
       """
   }
 
-  private func draw(_ series: Series, _ color: String, _ top: Double, _ number: Int) -> String {
+  private func draw(_ series: Series, color: String, top: Double, number: Int) -> String {
     let span = Double(Self.width - Self.margin - 40)
     let step = span / Double(max(1, series.points.count - 1))
     let drop = Double(Self.height - 2 * Self.margin)

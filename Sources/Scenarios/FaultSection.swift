@@ -6,7 +6,7 @@ import Simulation
 /// How the section about faults is read: a profile that seeds draw from, and a script.
 enum FaultSection {
   static func decode(
-    _ section: inout StrictObject, _ cluster: ClusterShape, chaos: Instant, disk: DiskModel
+    _ section: inout StrictObject, in cluster: ClusterShape, chaos: Instant, disk: DiskModel
   ) throws(ScenarioError) -> (FaultProfile, FaultPlan) {
     var profile = FaultProfile()
     profile.isSwarm = try section.optional("swarm")?.boolean() ?? false
@@ -33,7 +33,7 @@ enum FaultSection {
 
   /// Reads what the system promises to survive; a wipe is no part of it unless it is listed.
   static func contract(
-    _ section: inout StrictObject, _ cluster: ClusterShape
+    _ section: inout StrictObject, in cluster: ClusterShape
   ) throws(ScenarioError) -> FaultContract {
     let down = try budget(&section, cluster: cluster)
     let kinds = try section.optional("faults")?.list { (value) throws(ScenarioError) in

@@ -19,7 +19,7 @@ enum InterventionSection {
           throw after.failure("each must follow a later event than the one before, \(last)")
         }
         last = event
-        return Intervention(after: event, try deed(&section, in: cluster, disk: disk))
+        return Intervention(after: event, deed: try deed(&section, in: cluster, disk: disk))
       }
     } ?? []
   }

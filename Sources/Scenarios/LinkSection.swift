@@ -53,7 +53,7 @@ extension LinkConditions {
 
 extension LinkException {
   init(
-    _ value: StrictValue, _ cluster: ClusterShape, defaults: LinkConditions
+    _ value: StrictValue, in cluster: ClusterShape, defaults: LinkConditions
   ) throws(ScenarioError) {
     self = try value.object { (section) throws(ScenarioError) in
       LinkException(

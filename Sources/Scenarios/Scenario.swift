@@ -151,7 +151,7 @@ extension Scenario {
 
   init(_ document: JSON5Value, in source: SourceText) throws(ScenarioError) {
     self = try StrictValue(document, label: "a scenario", in: source).object {
-      (file) throws(ScenarioError) in try Scenario(file: &file, document, source)
+      (file) throws(ScenarioError) in try Scenario(file: &file, document: document, source: source)
     }
   }
 
@@ -166,7 +166,7 @@ extension Scenario {
   }
 
   private init(
-    file: inout StrictObject, _ document: JSON5Value, _ source: SourceText
+    file: inout StrictObject, document: JSON5Value, source: SourceText
   ) throws(ScenarioError) {
     (self.document, self.source) = (document, source)
     let _: Int = try file.required("orrery").integer(in: 1...1)
@@ -177,16 +177,16 @@ extension Scenario {
     clients = try file.required("clients")
     let nodes = try system.cluster(with: clients)
     cluster = nodes
-    let world = try World(file: &file, nodes)
+    let world = try World(file: &file, in: nodes)
     self.world = world
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
-      try FaultSection.contract(&section, nodes)
+      try FaultSection.contract(&section, in: nodes)
     }
     let faults = file.optional("faults")
     var (profile, script) =
       try faults?.object { (section) throws(ScenarioError) in
         try FaultSection.decode(
-          &section, nodes, chaos: Instant.start + world.chaos, disk: world.disk)
+          &section, in: nodes, chaos: Instant.start + world.chaos, disk: world.disk)
       } ?? (FaultProfile(), FaultPlan())
     profile.contract = contract
     (self.profile, self.script) = (profile, script)

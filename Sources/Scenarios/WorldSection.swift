@@ -5,12 +5,12 @@ import Simulation
 
 /// How the sections about the world are read.
 extension Scenario.World {
-  init(file: inout StrictObject, _ cluster: ClusterShape) throws(ScenarioError) {
+  init(file: inout StrictObject, in cluster: ClusterShape) throws(ScenarioError) {
     (links, linkExceptions) =
       try file.optional("network")?.object { (section) throws(ScenarioError) in
         let links = try LinkConditions(section: &section, defaults: .lan)
         let exceptions = try section.optional("links")?.list { (value) throws(ScenarioError) in
-          try LinkException(value, cluster, defaults: links)
+          try LinkException(value, in: cluster, defaults: links)
         }
         return (links, exceptions ?? [])
       } ?? (.lan, [])

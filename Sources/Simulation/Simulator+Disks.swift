@@ -64,7 +64,7 @@ extension Simulator {
     evidence[.sectorsMisdirected] += hits.misdirected
   }
 
-  mutating func disturbDisk(of node: NodeID, _ disturbance: DiskDisturbance) {
+  mutating func disturbDisk(of node: NodeID, by disturbance: DiskDisturbance) {
     disks[node].begin(disturbance)
     nodes[node].journal.sectors?.set(disturbance, isOn: true)
     let isDamaged = nodes[node].journal.sectors?.damage(disturbance) ?? false
@@ -75,7 +75,7 @@ extension Simulator {
     }
   }
 
-  mutating func relieveDisk(of node: NodeID, _ disturbance: DiskDisturbance) {
+  mutating func relieveDisk(of node: NodeID, from disturbance: DiskDisturbance) {
     disks[node].end(disturbance)
     nodes[node].journal.sectors?.set(disturbance, isOn: false)
     releaseSync(of: node)

@@ -109,7 +109,7 @@ extension Simulator {
         // Two copies of one node may both learn how an operation ended; the first word counts.
         let isKnown = history.operations[operation.position].completedAt != nil
         if evidence[.twins] > 0, isKnown { continue }
-        history.complete(operation, completion, at: now)
+        history.complete(operation, as: completion, at: now)
       }
     }
   }

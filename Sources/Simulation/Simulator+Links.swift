@@ -10,7 +10,7 @@ extension Simulator {
   mutating func send(
     _ slot: Int, from sender: NodeID, to node: NodeID, bytes: @autoclosure () -> Int
   ) -> MessageFate? {
-    var fate = network.fate(from: sender, to: node, randomness)
+    var fate = network.fate(from: sender, to: node, by: randomness)
     if !network.isPlain(from: sender, to: node) {
       fate = fateOnLine(from: sender, to: node, bytes: bytes(), chance: fate)
     }
@@ -27,7 +27,7 @@ extension Simulator {
     from sender: NodeID, to node: NodeID, bytes: Int, chance: MessageFate
   ) -> MessageFate {
     var fate = chance
-    network.shape(&fate, from: sender, to: node, bytes: bytes, at: now, randomness)
+    network.shape(&fate, from: sender, to: node, bytes: bytes, at: now, by: randomness)
     if fate.isQueued { evidence[.messagesQueued] += 1 }
     if fate.isLinedUp { evidence[.messagesLinedUp] += 1 }
     if network.isCut(from: sender, to: node) { fate.lose(.cut) }
@@ -77,7 +77,7 @@ extension Simulator {
   @inline(never)
   mutating func lose(
     _ message: @autoclosure () -> String, from sender: NodeID, to node: NodeID,
-    _ loss: MessageFate.Loss
+    by loss: MessageFate.Loss
   ) {
     let reason: LossReason
     switch loss {

@@ -17,7 +17,7 @@ public struct System: Sendable {
     public let summary: String
 
     /// Declares a judge.
-    public init(_ name: String, _ summary: String) {
+    public init(_ name: String, summary: String) {
       self.name = name
       self.summary = summary
     }
@@ -33,7 +33,7 @@ public struct System: Sendable {
     public let groups: ClosedRange<Int>
 
     /// Declares a role; from zero on, a scenario may leave it out.
-    public init(_ name: String, _ size: ClosedRange<Int>, groups: ClosedRange<Int> = 1...1) {
+    public init(_ name: String, size: ClosedRange<Int>, groups: ClosedRange<Int> = 1...1) {
       self.name = name
       self.size = size
       self.groups = groups
@@ -67,7 +67,7 @@ public struct System: Sendable {
   /// defects that are switched on, each known to be declared.
   public init<Machine: StateMachine>(
     _ name: String, of machine: Machine.Type = Machine.self, summary: String,
-    roles: [Role] = [Role(ClusterShape.serverRole, 1...31)], workloads: [String],
+    roles: [Role] = [Role(ClusterShape.serverRole, size: 1...31)], workloads: [String],
     defects: [String] = [], judges: [Judge], marks: [String] = [],
     setUp:
       @escaping @Sendable (Scenario, _ defects: [String]) throws(ScenarioError) -> Setup<Machine>

@@ -16,7 +16,7 @@ struct MinimizationTests {
     for (function, input, output) in calls {
       let id = history.invoke(
         Invocation(process: ProcessID(0), function: function, input: input))
-      history.complete(id, .ok(output))
+      history.complete(id, as: .ok(output))
     }
     let checker = LinearizabilityChecker(specification)
     let explanation = try #require(try checker.check(history).explanation)
@@ -68,11 +68,11 @@ struct MinimizationTests {
       let write = history.invoke(
         Invocation(
           process: ProcessID(0), function: "write", key: key, input: .integer(number)))
-      history.complete(write, .ok(.none))
+      history.complete(write, as: .ok(.none))
     }
     let read = history.invoke(
       Invocation(process: ProcessID(0), function: "read", key: .text("y")))
-    history.complete(read, .ok(.none))
+    history.complete(read, as: .ok(.none))
     let checker = LinearizabilityChecker(RegisterSpecification())
     let explanation = try #require(try checker.check(history).explanation)
     let minimal = try checker.minimize(explanation, of: history).minimal

@@ -20,7 +20,7 @@ struct OnlineTests {
   private mutating func complete(
     _ id: OperationID, _ completion: Completion = .ok(.none)
   ) throws -> Bool {
-    history.complete(id, completion)
+    history.complete(id, as: completion)
     return try judge.observe(history) == nil
   }
 

@@ -14,7 +14,7 @@ struct PartitionTests {
         Invocation(
           process: ProcessID(0), function: function, key: key.map { .text($0) } ?? .none,
           input: input))
-      history.complete(id, .ok(output))
+      history.complete(id, as: .ok(output))
     }
     return history
   }
@@ -56,12 +56,12 @@ struct PartitionTests {
   @Test func `an operation that may touch everything ties all keys together`() throws {
     var history = history([("write", "x", .integer(1), .none), ("write", "y", .integer(2), .none)])
     let sum = history.invoke(Invocation(process: ProcessID(0), function: "sum"))
-    history.complete(sum, .ok(.integer(3)))
+    history.complete(sum, as: .ok(.integer(3)))
     let found = try #require(
       try LinearizabilityChecker(SumSpecification()).check(history).linearization)
     #expect(found.partitions.map(\.key) == [nil])
     let again = history.invoke(Invocation(process: ProcessID(0), function: "sum"))
-    history.complete(again, .ok(.integer(2)))
+    history.complete(again, as: .ok(.integer(2)))
     let verdict = try LinearizabilityChecker(SumSpecification()).check(history)
     #expect(verdict.explanation?.operation == again)
   }

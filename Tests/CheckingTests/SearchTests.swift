@@ -27,13 +27,13 @@ struct SearchTests {
     }
     for (read, write) in writes.enumerated() {
       let id = history.invoke(Invocation(process: ProcessID(1_000), function: "read"))
-      history.complete(id, .ok(.integer(Int64(writes.count - 1 - read))))
-      if write.position % 3 == 0 { history.complete(write, .info) }
+      history.complete(id, as: .ok(.integer(Int64(writes.count - 1 - read))))
+      if write.position % 3 == 0 { history.complete(write, as: .info) }
     }
     let register = RegisterSpecification()
     let found = try #require(try LinearizabilityChecker(register).check(history).linearization)
     #expect(try LinearizationVerifier(register).complaint(about: found, of: history) == nil)
-    for write in writes where write.position % 3 != 0 { history.complete(write, .ok(.none)) }
+    for write in writes where write.position % 3 != 0 { history.complete(write, as: .ok(.none)) }
     let again = try #require(try LinearizabilityChecker(register).check(history).linearization)
     #expect(try LinearizationVerifier(register).complaint(about: again, of: history) == nil)
   }
@@ -46,7 +46,7 @@ struct SearchTests {
     }
     for value: Int64 in [3, 90, 3] {
       let id = history.invoke(Invocation(process: ProcessID(1_000), function: "read"))
-      history.complete(id, .ok(.integer(value)))
+      history.complete(id, as: .ok(.integer(value)))
     }
     let limits = SearchLimits(configurations: 1_000)
     let verdict = try LinearizabilityChecker(RegisterSpecification(), limits: limits).check(history)
@@ -64,7 +64,7 @@ struct SearchTests {
     }
     for round in 0..<70 {
       let id = history.invoke(Invocation(process: ProcessID(100), function: "read"))
-      history.complete(id, .ok(.integer(Int64(round % 2))))
+      history.complete(id, as: .ok(.integer(Int64(round % 2))))
     }
     let limits = SearchLimits(configurations: 20_000)
     let verdict = try LinearizabilityChecker(RegisterSpecification(), limits: limits).check(history)
@@ -118,8 +118,8 @@ struct SearchTests {
       }
       let read = hard.invoke(
         Invocation(process: ProcessID(writers), function: "get-all", key: .text(key)))
-      hard.complete(read, .ok(.list([.integer(key == "x" ? 3 : 100)])))
-      for write in writes { hard.complete(write, .ok(.none)) }
+      hard.complete(read, as: .ok(.list([.integer(key == "x" ? 3 : 100)])))
+      for write in writes { hard.complete(write, as: .ok(.none)) }
     }
     var endings: [String] = []
     for configurations in [2, 2_000, 20_000] {
@@ -145,8 +145,8 @@ struct SearchTests {
         Invocation(process: ProcessID(Int64(process)), function: "append", input: word))
     }
     let read = history.invoke(Invocation(process: ProcessID(99), function: "get"))
-    history.complete(read, .ok(.text((0..<30).map { "\($0) " }.joined())))
-    for position in words.indices { history.complete(OperationID(position), .ok(.none)) }
+    history.complete(read, as: .ok(.text((0..<30).map { "\($0) " }.joined())))
+    for position in words.indices { history.complete(OperationID(position), as: .ok(.none)) }
     let store = TextStoreSpecification()
     let limits = SearchLimits(configurations: 100)
     let verdict = try LinearizabilityChecker(store, limits: limits).check(history)
@@ -195,9 +195,9 @@ struct SearchTests {
     for (key, value) in [("hard", 1_000), ("easy", 1)] as [(String, Int64)] {
       let read = history.invoke(
         Invocation(process: ProcessID(99), function: "get-all", key: .text(key)))
-      history.complete(read, .ok(.list([.integer(value)])))
+      history.complete(read, as: .ok(.list([.integer(value)])))
     }
-    for write in writes { history.complete(write, .ok(.none)) }
+    for write in writes { history.complete(write, as: .ok(.none)) }
     let limits = SearchLimits(configurations: 10_000)
     let register = NondeterministicRegisterSpecification()
     let verdict = try LinearizabilityChecker(register, limits: limits).check(history)

@@ -78,9 +78,9 @@ struct SequentialConsistencyTests {
         let write = history.invoke(
           Invocation(
             process: ProcessID(process), function: "write", input: .integer(process * 10 + value)))
-        history.complete(write, .ok(.none))
+        history.complete(write, as: .ok(.none))
         let read = history.invoke(Invocation(process: ProcessID(process), function: "read"))
-        history.complete(read, .ok(.integer(process * 10 + 5)))
+        history.complete(read, as: .ok(.integer(process * 10 + 5)))
       }
     }
     let checker = SequentialConsistencyChecker(

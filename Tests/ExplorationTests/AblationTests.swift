@@ -56,7 +56,8 @@ import Testing
         properties: [], operations: .init(), faults: [], marks: [], events: 1_000,
         virtualTime: .zero, stoppedEarlyOf: nil, finding: finding),
       evidence: finding == nil
-        ? nil : Evidence(detail: "d \(Subject("node", node))", instant: instant), world: world,
+        ? nil : Evidence(detail: "d \(Subject("node", name: node))", instant: instant),
+      world: world,
       plan: plan, history: History(), recorder: TraceRecorder(level: .none))
   }
 

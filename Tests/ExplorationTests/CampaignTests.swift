@@ -126,7 +126,7 @@ import Testing
       var sample = DeterminismSample(every: 10)
       var campaign = Campaign(
         of: ["a"], seeds: .range(1...40), runLimit: 40, workers: 2, in: InlineWorkers([here]))
-      campaign.run(isEnough: { false }, receive: { sample.add($0, $1) })
+      campaign.run(isEnough: { false }, receive: { sample.add($0, of: $1) })
       #expect(sample.runs.map(\.run.ordinal).sorted() == [0, 10, 20, 30])
       var worker = SoleWorker(in: InlineWorkers([other], deadly: deadly))
       let mismatch = sample.firstMismatch(with: &worker, isEnough: { false })

@@ -43,14 +43,14 @@ private struct IsValid: Error {}
     var history = History()
     for (place, call) in calls.enumerated() {
       let (invocation, completion) = Self.invocation(call, Int64(place))
-      history.complete(history.invoke(invocation), completion)
+      history.complete(history.invoke(invocation), as: completion)
     }
     return history
   }
 
   private static func essential(_ history: History) throws -> EssentialOperations {
     guard case .invalid(let explanation) = try judge(history) else { throw IsValid() }
-    return EssentialOperations(of: history, explanation) {
+    return EssentialOperations(of: history, explanation: explanation) {
       (part) throws(SpecificationError) in
       if case .invalid(let explanation) = try judge(part) { explanation } else { nil }
     }
@@ -86,7 +86,7 @@ private struct IsValid: Error {}
     _ = history.invoke(Self.invocation(.write(2), 50).0)
     for (process, value) in [(51, Int64(2)), (52, 1)] {
       let (read, answer) = Self.invocation(.read(value), Int64(process))
-      history.complete(history.invoke(read), answer)
+      history.complete(history.invoke(read), as: answer)
     }
     #expect(try Self.essential(history).operations.map(\.position) == [0, 1, 2, 3])
   }
@@ -117,7 +117,7 @@ private struct IsValid: Error {}
       for id in essential.operations {
         let operation = history.operations[id.position]
         let place = rest.invoke(operation.invocation)
-        if id != forgotten { rest.complete(place, operation.completion) }
+        if id != forgotten { rest.complete(place, as: operation.completion) }
       }
       guard case .valid = try Self.judge(rest) else {
         Issue.record("\(forgotten) can be forgotten")

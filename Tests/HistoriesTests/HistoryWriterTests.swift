@@ -14,12 +14,12 @@ struct HistoryWriterTests {
       at: Instant(nanosecondsSinceStart: 5))
     let read = history.invoke(
       Invocation(process: ProcessID(1), function: "read", key: .keyword("x")))
-    history.complete(write, .ok(.none), at: Instant(nanosecondsSinceStart: 9))
-    history.complete(read, .info)
+    history.complete(write, as: .ok(.none), at: Instant(nanosecondsSinceStart: 9))
+    history.complete(read, as: .info)
     let mismatch = history.invoke(
       Invocation(
         process: ProcessID(1), function: "cas", input: .list([.integer(1), .keyword("b c")])))
-    history.complete(mismatch, .ok(.boolean(false)))
+    history.complete(mismatch, as: .ok(.boolean(false)))
     _ = history.invoke(Invocation(process: ProcessID(1), function: "read all"))
     return history
   }
@@ -47,7 +47,7 @@ struct HistoryWriterTests {
     for number: Int64 in 0..<3 {
       let id = keyed.invoke(
         Invocation(process: ProcessID(number), function: "read", key: .integer(number)))
-      if number < 2 { keyed.complete(id, number == 0 ? .ok(.integer(1)) : .info) }
+      if number < 2 { keyed.complete(id, as: number == 0 ? .ok(.integer(1)) : .info) }
     }
     for (format, reader) in [(HistoryWriter.Format.edn, HistoryFormat.edn), (.json, .json)] {
       let text = HistoryWriter.write(keyed, format: format, keys: .independent)
@@ -92,7 +92,7 @@ struct HistoryWriterTests {
     let ids = (1...3).map {
       history.invoke(Invocation(process: ProcessID(4), function: "write", input: .integer($0)))
     }
-    for id in ids.reversed() { history.complete(id, .ok(.none)) }
+    for id in ids.reversed() { history.complete(id, as: .ok(.none)) }
     for format in HistoryWriter.Format.allCases {
       let text = HistoryWriter.write(history, format: format)
       let copy = try HistoryReader.read(text, format: HistoryFormat(rawValue: format.rawValue))

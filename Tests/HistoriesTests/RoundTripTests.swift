@@ -130,7 +130,7 @@ struct RandomHistory {
         let completion: Completion = [.ok(value()), .ok(.boolean(false)), .fail, .info][below(4)]
         let isOK = if case .ok = completion { true } else { false }
         history.complete(
-          open.remove(at: place).id, completion, at: instant,
+          open.remove(at: place).id, as: completion, at: instant,
           partialResult: isOK || below(2) == 0 ? .none : value())
       } else {
         let function = ["read", "cas", "txn", "a b", "é\u{0}"][below(5)]

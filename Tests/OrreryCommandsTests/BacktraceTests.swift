@@ -82,7 +82,7 @@ struct TrapTests {
         if case .ended(_, let end) = event { exit = end }
       }
     }
-    guard case .signal(let signal) = exit else { throw ProcessError("no trap", 0) }
+    guard case .signal(let signal) = exit else { throw ProcessError("no trap", code: 0) }
     let death = backtrace.death(of: signal)
     #expect(death.function != nil && death.place != nil, "\(death)")
   }

@@ -62,7 +62,7 @@ struct EffectsTests {
     let invocation = Invocation(process: ProcessID(1), function: "read")
     #expect(effects.invoke(invocation) == OperationID(5))
     #expect(effects.invoke(invocation) == OperationID(6))
-    effects.complete(OperationID(5), .fail)
+    effects.complete(OperationID(5), as: .fail)
     #expect(effects.requests.clientEvents.count == 3)
   }
 

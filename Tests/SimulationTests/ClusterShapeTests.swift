@@ -60,7 +60,7 @@ import Testing
     let among = (1...3).map { NodeID($0) }
     let profile = FaultProfile(
       [.init(.cut, with: ["shapes": .names(["isolate"]), "among": .nodes(among)])], rhythm)
-    let plan = profile.plan(for: shape, within: .seconds(2), Randomness(seed: seed))
+    let plan = profile.plan(for: shape, within: .seconds(2), by: Randomness(seed: seed))
     #expect(!plan.entries.isEmpty)
     for cut in plan.entries.compactMap({ $0.fault.as(CutFault.self) }) {
       #expect(cut.group.count(where: among.contains) == 1, "seed \(seed)")
@@ -75,7 +75,7 @@ import Testing
       every: .milliseconds(5), shortest: .milliseconds(10), longest: .milliseconds(20))
     var profile = FaultProfile([.init(.crash)], rhythm, victims: Array(0..<6))
     profile.maxDown = .minority
-    let entries = profile.plan(for: shape, within: .seconds(2), Randomness(seed: seed)).entries
+    let entries = profile.plan(for: shape, within: .seconds(2), by: Randomness(seed: seed)).entries
     let hit = Set(entries.flatMap(\.fault.victims).map(\.denseIndex))
     #expect(hit == [1, 2, 3], "seed \(seed)")
     for entry in entries {

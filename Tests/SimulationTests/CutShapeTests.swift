@@ -39,7 +39,7 @@ struct CutShapeTests {
     var profile = FaultProfile([.init(.cut, with: ["shapes": .names([shape.rawValue])])], rhythm)
     profile.domains = Self.domains
     let cluster = ClusterShape(serverCount: servers, clientCount: clients)
-    return profile.plan(for: cluster, within: .seconds(2), Randomness(seed: seed)).entries
+    return profile.plan(for: cluster, within: .seconds(2), by: Randomness(seed: seed)).entries
   }
 
   private func cuts(_ shape: CutFault.Shape, seed: UInt64, servers: Int = 5) -> [CutFault] {
@@ -132,7 +132,8 @@ struct CutShapeTests {
     let rhythm = FaultProfile.Rhythm(every: .seconds(9), shortest: span, longest: span)
     let profile = FaultProfile([.init(.cut, with: ["shapes": .names([shape.rawValue])])], rhythm)
     let cluster = ClusterShape(serverCount: 5, clientCount: 2)
-    let entries = profile.plan(for: cluster, within: .seconds(9), Randomness(seed: seed)).entries
+    let entries = profile.plan(for: cluster, within: .seconds(9), by: Randomness(seed: seed))
+      .entries
     guard let first = entries.first else { return nil }
     return entries.allSatisfy { $0.begins - first.begins < span } ? entries : nil
   }
@@ -186,7 +187,8 @@ struct CutShapeTests {
           victims: (0..<5).map { NodeID($0) })
       }
       let cluster = ClusterShape(serverCount: 5, clientCount: 0)
-      let entries = profile.plan(for: cluster, within: .seconds(1), Randomness(seed: seed)).entries
+      let entries = profile.plan(for: cluster, within: .seconds(1), by: Randomness(seed: seed))
+        .entries
       #expect(entries.isEmpty == (most == 0), "seed \(seed)")
       for entry in entries {
         let together = entries.filter {

@@ -17,7 +17,7 @@ struct DiskTests {
       [.init(.crash), .init(.powerLoss), .init(.pause)], rhythm, maxDown: 2)
     let plan = profile.plan(
       for: ClusterShape(serverCount: 2, clientCount: 0), within: .milliseconds(100),
-      Randomness(seed: seed))
+      by: Randomness(seed: seed))
     var world = World(
       .journal, seed: seed, faults: plan.entries,
       sync: .exponential(shortest: .microseconds(100), mean: .milliseconds(2)))

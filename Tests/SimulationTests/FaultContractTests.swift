@@ -65,7 +65,7 @@ struct FaultContractTests {
   func `the sampler stays inside the contract`(seed: UInt64) {
     var profile = FaultProfile.everything
     profile.contract = contract
-    let plan = profile.plan(for: cluster, within: .seconds(1), Randomness(seed: seed))
+    let plan = profile.plan(for: cluster, within: .seconds(1), by: Randomness(seed: seed))
     #expect(!plan.entries.isEmpty, "seed \(seed)")
     let breach = contract.firstBreach(in: plan, of: cluster, until: .start + .seconds(2))
     #expect(breach == nil, "seed \(seed): \(String(describing: breach))")

@@ -10,7 +10,7 @@ struct FaultPlanTests {
   private static let cluster = ClusterShape(serverCount: 5, clientCount: 2)
 
   private func plan(_ profile: FaultProfile, seed: UInt64) -> [FaultPlan.Entry] {
-    profile.plan(for: Self.cluster, within: .seconds(1), Randomness(seed: seed)).entries
+    profile.plan(for: Self.cluster, within: .seconds(1), by: Randomness(seed: seed)).entries
   }
 
   private func switchOff(_ kind: FaultKind, in profile: inout FaultProfile) {
@@ -148,7 +148,7 @@ struct HealTests {
     // Whatever the plan does, it does for longer than the chaos lasts.
     let plan = FaultProfile.everything.plan(
       for: ClusterShape(serverCount: 4, clientCount: 0), within: .milliseconds(100),
-      Randomness(seed: seed))
+      by: Randomness(seed: seed))
     let endless = plan.entries.map {
       FaultPlan.Entry(begins: $0.begins, lasts: .seconds(60), fault: $0.fault)
     }

@@ -13,7 +13,7 @@ struct FaultScriptTests {
   @Test(arguments: seeds(0..<8))
   func `a script that tells a drawn plan gives the same plan`(seed: UInt64) throws {
     let plan = FaultProfile.everything.plan(
-      for: Self.cluster, within: Self.span, Randomness(seed: seed))
+      for: Self.cluster, within: Self.span, by: Randomness(seed: seed))
     for entry in plan.entries {
       let kind = entry.fault.kind
       let script = FaultScript(

@@ -32,7 +32,7 @@ import Testing
       (.delay(message.id, by: .microseconds(50)), 0, stopped.now + .microseconds(350)),
     ]
     for (deed, change, instant) in cases {
-      let world = try world([Intervention(after: after, deed)]).finished()
+      let world = try world([Intervention(after: after, deed: deed)]).finished()
       let recipient = try world.probe(message.id.recipient.denseIndex)
       #expect(recipient.heard.count == heard + change, "\(deed)")
       #expect(world.marks["intervention-missed"] == nil, "\(deed)")
@@ -47,13 +47,13 @@ import Testing
 
   @Test func `a fault by hand is a fault of the plan, and ends when somebody ends it`() throws {
     let values = ParameterValues([("node", .node(NodeID(1)))], of: FaultKind.crash.scripted)
-    let crash = Intervention(after: EventID(2), .begin(.crash, with: values, for: nil))
+    let crash = Intervention(after: EventID(2), deed: .begin(.crash, with: values, for: nil))
     var world = world([crash], beats: .max)
     while world.eventCount < 3 { _ = try world.step() }
     #expect(world.status(of: NodeID(1)) == .down)
     #expect(world.faults.map(\.status) == [.active])
     let up = world.eventCount + 5
-    let end = Intervention(after: EventID(up), .end(fault: 0))
+    let end = Intervention(after: EventID(up), deed: .end(fault: 0))
     let whole = try self.world([crash, end], beats: .max).finished()
     let events = whole.recorder.events
     #expect(events[2].kind == .faultBegins && events[2].notes.last == "by hand")
@@ -65,7 +65,7 @@ import Testing
   @Test func `the same interventions make the same run, whether anybody reads along or not`() throws
   {
     let (stopped, message) = try stopped(nodes: 3)
-    let deed = Intervention(after: EventID(stopped.eventCount), .drop(message.id))
+    let deed = Intervention(after: EventID(stopped.eventCount), deed: .drop(message.id))
     let digests = try [RecordingLevel.none, .digests, .events].map { level in
       try world([deed], nodes: 3, recording: level).finished().digest
     }
@@ -77,7 +77,7 @@ import Testing
     let stranger = MessageID(sentBy: EventID(77), to: NodeID(0))
     let deeds: [Intervention.Deed] = [.drop(stranger), .end(fault: 0)]
     for deed in deeds {
-      let world = try world([Intervention(after: EventID(4), deed)]).finished()
+      let world = try world([Intervention(after: EventID(4), deed: deed)]).finished()
       #expect(world.marks["intervention-missed"] == 1)
       #expect(world.recorder.events[4].text.hasPrefix("by hand: nothing happens, "))
       #expect(world.eventCount == (try self.world().finished().eventCount) + 1)
@@ -85,7 +85,7 @@ import Testing
     let late = try world(beats: .max) { $0.quiet = .milliseconds(10) }.finished()
     let healed = try #require(late.recorder.events.first { $0.kind == .heal })
     let message = MessageID(sentBy: EventID(healed.id.number - 1), to: NodeID(0))
-    let tooLate = try world([Intervention(after: healed.id, .drop(message))], beats: .max) {
+    let tooLate = try world([Intervention(after: healed.id, deed: .drop(message))], beats: .max) {
       $0.quiet = .milliseconds(10)
     }.finished()
     #expect(tooLate.marks["intervention-missed"] == 1)

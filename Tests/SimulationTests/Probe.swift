@@ -156,7 +156,7 @@ struct Probe: StateMachine {
 
   private mutating func act(_ effects: inout Effects<Message>) {
     if let operation = underWay {
-      effects.complete(operation, .ok(.none))
+      effects.complete(operation, as: .ok(.none))
       underWay = nil
     } else {
       let process = ProcessID(Int64(id.index))

@@ -134,7 +134,7 @@ struct ProcessFaultTests {
     let span = { (time: Int64) in Nanoseconds.milliseconds(time)...Nanoseconds.milliseconds(time) }
     let loop = FaultPlan.Entry.crashLoop(
       of: NodeID(1), from: .start + .milliseconds(10), to: .start + .milliseconds(50),
-      span(3), span(7), Randomness(seed: 1).draw(.faultPlan))
+      down: span(3), up: span(7), by: Randomness(seed: 1).draw(.faultPlan))
     let world = try World(.journal, faults: loop).finished()
     #expect(world.evidence[.crashes] == 4 && world.evidence[.restarts] == 4)
     #expect(try world.probe(1).startedAt?.nanoseconds == 43_000_000)
@@ -158,7 +158,7 @@ struct ProcessFaultTests {
       every: .milliseconds(300), shortest: .milliseconds(1), longest: .milliseconds(9))
     let kinds = [FaultParameters(.rollingRestart, with: ["gap": .duration(.milliseconds(2))])]
     let plan = FaultProfile(kinds, rhythm, maxDown: 1).plan(
-      for: cluster, within: .milliseconds(200), Randomness(seed: seed))
+      for: cluster, within: .milliseconds(200), by: Randomness(seed: seed))
     var world = World(
       .chatter, nodes: 5, seed: seed, faults: plan.entries, chaos: .milliseconds(300))
     var restarted: Set<NodeID> = []
@@ -175,7 +175,7 @@ struct ProcessFaultTests {
   @Test func `an upgrade changes the release that starts next`() throws {
     let steps = FaultPlan.Entry.rolling(
       [NodeID(1), NodeID(0)], from: .start + .milliseconds(10), to: .start + .milliseconds(90),
-      gap: .milliseconds(5), [.milliseconds(2), .milliseconds(2)]
+      gap: .milliseconds(5), downs: [.milliseconds(2), .milliseconds(2)]
     ) { .rollingUpgrade(RollingUpgradeFault(node: $0, version: 2)) }
     var world = World(.chatter, faults: steps)
     while world.now < .start + .milliseconds(15), try world.step() {}

@@ -86,7 +86,7 @@ struct TimerTests {
       cluster: cluster, links: LinkConditions(delay: .constant(.zero)),
       journalSync: .constant(.zero), chaos: .milliseconds(200), quiet: .milliseconds(50))
     configuration.driftMost = 1_000_000
-    let plan = profile.plan(for: cluster, within: .milliseconds(200), Randomness(seed: seed))
+    let plan = profile.plan(for: cluster, within: .milliseconds(200), by: Randomness(seed: seed))
     var world = Simulator(
       configuration: configuration,
       deployment: Deployment(of: Alarmist.self, told: Alarmist.Configuration()), plan: plan,

@@ -120,7 +120,7 @@ struct WallClockTests {
     ]
     let plan = FaultProfile(kinds, rhythm).plan(
       for: ClusterShape(serverCount: 3, clientCount: 0), within: .milliseconds(400),
-      Randomness(seed: seed))
+      by: Randomness(seed: seed))
     let chaos = Nanoseconds.milliseconds(400)
     let wrong = try World(
       .chatter, nodes: 3, seed: seed, faults: plan.entries, chaos: chaos, quiet: chaos

@@ -148,7 +148,7 @@ extension World {
   ) -> World {
     let cluster = ClusterShape(serverCount: 4, clientCount: 0)
     let plan = FaultProfile.everything.plan(
-      for: cluster, within: .milliseconds(200), Randomness(seed: seed))
+      for: cluster, within: .milliseconds(200), by: Randomness(seed: seed))
     let links = LinkConditions(
       delay: .exponential(shortest: .microseconds(100), mean: .milliseconds(1)),
       loss: .percent(5), duplication: .percent(5), reordering: .percent(5),

@@ -28,7 +28,7 @@ extension ScriptedCluster {
     try judge { rules throws(InvariantViolation) in
       for deed in deeds { try rules.observe(deed, by: node) }
       try rules.observe(machine, at: node, synced: synced)
-      if let clocks { try rules.observeClocks(after: node, clocks) }
+      if let clocks { try rules.observeClocks(after: node, clocks: clocks) }
     }
   }
 

@@ -73,7 +73,7 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
     for event in effects.requests.clientEvents {
       switch event {
       case .invoke(let invocation): _ = history.invoke(invocation, at: .start + now)
-      case .complete(let id, let completion): history.complete(id, completion, at: .start + now)
+      case .complete(let id, let completion): history.complete(id, as: completion, at: .start + now)
       }
     }
     return result

@@ -105,8 +105,9 @@ struct TidyTests {
   @Test func `calls say what their arguments are`() {
     let lists = Repository.sources.flatMap(\.code.parameterLists)
     let mute = lists.count { !$0.unlabelled.isEmpty }
+    // What is left are operands, trailing closures and rows of tables.
     // A ratchet: the share may only fall, and this number with it.
-    let most = 9
+    let most = 2
     #expect(
       mute * 100 <= most * lists.count, "\(mute) of \(lists.count) functions hide an argument")
   }

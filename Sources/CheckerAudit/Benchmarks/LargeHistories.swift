@@ -99,7 +99,7 @@ public enum LargeHistories {
       case .waiting(let id, let invocation):
         clients[client] = .answered(id, effect(invocation))
       case .answered(let id, let output):
-        history.complete(id, .ok(output))
+        history.complete(id, as: .ok(output))
         clients[client] = .idle
         ended += 1
       }

@@ -18,7 +18,7 @@ extension DistinctHistories {
       var ids = [OperationID?](repeating: nil, count: calls.count)
       for event in events {
         if let id = ids[event.number] {
-          history.complete(id, calls[event.number].completion)
+          history.complete(id, as: calls[event.number].completion)
         } else {
           ids[event.number] = history.invoke(calls[event.number].invocation)
         }

@@ -61,12 +61,12 @@ struct Evidence {
       for (position, operation) in history.operations.enumerated() {
         if operation.invokedAt == place { _ = prefix.invoke(operation.invocation) }
         if operation.completedAt == place {
-          prefix.complete(OperationID(position), operation.completion)
+          prefix.complete(OperationID(position), as: operation.completion)
         }
       }
     }
     for id in order where prefix.operations[id.position].completedAt == nil {
-      prefix.complete(id, history.operations[id.position].completion)
+      prefix.complete(id, as: history.operations[id.position].completion)
     }
     return prefix
   }

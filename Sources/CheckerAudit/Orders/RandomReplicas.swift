@@ -109,7 +109,7 @@ private struct Run {
         if plan.hasTimes { now += UInt64(random.below(3)) }
         let call = Invocation(process: ProcessID(processes[client]), function: "read", key: key)
         let id = history.invoke(call, at: time)
-        history.complete(id, .ok(see(key, home: homes[client])), at: time)
+        history.complete(id, as: .ok(see(key, home: homes[client])), at: time)
       }
     }
   }
@@ -163,13 +163,13 @@ private struct Run {
     if random.chance(plan.crashPercent) {
       let crashed = open.remove(at: place)
       if crashed.result == nil, random.chance(50) {
-        history.complete(crashed.id, .fail, at: time)
+        history.complete(crashed.id, as: .fail, at: time)
       } else {
-        if random.chance(70) { history.complete(crashed.id, .info, at: time) }
+        if random.chance(70) { history.complete(crashed.id, as: .info, at: time) }
         processes[crashed.client] += Int64(plan.clients)
       }
     } else if let result = open[place].result {
-      history.complete(open.remove(at: place).id, .ok(result), at: time)
+      history.complete(open.remove(at: place).id, as: .ok(result), at: time)
     } else {
       open[place].result = takeEffect(open[place])
     }

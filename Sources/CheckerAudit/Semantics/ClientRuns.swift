@@ -104,12 +104,12 @@ private struct ClientRun<State: Sendable> {
   private mutating func crash(_ place: Int) {
     let crashed = open.remove(at: place)
     if !crashed.isDone && random.chance(50) {
-      history.complete(crashed.id, .fail, at: now)
+      history.complete(crashed.id, as: .fail, at: now)
       return
     }
     if random.chance(70) {
       let learned = random.chance(50) ? crashed.result ?? .none : .none
-      history.complete(crashed.id, .info, at: now, partialResult: learned)
+      history.complete(crashed.id, as: .info, at: now, partialResult: learned)
     }
     processes[crashed.client] += Int64(runs.clients)
   }
@@ -129,13 +129,13 @@ private struct ClientRun<State: Sendable> {
     let finished = open.remove(at: place)
     let invocation = history.operations[finished.id.position].invocation
     guard var result = finished.result, !(isSpoilt && random.chance(5)) else {
-      history.complete(finished.id, .fail, at: now, partialResult: finished.result ?? .none)
+      history.complete(finished.id, as: .fail, at: now, partialResult: finished.result ?? .none)
       return
     }
     if isSpoilt && random.chance(runs.wrongPercent) {
       result = runs.spoil(result, invocation, &random)
     }
-    history.complete(finished.id, .ok(result), at: now)
+    history.complete(finished.id, as: .ok(result), at: now)
   }
 }
 

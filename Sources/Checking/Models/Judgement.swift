@@ -33,7 +33,7 @@ struct Judgement: Sendable {
   }
 
   func check(
-    _ options: CheckerOptions, _ history: History, _ limits: SearchLimits
+    _ options: CheckerOptions, history: History, within limits: SearchLimits
   ) throws(SpecificationError) -> Verdict {
     var verdict = Verdict.valid(Linearization(partitions: []))
     for judge in try judges(options, history, true) {
@@ -44,7 +44,7 @@ struct Judgement: Sendable {
   }
 
   func minimize(
-    _ options: CheckerOptions, _ explanation: Explanation, _ history: History
+    _ options: CheckerOptions, explanation: Explanation, history: History
   ) throws(SpecificationError) -> Explanation {
     guard let last = try judges(options, history, true).last else { return explanation }
     guard last.isCollection,
@@ -57,7 +57,7 @@ struct Judgement: Sendable {
   }
 
   func checkSequential(
-    _ options: CheckerOptions, _ history: History, _ limits: SearchLimits
+    _ options: CheckerOptions, history: History, within limits: SearchLimits
   ) throws(SpecificationError) -> Assessment {
     var assessment = Assessment(.valid)
     for judge in try judges(options, history, false) {
@@ -69,14 +69,14 @@ struct Judgement: Sendable {
 
   /// A part of a history without a sequential order that is as small as it gets.
   func minimizeSequential(
-    _ options: CheckerOptions, _ history: History
+    _ options: CheckerOptions, history: History
   ) throws(SpecificationError) -> Assessment {
     guard let last = try judges(options, history, false).last else { return Assessment(.invalid) }
     return try last.sequential(.standard).explain(history)
   }
 
   func verify(
-    _ options: CheckerOptions, _ linearization: Linearization, _ history: History
+    _ options: CheckerOptions, linearization: Linearization, history: History
   ) throws(SpecificationError) -> String? {
     var complaint: String?
     for judge in try judges(options, history, true) {
@@ -87,7 +87,7 @@ struct Judgement: Sendable {
   }
 
   /// Whether the model understands all operations of a history.
-  func understands(_ options: CheckerOptions, _ history: History) -> Bool {
+  func understands(_ options: CheckerOptions, history: History) -> Bool {
     let judge = judge(options)
     return history.operations.allSatisfy { $0.completion == .fail || judge.understands($0) }
   }

@@ -82,7 +82,7 @@ public struct Model: Sendable {
   public func check(
     _ history: History, limits: SearchLimits = .standard
   ) throws(SpecificationError) -> Verdict {
-    try judgement.check(chosen, history, limits)
+    try judgement.check(chosen, history: history, within: limits)
   }
 
   /// Adds to an explanation a smallest part of the history that fails in the same way.
@@ -91,22 +91,24 @@ public struct Model: Sendable {
   public func minimize(
     _ explanation: Explanation, of history: History
   ) throws(SpecificationError) -> Explanation {
-    try judgement.minimize(chosen, explanation, history)
+    try judgement.minimize(chosen, explanation: explanation, history: history)
   }
 
   /// Whether the model has all functions of a history, with the arguments and results that it knows.
-  public func understands(_ history: History) -> Bool { judgement.understands(chosen, history) }
+  public func understands(_ history: History) -> Bool {
+    judgement.understands(chosen, history: history)
+  }
 
   /// The smallest part of a history that has no sequential order; costs many times the verdict.
   public func minimizeSequential(_ history: History) throws(SpecificationError) -> Assessment {
-    try judgement.minimizeSequential(chosen, history)
+    try judgement.minimizeSequential(chosen, history: history)
   }
 
   /// Decides whether a history is sequentially consistent, real time aside, without saying why not.
   public func checkSequential(
     _ history: History, limits: SearchLimits = .standard
   ) throws(SpecificationError) -> Assessment {
-    try judgement.checkSequential(chosen, history, limits)
+    try judgement.checkSequential(chosen, history: history, within: limits)
   }
 
   /// What is wrong with the certificate of a valid history, or nil if it is sound.
@@ -115,7 +117,7 @@ public struct Model: Sendable {
   public func verify(
     _ linearization: Linearization, history: History
   ) throws(SpecificationError) -> String? {
-    try judgement.verify(chosen, linearization, history)
+    try judgement.verify(chosen, linearization: linearization, history: history)
   }
 
   /// The same model with options set from text, or nil when there is no such option or value.

@@ -141,11 +141,11 @@ extension Ablation {
     of finding: Finding, in record: RunRecord, of experiment: Experiment, since: Instant,
     limits: Limits = Limits()
   ) {
-    let laboratory = Laboratory(finding, record, experiment, since)
+    let laboratory = Laboratory(finding, record: record, experiment: experiment, since: since)
     self.init(
       trials: [],
       earlierFaults: record.plan.entries.count { $0.begins < since } - laboratory.begunBefore)
-    var work = Work(laboratory, limits)
+    var work = Work(laboratory, limits: limits)
     let candidates = laboratory.candidates
     do throws(Exhausted) {
       together = try work.removable(candidates)
@@ -178,7 +178,7 @@ extension Ablation {
     /// How often the violation shows with everything, by when chance is drawn anew.
     private var baselines = SortedMap<Instant, Int>()
 
-    init(_ laboratory: Laboratory, _ limits: Limits) {
+    init(_ laboratory: Laboratory, limits: Limits) {
       self.laboratory = laboratory
       self.limits = limits
     }

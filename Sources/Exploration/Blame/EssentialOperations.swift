@@ -21,10 +21,10 @@ extension EssentialOperations {
   ///
   /// `judge` explains why a part of the history is invalid, or returns nil if it is not.
   init(
-    of history: History, _ explanation: Explanation, budget: Int = 300,
+    of history: History, explanation: Explanation, budget: Int = 300,
     judge: (History) throws(SpecificationError) -> Explanation?
   ) {
-    var search = ForgettingSearch(history, explanation, budget)
+    var search = ForgettingSearch(history, explanation: explanation, budget: budget)
     search.run(judge)
     operations = search.kept
     forgotten = search.candidates.count - operations.count
@@ -50,7 +50,7 @@ private struct ForgettingSearch {
   let candidates: [OperationID]
   private var fates: [Fate]
 
-  init(_ history: History, _ explanation: Explanation, _ budget: Int) {
+  init(_ history: History, explanation: Explanation, budget: Int) {
     self.history = history
     culprit = explanation.operation
     self.budget = budget
@@ -77,7 +77,7 @@ private struct ForgettingSearch {
   /// The budget is used up; what has been left out so far stays out.
   private struct Exhausted: Error {}
 
-  private mutating func minimise(_ judge: Judge, _ isEligible: (Int) -> Bool) {
+  private mutating func minimise(_ judge: Judge, isEligible: (Int) -> Bool) {
     let eligible = candidates.indices.filter {
       isEligible($0) && fates[$0] == .kept && candidates[$0] != culprit
     }
@@ -126,7 +126,7 @@ private struct ForgettingSearch {
     for event in events.sorted(by: { $0.at < $1.at }) {
       let operation = history.operations[candidates[chosen[event.operation]].position]
       if event.isEnd {
-        part.complete(OperationID(event.operation), operation.completion)
+        part.complete(OperationID(event.operation), as: operation.completion)
       } else {
         _ = part.invoke(operation.invocation)
       }

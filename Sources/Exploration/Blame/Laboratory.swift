@@ -18,7 +18,7 @@ struct Laboratory {
   /// What comes later than this is not the violation in question.
   private let horizon: Instant
 
-  init(_ finding: Finding, _ record: RunRecord, _ experiment: Experiment, _ since: Instant) {
+  init(_ finding: Finding, record: RunRecord, experiment: Experiment, since: Instant) {
     self.finding = finding
     plan = record.plan
     self.experiment = experiment
@@ -67,7 +67,7 @@ struct Laboratory {
 extension Evidence {
   /// The nodes and objects that the violation is about.
   fileprivate var subjects: [String] {
-    let key = explanation?.key.map { Subject("key", "\($0)") }
+    let key = explanation?.key.map { Subject("key", name: "\($0)") }
     return (detail.subjects + [key].compactMap(\.self)).map { "\($0.kind) \($0.name)" }.sorted()
   }
 }

@@ -34,7 +34,7 @@ public struct Canary: Sendable {
     for number in scenarios.indices {
       var worker = try makeWorker()
       for defect in scenarios[number].defects where !isEnough() {
-        let result = try run(number, planting: defect, isEnough, &worker)
+        let result = try run(number, planting: defect, isEnough: isEnough, &worker)
         if result.property == Self.trap { worker = try makeWorker() }
         receive(result)
       }
@@ -44,7 +44,7 @@ public struct Canary: Sendable {
   private static let trap = "no-trap"
 
   private func run<Pool>(
-    _ number: Int, planting defect: String, _ isEnough: () -> Bool, _ worker: inout SoleWorker<Pool>
+    _ number: Int, planting defect: String, isEnough: () -> Bool, _ worker: inout SoleWorker<Pool>
   ) throws(Pool.Failure) -> Result {
     let name = scenarios[number].experiment.name
     var runs: UInt64 = 0

@@ -15,7 +15,7 @@ public struct DeterminismSample: Sendable {
   }
 
   /// Takes in a run if it is one of those; a run that trapped has no digest.
-  public mutating func add(_ outcome: Outcome, _ run: CampaignRun) {
+  public mutating func add(_ outcome: Outcome, of run: CampaignRun) {
     guard interval > 0, outcome.events > 0 else { return }
     let (place, rest) = run.ordinal.quotientAndRemainder(dividingBy: UInt64(interval))
     guard rest == 0, place < Self.most else { return }

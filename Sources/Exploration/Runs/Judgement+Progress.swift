@@ -56,7 +56,7 @@ extension Judgement {
 
   private mutating func breakProgress(_ how: String, detail: String) {
     violate(
-      .eventually, Self.progress, how: how, detail: detail,
+      .eventually, property: Self.progress, how: how, detail: detail,
       evidence: Evidence(detail: Sentence(detail), rationale: Self.rationale))
   }
 

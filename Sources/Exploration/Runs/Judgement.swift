@@ -21,8 +21,8 @@ struct Judgement {
   private(set) var evidence: Evidence?
 
   init(
-    of world: Simulator, _ violation: InvariantViolation?,
-    _ judges: ScenarioJudges, _ contract: FaultContract?,
+    of world: Simulator, violation: InvariantViolation?,
+    judges: ScenarioJudges, contract: FaultContract?,
     scenario: String, seed: UInt64, isWhole: Bool = true
   ) {
     self.world = world
@@ -64,7 +64,7 @@ struct Judgement {
   }
 
   mutating func violate(
-    _ kind: Result.Kind, _ property: String, how: String, detail: String,
+    _ kind: Result.Kind, property: String, how: String, detail: String,
     evidence: Evidence
   ) {
     results.append(Result(kind: kind, name: property, status: .violated, detail: detail))
@@ -92,7 +92,7 @@ struct Judgement {
     }
     guard let violation else { return }
     violate(
-      .always, violation.property, how: violation.kind,
+      .always, property: violation.property, how: violation.kind,
       detail: "\(violation.detail), at event \(world.eventCount), \(world.now)",
       evidence: Evidence(
         detail: violation.detail, instant: world.now,
@@ -110,7 +110,7 @@ struct Judgement {
           Result(
             kind: .always, name: name, status: completed > 0 ? .holds : .unknown,
             detail: completed > 0 ? "" : "no operation completed, so there is nothing to judge"))
-      case .invalid: violate(name, by: assessment, judge)
+      case .invalid: violate(name, by: assessment, judge: judge)
       case .unknown(let advice):
         results.append(Result(kind: .always, name: name, status: .unknown, detail: advice))
       }
@@ -120,23 +120,23 @@ struct Judgement {
   }
 
   private mutating func violate(
-    _ property: String, by assessment: Assessment, _ judge: HistoryJudge
+    _ property: String, by assessment: Assessment, judge: HistoryJudge
   ) {
     if let explanation = assessment.explanation {
       let culprit = world.history.operations[explanation.operation.position]
       violate(
-        .always, property, how: "no order allows a \(culprit.invocation.function)",
+        .always, property: property, how: "no order allows a \(culprit.invocation.function)",
         detail: describe(culprit, explanation: explanation),
-        evidence: evidence(of: explanation, judge))
+        evidence: evidence(of: explanation, judge: judge))
     } else {
       let anomaly = assessment.anomalies.first
       violate(
-        .always, property, how: anomaly?.name ?? "the history is invalid",
-        detail: anomaly?.text ?? "", evidence: evidence(of: anomaly, judge))
+        .always, property: property, how: anomaly?.name ?? "the history is invalid",
+        detail: anomaly?.text ?? "", evidence: evidence(of: anomaly, judge: judge))
     }
   }
 
-  private func evidence(of explanation: Explanation, _ judge: HistoryJudge) -> Evidence {
+  private func evidence(of explanation: Explanation, judge: HistoryJudge) -> Evidence {
     let culprit = world.history.operations[explanation.operation.position]
     let isWanted = finding == nil && world.recorder.level == .events
     return Evidence(
@@ -144,12 +144,12 @@ struct Judgement {
       instant: culprit.completionTime,
       explanation: explanation,
       essential: isWanted
-        ? EssentialOperations(of: world.history, explanation) {
+        ? EssentialOperations(of: world.history, explanation: explanation) {
           (history) throws(SpecificationError) in try judge.examine(history).explanation
         } : nil)
   }
 
-  private func evidence(of anomaly: Anomaly?, _ judge: HistoryJudge) -> Evidence {
+  private func evidence(of anomaly: Anomaly?, judge: HistoryJudge) -> Evidence {
     let operations = (anomaly?.operations ?? []).map { world.history.operations[$0.position] }
     // What never ended, and what only the whole run can show, has no instant of its own.
     let isLasting = judge.needsWholeRun || operations.contains { $0.completedAt == nil }
@@ -187,7 +187,8 @@ struct Judgement {
       }
       let detail = "\(place) was reached \(count == 1 ? "once" : "\(count) times")"
       violate(
-        .always, "never", how: "\(place) was reached, which must not happen here", detail: detail,
+        .always, property: "never", how: "\(place) was reached, which must not happen here",
+        detail: detail,
         evidence: Evidence(detail: Sentence(detail)))
     }
   }

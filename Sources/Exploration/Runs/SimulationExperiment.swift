@@ -102,7 +102,7 @@ public struct SimulationExperiment: Sendable {
     var configuration = world
     if profile.isSwarm { configuration.links = world.links.swarmed(randomness) }
     let plan = profile.plan(
-      for: world.cluster, within: world.chaos, randomness, besides: script)
+      for: world.cluster, within: world.chaos, by: randomness, besides: script)
     var simulator = Simulator(
       configuration: omissions.applied(to: configuration), deployment: deployment,
       plan: omissions.applied(to: plan), seed: seed, recording: recording)
@@ -171,7 +171,7 @@ public struct SimulationExperiment: Sendable {
     _ world: Simulator, seed: UInt64, violation: InvariantViolation?, isWhole: Bool
   ) -> RunRecord {
     let judgement = Judgement(
-      of: world, violation, judges, profile.contract, scenario: name,
+      of: world, violation: violation, judges: judges, contract: profile.contract, scenario: name,
       seed: seed,
       isWhole: isWhole)
     return RunRecord(

@@ -73,7 +73,7 @@ public struct StudiedRun: Sendable {
     ending = nil
     snapshots.forget(after: here)
     present.interventions =
-      interventions.filter { $0.after < here } + [Intervention(after: here, deed)]
+      interventions.filter { $0.after < here } + [Intervention(after: here, deed: deed)]
     go(to: EventID(here.number + 1))
   }
 

@@ -41,7 +41,7 @@ struct HistoryBuilder {
   ///
   /// A completion that does not fit is reported at `place`, where its function stands.
   mutating func complete(
-    _ process: ProcessID, function: String, _ completion: Completion, at offset: Int,
+    _ process: ProcessID, function: String, as completion: Completion, at offset: Int,
     pointing place: Int? = nil, of source: SourceText, time: Instant? = nil,
     partialResult: Value = .none
   ) throws(HistoryError) {
@@ -58,7 +58,7 @@ struct HistoryBuilder {
         message: "process \(name(of: process)) invoked \(invoked) but completes \(function)",
         fix: "give both the same function")
     }
-    history.complete(id, completion, at: time, partialResult: partialResult)
+    history.complete(id, as: completion, at: time, partialResult: partialResult)
     places.append(offset)
   }
 }

@@ -87,7 +87,7 @@ struct OrreryHistoryReader {
       line["f"] == nil
       ? builder.openInvocation(of: process)?.function : try source.text("f", of: line)
     try builder.complete(
-      process, function: function ?? "an operation", completion, at: line.offset, of: source,
+      process, function: function ?? "an operation", as: completion, at: line.offset, of: source,
       time: time, partialResult: type == "ok" ? .none : value)
   }
 

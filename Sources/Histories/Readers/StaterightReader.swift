@@ -43,7 +43,7 @@ struct StaterightReader {
       }
       try builder.complete(
         process, function: Self.function(String(call.name.dropLast(isFailure ? 4 : 2))),
-        isFailure ? .fail : .ok(Self.value(of: call)), at: line.offset, of: reader.source)
+        as: isFailure ? .fail : .ok(Self.value(of: call)), at: line.offset, of: reader.source)
     case let other:
       throw reader.source.error(
         at: line["type"]?.offset ?? line.offset, message: "unknown type \"\(other.prefix(40))\"",

@@ -37,7 +37,8 @@ struct HistoryEvent {
       let isCompletion = operation.invokedAt != place
       let process =
         isCompletion
-        ? numbers.complete(position, operation) : numbers.invoke(position, operation: operation)
+        ? numbers.complete(position, operation: operation)
+        : numbers.invoke(position, operation: operation)
       return HistoryEvent(operation: operation, isCompletion: isCompletion, process: process)
     }
   }
@@ -72,7 +73,7 @@ private struct ProcessNumbers {
     return number
   }
 
-  mutating func complete(_ position: Int, _ operation: Operation) -> Int64 {
+  mutating func complete(_ position: Int, operation: Operation) -> Int64 {
     let process = operation.invocation.process
     let isKnown = operation.completion != .info
     if current[process]?.number == numbers[position], isKnown || !isRetiring {

@@ -49,7 +49,7 @@ struct PositionalSpecification: Sendable {
   let help: String
 
   init(
-    _ placeholder: String, _ kind: ValueKind = .text, isRequired: Bool = true,
+    _ placeholder: String, kind: ValueKind = .text, isRequired: Bool = true,
     isRepeated: Bool = false, help: String
   ) {
     self.placeholder = placeholder

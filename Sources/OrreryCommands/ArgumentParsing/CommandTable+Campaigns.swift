@@ -4,7 +4,8 @@ extension CommandSpecification {
     "fuzz", summary: "Run many seeds and collect distinct failures",
     positionals: [
       PositionalSpecification(
-        "SCENARIO", .scenario, isRequired: false, isRepeated: true, help: "One or more scenarios.")
+        "SCENARIO", kind: .scenario, isRequired: false, isRepeated: true,
+        help: "One or more scenarios.")
     ],
     options: [
       .flag(.all, help: "Run all scenarios that promise to be clean."),
@@ -71,7 +72,7 @@ extension CommandSpecification {
   static let budget = CommandSpecification(
     "budget", summary: "Find the smallest trouble that breaks a property",
     positionals: [
-      PositionalSpecification("SCENARIO", .scenario, help: "A scenario that declares axes.")
+      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario that declares axes.")
     ],
     options: [
       .value(.axis, "NAME", .text, help: "What to turn up (default: the only axis)."),
@@ -84,7 +85,7 @@ extension CommandSpecification {
   static let compare = CommandSpecification(
     "compare", summary: "Measure what other values of a setting cost",
     positionals: [
-      PositionalSpecification("SCENARIO", .scenario, help: "A scenario's name, or its file.")
+      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name, or its file.")
     ],
     options: [
       .value(.vary, "NAME=A,B,...", .text, help: "The setting, and the values to compare."),

@@ -4,7 +4,7 @@ extension CommandSpecification {
     "explain", summary: "Tell what went wrong, and why it is wrong",
     positionals: [
       PositionalSpecification(
-        "WHAT", .runReference,
+        "WHAT", kind: .runReference,
         help: "SCENARIO@SEED or F-... as orrery prints them, or the file of a capsule or history.")
     ],
     options: [
@@ -24,7 +24,7 @@ extension CommandSpecification {
     "study", summary: "Step through a run, look around, and change what happens",
     positionals: [
       PositionalSpecification(
-        "RUN", .runReference,
+        "RUN", kind: .runReference,
         help: "SCENARIO@SEED or F-... as orrery prints them, a capsule, or a scenario (seed 1).")
     ],
     options: [

@@ -37,7 +37,7 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "KIND",
-        .choice([
+        kind: .choice([
           "scenarios", "faults", "rules", "models", "checkers", "formats", "protocols", "failures",
         ]),
         isRequired: false, help: "What to list (default: scenarios).")
@@ -47,7 +47,7 @@ extension CommandSpecification {
   static let new = CommandSpecification(
     "new", summary: "Write a package with a system of your own, to start from",
     positionals: [
-      PositionalSpecification("WHAT", .choice(["system"]), help: "What to write."),
+      PositionalSpecification("WHAT", kind: .choice(["system"]), help: "What to write."),
       PositionalSpecification("NAME", help: "The package's name, and its folder's."),
     ],
     options: [
@@ -60,7 +60,7 @@ extension CommandSpecification {
   static let run = CommandSpecification(
     "run", summary: "Run one simulation and judge it",
     positionals: [
-      PositionalSpecification("SCENARIO", .scenario, help: "A scenario's name, or its file.")
+      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name, or its file.")
     ],
     options: [
       .value(.seed, "N", .seed, help: "The seed, decimal or 0x hexadecimal (default: 1)."),
@@ -74,7 +74,7 @@ extension CommandSpecification {
     "replay", summary: "Repeat one run exactly and compare",
     positionals: [
       PositionalSpecification(
-        "RUN", .runReference, isRepeated: true,
+        "RUN", kind: .runReference, isRepeated: true,
         help:
           "SCENARIO@SEED or F-... as orrery prints them, or capsules: files, or a folder of some.")
     ],
@@ -90,7 +90,7 @@ extension CommandSpecification {
     "shrink", summary: "Make a failing run small, and keep it",
     positionals: [
       PositionalSpecification(
-        "SCENARIO@SEED", .runReference,
+        "SCENARIO@SEED", kind: .runReference,
         help: "A run or a finding as orrery prints it, such as raft/swarm@0x2a.")
     ],
     options: [
@@ -107,7 +107,7 @@ extension CommandSpecification {
     "why", summary: "See what a violation turned on, and when it was inevitable",
     positionals: [
       PositionalSpecification(
-        "RUN", .runReference,
+        "RUN", kind: .runReference,
         help: "SCENARIO@SEED or F-... as orrery prints them, or the file of a capsule.")
     ],
     options: [
@@ -123,7 +123,7 @@ extension CommandSpecification {
     "diff", summary: "Show where two runs part",
     positionals: [
       PositionalSpecification(
-        "SCENARIO@SEED", .runReference, isRepeated: true,
+        "SCENARIO@SEED", kind: .runReference, isRepeated: true,
         help: "Two runs; the second may have other settings, as in 'raft/swarm?clients.count=8@1'.")
     ],
     options: [
@@ -135,7 +135,7 @@ extension CommandSpecification {
     "report", summary: "Make a page of a run or a history, to look at in a browser",
     positionals: [
       PositionalSpecification(
-        "WHAT", .runReference,
+        "WHAT", kind: .runReference,
         help: "SCENARIO@SEED or F-... as orrery prints them, or the file of a capsule or history.")
     ],
     options: [
@@ -226,7 +226,7 @@ extension CommandSpecification {
     "completions", summary: "Print a script with which a shell completes commands",
     positionals: [
       PositionalSpecification(
-        "SHELL", .choice(CompletionsCommand.Kind.allCases.map(\.rawValue)), isRequired: false,
+        "SHELL", kind: .choice(CompletionsCommand.Kind.allCases.map(\.rawValue)), isRequired: false,
         help: "The shell (default: bash); names prints the scenarios, for scripts.")
     ],
     example: "\(Program.name) completions zsh", isForPeople: true)
@@ -246,7 +246,7 @@ extension CommandSpecification {
     "worker", summary: "Run the seeds given on stdin, one a line",
     positionals: [
       PositionalSpecification(
-        "SCENARIO", .scenario, isRepeated: true, help: "The scenarios to run.")
+        "SCENARIO", kind: .scenario, isRepeated: true, help: "The scenarios to run.")
     ],
     options: [
       .value(.ballast, "N", .integer(0...1_000_000), help: "Hold N blocks of memory meanwhile."),

@@ -6,18 +6,18 @@ enum FishCompletions {
     let names = verbs.map(\.name).joined(separator: " ")
     let isFirst = "not __fish_seen_subcommand_from \(names)"
     let lines =
-      verbs.map { rule(isFirst, ["-f", "-a \($0.name)", described($0.summary)]) }
-      + GlobalOptions.specifications.map { rule(nil, option($0)) }
+      verbs.map { rule(isFirst, words: ["-f", "-a \($0.name)", described($0.summary)]) }
+      + GlobalOptions.specifications.map { rule(nil, words: option($0)) }
       + verbs.flatMap { verb in
         let isChosen = "__fish_seen_subcommand_from \(verb.name)"
         return verb.positionals.flatMap(\.kind.fishWords).map {
-          rule(isChosen, ["-a \(quoted($0))"])
-        } + verb.options.map { rule(isChosen, option($0)) }
+          rule(isChosen, words: ["-a \(quoted($0))"])
+        } + verb.options.map { rule(isChosen, words: option($0)) }
       }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private static func rule(_ condition: String?, _ words: [String]) -> String {
+  private static func rule(_ condition: String?, words: [String]) -> String {
     let condition = condition.map { ["-n \(quoted($0))"] } ?? []
     return (["complete -c \(Program.name)"] + condition + words).joined(separator: " ")
   }

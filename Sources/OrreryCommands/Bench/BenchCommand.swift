@@ -38,7 +38,7 @@ struct BenchCommand {
     default:
       throw CommandFailure(
         "\(Program.name) bench: cannot measure \"\(what)\"\n  try: \(Program.name) bench check, "
-          + "or \(Program.name) bench workers\n", .usage)
+          + "or \(Program.name) bench workers\n", code: .usage)
     }
   }
 

@@ -29,7 +29,7 @@ struct CheckBench {
       let files = try folder.map(VerdictBenchmark.recorded) ?? []
       results = try (VerdictBenchmark.generated + files).map(measure)
     } catch {
-      throw CommandFailure("\(Program.name) bench check: \(error)\n", .internalError)
+      throw CommandFailure("\(Program.name) bench check: \(error)\n", code: .internalError)
     }
     if context.options.wantsJSON {
       context.print(StableJSON.line(["benchmarks": results]))
@@ -55,7 +55,7 @@ struct CheckBench {
     let task = try benchmark.prepare()
     let measurement = try PacedMeasurement {
       guard try task() else {
-        throw CommandFailure("\(benchmark.name): a wrong verdict", .internalError)
+        throw CommandFailure("\(benchmark.name): a wrong verdict", code: .internalError)
       }
       if !context.options.isQuiet { StandardError.write(".") }
     }

@@ -71,7 +71,7 @@ struct ScaleStudy {
     let text = String(decoding: try ScenarioFile.read(Self.document), as: UTF8.self)
     guard let begin = text.range(of: Self.beginMark), let end = text.range(of: Self.endMark) else {
       throw CommandFailure(
-        "\(Program.name): \(Self.document) has no place for the table\n", .outputFailure)
+        "\(Program.name): \(Self.document) has no place for the table\n", code: .outputFailure)
     }
     let section = "\n\n" + table.joined(separator: "\n") + "\n\n"
     let updated = text.replacingCharacters(in: begin.upperBound..<end.lowerBound, with: section)
@@ -80,7 +80,7 @@ struct ScaleStudy {
       try Data(chart.svg.utf8).write(to: URL(fileURLWithPath: Self.picture), options: .atomic)
     } catch {
       throw CommandFailure(
-        "\(Program.name): cannot write \(Self.document): \(error)\n", .outputFailure)
+        "\(Program.name): cannot write \(Self.document): \(error)\n", code: .outputFailure)
     }
     context.hint("\nwrote \(Self.document) and \(Self.picture)")
   }

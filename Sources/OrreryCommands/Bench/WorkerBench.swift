@@ -72,11 +72,11 @@ struct WorkerBench {
       do throws(ProcessError) {
         children.append(try ChildProcess.spawnSelf(words))
       } catch {
-        throw CommandFailure("\(Program.name) bench: \(error)\n", .internalError)
+        throw CommandFailure("\(Program.name) bench: \(error)\n", code: .internalError)
       }
     }
     for child in children where child.wait() != .code(0) {
-      throw CommandFailure("\(Program.name) bench: a process has failed\n", .internalError)
+      throw CommandFailure("\(Program.name) bench: a process has failed\n", code: .internalError)
     }
     return Date().timeIntervalSince(began)
   }

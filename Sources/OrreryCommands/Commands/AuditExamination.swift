@@ -20,7 +20,7 @@ struct AuditExamination {
   private let runs: UInt64
   private let context: CommandContext
 
-  init(_ context: CommandContext, _ audits: [Audit], runs: UInt64) {
+  init(_ context: CommandContext, audits: [Audit], runs: UInt64) {
     self.context = context
     self.audits = audits
     self.runs = runs

@@ -59,14 +59,14 @@ struct BudgetCommand {
         axes.isEmpty
           ? "\(Program.name) budget: \(file.reference) has no axes\n  docs/scenarios.md shows how to add one\n"
           : "\(Program.name) budget: choose an axis with --axis: \(names.joined(separator: ", "))\n",
-        .usage)
+        code: .usage)
     }
     guard let axis = axes.first(where: { $0.name == name }) else {
       let hint = Suggestion.hint(for: name, among: names)
       throw CommandFailure(
         "\(Program.name) budget: \(file.reference) has no axis \"\(name)\"\n"
           + "  \(hint ?? "it has \(names.isEmpty ? "none" : names.joined(separator: ", "))")\n",
-        .usage)
+        code: .usage)
     }
     return axis
   }
@@ -89,7 +89,7 @@ struct BudgetCommand {
     return Probe(
       value: axis.text(of: value), runs: witness.map { Int($0.run.ordinal) + 1 } ?? runs,
       broken: witness?.outcome.finding?.property,
-      replay: witness.map { CommandText.replay(file.reference, $0.run.seed) })
+      replay: witness.map { CommandText.replay(file.reference, seed: $0.run.seed) })
   }
 
   private func show(_ probe: Probe) {

@@ -9,7 +9,7 @@ struct CommandContext {
   let output: TerminalCapabilities
   let diagnostics: TerminalCapabilities
 
-  init(_ arguments: ParsedArguments, _ options: GlobalOptions, _ product: Product) {
+  init(_ arguments: ParsedArguments, options: GlobalOptions, product: Product) {
     self.arguments = arguments
     self.options = options
     self.product = product
@@ -31,7 +31,7 @@ struct CommandContext {
   func requirePeople(for what: String) throws(CommandFailure) {
     guard options.wantsJSON || options.wantsPlain else { return }
     throw CommandFailure(
-      "\(Program.name): \(what) is for people, so it excludes --json and --plain\n", .usage)
+      "\(Program.name): \(what) is for people, so it excludes --json and --plain\n", code: .usage)
   }
 
   /// The run that the command line names: one by its seed, or the one that a capsule keeps.
@@ -46,7 +46,7 @@ struct CommandContext {
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
         "\(Program.name) \(arguments.command.name): \(path) keeps no run\n"
-          + "  a run is named SCENARIO@SEED\n", .usage)
+          + "  a run is named SCENARIO@SEED\n", code: .usage)
     }
     return (file, RunReference(scenario: path, seed: capsule.seed))
   }
@@ -87,7 +87,7 @@ struct CommandFailure: Error {
     code = .badInput
   }
 
-  init(_ text: String, _ code: ExitCode) {
+  init(_ text: String, code: ExitCode) {
     self.text = text
     self.code = code
   }

@@ -118,6 +118,6 @@ extension CompareCommand {
   }
 
   private func refusal(_ text: String, hint: String) -> CommandFailure {
-    CommandFailure("\(Program.name) compare: \(text)\n  \(hint)\n", .usage)
+    CommandFailure("\(Program.name) compare: \(text)\n  \(hint)\n", code: .usage)
   }
 }

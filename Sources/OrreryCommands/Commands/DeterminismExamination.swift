@@ -13,7 +13,7 @@ struct DeterminismExamination {
   private let files: [ScenarioFile]
   private let runs: UInt64
 
-  init(_ context: CommandContext, _ files: [ScenarioFile], runs: UInt64) {
+  init(_ context: CommandContext, files: [ScenarioFile], runs: UInt64) {
     self.context = context
     self.files = files
     self.runs = runs
@@ -49,7 +49,8 @@ struct DeterminismExamination {
         case .died(let number, let seed, let death):
           let run = RunReference(scenario: files[number].scenario.name, seed: seed)
           throw CommandFailure(
-            "\(Program.name): a worker died of signal \(death.signal) in \(run)\n", .violation)
+            "\(Program.name): a worker died of signal \(death.signal) in \(run)\n", code: .violation
+          )
         }
       }
     }

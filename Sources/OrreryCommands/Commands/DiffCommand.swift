@@ -31,12 +31,13 @@ struct DiffCommand {
       return try ChildRun.code(of: context) { (signal) throws(CommandFailure) in
         throw CommandFailure(
           "\(Program.name) diff: one of the runs died of signal \(signal)\n"
-            + "  \(Program.name) replay tells which, and where\n", .violation)
+            + "  \(Program.name) replay tells which, and where\n", code: .violation)
       }
     }
     guard context.arguments.positionals.count == 2 else {
       throw CommandFailure(
-        "\(Program.name) diff: two runs are needed, each as SCENARIO@SEED or a capsule\n", .usage)
+        "\(Program.name) diff: two runs are needed, each as SCENARIO@SEED or a capsule\n",
+        code: .usage)
     }
     var sides: [Side] = []
     for (place, name) in ["left", "right"].enumerated() {

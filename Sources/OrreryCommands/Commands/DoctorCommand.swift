@@ -34,7 +34,7 @@ struct DoctorCommand {
         let hint = Suggestion.hint(for: what, among: ["determinism", "checkers", "readers"])
         throw CommandFailure(
           "\(Program.name) doctor: cannot examine \"\(what)\"\n"
-            + "  \(hint ?? "one of determinism, checkers, readers")\n", .usage)
+            + "  \(hint ?? "one of determinism, checkers, readers")\n", code: .usage)
       }
     }
     var examinations = [build, cores]
@@ -60,7 +60,7 @@ struct DoctorCommand {
       files.append(try context.product.scenario(reference))
     }
     let runs = UInt64(context.arguments[.runs] ?? 20)
-    let examination = DeterminismExamination(context, files, runs: runs)
+    let examination = DeterminismExamination(context, files: files, runs: runs)
     switch try examination.run() {
     case .identical(let comparisons):
       show([
@@ -90,10 +90,10 @@ struct DoctorCommand {
     guard !audits.isEmpty else {
       throw CommandFailure(
         "\(Program.name) doctor: no audit is about \"\(names.joined(separator: " "))\"\n"
-          + "  without a name all are run, and named\n", .usage)
+          + "  without a name all are run, and named\n", code: .usage)
     }
     let runs = UInt64(context.arguments[.runs] ?? 1_000)
-    let results = AuditExamination(context, audits, runs: runs).run()
+    let results = AuditExamination(context, audits: audits, runs: runs).run()
     show(
       results.map { result in
         Examination(
@@ -147,7 +147,7 @@ struct DoctorCommand {
 
   /// A few seeds of one scenario in all surroundings.
   private func quickLook(_ file: ScenarioFile) throws(CommandFailure) -> Examination {
-    let examination = DeterminismExamination(context, [file], runs: 3)
+    let examination = DeterminismExamination(context, files: [file], runs: 3)
     switch try examination.run() {
     case .mismatch(let mismatch, let surroundings):
       let run = RunReference(scenario: file.scenario.name, seed: mismatch.seed)

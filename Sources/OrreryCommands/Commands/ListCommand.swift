@@ -57,11 +57,11 @@ struct ListCommand {
     case "failures": return KeptFindings().all.map { Item(name: $0.key, summary: $0.value) }
     case "formats":
       return HistoryFormat.allCases.map { Item(name: $0.rawValue, summary: $0.summary) }
-    case "models": return Models.all.map { Item($0.name, $0.guide, options: $0.options) }
+    case "models": return Models.all.map { Item($0.name, guide: $0.guide, options: $0.options) }
     case "checkers":
       return Self.inRuns
-        + ModelProperty.allCases.map { Item($0.rawValue, $0.guide, options: []) }
-        + Checkers.all.map { Item($0.name, $0.guide, options: $0.options) }
+        + ModelProperty.allCases.map { Item($0.rawValue, guide: $0.guide, options: []) }
+        + Checkers.all.map { Item($0.name, guide: $0.guide, options: $0.options) }
     case "protocols":
       return context.product.systems.map { entry in
         Item(
@@ -116,7 +116,7 @@ struct ListCommand {
 }
 
 extension ListCommand.Item {
-  fileprivate init(_ name: String, _ guide: Guide, options: [CheckerOption]) {
+  fileprivate init(_ name: String, guide: Guide, options: [CheckerOption]) {
     self.name = name
     summary = guide.summary
     details = [

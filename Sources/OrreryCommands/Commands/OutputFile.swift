@@ -27,7 +27,8 @@ enum OutputFile {
       try use(file)
     } catch {
       throw CommandFailure(
-        "\(Program.name): cannot write \(path): \(error.localizedDescription)\n", .outputFailure)
+        "\(Program.name): cannot write \(path): \(error.localizedDescription)\n",
+        code: .outputFailure)
     }
   }
 }

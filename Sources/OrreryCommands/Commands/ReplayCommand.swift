@@ -15,12 +15,13 @@ struct ReplayCommand {
     let isAboutOneRun =
       context.arguments.has(.log) || context.arguments[.expectDigest] != nil
     if runs.isEmpty, context.arguments.has(.record) {
-      throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", .usage)
+      throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
     if runs.isEmpty, !isAboutOneRun { return try CapsuleReplay(context: context).run(capsules) }
     guard runs.count + capsules.count == 1 else {
       throw CommandFailure(
-        "\(Program.name) replay: one SCENARIO@SEED at a time, or any number of capsules\n", .usage)
+        "\(Program.name) replay: one SCENARIO@SEED at a time, or any number of capsules\n",
+        code: .usage)
     }
     return try replay(context.run().run)
   }
@@ -46,7 +47,7 @@ struct ReplayCommand {
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {
       let other = try worker.event(position, of: 0, seed: seed).answer
-      return tell(Divergence(event: position, other: other), file, seed)
+      return tell(Divergence(event: position, other: other), file: file, seed: seed)
     }
     if context.arguments.has(.record) {
       try golden.write(digests)
@@ -60,9 +61,9 @@ struct ReplayCommand {
       return tell(record.outcome, expected: Digest(resuming: expected))
     }
     if let position = recorded?.firstDivergence(from: digests) {
-      return tell(Divergence(event: position, golden: golden.path), file, seed)
+      return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
-    return try show(record.outcome, file, hasGolden: recorded != nil)
+    return try show(record.outcome, file: file, hasGolden: recorded != nil)
   }
 
   /// Where two runs part.
@@ -78,7 +79,7 @@ struct ReplayCommand {
   ///
   /// Two processes of this build that differ are nondeterminism. Where they agree, and only what was
   /// recorded earlier differs, the code or the scenario has changed.
-  private func tell(_ divergence: Divergence, _ file: ScenarioFile, _ seed: UInt64) -> ExitCode {
+  private func tell(_ divergence: Divergence, file: ScenarioFile, seed: UInt64) -> ExitCode {
     let hasChanged = divergence.golden != nil
     let code: ExitCode = hasChanged ? .violation : .nondeterminism
     let own = file.experiment.event(divergence.event, ofSeed: seed)
@@ -134,13 +135,13 @@ struct ReplayCommand {
   }
 
   private func show(
-    _ outcome: Outcome, _ file: ScenarioFile, hasGolden: Bool
+    _ outcome: Outcome, file: ScenarioFile, hasGolden: Bool
   ) throws(CommandFailure) -> ExitCode {
     let partner = hasGolden ? "another process and the golden run agree" : "another process agrees"
     let story = try StoryTelling(context).story(of: outcome, in: file)
     let code = show(outcome, story: story, partner: partner)
     if story != nil, !context.arguments.has(.log) {
-      context.hint("\n  events   \(CommandText.replay(file.reference, outcome.seed)) --log")
+      context.hint("\n  events   \(CommandText.replay(file.reference, seed: outcome.seed)) --log")
     }
     return code
   }

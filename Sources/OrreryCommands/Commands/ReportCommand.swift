@@ -16,13 +16,13 @@ struct ReportCommand {
       return try ChildRun.code(of: context) { (signal) throws(CommandFailure) in
         throw CommandFailure(
           "\(Program.name) report: the run died of signal \(signal), and left nothing to show\n",
-          .violation)
+          code: .violation)
       }
     }
     let (file, run) = try context.run()
     let record = file.experiment.run(seed: run.seed, recording: .events)
     let story = try StoryTelling(context).story(of: record.outcome, in: file)
-    let replay = CommandText.replay(file.reference, run.seed)
+    let replay = CommandText.replay(file.reference, seed: run.seed)
     let diary = file.experiment.study(seed: run.seed).map { StateDiary(of: $0, recorded: record) }
     let page = RunPage(record, story: story, diary: diary, replay: replay).html
     try context.write(page, to: path)

@@ -49,7 +49,7 @@ struct RunCommand {
       context.print(StableJSON.line(RunReport(outcome, story: story)))
     } else {
       let text = RunText(
-        outcome, context, reference: file.reference,
+        outcome, in: context, reference: file.reference,
         servers: file.scenario(of: outcome.seed).cluster.serverCount)
       text.write()
       story.map { StoryTelling(context).show($0, seed: outcome.seed) }
@@ -89,7 +89,7 @@ enum ChildRun {
       child = try ChildProcess.spawnSelf(words)
     } catch {
       throw CommandFailure(
-        "\(Program.name): cannot start a child process: \(error)\n", .internalError)
+        "\(Program.name): cannot start a child process: \(error)\n", code: .internalError)
     }
     child.closeInput()
     var pool = ChildPool()

@@ -10,7 +10,7 @@ struct RunText {
   private let reference: String
   private let servers: Int
 
-  init(_ outcome: Outcome, _ context: CommandContext, reference: String, servers: Int) {
+  init(_ outcome: Outcome, in context: CommandContext, reference: String, servers: Int) {
     self.outcome = outcome
     self.context = context
     self.reference = reference
@@ -128,7 +128,7 @@ struct RunText {
 
   /// Suggests commands to go on with.
   func writeNextStep() {
-    let replay = CommandText.replay(reference, outcome.seed)
+    let replay = CommandText.replay(reference, seed: outcome.seed)
     guard outcome.finding != nil else { return context.hint("\n  again    \(replay)") }
     context.hint("\n  replay   \(replay)")
     context.hint("  events   \(replay) --log")
@@ -138,7 +138,7 @@ struct RunText {
 /// Commands that output suggests.
 enum CommandText {
   /// The command that repeats a run.
-  static func replay(_ reference: String, _ seed: UInt64) -> String {
+  static func replay(_ reference: String, seed: UInt64) -> String {
     // Settings contain characters that a shell would understand.
     let run = RunReference(scenario: reference, seed: seed).description
     return "\(Program.name) replay " + (reference.contains("?") ? "'\(run)'" : run)

@@ -23,7 +23,7 @@ struct WhyCommand {
     guard outcome.events > 0 else {
       throw CommandFailure(
         "\(Program.name) why: \(run) died with its process; "
-          + "\(Program.name) replay tells where\n", .violation)
+          + "\(Program.name) replay tells where\n", code: .violation)
     }
     let record = file.experiment.run(seed: run.seed, recording: .events)
     let tries = context.arguments[.futures] ?? Self.usualTries

@@ -29,7 +29,8 @@ struct WorkerCommand {
       guard let question = StableJSON.read(line, as: Question.self),
         scenarios.indices.contains(question.scenario)
       else {
-        throw CommandFailure("\(Program.name) worker: cannot understand \"\(line)\"\n", .usage)
+        throw CommandFailure(
+          "\(Program.name) worker: cannot understand \"\(line)\"\n", code: .usage)
       }
       let answer = scenarios[question.scenario].answer(question)
       context.print(StableJSON.line(answer) + "\n")

@@ -10,12 +10,12 @@ struct NewCommand {
       throw CommandFailure(
         "\(Program.name) new: a package cannot be called \"\(name)\"\n"
           + "  small letters, digits and hyphens, such as my-queue; not orrery, which it depends on\n",
-        .usage)
+        code: .usage)
     }
     guard !FileManager.default.fileExists(atPath: name) else {
       throw CommandFailure(
         "\(Program.name) new: \(name) is there already\n  choose another name, or remove it\n",
-        .usage)
+        code: .usage)
     }
     let template = SystemTemplate(name: name, dependency: try dependency())
     for file in template.files { try write(file, below: name) }
@@ -34,12 +34,12 @@ struct NewCommand {
     guard let place = context.arguments[.orrery] ?? Self.ownPackage else {
       throw CommandFailure(
         "\(Program.name) new: where is orrery's package?\n"
-          + "  say so with --orrery FOLDER or --orrery URL@VERSION\n", .usage)
+          + "  say so with --orrery FOLDER or --orrery URL@VERSION\n", code: .usage)
     }
     guard let dependency = OrreryDependency(place) else {
       throw CommandFailure(
         "\(Program.name) new: --orrery \(place) names no version\n"
-          + "  add one, such as \(place)@1.2.0\n", .usage)
+          + "  add one, such as \(place)@1.2.0\n", code: .usage)
     }
     guard case .folder(let path) = dependency else { return dependency }
     let folder = URL(fileURLWithPath: path).standardizedFileURL
@@ -70,7 +70,7 @@ struct NewCommand {
     } catch {
       throw CommandFailure(
         "\(Program.name) new: cannot write \(place.path): \(error.localizedDescription)\n",
-        .outputFailure)
+        code: .outputFailure)
     }
   }
 }

@@ -56,7 +56,7 @@ final class ChildProcess {
     case .some(let errors): plan.connect(errors.writing.number, to: 2)
     case .none: break
     }
-    let identifier = try plan.start(path, [name ?? path] + arguments)
+    let identifier = try plan.start(path, words: [name ?? path] + arguments)
     var errorReader: LineReader?
     if let errors { errorReader = LineReader(errors.reading) }
     // Our copies of the child's ends close here, so that its end is the end of the pipes.

@@ -18,7 +18,7 @@ struct Pipe: ~Copyable {
 
   init() throws(ProcessError) {
     var ends: [Int32] = [-1, -1]
-    guard pipe(&ends) == 0 else { throw ProcessError("cannot create a pipe", errno) }
+    guard pipe(&ends) == 0 else { throw ProcessError("cannot create a pipe", code: errno) }
     self.reading = OwnedDescriptor(ends[0])
     self.writing = OwnedDescriptor(ends[1])
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
@@ -30,7 +30,7 @@ struct ProcessError: Error, CustomStringConvertible {
   let action: String
   let code: Int32
 
-  init(_ action: String, _ code: Int32) {
+  init(_ action: String, code: Int32) {
     self.action = action
     self.code = code
   }

@@ -85,7 +85,8 @@ struct ProcessWorkers: WorkerPool {
           try ChildProcess.spawnSelf(words, standardError: .captured)
         }
     } catch {
-      throw CommandFailure("\(Program.name): cannot start a worker: \(error)\n", .internalError)
+      throw CommandFailure(
+        "\(Program.name): cannot start a worker: \(error)\n", code: .internalError)
     }
     workers.append(Worker(number: pool.add(child)))
     return workers[workers.count - 1].number
@@ -124,7 +125,7 @@ struct ProcessWorkers: WorkerPool {
       }
     }
     if interruption == .thrown, let interrupted = Interrupt.exitCode {
-      throw CommandFailure("", interrupted)
+      throw CommandFailure("", code: interrupted)
     }
     endExcesses()
     return events
@@ -144,7 +145,7 @@ struct ProcessWorkers: WorkerPool {
     else {
       throw CommandFailure(
         "\(Program.name): a worker said \"\(text.prefix(200))\"; is it another version of orrery?\n",
-        .internalError)
+        code: .internalError)
     }
     workers[index].pieces = ""
     workers[index].openQuestions -= 1
@@ -169,9 +170,10 @@ struct ProcessWorkers: WorkerPool {
     case .signal(let signal) where !isStopping:
       return .died(worker: child, worker.backtrace.death(of: signal))
     case .code where worker.openQuestions > 0 && !isStopping:
-      throw CommandFailure("\(Program.name): a worker ended without an answer\n", .internalError)
+      throw CommandFailure(
+        "\(Program.name): a worker ended without an answer\n", code: .internalError)
     case .code where !worker.isDismissed && !isStopping:
-      throw CommandFailure("\(Program.name): a worker ended by itself\n", .internalError)
+      throw CommandFailure("\(Program.name): a worker ended by itself\n", code: .internalError)
     case .code, .signal: return .left(worker: child)
     }
   }

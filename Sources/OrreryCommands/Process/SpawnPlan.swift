@@ -33,12 +33,12 @@ struct SpawnPlan: ~Copyable {
   }
 
   /// Starts the program with our environment.
-  mutating func start(_ path: String, _ words: [String]) throws(ProcessError) -> pid_t {
+  mutating func start(_ path: String, words: [String]) throws(ProcessError) -> pid_t {
     let arguments = words.map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     var identifier: pid_t = 0
     let code = posix_spawn(&identifier, path, &actions, &attributes, arguments, environ)
-    guard code == 0 else { throw ProcessError("cannot start \(path)", code) }
+    guard code == 0 else { throw ProcessError("cannot start \(path)", code: code) }
     return identifier
   }
 }

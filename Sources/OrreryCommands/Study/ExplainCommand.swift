@@ -30,7 +30,7 @@ struct ExplainCommand {
       return try ChildRun.code(of: context) { (signal) throws(CommandFailure) in
         throw CommandFailure(
           "\(Program.name) explain: the run died of signal \(signal)\n"
-            + "  \(Program.name) replay tells where\n", .violation)
+            + "  \(Program.name) replay tells where\n", code: .violation)
       }
     }
     let (file, reference) = try context.run()

@@ -13,7 +13,7 @@ struct StudyCommand {
     let width = min(context.output.width, 120)
     guard var session = StudySession(file, seed: reference.seed, width: width) else {
       throw CommandFailure(
-        "\(Program.name) study: \(reference) has no world to look at\n", .internalError)
+        "\(Program.name) study: \(reference) has no world to look at\n", code: .internalError)
     }
     if let (path, text) = script { return follow(text, from: path, in: &session) }
     let isTerminal = isatty(0) == 1 && context.output.canRepaint
@@ -23,7 +23,7 @@ struct StudyCommand {
     }
     var screen = StudyScreen(session)
     guard isTerminal, screen.run(in: context.palette) else {
-      throw CommandFailure("\(Program.name) study: --full-screen needs a terminal\n", .usage)
+      throw CommandFailure("\(Program.name) study: --full-screen needs a terminal\n", code: .usage)
     }
     return .clean
   }

@@ -20,7 +20,7 @@ extension StudySession {
             : EventLog.lines(event).contains { $0.contains(rest) }
         })
     }
-    if let node = cluster.node(word) { return try goOn(until: node, rest) }
+    if let node = cluster.node(word) { return try goOn(until: node, is: rest) }
     if word.contains("@") {
       let field = try FieldReference(word, in: cluster)
       let before = field.text(in: world)
@@ -37,7 +37,7 @@ extension StudySession {
   }
 
   private mutating func goOn(
-    until node: NodeID, _ state: String
+    until node: NodeID, is state: String
   ) throws(StudyComplaint) -> [String] {
     let isSo = { (view: NodeView) in
       state == "leads" ? view.isLeading : view.status.rawValue == state

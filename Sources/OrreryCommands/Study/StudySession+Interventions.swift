@@ -62,7 +62,7 @@ extension StudySession {
       throw StudyComplaint("no message \(name) is under way", hint: "net shows all")
     }
     guard found.count == 1 else {
-      throw StudyComplaint("\(name) may be \(Sentence.list(found.map(\.description), "or"))")
+      throw StudyComplaint("\(name) may be \(Sentence.list(found.map(\.description), with: "or"))")
     }
     switch verb {
     case .drop: return .drop(message)

@@ -62,7 +62,7 @@ private struct PartialHistory {
   func allows(_ value: Value, by register: Model) -> Bool {
     var longer = history
     let read = Histories.Invocation(process: ProcessID(.max), function: "read", key: key)
-    longer.complete(longer.invoke(read), .ok(value))
+    longer.complete(longer.invoke(read), as: .ok(value))
     guard case .valid? = try? register.check(longer, limits: .forOneRun) else { return false }
     return true
   }

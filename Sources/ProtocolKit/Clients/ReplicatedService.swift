@@ -27,7 +27,7 @@ public protocol ReplicatedApplication: Sendable, Visitable {
 
   /// What a command has just made of an earlier state, for people who read along; nil if that is not
   /// worth a sentence.
-  func telling(of command: Command, to earlier: Self, _ response: Response) -> Sentence?
+  func telling(of command: Command, to earlier: Self, response: Response) -> Sentence?
 }
 
 extension ReplicatedApplication {
@@ -35,7 +35,7 @@ extension ReplicatedApplication {
   public var summary: [Command]? { nil }
 
   /// Nothing: for applications whose commands say all.
-  public func telling(of command: Command, to earlier: Self, _ response: Response) -> Sentence? {
+  public func telling(of command: Command, to earlier: Self, response: Response) -> Sentence? {
     nil
   }
 }

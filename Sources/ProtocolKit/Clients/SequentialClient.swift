@@ -40,7 +40,7 @@ public struct SequentialClient: Sendable {
     _ completion: Completion, _ effects: inout Effects<Message>
   ) {
     guard let operation else { return }
-    effects.complete(operation, completion)
+    effects.complete(operation, as: completion)
     self.operation = nil
     if completion == .info { generation += 1 }
   }

@@ -119,9 +119,9 @@ public struct GroupRules<Member: StateMachine>: Invariants {
 
   /// Shows the clocks after an event to the rules of the node's group.
   public mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
-    try groups[configuration.place(of: node)].observeClocks(after: node, clocks)
+    try groups[configuration.place(of: node)].observeClocks(after: node, clocks: clocks)
   }
 
   /// Learns that a node lost its memory.

@@ -61,12 +61,12 @@ where First.Message == Rest.Message {
 
   /// Shows the clocks after an event to the rules of the node's role.
   public mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     if configuration.playsFirst(node) {
-      try first.observeClocks(after: node, clocks)
+      try first.observeClocks(after: node, clocks: clocks)
     } else {
-      try rest.observeClocks(after: node, clocks)
+      try rest.observeClocks(after: node, clocks: clocks)
     }
   }
 

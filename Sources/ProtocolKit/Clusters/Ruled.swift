@@ -83,10 +83,10 @@ where Extra.Machine == Cluster {
 
   /// Shows the clocks after an event to both.
   public mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
-    try own.observeClocks(after: node, clocks)
-    try extra.observeClocks(after: node, clocks)
+    try own.observeClocks(after: node, clocks: clocks)
+    try extra.observeClocks(after: node, clocks: clocks)
   }
 
   /// Learns that a node lost its memory.

@@ -17,7 +17,9 @@ public struct JUnitReport {
       Set(checks.map(\.kind)).sorted().map { kind in
         Self.suite(kind, of: checks.filter { $0.kind == kind })
       }
-      + result.judged.map { Self.suite($0.scenario, $0.properties, result, replay) }
+      + result.judged.map {
+        Self.suite($0.scenario, properties: $0.properties, result: result, replay: replay)
+      }
     text = """
       <?xml version="1.0" encoding="UTF-8"?>
       <testsuites name="orrery">
@@ -30,7 +32,7 @@ public struct JUnitReport {
   private static func suite(_ kind: String, of checks: [SideCheck]) -> String {
     let cases = checks.map { check in
       let failure = check.failure.map { "      <failure message=\"\(escaped($0))\"/>" }
-      return testCase(kind, check.path, failure.map { [$0] } ?? [])
+      return testCase(kind, name: check.path, content: failure.map { [$0] } ?? [])
     }
     return """
         <testsuite name="\(kind)" tests="\(checks.count)" \
@@ -41,8 +43,8 @@ public struct JUnitReport {
   }
 
   private static func suite(
-    _ scenario: String, _ properties: [String], _ result: CampaignResult,
-    _ replay: (CampaignResult.Group) -> String
+    _ scenario: String, properties: [String], result: CampaignResult,
+    replay: (CampaignResult.Group) -> String
   ) -> String {
     let groups = result.groups.filter { $0.scenario == scenario }
     let broken = groups.map(\.example.property)
@@ -55,10 +57,12 @@ public struct JUnitReport {
           \(escaped("\(example.detail)\n\(replay(group))"))</failure>
           """
       }
-      return testCase(scenario, name, failures)
+      return testCase(scenario, name: name, content: failures)
     }
     let skipped = result.missedGoals(of: scenario).map { goal in
-      testCase(scenario, "sometimes \(goal)", ["      <skipped message=\"no run reached it\"/>"])
+      testCase(
+        scenario, name: "sometimes \(goal)",
+        content: ["      <skipped message=\"no run reached it\"/>"])
     }
     return """
         <testsuite name="\(escaped(scenario))" tests="\(cases.count + skipped.count)" \
@@ -68,7 +72,7 @@ public struct JUnitReport {
       """
   }
 
-  private static func testCase(_ scenario: String, _ name: String, _ content: [String]) -> String {
+  private static func testCase(_ scenario: String, name: String, content: [String]) -> String {
     let head = "    <testcase classname=\"\(escaped(scenario))\" name=\"\(escaped(name))\""
     guard !content.isEmpty else { return head + "/>" }
     return head + ">\n" + content.joined(separator: "\n") + "\n    </testcase>"

@@ -127,16 +127,16 @@ public struct CheckReport: Encodable, Sendable {
       verdict = .unknown
       advice = narrator.inLines(help)
     }
-    linearization = assessment.linearization.map { Self.orders($0, narrator) }
-    explanation = assessment.explanation.map { ExplanationReport($0, narrator) }
-    anomalies = assessment.anomalies.map { AnomalyReport($0, narrator) }
+    linearization = assessment.linearization.map { Self.orders($0, narrator: narrator) }
+    explanation = assessment.explanation.map { ExplanationReport($0, narrator: narrator) }
+    anomalies = assessment.anomalies.map { AnomalyReport($0, narrator: narrator) }
     facts = assessment.facts.map { FactReport(name: $0.name, value: $0.value.description) }
   }
 
   private static let mostWords = 12
 
   private static func orders(
-    _ linearization: Linearization, _ narrator: Narrator
+    _ linearization: Linearization, narrator: Narrator
   ) -> [OrderReport] {
     linearization.partitions.map { partition in
       OrderReport(
@@ -166,7 +166,7 @@ public struct CheckReport: Encodable, Sendable {
 }
 
 extension CheckReport.ExplanationReport {
-  fileprivate init(_ explanation: Explanation, _ narrator: Narrator) {
+  fileprivate init(_ explanation: Explanation, narrator: Narrator) {
     key = explanation.key.flatMap(CheckReport.name(of:))
     operation = narrator.operation(explanation.operation)
     completed_before = explanation.completedBefore
@@ -176,13 +176,13 @@ extension CheckReport.ExplanationReport {
     minimal = explanation.minimal.map { $0.map(narrator.operation) }
     conflict = explanation.conflict.map {
       CheckReport.AnomalyReport(
-        Anomaly("conflict", operations: $0.operations, text: $0.reason), narrator)
+        Anomaly("conflict", operations: $0.operations, text: $0.reason), narrator: narrator)
     }
   }
 }
 
 extension CheckReport.AnomalyReport {
-  fileprivate init(_ anomaly: Anomaly, _ narrator: Narrator) {
+  fileprivate init(_ anomaly: Anomaly, narrator: Narrator) {
     name = anomaly.name
     key = anomaly.key.flatMap(CheckReport.name(of:))
     text = narrator.inLines(anomaly.text)

@@ -27,9 +27,11 @@ public struct CampaignPage {
           HTMLPage.command(command),
         ],
         main: findings + [
-          HTMLPage.section("What was judged", HTMLPage.table(Self.properties(of: result))),
-          HTMLPage.section("Where some run had to come", HTMLPage.table(Self.goals(of: result))),
-          HTMLPage.section("Faults that hit something", HTMLPage.table(Self.faults(of: result))),
+          HTMLPage.section("What was judged", content: HTMLPage.table(Self.properties(of: result))),
+          HTMLPage.section(
+            "Where some run had to come", content: HTMLPage.table(Self.goals(of: result))),
+          HTMLPage.section(
+            "Faults that hit something", content: HTMLPage.table(Self.faults(of: result))),
         ]
       ).text
   }
@@ -41,7 +43,7 @@ public struct CampaignPage {
     let texts = [example.detail] + breach + [sightings]
     return HTMLPage.section(
       "\(example.signature) \(example.property): \(example.kind)",
-      (texts.map(HTMLPage.escaped) + [HTMLPage.command(replay)]).map { "<p>\($0)</p>" }
+      content: (texts.map(HTMLPage.escaped) + [HTMLPage.command(replay)]).map { "<p>\($0)</p>" }
         .joined(separator: "\n"))
   }
 

@@ -34,7 +34,7 @@ struct HTMLPage {
   }
 
   /// A part of the page; nothing if it has no content.
-  static func section(_ title: String, _ content: String) -> String {
+  static func section(_ title: String, content: String) -> String {
     content.isEmpty ? "" : "<section>\n<h2>\(escaped(title))</h2>\n\(content)\n</section>"
   }
 

@@ -21,7 +21,7 @@ public struct HistoryPage {
         headline: "\(report.file ?? "history"): \(report.verdict), \(subject)",
         holds: report.verdict == .valid, facts: [HTMLPage.command(command)],
         main: Self.charts(of: assessment, in: history) + [
-          HTMLPage.section("In words", HTMLPage.lines(text.lines))
+          HTMLPage.section("In words", content: HTMLPage.lines(text.lines))
         ]
       ).text
   }
@@ -32,13 +32,14 @@ public struct HistoryPage {
         explanation.minimal ?? explanation.conflict?.operations
         ?? explanation.linearization.suffix(mostCharts)
       let chart = OperationChart(of: explanation, resting: resting, in: history)
-      return [HTMLPage.section("What cannot be", chart.svg)]
+      return [HTMLPage.section("What cannot be", content: chart.svg)]
     }
     let partitions = assessment.linearization?.partitions ?? []
     return partitions.filter { !$0.order.isEmpty }.prefix(mostCharts).map { partition in
       let key = partition.key.flatMap { $0 == .none ? nil : " of key \($0)" } ?? ""
       return HTMLPage.section(
-        "An order that fits the operations\(key)", OperationChart(of: partition, in: history).svg)
+        "An order that fits the operations\(key)",
+        content: OperationChart(of: partition, in: history).svg)
     }
   }
 }

@@ -71,7 +71,7 @@ public struct RunPage {
     else { return "" }
     let chart = OperationChart(
       of: explanation, resting: essential.operations, in: record.history)
-    return HTMLPage.section("What clients saw cannot be", chart.svg)
+    return HTMLPage.section("What clients saw cannot be", content: chart.svg)
   }
 
   private static func properties(of outcome: Outcome) -> String {
@@ -81,7 +81,7 @@ public struct RunPage {
         cells: [result.kind.rawValue, result.name, result.status.rawValue, result.detail]
       )
     }
-    return HTMLPage.section("What was judged", HTMLPage.table(rows))
+    return HTMLPage.section("What was judged", content: HTMLPage.table(rows))
   }
 
   /// The events as JSON that cannot end the element around it.

@@ -50,7 +50,7 @@ struct CausalSlice {
   init(of record: RunRecord, limit: Int = 18) {
     events = record.recorder.events
     notable = NotableEvents(record)
-    roots = StoryRoots(record, notable).places
+    roots = StoryRoots(record, notable: notable).places
     // A story about clients begins when the first of their operations that matter does.
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
     collect(limit)
@@ -63,7 +63,7 @@ struct CausalSlice {
     var open = roots
     for root in roots { distances[root] = 0 }
     var room = max(limit, roots.count)
-    while let next = open.indices.min(by: { isNearer(open[$0], open[$1], distances) }) {
+    while let next = open.indices.min(by: { isNearer(open[$0], open[$1], by: distances) }) {
       let place = open.remove(at: next)
       guard !isTaken[place], let distance = distances[place] else { continue }
       guard room > 0, distance <= Step.most else {
@@ -81,7 +81,7 @@ struct CausalSlice {
     places = isTaken.indices.filter { isTaken[$0] && isVisible($0) }
   }
 
-  private func isNearer(_ left: Int, _ right: Int, _ distances: [Int?]) -> Bool {
+  private func isNearer(_ left: Int, _ right: Int, by distances: [Int?]) -> Bool {
     (distances[left] ?? 0, -left) < (distances[right] ?? 0, -right)
   }
 

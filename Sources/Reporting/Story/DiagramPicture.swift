@@ -32,7 +32,7 @@ public struct DiagramPicture {
   public var svg: String {
     let right = Self.firstLane + Self.lanePitch * (diagram.lanes.count - 1) + 40
     let (width, height) = (right + Self.wordsWidth * 7 + 20, (baselines.last ?? 0) + 8)
-    let rows = diagram.rows.indices.map { draw(row: $0, right) }
+    let rows = diagram.rows.indices.map { draw(row: $0, right: right) }
     return """
       <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \(width) \(height)" width="\(width)" \
       font-family="ui-monospace, monospace" font-size="12">
@@ -67,7 +67,7 @@ public struct DiagramPicture {
     }
   }
 
-  private func draw(row number: Int, _ right: Int) -> String {
+  private func draw(row number: Int, right: Int) -> String {
     let (row, y) = (diagram.rows[number], baselines[number])
     var parts: [String] = []
     if row.is_violation {

@@ -123,7 +123,7 @@ struct DiagramText {
       return happening(row)
     }
     var canvas = canvas(row)
-    let fits = draw(from, to, row, on: &canvas)
+    let fits = draw(from, to: to, row: row, on: &canvas)
     if fits || row.label.isEmpty { return written(row.note, beside: canvas, row: row) }
     if row.note.isEmpty {
       return written(shortened(row.label, to: width - margin), beside: canvas, row: row)
@@ -141,7 +141,7 @@ struct DiagramText {
 
   /// Draws an arrow and returns whether there was room for its label.
   private func draw(
-    _ from: Int, _ to: Int, _ row: Diagram.Row, on canvas: inout Canvas
+    _ from: Int, to: Int, row: Diagram.Row, on canvas: inout Canvas
   ) -> Bool {
     let (label, line) = (row.label, row.kind == .travelling ? "." : "-")
     let (left, right) = (column(min(from, to)) + 1, column(max(from, to)) - 1)

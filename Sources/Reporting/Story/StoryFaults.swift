@@ -49,7 +49,7 @@ struct StoryFaults {
   /// First what was shown to be needed, then what lost messages of the story; unless the needed are
   /// known, also what is among its events and what hit its nodes. Of equals the later ones.
   mutating func choose(
-    within span: ClosedRange<Instant>, needed: [Int]?, inSlice: [Int], _ losses: [StoryLoss],
+    within span: ClosedRange<Instant>, needed: [Int]?, inSlice: [Int], losses: [StoryLoss],
     nodes: [NodeID]
   ) {
     let ranked = members.indices.compactMap { index -> (rank: Int, index: Int)? in

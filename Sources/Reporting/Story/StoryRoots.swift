@@ -12,7 +12,7 @@ struct StoryRoots {
   /// The most nodes that take part although the violation does not name them.
   private static let mostUnnamed = 2
 
-  init(_ record: RunRecord, _ notable: NotableEvents) {
+  init(_ record: RunRecord, notable: NotableEvents) {
     let events = record.recorder.events
     guard let evidence = record.evidence, !events.isEmpty else { return }
     let cluster = record.world.cluster

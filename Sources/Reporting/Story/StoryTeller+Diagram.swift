@@ -120,7 +120,7 @@ extension StoryTeller {
       begin < $0.instant.nanosecondsSinceStart && $0.instant.nanosecondsSinceStart < end
     }
     let lost = hidden.reduce(0) { $0 + $1.details.count(where: \.isLoss) }
-    row.label = StoryWords.count(hidden.count, "event")
+    row.label = StoryWords.count(hidden.count, noun: "event")
     if lost > 0 { row.label += ", \(lost) lost" }
     return row
   }

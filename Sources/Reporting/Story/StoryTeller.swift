@@ -52,7 +52,8 @@ struct StoryTeller {
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
     faults.choose(
       within: span, needed: self.ablation?.entriesToBlame,
-      inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses, nodes: nodes)
+      inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses: losses,
+      nodes: nodes)
   }
 
   /// The nodes that some events are about, those of the latest events first.

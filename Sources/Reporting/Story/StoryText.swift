@@ -104,11 +104,11 @@ public struct StoryText {
       )
     }
     if needed.earlier_faults > 0 {
-      let faults = StoryWords.count(needed.earlier_faults, "earlier fault")
+      let faults = StoryWords.count(needed.earlier_faults, noun: "earlier fault")
       let rest = needed.earlier_faults == 1 ? "it was" : "they were"
       texts += hanging("  ", text: "\(faults) had ended before and stayed as \(rest).")
     }
-    let runs = StoryWords.count(needed.runs, "run")
+    let runs = StoryWords.count(needed.runs, noun: "run")
     return [heading("NEEDED FOR THE FAILURE", remark: "tested in \(runs) of this seed")]
       + plain(texts)
   }

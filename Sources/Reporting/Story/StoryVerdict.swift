@@ -74,7 +74,7 @@ struct StoryVerdict {
     let states = explanation.possibleStates.prefix(4)
     let more = explanation.possibleStateCount - states.count
     let list = Sentence.list(
-      Array(states) + (more > 0 ? ["\(more) more"] : []), "or")
+      Array(states) + (more > 0 ? ["\(more) more"] : []), with: "or")
     let answer = culprit.completion.words(to: culprit.invocation)
     let caveat = explanation.possibleStateCount > 1 ? ", counting what had no answer yet" : ""
     return "When the \(culprit.invocation.function) took effect, \(object) could only be \(list)"
@@ -83,7 +83,7 @@ struct StoryVerdict {
 
   /// How sure that is.
   private func certainty(_ essential: EssentialOperations) -> String {
-    let others = StoryWords.count(essential.forgotten, "other operation")
+    let others = StoryWords.count(essential.forgotten, noun: "other operation")
     return essential.isSufficient
       ? "The \(others) cannot save it: no order fits even if each of them happened at any time, "
         + "or never."

@@ -19,7 +19,7 @@ enum StoryWords {
   }
 
   /// A number with what it counts.
-  static func count(_ number: Int, _ noun: String, _ plural: String? = nil) -> String {
+  static func count(_ number: Int, noun: String, plural: String? = nil) -> String {
     number == 1 ? "1 \(noun)" : "\(number) \(plural ?? noun + "s")"
   }
 

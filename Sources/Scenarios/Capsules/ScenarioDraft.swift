@@ -52,7 +52,7 @@ extension Scenario {
   public func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
     let varied = try varied(for: seed)
     let plan = varied.profile.plan(
-      for: varied.cluster, within: varied.world.chaos, Randomness(seed: seed),
+      for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed),
       besides: varied.script)
     var faults: [(String, JSON5Value)] = []
     // A swarm draws how bad the network is as well.

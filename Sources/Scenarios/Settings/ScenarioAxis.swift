@@ -27,7 +27,7 @@ public struct ScenarioAxis: Sendable {
   private let origin: Int64
   private let templates: [JSON5Member]
 
-  init(name: String, _ value: StrictValue) throws(ScenarioError) {
+  init(name: String, value: StrictValue) throws(ScenarioError) {
     self = try value.object { (section) throws(ScenarioError) in
       try ScenarioAxis(name: name, &section)
     }
@@ -122,7 +122,7 @@ extension ScenarioAxis {
   static func all(section: inout StrictObject) throws(ScenarioError) -> [ScenarioAxis] {
     var axes: [ScenarioAxis] = []
     for name in section.keys {
-      axes.append(try ScenarioAxis(name: name, section.required(name)))
+      axes.append(try ScenarioAxis(name: name, value: section.required(name)))
     }
     return axes
   }

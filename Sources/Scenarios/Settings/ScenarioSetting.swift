@@ -26,7 +26,8 @@ public struct ScenarioSetting: Sendable {
     for part in halves[1].split(separator: "&", omittingEmptySubsequences: false) {
       let pair = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard pair.count == 2, !pair[0].isEmpty, !pair[1].isEmpty else {
-        throw failure(String(part), "a setting must be name=value", hint: "such as clients.count=8")
+        throw failure(
+          String(part), message: "a setting must be name=value", hint: "such as clients.count=8")
       }
       settings.append(ScenarioSetting(name: String(pair[0]), text: String(pair[1])))
     }
@@ -38,11 +39,11 @@ public struct ScenarioSetting: Sendable {
 
   /// An error about this setting.
   func failure(_ message: String, hint: String? = nil) -> ScenarioError {
-    Self.failure(description, message, hint: hint)
+    Self.failure(description, message: message, hint: hint)
   }
 
   private static func failure(
-    _ text: String, _ message: String, hint: String? = nil
+    _ text: String, message: String, hint: String? = nil
   ) -> ScenarioError {
     ScenarioError(
       in: SourceText(text, file: "setting"),

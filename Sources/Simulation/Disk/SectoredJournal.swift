@@ -107,7 +107,7 @@ struct SectoredJournal: Sendable {
 
   /// The power fails, during a sync up to a position if one is under way.
   mutating func losePower(
-    syncing position: JournalPosition?, _ draw: Draw, tears: Bool
+    syncing position: JournalPosition?, by draw: Draw, tears: Bool
   ) {
     // A sync flushes twice; one that dies in the second flush has its records, and any of its marks.
     if let position, draw.purpose(1).happens(Ratio(1, in: 4)), flush() == nil {

@@ -140,7 +140,7 @@ struct VirtualJournal: Sendable {
   /// The power fails over a disk of sectors; only the recovery can tell which records are lost.
   mutating func losePower(_ draw: Draw, tears: Bool) {
     let syncing = syncUnderWay
-    sectors?.losePower(syncing: syncing, draw, tears: tears)
+    sectors?.losePower(syncing: syncing, by: draw, tears: tears)
     forgetSyncs()
   }
 

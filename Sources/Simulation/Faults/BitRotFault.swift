@@ -52,11 +52,11 @@ public struct BitRotFault: NodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .rot(place: place))
+    world.disturbDisk(of: node, by: .rot(place: place))
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .rot(place: place))
+    world.relieveDisk(of: node, from: .rot(place: place))
   }
 }
 

@@ -47,7 +47,7 @@ public struct ClogFault: FaultType {
   static func draw(_ occasion: FaultOccasion, by draw: Draw) -> [FaultPlan.Entry] {
     let sampler = CutSampler(occasion)
     guard sampler.servers.count > 1 else { return [] }
-    let sides = sampler.sides(draw)
+    let sides = sampler.sides(by: draw)
     return [
       occasion.entry(
         ClogFault(

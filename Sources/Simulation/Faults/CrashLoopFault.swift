@@ -44,8 +44,8 @@ public struct CrashLoopFault: FaultType {
     let time = occasion.time
     return occasion.victims(draw.purpose(1)).flatMap { node in
       FaultPlan.Entry.crashLoop(
-        of: node, from: time.begins, to: time.begins + time.lasts, occasion.values["down"],
-        occasion.values["up"], draw.purpose(2))
+        of: node, from: time.begins, to: time.begins + time.lasts, down: occasion.values["down"],
+        up: occasion.values["up"], by: draw.purpose(2))
     }
   }
 
@@ -53,8 +53,8 @@ public struct CrashLoopFault: FaultType {
     let (down, up): (Nanoseconds, Nanoseconds) = (script.values["down"], script.values["up"])
     let end = min(script.begins + script.lasts, script.chaosEnds)
     return FaultPlan.Entry.crashLoop(
-      of: script.victim, from: script.begins, to: end, down...down, up...up,
-      Randomness(seed: 0).draw(.faultPlan))
+      of: script.victim, from: script.begins, to: end, down: down...down, up: up...up,
+      by: Randomness(seed: 0).draw(.faultPlan))
   }
 
   func scripted(lasting span: Nanoseconds) -> ScriptedValues {
@@ -76,8 +76,8 @@ public struct CrashLoopFault: FaultType {
 extension FaultPlan.Entry {
   /// Crashes of one node until an end, with drawn times down and up.
   public static func crashLoop(
-    of node: NodeID, from begin: Instant, to end: Instant, _ down: ClosedRange<Nanoseconds>,
-    _ up: ClosedRange<Nanoseconds>, _ draw: Draw
+    of node: NodeID, from begin: Instant, to end: Instant, down: ClosedRange<Nanoseconds>,
+    up: ClosedRange<Nanoseconds>, by draw: Draw
   ) -> [FaultPlan.Entry] {
     var begins = begin
     var entries: [FaultPlan.Entry] = []

@@ -27,14 +27,14 @@ struct CutSampler {
   func sample(_ shapes: [CutFault.Shape], by draw: Draw) -> [FaultPlan.Entry] {
     guard let shape = draw.purpose(1).element(of: shapes.filter(isPossible)) else { return [] }
     switch shape {
-    case .split, .oneWay: return [entry(shape, sides(draw))]
+    case .split, .oneWay: return [entry(shape, sides: sides(by: draw))]
     case .isolate, .isolateLeader:
-      return [entry(shape, sides(isolating: true, draw))]
-    case .bridge: return [entry(shape, banks(draw))]
-    case .ring: return [entry(shape, (order(draw), []))]
-    case .zone: return [entry(shape, domain(draw))]
+      return [entry(shape, sides: sides(isolating: true, by: draw))]
+    case .bridge: return [entry(shape, sides: banks(draw))]
+    case .ring: return [entry(shape, sides: (order(draw), []))]
+    case .zone: return [entry(shape, sides: domain(draw))]
     case .flapping:
-      let sides = sides(draw)
+      let sides = sides(by: draw)
       return CutFault.flapping(
         group: sides.group, others: sides.others,
         period: draw.purpose(4).between(lasts / 10, lasts / 2), from: begins, lasting: lasts)
@@ -48,7 +48,7 @@ struct CutSampler {
 
   /// Two sides of a cluster, or one server and the rest; a coin decides for each bystander.
   func sides(
-    isolating: Bool = false, _ draw: Draw
+    isolating: Bool = false, by draw: Draw
   ) -> (group: [NodeID], others: [NodeID]) {
     let order = order(draw)
     let isSmall = isolating || order.count < 3
@@ -67,7 +67,7 @@ struct CutSampler {
   }
 
   private func entry(
-    _ shape: CutFault.Shape, _ sides: (group: [NodeID], others: [NodeID])
+    _ shape: CutFault.Shape, sides: (group: [NodeID], others: [NodeID])
   ) -> FaultPlan.Entry {
     let cut = CutFault(
       shape: shape, group: sides.group, others: sides.others, leaderAmong: servers)

@@ -57,7 +57,7 @@ public struct FaultProfile: Hashable, Sendable {
   /// switching one kind off leaves the draws of the others as they were; only `maxDown` couples the
   /// kinds that take servers down.
   public func plan(
-    for cluster: ClusterShape, within span: Nanoseconds, _ randomness: Randomness,
+    for cluster: ClusterShape, within span: Nanoseconds, by randomness: Randomness,
     besides script: FaultPlan = FaultPlan()
   ) -> FaultPlan {
     var sampler = FaultSampler(profile: self, cluster: cluster, span: span, randomness: randomness)

@@ -20,7 +20,7 @@ extension FaultPlan.Entry {
     let order = draw.purpose(1).permutation(of: servers.count).map { servers[$0] }
     let downs = order.indices.map { draw.purpose(16 + UInt64($0)).between(time.bounds) }
     return rolling(
-      order, from: time.begins, to: time.end, gap: occasion.values[gap.name], downs, fault)
+      order, from: time.begins, to: time.end, gap: occasion.values[gap.name], downs: downs, fault)
   }
 
   /// A step for every server, or for those that are listed, each down for the same time.
@@ -28,13 +28,13 @@ extension FaultPlan.Entry {
     let nodes: [NodeID] = script.values[optional: steps.name] ?? script.cluster.servers
     return rolling(
       nodes, from: script.begins, to: script.chaosEnds, gap: script.values[gap.name],
-      nodes.map { _ in script.lasts }, fault)
+      downs: nodes.map { _ in script.lasts }, fault)
   }
 
   /// A fault for every node, each only after the one before is over; some may not fit before the end.
   public static func rolling(
     _ nodes: [NodeID], from begin: Instant, to end: Instant, gap: Nanoseconds,
-    _ downs: [Nanoseconds], _ fault: (NodeID) -> Fault
+    downs: [Nanoseconds], _ fault: (NodeID) -> Fault
   ) -> [FaultPlan.Entry] {
     var begins = begin
     var entries: [FaultPlan.Entry] = []

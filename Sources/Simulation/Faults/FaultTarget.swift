@@ -14,9 +14,9 @@ protocol FaultTarget {
   /// Lets go of everything that no clog holds any more.
   mutating func releaseFromClogs()
   /// Makes something be wrong with a node's disk.
-  mutating func disturbDisk(of node: NodeID, _ disturbance: DiskDisturbance)
+  mutating func disturbDisk(of node: NodeID, by disturbance: DiskDisturbance)
   /// Takes it back, except for damage to bytes.
-  mutating func relieveDisk(of node: NodeID, _ disturbance: DiskDisturbance)
+  mutating func relieveDisk(of node: NodeID, from disturbance: DiskDisturbance)
   /// Lets a copy of a server act under the same identity.
   mutating func addTwin(of node: NodeID)
   /// Takes the copy away.

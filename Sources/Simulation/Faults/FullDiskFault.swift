@@ -31,11 +31,11 @@ public struct FullDiskFault: PlainNodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .full)
+    world.disturbDisk(of: node, by: .full)
   }
 
   func end(in world: inout some FaultTarget) throws(InvariantViolation) {
-    world.relieveDisk(of: node, .full)
+    world.relieveDisk(of: node, from: .full)
     try world.startAgain(node)
   }
 }

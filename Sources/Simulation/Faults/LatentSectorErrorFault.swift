@@ -53,11 +53,11 @@ public struct LatentSectorErrorFault: NodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .unreadable(place: place))
+    world.disturbDisk(of: node, by: .unreadable(place: place))
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .unreadable(place: place))
+    world.relieveDisk(of: node, from: .unreadable(place: place))
   }
 }
 

@@ -53,11 +53,11 @@ public struct MisdirectedWriteFault: NodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .misdirected(place: place))
+    world.disturbDisk(of: node, by: .misdirected(place: place))
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .misdirected(place: place))
+    world.relieveDisk(of: node, from: .misdirected(place: place))
   }
 }
 

@@ -51,11 +51,11 @@ public struct SlowDiskFault: NodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .slow(factor: factor))
+    world.disturbDisk(of: node, by: .slow(factor: factor))
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .slow(factor: factor))
+    world.relieveDisk(of: node, from: .slow(factor: factor))
   }
 }
 

@@ -25,11 +25,11 @@ public struct StalledDiskFault: PlainNodeFaultType {
   }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .stalled)
+    world.disturbDisk(of: node, by: .stalled)
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .stalled)
+    world.relieveDisk(of: node, from: .stalled)
   }
 }
 

@@ -64,11 +64,11 @@ public struct SyncErrorFault: NodeFaultType {
   var leavesTraces: Bool { true }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .syncError(cache))
+    world.disturbDisk(of: node, by: .syncError(cache))
   }
 
   func end(in world: inout some FaultTarget) throws(InvariantViolation) {
-    world.relieveDisk(of: node, .syncError(cache))
+    world.relieveDisk(of: node, from: .syncError(cache))
     try world.startAgain(node)
   }
 }

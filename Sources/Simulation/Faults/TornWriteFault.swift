@@ -29,11 +29,11 @@ public struct TornWriteFault: PlainNodeFaultType {
   var leavesTraces: Bool { true }
 
   func begin(in world: inout some FaultTarget) {
-    world.disturbDisk(of: node, .torn)
+    world.disturbDisk(of: node, by: .torn)
   }
 
   func end(in world: inout some FaultTarget) {
-    world.relieveDisk(of: node, .torn)
+    world.relieveDisk(of: node, from: .torn)
   }
 }
 

@@ -30,7 +30,7 @@ public struct Intervention: Hashable, Sendable {
   public let deed: Deed
 
   /// Creates an intervention.
-  public init(after event: EventID, _ deed: Deed) {
+  public init(after event: EventID, deed: Deed) {
     (after, self.deed) = (event, deed)
   }
 }

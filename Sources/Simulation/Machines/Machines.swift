@@ -121,7 +121,8 @@ struct Machines<Machine: StateMachine>: Sendable {
     guard isJudged else { return }
     try seats[seat].show(to: &rules, at: node, synced: world.nodes[node].journal.synced)
     guard Machine.Rules.watchesClocks else { return }
-    try rules.observeClocks(after: node, Simulator.Readings(nodes: world.nodes, instant: world.now))
+    try rules.observeClocks(
+      after: node, clocks: Simulator.Readings(nodes: world.nodes, instant: world.now))
   }
 
   /// Loses, damages or duplicates the message in a slot.
@@ -131,11 +132,11 @@ struct Machines<Machine: StateMachine>: Sendable {
   ) {
     var message = messages.take(slot)
     guard fate.delay != nil else {
-      return world.lose(message.description, from: sender, to: node, fate.loss)
+      return world.lose(message.description, from: sender, to: node, by: fate.loss)
     }
     if let damage = fate.damage {
       guard let altered = message.corrupted(damage) else {
-        return world.lose(message.description, from: sender, to: node, .corrupted)
+        return world.lose(message.description, from: sender, to: node, by: .corrupted)
       }
       world.alter(message.description, into: altered.description, from: sender, to: node)
       message = altered

@@ -10,7 +10,7 @@ struct Line: Sendable {
   /// Adds what bandwidth, damage and order do to the fate of the next message.
   mutating func shape(
     _ fate: inout MessageFate, under conditions: LinkConditions, bytes: Int, at now: Instant,
-    _ draw: Draw
+    by draw: Draw
   ) {
     if let bandwidth = conditions.bandwidth {
       queue(&fate, bandwidth: bandwidth, bytes: bytes, at: now)

@@ -130,7 +130,7 @@ struct Network: Sendable {
 
   /// The draw that decides about the last message of a link.
   @inline(__always)
-  private func draw(from: NodeID, to: NodeID, _ randomness: Randomness) -> Draw {
+  private func draw(from: NodeID, to: NodeID, by randomness: Randomness) -> Draw {
     // The key must not depend on how many nodes there are.
     let link = UInt64(from.index) << 16 | UInt64(to.index)
     return randomness.draw(.message, link, links[position(from, to: to)].messageCount)
@@ -138,22 +138,22 @@ struct Network: Sendable {
 
   /// Decides the fate of the next message on a link, from draws keyed by link and message number.
   @inline(__always)
-  mutating func fate(from: NodeID, to: NodeID, _ randomness: Randomness) -> MessageFate {
+  mutating func fate(from: NodeID, to: NodeID, by randomness: Randomness) -> MessageFate {
     let position = position(from, to: to)
     links[position].messageCount += 1
     let conditions = conditions[Int(links[position].conditions)]
-    let draw = draw(from: from, to: to, randomness)
+    let draw = draw(from: from, to: to, by: randomness)
     let delayDraw = draw.purpose(1)
     var fate = MessageFate(delay: nil, tie: delayDraw.bits)
     guard !draw.happens(conditions.loss) else { return fate }
-    let late = Self.lateness(under: conditions, draw, purposes: 2)
+    let late = Self.lateness(under: conditions, by: draw, purposes: 2)
     fate.isHeldBack = late > .zero
     fate.delay = conditions.delay.sample(delayDraw) + late
     if conditions.duplication.numerator > 0, draw.purpose(4).happens(conditions.duplication) {
       // A second copy is a message of its own: it, too, may come long after others that were sent later.
       fate.duplicateDelay =
         conditions.delay.sample(draw.purpose(5))
-        + Self.lateness(under: conditions, draw, purposes: 8)
+        + Self.lateness(under: conditions, by: draw, purposes: 8)
     }
     return fate
   }
@@ -162,7 +162,7 @@ struct Network: Sendable {
   /// row; most are not.
   @inline(__always)
   private static func lateness(
-    under conditions: LinkConditions, _ draw: Draw, purposes first: UInt64
+    under conditions: LinkConditions, by draw: Draw, purposes first: UInt64
   ) -> Nanoseconds {
     guard conditions.reordering.numerator > 0,
       draw.purpose(first).happens(conditions.reordering)
@@ -173,12 +173,12 @@ struct Network: Sendable {
   /// Adds what bandwidth, damage and order do to the fate of the last message on a link.
   mutating func shape(
     _ fate: inout MessageFate, from: NodeID, to: NodeID, bytes: Int, at now: Instant,
-    _ randomness: Randomness
+    by randomness: Randomness
   ) {
     let position = position(from, to: to)
     guard !links[position].isPlain else { return }
-    let draw = draw(from: from, to: to, randomness)
+    let draw = draw(from: from, to: to, by: randomness)
     let conditions = conditions[Int(links[position].conditions)]
-    lines[position].shape(&fate, under: conditions, bytes: bytes, at: now, draw)
+    lines[position].shape(&fate, under: conditions, bytes: bytes, at: now, by: draw)
   }
 }

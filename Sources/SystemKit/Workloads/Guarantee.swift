@@ -34,7 +34,7 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
   case strictlySerializable = "strictly-serializable"
 
   /// The judge as a system declares it.
-  public var declaration: System.Judge { System.Judge(rawValue, summary) }
+  public var declaration: System.Judge { System.Judge(rawValue, summary: summary) }
 
   private var summary: String {
     switch self {

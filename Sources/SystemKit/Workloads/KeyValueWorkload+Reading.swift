@@ -16,7 +16,7 @@ extension KeyValueWorkload: ReadableWorkload {
 
   /// What the judge promises.
   public static let linearizable = System.Judge(
-    "linearizable", "Every key behaves like one register that changes at once.")
+    "linearizable", summary: "Every key behaves like one register that changes at once.")
 
   /// The places that clients can reach.
   public static let marks = ["client-retried"]

@@ -25,10 +25,10 @@ extension System {
     summary:
       "Accounts on several participants, with transactions that commit everywhere or nowhere.",
     roles: [
-      Role(CommitConfiguration.coordinatorRole, 1...7),
-      Role(CommitConfiguration.participantRole, 1...16, groups: 1...8),
-      Role(CommitConfiguration.queueRole, 0...1),
-      Role(CommitConfiguration.consumerRole, 0...4),
+      Role(CommitConfiguration.coordinatorRole, size: 1...7),
+      Role(CommitConfiguration.participantRole, size: 1...16, groups: 1...8),
+      Role(CommitConfiguration.queueRole, size: 0...1),
+      Role(CommitConfiguration.consumerRole, size: 0...4),
     ],
     workloads: [DatabaseWorkload.name], defects: CommitDefects.slugs,
     judges: Guarantee.allCases.map(\.declaration),

@@ -9,12 +9,14 @@ extension DynamoConfiguration {
   func complaint(about workload: DatabaseWorkload) -> ConfigurationComplaint? {
     if workload.retry == .sameIdentity {
       return ConfigurationComplaint(
-        "retry", "cannot be \"same-identity\": no server knows what another one has carried out",
+        "retry",
+        text: "cannot be \"same-identity\": no server knows what another one has carried out",
         hint: "retry: \"new-identity\" or \"never\"")
     }
     if rules.conflicts == .siblings, workload.token == .none {
       return ConfigurationComplaint(
-        "token", "cannot be \"none\" with siblings: who forgets what it has seen replaces nothing",
+        "token",
+        text: "cannot be \"none\" with siblings: who forgets what it has seen replaces nothing",
         hint: "token: \"user\" or \"device\", or versions: \"last-write-wins\"")
     }
     return isSerial ? complaintOfTransactions(workload) : nil
@@ -35,14 +37,14 @@ extension DynamoConfiguration {
         nil
       }
     return obstacle.map {
-      ConfigurationComplaint("mix", "cannot have \"cas\" with \($0.text)", hint: $0.hint)
+      ConfigurationComplaint("mix", text: "cannot have \"cas\" with \($0.text)", hint: $0.hint)
     }
   }
 
   /// The guarantees that hold for some users, whatever faults there are.
   func promises(_ workload: DatabaseWorkload) -> [Guarantee] {
     if isSerial { return [.linearizable] }
-    let meetings = Meetings(self, workload)
+    let meetings = Meetings(self, workload: workload)
     let isRepaired = antiEntropy > .zero
     switch (rules.conflicts, workload.data) {
     case (.siblings, .set):
@@ -53,13 +55,13 @@ extension DynamoConfiguration {
       // Two deletions leave the same: only a checker that looks for one order of all can tell them apart.
       guard workload.mix.deletions == 0 else { return isAtomicRegister ? [.linearizable] : [] }
       return (isRepaired ? [.convergence] : []) + (isAtomicRegister ? [.linearizable] : [])
-        + sessionPromises(workload, meetings)
+        + sessionPromises(workload, meetings: meetings)
     default: return []
     }
   }
 
   /// What a user can rely on from one request to the next: replicas never go back in the order of times.
-  private func sessionPromises(_ workload: DatabaseWorkload, _ meetings: Meetings) -> [Guarantee] {
+  private func sessionPromises(_ workload: DatabaseWorkload, meetings: Meetings) -> [Guarantee] {
     guard meetings.readsMeetWrites else { return [] }
     guard meetings.readsMeetReads else { return [.readYourWrites] }
     // Only then do times follow what the user did and saw.
@@ -78,7 +80,7 @@ private struct Meetings {
   /// A write gets a later time than all that was acknowledged or answered before.
   let writesMeetAll: Bool
 
-  init(_ options: DynamoConfiguration, _ workload: DatabaseWorkload) {
+  init(_ options: DynamoConfiguration, workload: DatabaseWorkload) {
     let reads = options.copies(for: workload.readLevels.weakest)
     let writes = options.copies(for: workload.writeLevels.weakest)
     func meet(_ asked: Int, _ told: Int) -> Bool {

@@ -14,7 +14,9 @@ extension System {
     "ledgers", of: LedgerMachine.self,
     summary:
       "A log of ledgers whose authors replicate them and whose successors close them, after BookKeeper.",
-    roles: [Role(LedgerMachine.bookieRole, 1...16), Role(LedgerMachine.metadataRole, 1...1)],
+    roles: [
+      Role(LedgerMachine.bookieRole, size: 1...16), Role(LedgerMachine.metadataRole, size: 1...1),
+    ],
     workloads: [LedgerWorkload.name], defects: LedgerDefects.slugs,
     judges: [LedgerWorkload.intactLog], marks: LedgerWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in

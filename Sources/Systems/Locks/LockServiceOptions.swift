@@ -24,7 +24,7 @@ struct LockServiceOptions: ValidatedConfiguration {
 
   /// Lock servers, and the storages behind them.
   static func roles(storages: ClosedRange<Int>) -> [System.Role] {
-    [.init(ClusterShape.serverRole, 1...30), .init(storageRole, storages)]
+    [.init(ClusterShape.serverRole, size: 1...30), .init(storageRole, size: storages)]
   }
 
   /// Reads the options of a scenario.

@@ -14,7 +14,7 @@ extension System {
   public static let redlock = System(
     "redlock", of: RedlockMachine.self,
     summary: "Lock over independent stores with expiring keys, as published for Redis.",
-    roles: [.init("store", 1...30), .init("storage", 1...1)],
+    roles: [.init("store", size: 1...30), .init("storage", size: 1...1)],
     workloads: [CriticalSectionWorkload.name], defects: RedlockDefects.slugs,
     judges: [CriticalSectionWorkload.noLostUpdate],
     marks: ["lock-granted", "attempt-abandoned", "delayed-restart", "write-accepted"]

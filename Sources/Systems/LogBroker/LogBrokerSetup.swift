@@ -43,7 +43,8 @@ extension LogCluster.Configuration {
       others: .init(
         group.results.isEmpty ? sinks : [], play: group,
         others: .init(
-          sinks, play: group, others: .init(brokers, workload, clients, among: group.observers))))
+          sinks, play: group,
+          others: .init(brokers, workload: workload, clients: clients, among: group.observers))))
     self.init(
       brokers.brokers.nodes, play: brokers,
       others: .init(brokers.controllers.nodes, play: brokers, others: users))
@@ -56,7 +57,7 @@ extension LogCluster.Configuration {
 extension LogClients.Configuration {
   /// Tells clients whether they write, and how; the last ones only read.
   init(
-    _ brokers: BrokerConfiguration, _ workload: LogWorkload, _ clients: Membership,
+    _ brokers: BrokerConfiguration, workload: LogWorkload, clients: Membership,
     among observers: Membership
   ) {
     let client = ProducerClient.Configuration(

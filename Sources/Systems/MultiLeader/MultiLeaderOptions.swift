@@ -80,7 +80,8 @@ struct MultiLeaderOptions: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     guard front == .follower, replicas.followers.isEmpty else { return replicas.complaint }
     return ConfigurationComplaint(
-      "served_by", "needs followers", hint: "add follower: \(replicas.leaders.count) to the roles")
+      "served_by", text: "needs followers",
+      hint: "add follower: \(replicas.leaders.count) to the roles")
   }
 
   /// What scenarios can set.

@@ -17,7 +17,7 @@ extension System {
   public static let multiLeader = System(
     "multi-leader", of: MultiLeaderMachine.self,
     summary: "Database with several leaders that replicate to each other later.",
-    roles: [.init("leader", 2...8), .init("follower", 0...16)],
+    roles: [.init("leader", size: 2...8), .init("follower", size: 0...16)],
     workloads: [DatabaseWorkload.name] + EditingWorkload.Document.allCases.map(\.rawValue),
     defects: MultiLeaderDefects.slugs,
     judges: Guarantee.allCases.map(\.declaration) + [FinalCount.declaration]

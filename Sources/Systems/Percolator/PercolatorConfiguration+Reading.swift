@@ -14,7 +14,8 @@ extension PercolatorConfiguration {
 
   /// What serializability would promise, and snapshot isolation does not.
   static let noWriteSkew = System.Judge(
-    "no-write-skew", "Two accounts that help each other never hold less than nothing together.")
+    "no-write-skew",
+    summary: "Two accounts that help each other never hold less than nothing together.")
 
   /// The places that the servers can reach.
   static let marks = [

@@ -17,9 +17,9 @@ extension System {
     "percolator", of: PercolatorMachine.self,
     summary: "Keys on several shards, with transactions that see a snapshot, after Percolator.",
     roles: [
-      Role(PercolatorConfiguration.oracleRole, 1...1),
-      Role(PercolatorConfiguration.shardRole, 1...16),
-      Role(PercolatorConfiguration.coordinatorRole, 1...16),
+      Role(PercolatorConfiguration.oracleRole, size: 1...1),
+      Role(PercolatorConfiguration.shardRole, size: 1...16),
+      Role(PercolatorConfiguration.coordinatorRole, size: 1...16),
     ],
     workloads: [DatabaseWorkload.name], defects: PercolatorDefects.slugs,
     judges: Guarantee.allCases.map(\.declaration) + [PercolatorConfiguration.noWriteSkew],

@@ -18,7 +18,7 @@ extension System {
     "queue-broker", of: QueueMachine.self,
     summary:
       "Replicated message queue with acknowledgements, redelivery and dead letters, after AMQP.",
-    roles: [Role(BrokerConfiguration.brokerRole, 1...9, groups: 1...2)],
+    roles: [Role(BrokerConfiguration.brokerRole, size: 1...9, groups: 1...2)],
     workloads: [QueueWorkload.name], defects: QueueDefects.slugs, judges: QueueJudges.all,
     marks: BrokerConfiguration.marks + QueueWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in

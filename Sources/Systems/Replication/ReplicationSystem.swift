@@ -19,9 +19,9 @@ extension System {
     "replication", of: ReplicationMachine.self,
     summary: "Database with one leader and followers: copies, failover, and reads from anywhere.",
     roles: [
-      Role(ClusterShape.serverRole, 1...16, groups: 1...4),
-      Role(ReplicaConfiguration.coordinatorRole, 0...7),
-      Role(ReplicaConfiguration.monitorRole, 0...1),
+      Role(ClusterShape.serverRole, size: 1...16, groups: 1...4),
+      Role(ReplicaConfiguration.coordinatorRole, size: 0...7),
+      Role(ReplicaConfiguration.monitorRole, size: 0...1),
     ],
     workloads: [DatabaseWorkload.name, SignupWorkload.name],
     defects: ReplicationDefects.slugs,

@@ -53,7 +53,7 @@ struct SagaOptions: Hashable, ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     guard rooms > seats else { return nil }
     return ConfigurationComplaint(
-      "rooms", "must not be above seats: the room is what decides about a trip",
+      "rooms", text: "must not be above seats: the room is what decides about a trip",
       hint: "set rooms to \(seats) or less")
   }
 

@@ -14,7 +14,8 @@ extension System {
     "saga", of: Ruled<SagaCluster, SagaRules>.self,
     summary:
       "Trips booked by sagas: steps at services of their own, with compensations and a pivot.",
-    roles: [.init("orchestrator", 1...8)] + ServiceKind.allCases.map { .init($0.rawValue, 1...1) },
+    roles: [.init("orchestrator", size: 1...8)]
+      + ServiceKind.allCases.map { .init($0.rawValue, size: 1...1) },
     workloads: [TravelWorkload.name], defects: SagaDefects.slugs,
     judges: [TravelWorkload.noDirtyRead],
     marks: [

@@ -19,11 +19,11 @@ extension DatabaseClient {
     let draw = effects.choose()
     let action = users[user].nextAction(workload, isSettling: isSettling, draw: draw)
     let levels = action.isRead ? workload.readLevels : workload.writeLevels
-    pursue(action, levels.level(draw.purpose(4)), user, &effects)
+    pursue(action, level: levels.level(draw.purpose(4)), user: user, &effects)
   }
 
   private mutating func pursue(
-    _ action: DatabaseAction, _ level: ConsistencyLevel?, _ user: Int, timeouts: Int = 0,
+    _ action: DatabaseAction, level: ConsistencyLevel?, user: Int, timeouts: Int = 0,
     _ effects: inout Effects<Message>
   ) {
     users[user].sequence += 1
@@ -76,19 +76,19 @@ extension DatabaseClient {
 
   /// Understands an answer.
   mutating func hear(
-    _ reply: DatabaseReply<Message.Token>, _ user: Int, _ effects: inout Effects<Message>
+    _ reply: DatabaseReply<Message.Token>, for user: Int, _ effects: inout Effects<Message>
   ) {
     guard let task = users[user].task else { return }
     if workload.token != .none { users[user].tokens[place(of: task.device)].merge(reply.token) }
     if workload.data == .register { users[user].learn(from: reply.body, to: task.action) }
     switch reply.body {
-    case .done: finish(user, .ok(.none), &effects)
-    case .contents(let contents): finish(user, .ok(workload.data.result(contents)), &effects)
+    case .done: finish(user, as: .ok(.none), &effects)
+    case .contents(let contents): finish(user, as: .ok(workload.data.result(contents)), &effects)
     // A refusal is an answer too: the key held something else at some instant.
-    case .mismatch: finish(user, .ok(.boolean(false)), &effects)
+    case .mismatch: finish(user, as: .ok(.boolean(false)), &effects)
     case .notHere(let hint): redirect(user, to: hint, &effects)
-    case .failed: finish(user, .fail, &effects)
-    case .unknown: finish(user, task.action.isRead ? .fail : .info, &effects)
+    case .failed: finish(user, as: .fail, &effects)
+    case .unknown: finish(user, as: task.action.isRead ? .fail : .info, &effects)
     }
   }
 
@@ -100,7 +100,7 @@ extension DatabaseClient {
     guard route(of: task.action) == .leader else {
       // An earlier attempt, of which nothing was heard, may have had its effect.
       let isOver = task.timeouts == 0 || task.action.isRead
-      return finish(user, isOver ? .fail : .info, &effects)
+      return finish(user, as: isOver ? .fail : .info, &effects)
     }
     let shard = shard(of: task.action)
     users[user].favourites[shard] = hint
@@ -125,14 +125,14 @@ extension DatabaseClient {
       return ask(user, &effects)
     }
     // A read has no effect, so one without an answer might as well not have happened.
-    finish(user, task.action.isRead ? .fail : .info, thinks: !mayAskAgain, &effects)
+    finish(user, as: task.action.isRead ? .fail : .info, thinks: !mayAskAgain, &effects)
     if mayAskAgain {
-      pursue(task.action, task.level, user, timeouts: task.timeouts, &effects)
+      pursue(task.action, level: task.level, user: user, timeouts: task.timeouts, &effects)
     }
   }
 
   private mutating func finish(
-    _ user: Int, _ completion: Completion, thinks: Bool = true, _ effects: inout Effects<Message>
+    _ user: Int, as completion: Completion, thinks: Bool = true, _ effects: inout Effects<Message>
   ) {
     if let task = users[user].task, completion != .info, route(of: task.action) == .leader {
       users[user].favourites[shard(of: task.action)] = task.server

@@ -67,7 +67,7 @@ public struct DatabaseClient<Message: DatabaseMessage>: StateMachine {
     guard let reply = message.asReply,
       let user = users.firstIndex(where: { $0.task?.request == reply.id })
     else { return }  // an answer to a question that was given up
-    hear(reply, user, &effects)
+    hear(reply, for: user, &effects)
   }
 
   /// Asks, asks again or gives up.

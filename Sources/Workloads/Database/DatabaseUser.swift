@@ -58,7 +58,7 @@ struct DatabaseUser<Token: SessionToken>: Sendable {
   ) -> DatabaseAction {
     let key = isSettling ? UInt64(begun) % workload.keys : draw.purpose(1).below(workload.keys)
     switch isSettling ? 0 : draw.purpose(2).weighted(workload.weights) {
-    case 1: return change(of: key, workload, draw: draw.purpose(3))
+    case 1: return change(of: key, workload: workload, draw: draw.purpose(3))
     case 2: return .delete(key: key)
     case 3: return .compareAndSet(key: key, expected: registers[key], value: freshValue())
     default: return workload.data == .accounts ? .readAll : .read(key: key)
@@ -79,7 +79,7 @@ struct DatabaseUser<Token: SessionToken>: Sendable {
   }
 
   private mutating func change(
-    of key: UInt64, _ workload: DatabaseWorkload, draw: Draw
+    of key: UInt64, workload: DatabaseWorkload, draw: Draw
   ) -> DatabaseAction {
     switch workload.data {
     case .register: return .write(key: key, value: freshValue())

@@ -84,10 +84,11 @@ public struct DatabaseWorkload: Hashable, ValidatedConfiguration {
   public var complaint: ConfigurationComplaint? {
     if weights[2] + weights[3] > 0, data != .register {
       return ConfigurationComplaint(
-        "mix", "deletes and compares only registers", hint: "data: \"register\"")
+        "mix", text: "deletes and compares only registers", hint: "data: \"register\"")
     }
     if data == .accounts, keys < 2 {
-      return ConfigurationComplaint("keys", "must be at least 2 for transfers between accounts")
+      return ConfigurationComplaint(
+        "keys", text: "must be at least 2 for transfers between accounts")
     }
     return nil
   }

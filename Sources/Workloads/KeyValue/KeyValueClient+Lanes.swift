@@ -61,7 +61,7 @@ extension KeyValueClient {
 
   /// Understands an answer.
   mutating func hear(
-    _ answer: ServiceReply<KeyValueStore>.Body, _ lane: Int, _ effects: inout Effects<Message>
+    _ answer: ServiceReply<KeyValueStore>.Body, on lane: Int, _ effects: inout Effects<Message>
   ) {
     guard let task = lanes[lane].task else { return }
     switch answer {

@@ -62,7 +62,7 @@ where Message.Application == KeyValueStore {
     guard let reply = message.asReply,
       let lane = lanes.firstIndex(where: { $0.task?.request == reply.id })
     else { return }  // an answer to a question that was given up
-    hear(reply.body, lane, &effects)
+    hear(reply.body, on: lane, &effects)
   }
 
   /// Asks, asks again or gives up.

@@ -15,7 +15,7 @@ struct ModelSuggestionTests {
         {:process 0 :type :ok :f :\(parts[0].prefix { $0 != " " }) :value \(parts.count > 1 ? parts[1] : "nil")}
         """
       for operation in try HistoryReader.read(text).operations {
-        history.complete(history.invoke(operation.invocation), operation.completion)
+        history.complete(history.invoke(operation.invocation), as: operation.completion)
       }
     }
     return Models.suggested(for: history)

@@ -31,10 +31,10 @@ struct LargeHistoriesTests {
     }
     for value: Int64 in [1_000_001, 1_000_002] {
       let id = history.invoke(push(value))
-      history.complete(id, .ok(.none))
+      history.complete(id, as: .ok(.none))
     }
     let pop = history.invoke(Invocation(process: ProcessID(99), function: "pop"))
-    history.complete(pop, .ok(.integer(1_000_001)))
+    history.complete(pop, as: .ok(.integer(1_000_001)))
     let explanation = try #require(try Models.named("stack")?.check(history).explanation)
     #expect(explanation.operation == pop)
     #expect(explanation.completedBefore == Self.count + 2)

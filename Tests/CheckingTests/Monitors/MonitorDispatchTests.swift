@@ -19,14 +19,14 @@ struct MonitorDispatchTests {
     }
     for number in (0..<concurrency).reversed() {
       let read = history.invoke(Invocation(process: ProcessID(1_000), function: "read"))
-      history.complete(read, .ok(.integer(Int64(number))))
+      history.complete(read, as: .ok(.integer(Int64(number))))
     }
-    for write in writes { history.complete(write, .ok(.none)) }
+    for write in writes { history.complete(write, as: .ok(.none)) }
     let model = try #require(Models.named("register"))
     let found = try #require(try model.check(history, limits: mayNotSearch).linearization)
     #expect(try model.verify(found, history: history) == nil)
     let again = history.invoke(Invocation(process: ProcessID(1_000), function: "read"))
-    history.complete(again, .ok(.integer(7)))
+    history.complete(again, as: .ok(.integer(7)))
     let explanation = try #require(try model.check(history, limits: mayNotSearch).explanation)
     #expect(explanation.operation == again)
     #expect(explanation.completedBefore == 2 * concurrency)

@@ -93,7 +93,7 @@ struct ScriptedRun {
     _ operation: OperationID, _ completion: Completion
   ) {
     let instant = Instant.start + .milliseconds(milliseconds)
-    history.complete(operation, completion, at: instant)
+    history.complete(operation, as: completion, at: instant)
     message(
       milliseconds, "answer", from: server, to: node, sentBy: cause,
       .learns(operation, history.operations[operation.position].invocation, completion))

@@ -172,7 +172,7 @@ private struct RecordedClients {
         case .response(.mismatch), .notLeader: .fail
         case .sessionOpened, .sessionExpired: .info
         }
-      history.complete(operation, completion)
+      history.complete(operation, as: completion)
     }
   }
 }

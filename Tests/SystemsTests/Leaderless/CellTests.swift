@@ -15,7 +15,7 @@ struct CellTests {
     for step in 0..<12 {
       let place = dice.below(3)
       if dice.chance(percent: 50) {
-        cells[place].merge(cells[dice.below(3)], rules)
+        cells[place].merge(cells[dice.below(3)], by: rules)
         continue
       }
       made[place] += 1
@@ -25,7 +25,7 @@ struct CellTests {
         time: HybridTime(wall: LocalTime(nanoseconds: Int64(dice.below(4))), actor: actor),
         contents: [Int64(step)])
       let seen = dice.chance(percent: 70) ? cells[dice.below(3)].known : VersionVector()
-      cells[place].put(version, seen: seen, rules)
+      cells[place].put(version, seen: seen, by: rules)
     }
     return cells
   }
@@ -35,7 +35,7 @@ struct CellTests {
     let rules = ConflictRules(conflicts: conflicts)
     func merged(_ left: Cell, _ right: Cell) -> Cell {
       var cell = left
-      cell.merge(right, rules)
+      cell.merge(right, by: rules)
       return cell
     }
     for seed in UInt64(0)..<2_000 {

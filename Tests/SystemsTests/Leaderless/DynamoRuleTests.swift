@@ -17,7 +17,7 @@ struct DynamoRuleTests {
     let version = Version(
       dot: Dot(ActorID(actor), counter: 1),
       time: HybridTime(wall: LocalTime(nanoseconds: 0), actor: ActorID(actor)), contents: [value])
-    cell.put(version, seen: VersionVector(), ConflictRules())
+    cell.put(version, seen: VersionVector(), by: ConflictRules())
     return KeyedCell(key: 7, cell: cell)
   }
 

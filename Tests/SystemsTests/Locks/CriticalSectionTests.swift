@@ -16,7 +16,7 @@ struct CriticalSectionTests {
       let id = history.invoke(
         Invocation(
           process: ProcessID(1), function: step.function, key: .text(kind), input: step.input))
-      history.complete(id, step.result)
+      history.complete(id, as: step.result)
     }
     return history
   }
@@ -52,8 +52,8 @@ struct CriticalSectionTests {
     var history = History()
     let call = Invocation(process: ProcessID(1), function: "increment", key: .text("file/a"))
     let (first, second) = (history.invoke(call), history.invoke(call))
-    history.complete(first, .ok(.integer(2)))
-    history.complete(second, .ok(.integer(1)))
+    history.complete(first, as: .ok(.integer(2)))
+    history.complete(second, as: .ok(.integer(1)))
     #expect(anomaly(history) == nil)
   }
 
@@ -66,7 +66,8 @@ struct CriticalSectionTests {
       Invocation(process: ProcessID(2), function: "acquire", key: .text("lock/a")),
       at: Instant(nanosecondsSinceStart: begun))
     if let released {
-      history.complete(release, .ok(.boolean(true)), at: Instant(nanosecondsSinceStart: released))
+      history.complete(
+        release, as: .ok(.boolean(true)), at: Instant(nanosecondsSinceStart: released))
     }
     let end = Instant(nanosecondsSinceStart: 1_000)
     return CriticalSectionWorkload().checkProgress(history, until: end, within: Nanoseconds(500))

@@ -8,7 +8,7 @@ import TestKit
 struct ConsumerScript {
   private static let consumer = n3
   private static let sink = n4
-  private static let partition = PartitionID(.events, 0)
+  private static let partition = PartitionID(.events, place: 0)
 
   private(set) var cluster: ScriptedCluster<LogMachine>
   private var coordinator: GroupCoordinator

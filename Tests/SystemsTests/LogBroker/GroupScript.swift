@@ -5,7 +5,7 @@ import ProtocolKit
 
 /// Consumers of one group who ask its coordinator by hand; an auditor reads the log along.
 struct GroupScript {
-  static let partitions = (0..<4).map { PartitionID(.events, $0) }
+  static let partitions = (0..<4).map { PartitionID(.events, place: $0) }
 
   let options: GroupOptions
   private(set) var coordinator: GroupCoordinator
@@ -29,7 +29,7 @@ struct GroupScript {
   ) throws -> [(recipient: NodeID, body: GroupReply.Body)] {
     var outbox = GroupOutbox(at: now, isNarrated: false)
     coordinator.receive(
-      GroupRequest(id: requests.next(), group: GroupID(0), member: member, body), &outbox)
+      GroupRequest(id: requests.next(), group: GroupID(0), member: member, body: body), &outbox)
     return try take(outbox)
   }
 
@@ -70,7 +70,7 @@ struct GroupScript {
     let end = TransactionEnd(epoch: stamp.epoch, outcome: outcome)
     try write(
       RecordBatch(producer: stamp, records: [Record(key: 0, intent: 0, value: .marker(end))]))
-    coordinator.end(stamp.id, outcome)
+    coordinator.end(stamp.id, as: outcome)
   }
 }
 

@@ -174,7 +174,7 @@ struct GroupTests {
 
 /// Every rule of groups has been seen to fire.
 struct GroupAuditTests {
-  private let first = PartitionID(.events, 0)
+  private let first = PartitionID(.events, place: 0)
 
   private func generation(_ number: UInt64, _ shares: [GroupAssignment]) -> GroupRecord {
     .generation(GroupID(0), Generation(number), shares)
@@ -216,7 +216,7 @@ struct GroupAuditTests {
 /// Consumers that work beside each other or after each other, as an observer sees them.
 struct ConsumerRulesTests {
   @Test func `nobody begins behind a record that has not taken effect`() throws {
-    let first = PartitionID(.events, 0)
+    let first = PartitionID(.events, place: 0)
     let records = (1...3).map { Record(key: 0, intent: $0, value: nil) }
     for next in UInt64(0)...3 {
       var rules = ConsumerRules(configuration: ConsumerScript.configuration(), nodeCount: 5)
@@ -237,7 +237,7 @@ struct ConsumerRulesTests {
   }
 
   @Test func `nobody works on what another member has not given up`() throws {
-    let first = PartitionID(.events, 0)
+    let first = PartitionID(.events, place: 0)
     var rules = ConsumerRules(configuration: ConsumerScript.configuration(), nodeCount: 5)
     let members = [GroupAssignment(anna, owns: []), GroupAssignment(bert, owns: [first])]
     let record = GroupRecord.generation(.only, Generation(1), members)
@@ -257,7 +257,7 @@ struct ConsumerRulesTests {
 struct PartitionSharesTests {
   @Test(arguments: 1...5, 0...9)
   func `everybody gets as much as everybody else, and keeps what it can`(members: Int, count: Int) {
-    let partitions = (0..<count).map { PartitionID(.events, $0) }
+    let partitions = (0..<count).map { PartitionID(.events, place: $0) }
     let newcomers = (0..<members).map {
       GroupAssignment(MemberID(NodeID($0), incarnation: 0), owns: [])
     }

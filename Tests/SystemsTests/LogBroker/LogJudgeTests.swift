@@ -16,7 +16,7 @@ struct LogJudgeTests {
     for (place, call) in calls.enumerated() {
       let invocation = Invocation(
         process: ProcessID(Int64(place % 2)), function: call.function, input: call.input)
-      history.complete(history.invoke(invocation), .ok(call.result))
+      history.complete(history.invoke(invocation), as: .ok(call.result))
     }
     return history
   }

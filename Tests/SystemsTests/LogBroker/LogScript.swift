@@ -7,7 +7,7 @@ import TestKit
 
 /// Brokers `n1` to `n3` with one partition, of which `n1` is the preferred leader, and the controller `n4`.
 struct LogScript {
-  static let partition = PartitionID(.events, 0)
+  static let partition = PartitionID(.events, place: 0)
   private static let producer = NodeID(40)
   private static let consumer = NodeID(41)
 

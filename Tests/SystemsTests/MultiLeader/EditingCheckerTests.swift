@@ -13,7 +13,7 @@ struct EditingCheckerTests {
       let id = history.invoke(
         Invocation(
           process: ProcessID(Int64(place)), function: step.function, key: .integer(step.key)))
-      history.complete(id, .ok(step.result))
+      history.complete(id, as: .ok(step.result))
     }
     return history
   }

@@ -133,12 +133,12 @@ struct WriteSkewTests {
         input: .list([.integer(source), .integer(2), .integer(8)]))
     }
     let transfers = [history.invoke(transfer(from: 0)), history.invoke(transfer(from: 1))]
-    for transfer in transfers { history.complete(transfer, .ok(.none)) }
+    for transfer in transfers { history.complete(transfer, as: .ok(.none)) }
     let read = history.invoke(Invocation(process: ProcessID(2), function: "read"))
     let balances = [Int64(-3), -3, 21, 5].enumerated().map {
       Value.list([.integer(Int64($0)), .integer($1)])
     }
-    history.complete(read, .ok(.list(balances)))
+    history.complete(read, as: .ok(.list(balances)))
     #expect(WriteSkew.check(history).anomalies.map(\.operations) == [transfers + [read]])
   }
 }

@@ -16,7 +16,7 @@ struct PlanTests {
       let id = history.invoke(
         Invocation(
           process: ProcessID(1), function: step.function, key: .text("record"), input: step.input))
-      history.complete(id, .ok(step.result))
+      history.complete(id, as: .ok(step.result))
     }
     return PlanWorkload.checkRecord(history).anomalies.first?.name
   }

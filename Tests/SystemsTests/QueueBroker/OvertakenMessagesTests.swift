@@ -21,8 +21,8 @@ struct OvertakenMessagesTests {
           Invocation(process: process, function: "enqueue", input: .integer(number)))
       case "-" where event == "-":
         waiting.append(history.invoke(Invocation(process: process, function: "dequeue")))
-      case "-": history.complete(waiting.removeFirst(), .ok(.integer(number)))
-      default: puts[number].map { history.complete($0, .ok(.none)) }
+      case "-": history.complete(waiting.removeFirst(), as: .ok(.integer(number)))
+      default: puts[number].map { history.complete($0, as: .ok(.none)) }
       }
     }
     return OvertakenMessages(in: history).anomaly()?.text

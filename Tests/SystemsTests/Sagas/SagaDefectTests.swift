@@ -31,7 +31,7 @@ extension ScriptedCluster where Machine == Ruled<SagaCluster, SagaRules> {
 
   /// Hands an order to a service, as the network may do at any time.
   mutating func order(_ step: SagaStep, isCompensation: Bool = false, at service: NodeID) throws {
-    let task = SagaTask(Self.saga, step, isCompensation: isCompensation)
+    let task = SagaTask(Self.saga, step: step, isCompensation: isCompensation)
     try hand(
       .order(SagaOrder(task: task, trip: Trip(day: 1, price: 10), settled: 1)), from: n1,
       to: service)

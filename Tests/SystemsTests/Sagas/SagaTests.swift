@@ -56,7 +56,7 @@ struct SagaTests {
     try table.hand(
       .order(
         SagaOrder(
-          task: SagaTask(SagaID(customer: NodeID(5), number: 1), .seat),
+          task: SagaTask(SagaID(customer: NodeID(5), number: 1), step: .seat),
           trip: Trip(day: 1, price: 1),
           settled: 1)), from: n1, to: n3)
     let outcomes = table.messages(from: n3, to: n1).map(\.description)
@@ -67,11 +67,11 @@ struct SagaTests {
     var history = History()
     let book = history.invoke(
       Invocation(process: ProcessID(1), function: "book", key: .integer(1), input: .text("n5/1")))
-    history.complete(book, .fail)
+    history.complete(book, as: .fail)
     #expect(TravelWorkload.checkPassengers(history).anomalies.isEmpty)
     let look = history.invoke(
       Invocation(process: ProcessID(2), function: "look", key: .integer(1), input: .none))
-    history.complete(look, .ok(.list([.text("n5/1")])))
+    history.complete(look, as: .ok(.list([.text("n5/1")])))
     #expect(TravelWorkload.checkPassengers(history).anomalies.count == 1)
   }
 }

@@ -47,7 +47,7 @@ struct FressianReader {
         "map", "set", "", "uuid", "regex", "uri", "bigint", "bigdec", "inst", "sym", "key",
       ]
       let hasTwoFields = [0xC3, 0xC7, 0xC9, 0xCA].contains(code)
-      return try structure(tags[code - 0xC0], hasTwoFields ? 2 : 1, depth: depth)
+      return try structure(tags[code - 0xC0], fieldCount: hasTwoFields ? 2 : 1, depth: depth)
     case 0xCC: return try cached(try count())
     case 0xCD: return try remember(depth)
     case 0xCE:
@@ -111,11 +111,12 @@ struct FressianReader {
 
   private mutating func structure(number: Int, depth: Int) throws(HistoryError) -> Value {
     guard structures.indices.contains(number) else { throw damage() }
-    return try structure(structures[number].tag, structures[number].fieldCount, depth: depth)
+    return try structure(
+      structures[number].tag, fieldCount: structures[number].fieldCount, depth: depth)
   }
 
   private mutating func structure(
-    _ tag: String, _ fieldCount: Int, depth: Int
+    _ tag: String, fieldCount: Int, depth: Int
   ) throws(HistoryError) -> Value {
     let fields = try values(fieldCount, depth: depth)
     guard let value = FressianStructure.value(of: tag, fields: fields) else { throw damage() }

@@ -28,7 +28,7 @@ struct IntervalHistory {
 
   /// Adds an operation that stands at a place of the text.
   mutating func add(
-    _ invocation: Invocation, _ completion: Completion, from call: Int64, to end: Int64,
+    _ invocation: Invocation, completion: Completion, from call: Int64, to end: Int64,
     at place: Int, callNames: (call: String, end: String) = ("call", "return")
   ) throws(HistoryError) {
     guard call <= end else {
@@ -59,7 +59,7 @@ struct IntervalHistory {
       let interval = intervals[edge.interval]
       places.append(interval.place)
       if let operation = operations[edge.interval] {
-        history.complete(operation, interval.completion)
+        history.complete(operation, as: interval.completion)
       } else {
         operations[edge.interval] = history.invoke(interval.invocation)
       }

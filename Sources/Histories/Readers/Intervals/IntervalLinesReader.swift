@@ -91,7 +91,8 @@ struct IntervalLinesReader {
     }
     let (function, input, output) = Self.call(method.text.lowercased(), values: values)
     try intervals.add(
-      Invocation(process: ProcessID(process), function: function, input: input), .ok(output),
+      Invocation(process: ProcessID(process), function: function, input: input),
+      completion: .ok(output),
       from: times.call, to: times.end, at: words[0].place)
   }
 

@@ -60,7 +60,7 @@ struct ViolinReader {
         of: source)
     case "return":
       let function = builder.openInvocation(of: process)?.function ?? "an operation"
-      try builder.complete(process, function: function, .ok(value()), at: start, of: source)
+      try builder.complete(process, function: function, as: .ok(value()), at: start, of: source)
     default: throw complaint(at: start)
     }
     skipBlanks()

@@ -45,9 +45,9 @@ struct JepsenEvents {
       try builder.invoke(
         try invocation(by: process, of: event, value: value), at: event.offset, of: source,
         time: time)
-    case "ok": try complete(process, event, .ok(value), value, time)
-    case "fail": try complete(process, event, .fail, value, time)
-    case "info": try complete(process, event, .info, value, time)
+    case "ok": try complete(process, event: event, outcome: .ok(value), value: value, time: time)
+    case "fail": try complete(process, event: event, outcome: .fail, value: value, time: time)
+    case "info": try complete(process, event: event, outcome: .info, value: value, time: time)
     case let other:
       let names = ["invoke", "ok", "fail"].map { notation.spelling($0) }.joined(separator: ", ")
       throw source.error(
@@ -68,8 +68,8 @@ struct JepsenEvents {
   }
 
   private mutating func complete(
-    _ process: ProcessID, _ event: JepsenEvent, _ outcome: Completion, _ value: Value,
-    _ time: Instant?
+    _ process: ProcessID, event: JepsenEvent, outcome: Completion, value: Value,
+    time: Instant?
   ) throws(HistoryError) {
     // Looking it up takes time, and most events say everything themselves.
     let needsInvocation =
@@ -95,7 +95,7 @@ struct JepsenEvents {
       partialResult = report(value, to: invoked)
     }
     try builder.complete(
-      process, function: function, completion, at: event.offset, pointing: event.function,
+      process, function: function, as: completion, at: event.offset, pointing: event.function,
       of: source, time: time, partialResult: partialResult)
   }
 

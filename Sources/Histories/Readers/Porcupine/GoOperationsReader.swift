@@ -29,7 +29,7 @@ struct GoOperationsReader {
       let end = try reader.source.integer("Return", of: line)
       let output = try line["Output"]?.value(in: reader.source) ?? .none
       try intervals.add(
-        invocation, end == .max ? .info : .ok(Self.value(of: output)),
+        invocation, completion: end == .max ? .info : .ok(Self.value(of: output)),
         from: try reader.source.integer("Call", of: line), to: end, at: line.offset,
         callNames: ("\"Call\"", "\"Return\""))
     }

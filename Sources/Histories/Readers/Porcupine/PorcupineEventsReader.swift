@@ -48,7 +48,7 @@ struct PorcupineEventsReader {
             fix: "add its call, or remove this line")
         }
         calls[id] = (call.operation, false)
-        history.complete(call.operation, .ok(try argument(line)))
+        history.complete(call.operation, as: .ok(try argument(line)))
       default:
         throw reader.source.error(
           at: line["kind"]?.offset ?? line.offset, message: "unknown kind \"\(kind)\"",
@@ -69,7 +69,7 @@ struct PorcupineEventsReader {
       let end = try reader.source.integer("ret", of: line)
       let output = try line["output"]?.value(in: reader.source) ?? .none
       try intervals.add(
-        try invocation(line), .ok(output), from: call, to: end, at: line.offset,
+        try invocation(line), completion: .ok(output), from: call, to: end, at: line.offset,
         callNames: ("\"call\"", "\"ret\""))
     }
     return intervals.file(.jsonl, ties: .concurrent)

@@ -57,9 +57,9 @@ struct SessionHistory {
       for (id, transaction) in open {
         let result = value(of: transaction, withReads: true)
         if transaction.isCommitted {
-          history.complete(id, .ok(result))
+          history.complete(id, as: .ok(result))
         } else {
-          history.complete(id, .fail, partialResult: result)
+          history.complete(id, as: .fail, partialResult: result)
         }
       }
       round += 1

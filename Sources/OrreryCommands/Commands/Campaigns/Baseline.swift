@@ -39,7 +39,7 @@ struct Baseline {
   }
 
   /// Says which findings are new, which are still there and which were not seen again.
-  func show(_ result: CampaignResult, _ context: CommandContext) {
+  func show(_ result: CampaignResult, in context: CommandContext) {
     let found = result.groups.map(\.example.signature)
     let states =
       result.groups.map { ($0.example.signature, isNew($0) ? "new" : "ongoing") }

@@ -74,6 +74,6 @@ struct CampaignExtent {
     if arguments[.results] != nil, arguments[.out] != nil {
       complaint = "--results and --out exclude each other"
     }
-    if let complaint { throw CommandFailure("\(Program.name) fuzz: \(complaint)\n", .usage) }
+    if let complaint { throw CommandFailure("\(Program.name) fuzz: \(complaint)\n", code: .usage) }
   }
 }

@@ -56,7 +56,7 @@ struct CampaignHeader: Codable {
   func replay(_ group: CampaignResult.Group) -> String {
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
-      return CommandText.replay(run.scenario, run.seed)
+      return CommandText.replay(run.scenario, seed: run.seed)
     }
     // A run that was ended for its time or memory does not fail without the same limits.
     return command(of: [run.scenario], seeds: CampaignSeeds.range(run.seed...run.seed).option)

@@ -16,7 +16,7 @@ struct CampaignStories {
   private let context: CommandContext
   private let files: [ScenarioFile]
 
-  init(_ result: CampaignResult, _ context: CommandContext, _ files: [ScenarioFile]) {
+  init(_ result: CampaignResult, in context: CommandContext, files: [ScenarioFile]) {
     self.result = result
     self.context = context
     self.files = files
@@ -68,7 +68,7 @@ struct CampaignStories {
     // Every attempt at a run without end would take longer than there is for all.
     guard let patience = context.arguments[.shrink], !group.example.isExhaustion else { return [] }
     do {
-      return try FindingShapes(of: group, in: file, within: patience, context).shapes
+      return try FindingShapes(of: group, in: file, within: patience, in: context).shapes
     } catch {
       // The finding stands, and its reports are still to be written.
       StandardError.write(error.text)

@@ -13,7 +13,7 @@ struct CampaignText {
   private let replay: (CampaignResult.Group) -> String
 
   init(
-    _ result: CampaignResult, _ context: CommandContext, effort: String,
+    _ result: CampaignResult, in context: CommandContext, effort: String,
     replay: @escaping (CampaignResult.Group) -> String
   ) {
     self.result = result
@@ -86,24 +86,24 @@ struct CampaignText {
     context.print()
     labelled(
       "faults",
-      TextLayout.wrap(items: hits.isEmpty ? ["none hit anything"] : hits, width: width - 12))
+      lines: TextLayout.wrap(items: hits.isEmpty ? ["none hit anything"] : hits, width: width - 12))
     if !result.goals.isEmpty {
       let reached = result.goals.filter { $0.runs > 0 }
       labelled(
         "sometimes",
-        "\(reached.count) of \(result.goals.count) reached"
+        text: "\(reached.count) of \(result.goals.count) reached"
           + (result.missedGoals.isEmpty
             ? "" : "; NOT REACHED: \(Self.list(result.missedGoals))"))
     }
-    labelled("behaviours", behaviours)
+    labelled("behaviours", text: behaviours)
     if !result.idleFaults.isEmpty {
       let names = Self.list(result.idleFaults)
-      labelled("idle", "CONFIGURED BUT NEVER HIT: \(names)")
+      labelled("idle", text: "CONFIGURED BUT NEVER HIT: \(names)")
     }
     if result.unknown.count > 0 {
       let unknown = result.unknown
       let runs = TextLayout.counted(unknown.count, noun: "run")
-      labelled("unknown", "\(runs) could not be judged: \(unknown.reason)")
+      labelled("unknown", text: "\(runs) could not be judged: \(unknown.reason)")
     }
   }
 
@@ -120,11 +120,11 @@ struct CampaignText {
       + "the next new one is to be expected in \(TextLayout.counted(runs, noun: "run"))"
   }
 
-  private func labelled(_ label: String, _ text: String) {
-    labelled(label, TextLayout.wrap(text, width: width - 12))
+  private func labelled(_ label: String, text: String) {
+    labelled(label, lines: TextLayout.wrap(text, width: width - 12))
   }
 
-  private func labelled(_ label: String, _ lines: [String]) {
+  private func labelled(_ label: String, lines: [String]) {
     for (number, part) in lines.enumerated() {
       context.print((number == 0 ? TextLayout.padded(label, to: 12) : "            ") + part)
     }

@@ -31,7 +31,7 @@ struct FindingShapes {
   /// Looks for the shapes of a signature until the time is over.
   init(
     of group: CampaignResult.Group, in file: ScenarioFile, within patience: Nanoseconds,
-    _ context: CommandContext
+    in context: CommandContext
   ) throws(CommandFailure) {
     self.group = group
     self.file = file

@@ -39,8 +39,8 @@ struct FuzzCommand {
     results?.save(standing, isOver: !Interrupt.isRequested)
     let result = standing.result
     try write(result, of: files, header: header)
-    baseline?.show(result, context)
-    let mismatch = try differs(sample, files: files).map { [tell($0, files)] } ?? []
+    baseline?.show(result, in: context)
+    let mismatch = try differs(sample, files: files).map { [tell($0, files: files)] } ?? []
     try CampaignOutputs(context).write(result, of: header, besides: kept.map(\.check) + mismatch)
     let regressions = FindingsPolicy(context) == .none ? [] : kept.map(\.state.code)
     return .worst(
@@ -95,7 +95,7 @@ struct FuzzCommand {
         return reason != nil
       },
       receive: { outcome, run in
-        sample.add(outcome, run)
+        sample.add(outcome, of: run)
         guard let group = standing.add(outcome, of: run) else { return }
         let replay = header.replay(group)
         results?.save(CampaignReport.FindingRecord(group, replay: replay), in: standing)
@@ -110,8 +110,8 @@ struct FuzzCommand {
   ) throws(CommandFailure) {
     let tenths = Int(Date().timeIntervalSince(began) * 10)
     let effort = "\(tenths / 10).\(tenths % 10) s, \(TextLayout.counted(header.jobs, noun: "job"))"
-    let text = CampaignText(result, context, effort: effort, replay: header.replay)
-    let stories = CampaignStories(result, context, files)
+    let text = CampaignText(result, in: context, effort: effort, replay: header.replay)
+    let stories = CampaignStories(result, in: context, files: files)
     if context.options.wantsJSON { try stories.tell() }
     text.write()
     if !context.options.wantsJSON { try stories.tell() }
@@ -127,7 +127,7 @@ struct FuzzCommand {
     }
     guard !words.isEmpty, !isAll || context.arguments.words.isEmpty else {
       throw CommandFailure(
-        "\(Program.name) fuzz: name some scenarios, or ask for --all\n", .usage)
+        "\(Program.name) fuzz: name some scenarios, or ask for --all\n", code: .usage)
     }
     var files: [ScenarioFile] = []
     for word in words {
@@ -195,9 +195,9 @@ struct FuzzCommand {
     return try sample.firstMismatch(with: &worker, isEnough: { Interrupt.isRequested })
   }
 
-  private func tell(_ run: CampaignRun, _ files: [ScenarioFile]) -> SideCheck {
+  private func tell(_ run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
     let file = files[run.scenario]
-    let replay = CommandText.replay(file.reference, run.seed)
+    let replay = CommandText.replay(file.reference, seed: run.seed)
     if context.options.wantsJSON {
       context.print(
         StableJSON.line(

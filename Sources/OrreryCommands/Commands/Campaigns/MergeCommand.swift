@@ -20,7 +20,7 @@ struct MergeCommand {
     }
     let replay = parts[0].header.replay
     let text = CampaignText(
-      result, context, effort: TextLayout.counted(parts.count, noun: "part"), replay: replay)
+      result, in: context, effort: TextLayout.counted(parts.count, noun: "part"), replay: replay)
     text.write()
     text.writeNextStep()
     try CampaignOutputs(context).write(result, of: parts[0].header)

@@ -66,7 +66,8 @@ final class ResultsFile {
     let number = Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o666)
     guard number >= 0 else {
       throw CommandFailure(
-        "\(Program.name): cannot write \(path): \(SystemMessage.text(of: errno))\n", .outputFailure)
+        "\(Program.name): cannot write \(path): \(SystemMessage.text(of: errno))\n",
+        code: .outputFailure)
     }
     return OwnedDescriptor(number)
   }

@@ -38,14 +38,15 @@ struct CapsuleMaker {
     }
     guard var shrinker = try ScenarioShrinker(draft, of: finding, in: whole, team: team) else {
       throw CommandFailure(
-        "\(Program.name): written down, \(run) does not fail any more\n", .internalError)
+        "\(Program.name): written down, \(run) does not fail any more\n", code: .internalError)
     }
     try search(&shrinker, in: file)
     let fresh = try WorkerTeam(of: 1, in: ProcessWorkers([file], interruption: .ignored))
     guard try shrinker.isRepeated(by: fresh) else {
       throw CommandFailure(
         "\(Program.name): the small run of \(run) takes another course in another process\n"
-          + "  \(Program.name) doctor determinism \(run.scenario) tells where\n", .nondeterminism)
+          + "  \(Program.name) doctor determinism \(run.scenario) tells where\n",
+        code: .nondeterminism)
     }
     let capsule = Capsule(
       seed: shrinker.state.best.seed, property: finding.property, kind: finding.kind,

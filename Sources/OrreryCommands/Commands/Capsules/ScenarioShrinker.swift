@@ -31,12 +31,12 @@ struct ScenarioShrinker {
     let witness = Witness(draft: draft, seed: finding.seed)
     state = Shrinking(witness, tryingAtOnce: team.count)
     let outcomes = try Self.outcomes(of: [witness], within: whole.events, &self.team)
-    guard let outcome = outcomes[0], Self.isAlike(outcome, finding) else { return nil }
+    guard let outcome = outcomes[0], Self.isAlike(outcome, to: finding) else { return nil }
     self.outcome = outcome
   }
 
   /// Whether a run breaks the same property in the same way; what it is about may have another name.
-  private static func isAlike(_ outcome: Outcome, _ finding: Finding) -> Bool {
+  private static func isAlike(_ outcome: Outcome, to finding: Finding) -> Bool {
     outcome.finding?.shows(finding.property, by: finding.kind) ?? false
   }
 
@@ -60,7 +60,7 @@ struct ScenarioShrinker {
         // What is left out must not make the run longer, but for a few events by chance.
         let outcomes = try Self.outcomes(of: witnesses, within: fewest + fewest / 50, &team)
         let successes = zip(witnesses, outcomes).map { witness, next in
-          guard let next, Self.isAlike(next, finding) else { return false }
+          guard let next, Self.isAlike(next, to: finding) else { return false }
           // With weaker options it would fail by design, bug or not.
           if isPromised, !file.promises(property, in: witness.draft.text) { return false }
           // Another seed has to be worth it, or there would be no end.
@@ -102,7 +102,7 @@ struct ScenarioShrinker {
     var fresh = fresh
     let run = (text: state.best.draft.text, seed: state.best.seed)
     let again = try Self.outcomes(of: [run], &fresh)[0]
-    return again?.digest == outcome.digest && again.map { Self.isAlike($0, finding) } ?? false
+    return again?.digest == outcome.digest && again.map { Self.isAlike($0, to: finding) } ?? false
   }
 
   /// What the runs of some witnesses say; nil for a draft that is no scenario.

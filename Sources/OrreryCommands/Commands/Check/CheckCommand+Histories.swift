@@ -10,10 +10,11 @@ extension CheckCommand {
     }
     guard case .command(let arguments, _)? = try? ArgumentParser.parse(words) else {
       throw CommandFailure(
-        "\(Program.name) \(context.arguments.command.name): \(path) cannot be checked\n", .usage)
+        "\(Program.name) \(context.arguments.command.name): \(path) cannot be checked\n",
+        code: .usage)
     }
     return try CheckCommand(
-      context: CommandContext(arguments, context.options, context.product)
+      context: CommandContext(arguments, options: context.options, product: context.product)
     ).run()
   }
 }

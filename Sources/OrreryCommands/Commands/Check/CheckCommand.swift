@@ -33,7 +33,7 @@ struct CheckCommand {
     let explains =
       context.arguments.has(.explain) || context.options.wantsJSON
       || context.arguments[.page] != nil
-    let job = CheckJob(input, context.arguments, explains: explains)
+    let job = CheckJob(input, arguments: context.arguments, explains: explains)
     let work = WatchedWork(
       seconds: context.arguments[.timeout].map { $0.timeInterval }, bytes: job.memory)
     var progress = CheckProgress(context)

@@ -23,7 +23,7 @@ final class CheckJob: Sendable {
   private let knowledge = Mutex(Knowledge())
 
   /// Prepares the judgement; with `explains`, of an invalid history also the smallest invalid part.
-  init(_ input: CheckInputs.Input, _ arguments: ParsedArguments, explains: Bool) {
+  init(_ input: CheckInputs.Input, arguments: ParsedArguments, explains: Bool) {
     self.input = input
     self.arguments = arguments
     self.explains = explains
@@ -38,13 +38,13 @@ final class CheckJob: Sendable {
     let file = try read()
     note(step: "judging") { $0.file = file }
     guard arguments[.export] == nil else { return }
-    let criterion = try Criterion(for: file, arguments)
+    let criterion = try Criterion(for: file, arguments: arguments)
     note(step: "judging") { $0.criterion = criterion }
     do throws(SpecificationError) {
-      let assessment = try criterion.judge(file.history, limits())
+      let assessment = try criterion.judge(file.history, within: limits())
       note(step: "looking for the smallest part of") { $0.assessment = assessment }
       guard explains, assessment.outcome == .invalid else { return }
-      let explained = try criterion.explain(assessment, file.history)
+      let explained = try criterion.explain(assessment, in: file.history)
       note(step: "explaining") { $0.assessment = explained }
     } catch {
       throw complaint(error, about: file)
@@ -99,7 +99,7 @@ final class CheckJob: Sendable {
       guard words.count == 2, !words[0].isEmpty, !words[1].isEmpty else {
         throw CommandFailure(
           "\(Program.name) check: --rename cannot be \"\(pair)\"\n  write old=new, such as "
-            + "--rename fetch=read,store=write\n", .usage)
+            + "--rename fetch=read,store=write\n", code: .usage)
       }
       names[words[0]] = words[1]
     }

@@ -21,17 +21,17 @@ struct CheckProgress {
   mutating func show(_ known: CheckJob.Knowledge, after elapsed: TimeInterval) {
     guard !context.options.isQuiet, elapsed > Self.patience else { return }
     if context.diagnostics.canRepaint {
-      let status = status(known, elapsed)
+      let status = status(known, elapsed: elapsed)
       StandardError.write(line.update(status, at: UInt64(elapsed * 1_000)))
     } else if elapsed - lastPlainLine >= Self.plainInterval {
       lastPlainLine = elapsed
-      StandardError.write(status(known, elapsed) + "\n")
+      StandardError.write(status(known, elapsed: elapsed) + "\n")
     }
   }
 
   mutating func clear() { StandardError.write(line.clear()) }
 
-  private func status(_ known: CheckJob.Knowledge, _ elapsed: TimeInterval) -> String {
+  private func status(_ known: CheckJob.Knowledge, elapsed: TimeInterval) -> String {
     let subject =
       known.file.map { TextLayout.counted($0.history.operations.count, noun: "operation") }
       ?? "the history"

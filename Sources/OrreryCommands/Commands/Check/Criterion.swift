@@ -19,7 +19,7 @@ struct Criterion: Sendable {
   var model: String? { if case .property(_, let model) = kind { model.name } else { nil } }
 
   /// Finds the criterion that the command line names, or that the history's functions suggest.
-  init(for file: HistoryFile, _ arguments: ParsedArguments) throws(CommandFailure) {
+  init(for file: HistoryFile, arguments: ParsedArguments) throws(CommandFailure) {
     let name = arguments[.checker] ?? ModelProperty.linearizable.rawValue
     checker = name
     if let property = ModelProperty(rawValue: name) {
@@ -28,12 +28,13 @@ struct Criterion: Sendable {
         throw CommandFailure(
           "\(Program.name) check: this history (\(file.format.rawValue)) has no order of real time, "
             + "which linearizability is about\n  choose another property with --checker, or, for "
-            + "completions alone, add\n  --lone-completions instantaneous\n", .usage)
+            + "completions alone, add\n  --lone-completions instantaneous\n", code: .usage)
       }
     } else {
       guard arguments[.model] == nil else {
         throw CommandFailure(
-          "\(Program.name) check: --checker \(name) takes no model\n  leave --model out\n", .usage)
+          "\(Program.name) check: --checker \(name) takes no model\n  leave --model out\n",
+          code: .usage)
       }
       kind = .checker(try Self.checker(name))
     }
@@ -41,7 +42,7 @@ struct Criterion: Sendable {
 
   /// Judges a history within limits.
   func judge(
-    _ history: History, _ limits: SearchLimits
+    _ history: History, within limits: SearchLimits
   ) throws(SpecificationError) -> Assessment {
     switch kind {
     case .property(let property, let model):
@@ -52,7 +53,7 @@ struct Criterion: Sendable {
 
   /// Adds to the assessment of an invalid history the smallest part that shows why.
   func explain(
-    _ assessment: Assessment, _ history: History
+    _ assessment: Assessment, in history: History
   ) throws(SpecificationError) -> Assessment {
     guard case .property(let property, let model) = kind else { return assessment }
     return try property.explain(assessment, history: history, model: model)
@@ -75,7 +76,7 @@ struct Criterion: Sendable {
     if let name = suggestion, let model = Models.named(name) { return model }
     let candidates = Models.all.filter { $0.understands(file.history) }
     if candidates.count == 1 { return candidates[0] }
-    throw CommandFailure(choices(candidates.map(\.name), for: file.history), .usage)
+    throw CommandFailure(choices(candidates.map(\.name), for: file.history), code: .usage)
   }
 
   /// Which models there are to choose from for a history that does not decide it.
@@ -104,11 +105,12 @@ struct Criterion: Sendable {
       let options = match.options.map(\.usage).joined(separator: "\n    ")
       return CommandFailure(
         "\(Program.name) check: the \(kind) \(bare) does not understand \"\(name)\"\n  "
-          + (options.isEmpty ? "it has no options" : "its options:\n    \(options)") + "\n", .usage)
+          + (options.isEmpty ? "it has no options" : "its options:\n    \(options)") + "\n",
+        code: .usage)
     }
     let hint = Suggestion.hint(for: name, among: known.map(\.name))
     return CommandFailure(
       "\(Program.name) check: unknown \(kind) \"\(name)\"\n  "
-        + (hint ?? "\(Program.name) list \(kind)s shows all") + "\n", .usage)
+        + (hint ?? "\(Program.name) list \(kind)s shows all") + "\n", code: .usage)
   }
 }

@@ -14,14 +14,15 @@ struct MuseumCommand {
     guard let wish = context.arguments.words.first else { return list(exhibits) }
     if let exhibit = exhibits.first(where: { $0.name == wish || $0.number == Int(wish) }) {
       try context.requirePeople(for: "an exhibit")
-      return try MuseumTour(exhibit, context).run()
+      return try MuseumTour(exhibit, in: context).run()
     }
     let onPath = exhibits.filter { $0.paths.contains(wish) }
     guard onPath.isEmpty else { return list(onPath) }
     let names = exhibits.flatMap { [$0.name] + $0.paths }
     let hint =
       Suggestion.hint(for: wish, among: names) ?? "\(Program.name) museum lists all exhibits"
-    throw CommandFailure("\(Program.name) museum: no exhibit \"\(wish)\"\n  \(hint)\n", .usage)
+    throw CommandFailure(
+      "\(Program.name) museum: no exhibit \"\(wish)\"\n  \(hint)\n", code: .usage)
   }
 
   private func exhibits() throws(CommandFailure) -> [Exhibit] {

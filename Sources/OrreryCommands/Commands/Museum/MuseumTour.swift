@@ -7,7 +7,7 @@ struct MuseumTour {
   private let exhibit: Exhibit
   private let context: CommandContext
 
-  init(_ exhibit: Exhibit, _ context: CommandContext) {
+  init(_ exhibit: Exhibit, in context: CommandContext) {
     (self.exhibit, self.context) = (exhibit, context)
   }
 

@@ -49,7 +49,8 @@ struct ZooCommand {
     let maker = CapsuleMaker(context: context, deadline: Date(timeIntervalSinceNow: seconds))
     guard let small = try maker.capsule(of: run, in: context.product.scenario(run.scenario))
     else {
-      throw CommandFailure("\(Program.name) zoo: \(run) does not fail again\n", .nondeterminism)
+      throw CommandFailure(
+        "\(Program.name) zoo: \(run) does not fail again\n", code: .nondeterminism)
     }
     let path = ".orrery/zoo/\(CapsuleFile.name(of: run))"
     try OutputFile.write(CapsuleForm.capsule.text(of: small), to: path)

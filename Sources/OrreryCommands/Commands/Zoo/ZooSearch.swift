@@ -47,7 +47,7 @@ struct ZooSearch {
     scenario = file.scenario.name
     for number in 0..<UInt64(count) where !Interrupt.isRequested {
       let seeds = CampaignSeeds.drawn(from: seed &+ number)
-      var start = try Self.search(file, seeds, jobs, for: patience)
+      var start = try Self.search(file, seeds: seeds, jobs: jobs, for: patience)
       if let seed = start.finding?.seed {
         start.shrunk = try shrink(RunReference(scenario: file.reference, seed: seed))
       }
@@ -55,7 +55,7 @@ struct ZooSearch {
     }
     let wanted = max(Self.leastClean, (median(of: \.runs) ?? 0) * Self.cleanFactor)
     let rest = try Self.search(
-      clean, .drawn(from: seed), jobs, for: patience, runLimit: wanted)
+      clean, seeds: .drawn(from: seed), jobs: jobs, for: patience, runLimit: wanted)
     (cleanRuns, falseAlarm) = (rest.runs, rest.finding)
   }
 
@@ -83,7 +83,7 @@ struct ZooSearch {
   }
 
   private static func search(
-    _ file: ScenarioFile, _ seeds: CampaignSeeds, _ jobs: Int, for patience: TimeInterval,
+    _ file: ScenarioFile, seeds: CampaignSeeds, jobs: Int, for patience: TimeInterval,
     runLimit: UInt64 = .max
   ) throws(CommandFailure) -> Start {
     let began = Date()

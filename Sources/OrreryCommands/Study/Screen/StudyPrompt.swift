@@ -32,7 +32,7 @@ struct StudyPrompt {
           case .goesOn: continue
           case .cancelled: return end("^C\n", with: "")
           case .done(let text):
-            show(session.prompt, text)
+            show(session.prompt, done: text)
             return end("\n", with: text)
           }
         }
@@ -46,7 +46,7 @@ struct StudyPrompt {
   }
 
   /// Writes the prompt and what is typed over the last line; of a long command its end.
-  private func show(_ prompt: String, _ done: String? = nil) {
+  private func show(_ prompt: String, done: String? = nil) {
     let room = max(8, width - prompt.count - 1)
     let text = String((done ?? line.text).suffix(room))
     let back = min(line.text.count - line.cursor, text.count)

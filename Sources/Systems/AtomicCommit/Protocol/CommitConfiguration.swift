@@ -101,22 +101,23 @@ struct CommitConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if variant == .threePhase, termination == .coordinator {
       return ConfigurationComplaint(
-        "termination", "must be cooperative with three phases",
+        "termination", text: "must be cooperative with three phases",
         hint: "the third phase is there so that participants can help each other")
     }
     if !groups.isEmpty, variant != .consensus {
       return ConfigurationComplaint(
-        "commit", "must be consensus where participants are groups",
+        "commit", text: "must be consensus where participants are groups",
         hint: "or say how many participants there are: participant: \(participants.count)")
     }
     if patience <= roundTrip {
       return ConfigurationComplaint(
-        "patience", "must be longer than a round trip, which takes at least \(roundTrip) here",
+        "patience",
+        text: "must be longer than a round trip, which takes at least \(roundTrip) here",
         hint: "or no transaction can ever commit")
     }
     guard patience < resend * 2 else { return raft.complaint }
     return ConfigurationComplaint(
-      "patience", "must be at least twice as long as resend",
+      "patience", text: "must be at least twice as long as resend",
       hint: "or every lost message aborts a transaction")
   }
 
@@ -154,7 +155,7 @@ struct CommitConfiguration: ValidatedConfiguration {
   }
 
   /// Accounts of participants that have no part in a transfer: nothing is added, but they lock them and vote.
-  private func guarantees(of source: UInt64, _ target: UInt64) -> [Amount] {
+  private func guarantees(of source: UInt64, to target: UInt64) -> [Amount] {
     var voters = [owner(of: source), owner(of: target)]
     return (0..<accounts).compactMap { place in
       let account = (source + target + place) % accounts
@@ -181,7 +182,8 @@ struct CommitConfiguration: ValidatedConfiguration {
       let payment = Amount(account: source, amount: -amount)
       let credit = Amount(account: target, amount: amount)
       work = Work(
-        additions: (queue == nil ? [payment, credit] : [payment]) + guarantees(of: source, target))
+        additions: (queue == nil ? [payment, credit] : [payment])
+          + guarantees(of: source, to: target))
       messages = [credit]
     case .write, .delete, .compareAndSet, .append, .add:
       preconditionFailure("scenarios with other data than accounts and counters are refused")

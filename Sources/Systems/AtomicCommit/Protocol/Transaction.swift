@@ -17,7 +17,7 @@ extension TransactionID: SentenceSubject {
     life == 0 ? "t\(number)" : "t\(life + 1).\(number & 0xFFFF_FFFF)"
   }
 
-  var subject: Subject { Subject("transaction", self) }
+  var subject: Subject { Subject("transaction", name: self) }
 }
 
 /// The part of a transaction at one participant, in one attempt: work that was lost and done again makes

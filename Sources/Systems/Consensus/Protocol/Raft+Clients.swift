@@ -15,10 +15,11 @@ extension Raft {
       return
     }
     switch request.body {
-    case .openSession: propose(.openSession, for: client, request.id, &effects)
+    case .openSession: propose(.openSession, for: client, request: request.id, &effects)
     case .command(let session, let sequence, let command):
-      propose(.command(session, sequence: sequence, command), for: client, request.id, &effects)
-    case .query(let query): read(query, for: client, request.id, &effects)
+      propose(
+        .command(session, sequence: sequence, command), for: client, request: request.id, &effects)
+    case .query(let query): read(query, for: client, request: request.id, &effects)
     }
   }
 
@@ -35,7 +36,7 @@ extension Raft {
   }
 
   private mutating func propose(
-    _ payload: RaftEntry<Application>.Payload, for client: NodeID, _ request: RequestID,
+    _ payload: RaftEntry<Application>.Payload, for client: NodeID, request: RequestID,
     _ effects: inout Effects<Message>
   ) {
     let entry = RaftEntry(term: term, payload: payload)
@@ -78,7 +79,7 @@ extension Raft {
   ) -> Sentence? {
     guard case .command(_, _, let command) = entry.payload, case .response(let response) = outcome
     else { return nil }
-    return application.telling(of: command, to: earlier, response)
+    return application.telling(of: command, to: earlier, response: response)
   }
 
   private mutating func answer(

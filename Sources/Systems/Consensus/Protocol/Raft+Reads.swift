@@ -8,7 +8,7 @@ extension Raft {
   /// Until the no-op of our term commits we may not know the latest commit index, so the read waits
   /// for that entry at least. Reads that arrive during a round share the next one.
   mutating func read(
-    _ query: Application.Query, for client: NodeID, _ request: RequestID,
+    _ query: Application.Query, for client: NodeID, request: RequestID,
     _ effects: inout Effects<Message>
   ) {
     if configuration.defects.contains(.localLeaderRead) {

@@ -36,12 +36,12 @@ public struct RaftConfiguration: Hashable, ValidatedConfiguration {
   public var complaint: ConfigurationComplaint? {
     if let size = replicationQuorum, !(1...members.count).contains(size) {
       return ConfigurationComplaint(
-        "replication_quorum", "must be at most the number of servers",
+        "replication_quorum", text: "must be at most the number of servers",
         hint: "there are \(members.count)")
     }
     guard heartbeatInterval >= electionTimeout else { return nil }
     return ConfigurationComplaint(
-      "heartbeat", "must be shorter than election_timeout", hint: "a third of it is usual")
+      "heartbeat", text: "must be shorter than election_timeout", hint: "a third of it is usual")
   }
 
   /// How many servers commit an entry, or prove that a leader leads.

@@ -62,10 +62,10 @@ extension LogIndex: Visitable {
 
 extension RaftTerm: SentenceSubject {
   /// The term.
-  public var subject: Subject { Subject("term", self) }
+  public var subject: Subject { Subject("term", name: self) }
 }
 
 extension LogIndex: SentenceSubject {
   /// The entry at this index.
-  public var subject: Subject { Subject("entry", self) }
+  public var subject: Subject { Subject("entry", name: self) }
 }

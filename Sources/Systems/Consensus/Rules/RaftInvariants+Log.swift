@@ -98,7 +98,7 @@ extension RaftInvariants {
       let index = progress.matchIndex
       if let known = ghosts[peer].counted, known == (node, server.term, index) { continue }
       ghosts[peer].counted = (node, server.term, index)
-      guard index > .zero, isHeld(to: server.term, peer) else { continue }
+      guard index > .zero, isHeld(to: server.term, at: peer) else { continue }
       counts.countedCopies += 1
       guard !agree(node, peer, upTo: index) else { continue }
       throw RaftRule.countedCopies.broken(
@@ -114,7 +114,7 @@ extension RaftInvariants {
   }
 
   /// Whether a server still has to have what it told the leader of a term.
-  private func isHeld(to term: RaftTerm, _ node: NodeID) -> Bool {
+  private func isHeld(to term: RaftTerm, at node: NodeID) -> Bool {
     ghosts[node].isUp && !ghosts[node].isStranger
       && max(ghosts[node].term, ghosts[node].toldTerm) <= term
   }

@@ -36,7 +36,7 @@ struct Cell: Equatable, Sendable {
   var latest: HybridTime? { versions.map(\.time).max() }
 
   /// Takes in what another replica holds.
-  mutating func merge(_ other: Cell, _ rules: ConflictRules) {
+  mutating func merge(_ other: Cell, by rules: ConflictRules) {
     // Most of the time replicas hold the same.
     guard other != self else { return }
     switch rules.conflicts {
@@ -45,27 +45,27 @@ struct Cell: Equatable, Sendable {
       let new = other.versions.filter { !known.contains($0.dot) && !kept.contains($0) }
       versions = (kept + new).sorted { $0.dot < $1.dot }
     case .lastWriteWins:
-      for version in other.versions { settle(version, rules) }
+      for version in other.versions { settle(version, by: rules) }
     }
     known.merge(other.known)
     rules.prune(&known)
   }
 
   /// Adds a version whose writer has seen others: those are replaced.
-  mutating func put(_ version: Version, seen: VersionVector, _ rules: ConflictRules) {
+  mutating func put(_ version: Version, seen: VersionVector, by rules: ConflictRules) {
     switch rules.conflicts {
     case .siblings:
       versions.removeAll { seen.contains($0.dot) }
       versions = (versions + [version]).sorted { $0.dot < $1.dot }
       known.merge(seen)
-    case .lastWriteWins: settle(version, rules)
+    case .lastWriteWins: settle(version, by: rules)
     }
     known.include(version.dot)
     rules.prune(&known)
   }
 
   /// Lets the later of two versions stay.
-  private mutating func settle(_ version: Version, _ rules: ConflictRules) {
+  private mutating func settle(_ version: Version, by rules: ConflictRules) {
     guard let mine = versions.first else { return versions = [version] }
     if rules.isLater(version, than: mine) { versions = [version] }
   }

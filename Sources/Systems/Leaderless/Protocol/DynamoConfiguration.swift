@@ -102,32 +102,33 @@ struct DynamoConfiguration: ValidatedConfiguration {
   /// Quorums have replicas only, and replicas fail apart.
   var complaint: ConfigurationComplaint? {
     let apart = min(
-      Ring.domainCount(of: others(than: joining), domains),
-      Ring.domainCount(of: others(than: leaving), domains))
+      Ring.domainCount(of: others(than: joining), domains: domains),
+      Ring.domainCount(of: others(than: leaving), domains: domains))
     if replicas > apart {
       return ConfigurationComplaint(
-        "replicas", "is \(replicas), but the servers are in \(apart) failure domains",
+        "replicas", text: "is \(replicas), but the servers are in \(apart) failure domains",
         hint: "at most \(apart) replicas fail apart; add servers or domains for more")
     }
     for (name, size) in [("read_quorum", readQuorum), ("write_quorum", writeQuorum)]
     where size > replicas {
       return ConfigurationComplaint(
-        name, "is \(size), but a key has only \(replicas) replicas", hint: "1 to \(replicas)")
+        name, text: "is \(size), but a key has only \(replicas) replicas", hint: "1 to \(replicas)")
     }
     if let joining, joining == leaving {
-      return ConfigurationComplaint("leaves", "must be another server than joins")
+      return ConfigurationComplaint("leaves", text: "must be another server than joins")
     }
     if standInAfter >= timeout {
       return ConfigurationComplaint(
-        "stand_in_after", "must be shorter than timeout", hint: "a fifth of it is usual")
+        "stand_in_after", text: "must be shorter than timeout", hint: "a fifth of it is usual")
     }
     if grace > .zero, antiEntropy == .zero {
       return ConfigurationComplaint(
-        "gc_grace", "needs anti_entropy, which asks all servers before a deletion is forgotten")
+        "gc_grace",
+        text: "needs anti_entropy, which asks all servers before a deletion is forgotten")
     }
     // Until then a coordinator may still spread what it has read before the deletion.
     if grace > .zero, grace < timeout * 2 {
-      return ConfigurationComplaint("gc_grace", "must be at least twice the timeout")
+      return ConfigurationComplaint("gc_grace", text: "must be at least twice the timeout")
     }
     return nil
   }

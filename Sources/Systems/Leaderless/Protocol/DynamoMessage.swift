@@ -73,45 +73,45 @@ extension DynamoMessage: Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .request(let request): visit(1, request, &visitor)
-    case .reply(let reply): visit(2, reply, &visitor)
+    case .request(let request): visit(1, value: request, &visitor)
+    case .reply(let reply): visit(2, value: reply, &visitor)
     case .passedOn(let request, let client):
-      visit(3, request, &visitor)
+      visit(3, value: request, &visitor)
       visitor.visit(client)
     case .fetch(let id, let key):
-      visit(4, id, &visitor)
+      visit(4, value: id, &visitor)
       visitor.visit(key)
     case .held(let id, let cell):
-      visit(5, id, &visitor)
+      visit(5, value: id, &visitor)
       visitor.visit(cell)
     case .store(let id, let keyed, let replica):
-      visit(6, id, &visitor)
+      visit(6, value: id, &visitor)
       visitor.visit(keyed)
       visitor.visit(replica)
     case .stored(let id, let latest):
-      visit(7, id, &visitor)
+      visit(7, value: id, &visitor)
       if let latest { visitor.visit(latest) }
-    case .handoff(let keyed): visit(8, keyed, &visitor)
-    case .handedOff(let keyed): visit(9, keyed, &visitor)
+    case .handoff(let keyed): visit(8, value: keyed, &visitor)
+    case .handedOff(let keyed): visit(9, value: keyed, &visitor)
     case .compare(let digests):
       visitor.visit(case: 10)
       visitor.visit(digests)
     case .exchange(let leaf, let cells, let isAnswer):
-      visit(11, leaf, &visitor)
+      visit(11, value: leaf, &visitor)
       visitor.visit(cells)
       visitor.visit(isAnswer)
-    case .survey(let keyed): visit(12, keyed, &visitor)
-    case .surveyed(let keyed): visit(13, keyed, &visitor)
-    case .forget(let keyed): visit(14, keyed, &visitor)
-    case .enter(let stage): visit(15, stage.rawValue, &visitor)
-    case .entered(let stage): visit(16, stage.rawValue, &visitor)
-    case .ballot(let question): visit(17, question, &visitor)
-    case .ballotAnswer(let answer): visit(18, answer, &visitor)
+    case .survey(let keyed): visit(12, value: keyed, &visitor)
+    case .surveyed(let keyed): visit(13, value: keyed, &visitor)
+    case .forget(let keyed): visit(14, value: keyed, &visitor)
+    case .enter(let stage): visit(15, value: stage.rawValue, &visitor)
+    case .entered(let stage): visit(16, value: stage.rawValue, &visitor)
+    case .ballot(let question): visit(17, value: question, &visitor)
+    case .ballotAnswer(let answer): visit(18, value: answer, &visitor)
     }
   }
 
   private func visit(
-    _ number: UInt8, _ value: some Visitable, _ visitor: inout some FieldVisitor
+    _ number: UInt8, value: some Visitable, _ visitor: inout some FieldVisitor
   ) {
     visitor.visit(case: number)
     visitor.visit(value)

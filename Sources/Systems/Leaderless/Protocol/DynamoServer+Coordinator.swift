@@ -59,7 +59,7 @@ extension DynamoServer {
     let sight = task.request.token.sight(of: task.key)
     let (version, cell) = put(
       contents(of: task.request.action, seen: sight?.contents ?? []), under: task.key,
-      at: time(for: task.request.token, effects.wallClock), seen: sight?.known, &effects)
+      at: time(for: task.request.token, wallClock: effects.wallClock), seen: sight?.known, &effects)
     task.version = version
     task.cell = cell
     tasks[number] = task
@@ -79,7 +79,7 @@ extension DynamoServer {
   }
 
   /// The time of a new version; clocks count in whole milliseconds, as those of databases do.
-  private mutating func time(for token: CausalToken, _ wallClock: LocalTime) -> HybridTime {
+  private mutating func time(for token: CausalToken, wallClock: LocalTime) -> HybridTime {
     let wall = LocalTime(nanoseconds: wallClock.nanoseconds / 1_000_000 * 1_000_000)
     guard options.times != .wall, !options.defects.contains(.wallClockTimes) else {
       return HybridTime(wall: wall, actor: clock.actor)
@@ -91,7 +91,7 @@ extension DynamoServer {
   /// Answers a read with all that enough replicas hold, and repairs those that missed something.
   private mutating func read(_ number: RequestID, _ effects: inout Effects<Message>) {
     guard var task = tasks[number] else { return }
-    for answer in task.answers.values { task.cell.merge(answer, options.rules) }
+    for answer in task.answers.values { task.cell.merge(answer, by: options.rules) }
     let behind = task.answers.filter { $0.value != task.cell }.map(\.key)
     for (node, cell) in task.answers where cell == task.cell { task.stored.insert(node) }
     tasks[number] = task
@@ -99,8 +99,8 @@ extension DynamoServer {
       effects.mark("stale-replica")
       effects.note(
         """
-        \(id) reads k\(task.key)\(about: Subject("key", task.key)): \
-        \(Subject("value", task.cell)); \
+        \(id) reads k\(task.key)\(about: Subject("key", name: task.key)): \
+        \(Subject("value", name: task.cell)); \
         \(Sentence.list(behind.map(\.description))) did not have it all
         """)
     }
@@ -191,7 +191,7 @@ extension DynamoServer {
       effects.mark("partial-write")
       effects.note(
         """
-        \(id) gives up: k\(task.key)\(about: Subject("key", task.key)) = \(Subject("value", version)) \
+        \(id) gives up: k\(task.key)\(about: Subject("key", name: task.key)) = \(Subject("value", name: version)) \
         is on \(task.stored.inWords) only, \(isCertain ? "and called failed" : "and may still spread")
         """)
     }

@@ -7,7 +7,7 @@ extension DynamoServer {
   func view(of key: UInt64) -> Cell {
     if let holding = store.holdings[key] { return holding.cell }
     return store.hints.reduce(into: Cell()) { cell, hint in
-      if hint.key.key == key { cell.merge(hint.value.cell, options.rules) }
+      if hint.key.key == key { cell.merge(hint.value.cell, by: options.rules) }
     }
   }
 
@@ -22,11 +22,11 @@ extension DynamoServer {
     guard !keyed.cell.isEmpty, !hasLeft(keyed.key) else { return }
     var holding = holding(of: keyed.key)
     let before = holding.cell
-    holding.cell.merge(keyed.cell, options.rules)
+    holding.cell.merge(keyed.cell, by: options.rules)
     if let latest = keyed.cell.latest { clock.observe(latest) }
     prunePromises(about: keyed, &effects)
     guard holding.cell != before else { return }
-    tellOfConflict(before, keyed, holding.cell, &effects)
+    tellOfConflict(before, keyed: keyed, after: holding.cell, &effects)
     let merge = ReplicaStore.Change.merge(keyed, as: holding.actor)
     hold(holding, under: keyed.key, writing: release < merge.release ? nil : merge, &effects)
   }
@@ -43,12 +43,12 @@ extension DynamoServer {
     // Who has read nothing replaces nothing: what is there stays beside the new version.
     let blind = options.defects.contains(.blindWriteReplaces) ? holding.cell.known : VersionVector()
     let before = holding.cell
-    holding.cell.put(version, seen: seen ?? blind, options.rules)
+    holding.cell.put(version, seen: seen ?? blind, by: options.rules)
     effects.observe(.wrote(key: key, version, seen: seen ?? VersionVector()))
     effects.note(
       """
-      \(id) writes k\(key)\(about: Subject("key", key)) = \(Subject("value", version)) \
-      at \(time.wall.inWords)\(telling(before, holding.cell, version))
+      \(id) writes k\(key)\(about: Subject("key", name: key)) = \(Subject("value", name: version)) \
+      at \(time.wall.inWords)\(telling(before, after: holding.cell, version: version))
       """)
     hold(holding, under: key, &effects)
     return (version, holding.cell)
@@ -67,7 +67,7 @@ extension DynamoServer {
 
   /// Keeps something for a replica that does not answer.
   mutating func standIn(
-    for replica: NodeID, _ keyed: KeyedCell, until end: LocalTime? = nil,
+    for replica: NodeID, keyed: KeyedCell, until end: LocalTime? = nil,
     _ effects: inout Effects<Message>
   ) {
     let hintID = ReplicaStore.HintID(replica: replica, key: keyed.key)
@@ -75,11 +75,11 @@ extension DynamoServer {
     var hint = ReplicaStore.Hint(
       cell: before?.cell ?? Cell(),
       end: end ?? before?.end ?? effects.now + options.hintLifetime)
-    hint.cell.merge(keyed.cell, options.rules)
+    hint.cell.merge(keyed.cell, by: options.rules)
     guard hint != before else { return }
     keep(.hint(hintID, hint), &effects)
     effects.mark("stand-in")
-    effects.note("\(id) keeps \(keyed) for \(replica)\(about: Subject("key", keyed.key))")
+    effects.note("\(id) keeps \(keyed) for \(replica)\(about: Subject("key", name: keyed.key))")
     effects.observe(
       .standsIn(
         for: replica, KeyedCell(key: keyed.key, cell: hint.cell), until: effects.journalEnd))
@@ -87,7 +87,7 @@ extension DynamoServer {
 
   /// Drops what it kept for a replica that has it now.
   mutating func standDown(
-    for replica: NodeID, _ keyed: KeyedCell, _ effects: inout Effects<Message>
+    for replica: NodeID, keyed: KeyedCell, _ effects: inout Effects<Message>
   ) {
     let hintID = ReplicaStore.HintID(replica: replica, key: keyed.key)
     guard store.hints[hintID]?.cell == keyed.cell else { return }
@@ -116,9 +116,9 @@ extension DynamoServer {
 
 /// What is worth telling of conflicts.
 extension DynamoServer {
-  private func telling(_ before: Cell, _ after: Cell, _ version: Version) -> Sentence {
+  private func telling(_ before: Cell, after: Cell, version: Version) -> Sentence {
     if !after.versions.contains(version) {
-      return "; it is lost at once, as \(Subject("value", after)) has a later time"
+      return "; it is lost at once, as \(Subject("value", name: after)) has a later time"
     }
     let others = after.versions.count - 1
     return others == 0 || before.isEmpty
@@ -126,14 +126,14 @@ extension DynamoServer {
   }
 
   private func tellOfConflict(
-    _ before: Cell, _ keyed: KeyedCell, _ after: Cell, _ effects: inout Effects<Message>
+    _ before: Cell, keyed: KeyedCell, after: Cell, _ effects: inout Effects<Message>
   ) {
     guard options.rules.conflicts == .lastWriteWins, let old = before.versions.first else { return }
     if after.versions.first != old {
       effects.note(
         """
-        \(id) replaces \(Subject("value", old)) of k\(keyed.key)\(about: Subject("key", keyed.key)) \
-        by \(Subject("value", after)), whose time is later
+        \(id) replaces \(Subject("value", name: old)) of k\(keyed.key)\(about: Subject("key", name: keyed.key)) \
+        by \(Subject("value", name: after)), whose time is later
         """)
     }
   }

@@ -41,7 +41,8 @@ extension DynamoServer {
     for (key, holding) in store.holdings {
       let old = ring.old.replicas(of: key)
       for replica in ring.new.replicas(of: key) where !old.contains(replica) {
-        standIn(for: replica, KeyedCell(key: key, cell: holding.cell), until: .never, &effects)
+        standIn(
+          for: replica, keyed: KeyedCell(key: key, cell: holding.cell), until: .never, &effects)
       }
     }
   }

@@ -124,7 +124,8 @@ extension DynamoServer {
     guard store.holdings[keyed.key]?.cell == keyed.cell else { return }
     keep(.forget(key: keyed.key), &effects)
     effects.mark("deletion-forgotten")
-    effects.note("\(id) forgets that k\(keyed.key)\(about: Subject("key", keyed.key)) was deleted")
+    effects.note(
+      "\(id) forgets that k\(keyed.key)\(about: Subject("key", name: keyed.key)) was deleted")
     effects.observe(.forgot(keyed))
   }
 }

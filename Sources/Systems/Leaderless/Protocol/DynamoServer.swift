@@ -137,7 +137,11 @@ struct DynamoServer: StateMachine {
     case .fetch(let number, let key): tell(.held(number, view(of: key)), to: sender, &effects)
     case .held(let number, let cell): hear(cell, from: sender, for: number, &effects)
     case .store(let number, let keyed, let replica):
-      if let replica { standIn(for: replica, keyed, &effects) } else { take(keyed, &effects) }
+      if let replica {
+        standIn(for: replica, keyed: keyed, &effects)
+      } else {
+        take(keyed, &effects)
+      }
       tell(.stored(number, latest: release > 1 ? store.latest : nil), to: sender, &effects)
     case .stored(let number, let latest):
       if let latest { clock.observe(latest) }
@@ -145,7 +149,7 @@ struct DynamoServer: StateMachine {
     case .handoff(let keyed):
       take(keyed, &effects)
       tell(.handedOff(keyed), to: sender, &effects)
-    case .handedOff(let keyed): standDown(for: sender, keyed, &effects)
+    case .handedOff(let keyed): standDown(for: sender, keyed: keyed, &effects)
     case .compare(let digests): compare(digests, with: sender, &effects)
     case .exchange(let leaf, let cells, let isAnswer):
       for keyed in cells { take(keyed, &effects) }

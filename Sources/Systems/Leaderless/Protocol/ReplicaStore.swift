@@ -87,7 +87,7 @@ struct ReplicaStore: Sendable {
     case .accept(let key, let acceptor): acceptors[key] = acceptor
     case .merge(let keyed, let actor):
       var holding = holdings[keyed.key] ?? Holding(cell: Cell(), actor: actor)
-      holding.cell.merge(keyed.cell, rules)
+      holding.cell.merge(keyed.cell, by: rules)
       apply(.hold(key: keyed.key, holding))
     }
   }

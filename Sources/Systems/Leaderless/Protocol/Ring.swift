@@ -28,7 +28,7 @@ struct Ring: Sendable {
       var replicas: [NodeID] = []
       var standIns: [NodeID] = []
       for (_, server) in walk where !replicas.contains(server) && !standIns.contains(server) {
-        let isApart = !replicas.contains { Self.share($0, server, domains) }
+        let isApart = !replicas.contains { Self.share($0, server, in: domains) }
         if isApart, replicas.count < count {
           replicas.append(server)
         } else {
@@ -46,15 +46,15 @@ struct Ring: Sendable {
   func standIns(of key: UInt64) -> [NodeID] { stretch(of: key).standIns }
 
   /// How many domains some servers are in; who is in none counts as one.
-  static func domainCount(of servers: [NodeID], _ domains: [[NodeID]]) -> Int {
+  static func domainCount(of servers: [NodeID], domains: [[NodeID]]) -> Int {
     var apart: [NodeID] = []
-    for server in servers where !apart.contains(where: { share($0, server, domains) }) {
+    for server in servers where !apart.contains(where: { share($0, server, in: domains) }) {
       apart.append(server)
     }
     return apart.count
   }
 
-  private static func share(_ one: NodeID, _ other: NodeID, _ domains: [[NodeID]]) -> Bool {
+  private static func share(_ one: NodeID, _ other: NodeID, in domains: [[NodeID]]) -> Bool {
     domains.contains { $0.contains(one) && $0.contains(other) }
   }
 

@@ -43,7 +43,7 @@ struct DynamoInvariants: Invariants {
       if options.isSerial, others.contains(where: { $0.version.time == version.time }) {
         throw DynamoRule.agreedInOrder.broken(
           "two versions were proposed in one ballot",
-          detail: "\(node) proposes k\(key) = \(Subject("value", version)) in an old ballot")
+          detail: "\(node) proposes k\(key) = \(Subject("value", name: version)) in an old ballot")
       }
       current[key, default: []].removeAll { seen.contains($0.version.dot) }
       current[key, default: []].append(Current(version: version, seen: seen))
@@ -89,7 +89,7 @@ struct DynamoInvariants: Invariants {
       throw DynamoRule.acknowledgedIsKept.broken(
         "an acknowledged write is on the disks of too few replicas",
         detail: """
-          k\(key) = \(Subject("value", version)) is on \
+          k\(key) = \(Subject("value", name: version)) is on \
           \(holders.isEmpty ? "no disk" : Sentence.list(holders.map(\.description))), and not on \
           \(copies)
           """)
@@ -151,7 +151,7 @@ extension DynamoInvariants {
     throw DynamoRule.replacedBySuccessor.broken(
       "a replica dropped a version that nothing had replaced",
       detail: """
-        \(node) held k\(key) = \(Subject("value", lost)), which nobody had replaced, and now \
+        \(node) held k\(key) = \(Subject("value", name: lost)), which nobody had replaced, and now \
         holds \(cell)
         """)
   }
@@ -171,7 +171,7 @@ extension DynamoInvariants {
       throw DynamoRule.noResurrection.broken(
         "a deleted value came back after its deletion was forgotten",
         detail: """
-          \(node) holds k\(key) = \(Subject("value", revived)) again, whose deletion it had forgotten
+          \(node) holds k\(key) = \(Subject("value", name: revived)) again, whose deletion it had forgotten
           """)
     }
   }
@@ -187,8 +187,8 @@ extension DynamoInvariants {
       throw DynamoRule.siblingsAreConcurrent.broken(
         "a version stands beside the one that replaced it",
         detail: """
-          \(node) holds k\(keyed.key) = \(Subject("value", older)) beside \
-          \(Subject("value", newer.version)), whose writer had seen it
+          \(node) holds k\(keyed.key) = \(Subject("value", name: older)) beside \
+          \(Subject("value", name: newer.version)), whose writer had seen it
           """)
     }
   }
@@ -208,8 +208,8 @@ extension DynamoInvariants {
     throw DynamoRule.agreedInOrder.broken(
       "replicas agreed on something that does not follow what they had agreed on",
       detail: """
-        k\(key) was \(Subject("value", last.version?.description ?? "nothing")), and the next ballot \
-        went on from \(Subject("value", basis?.description ?? "nothing"))
+        k\(key) was \(Subject("value", name: last.version?.description ?? "nothing")), and the next ballot \
+        went on from \(Subject("value", name: basis?.description ?? "nothing"))
         """)
   }
 
@@ -220,7 +220,8 @@ extension DynamoInvariants {
       for (id, hint) in ghosts[node].hints where hint.isOld {
         throw DynamoRule.hintsDrain.broken(
           "a stand-in still keeps what it should have given back",
-          detail: "\(node) keeps k\(id.key) = \(Subject("value", hint.cell)) for \(id.replica)")
+          detail:
+            "\(node) keeps k\(id.key) = \(Subject("value", name: hint.cell)) for \(id.replica)")
       }
     }
     guard options.antiEntropy > .zero else { return }

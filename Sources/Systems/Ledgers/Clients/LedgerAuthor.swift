@@ -37,7 +37,7 @@ struct LedgerAuthor: StateMachine {
   private var workload: LedgerWorkload { client.configuration.workload }
 
   init(id: NodeID, configuration: Configuration, recovery: Recovery) {
-    client = LedgerClient(id: id, configuration, incarnation: recovery.incarnation)
+    client = LedgerClient(id: id, configuration: configuration, incarnation: recovery.incarnation)
     let life = client.history.place + configuration.clients.count * recovery.incarnation
     (author, value) = (UInt64(life), Int64(life) * 1_000_000)
   }
@@ -142,7 +142,7 @@ extension LedgerAuthor {
     case .creating(let ledger):
       guard client.known.count > Int(ledger.id.number) else { return }
       guard client.known[Int(ledger.id.number)] == ledger else { return rest(&effects) }
-      stage = .writing(LedgerWriter(of: ledger, client.configuration.ledgers))
+      stage = .writing(LedgerWriter(of: ledger, configuration: client.configuration.ledgers))
       think(&effects)
     case .writing(var writer):
       let state = client.known[Int(writer.ledger.id.number)]
@@ -161,7 +161,7 @@ extension LedgerAuthor {
     guard let last = client.known.last, last.end == nil else { return create(&effects) }
     effects.mark("ledger-taken")
     effects.note("\(last.id) shall be closed, whoever writes to it")
-    stage = .recovering(LedgerRecovery(of: last, client.configuration.ledgers))
+    stage = .recovering(LedgerRecovery(of: last, configuration: client.configuration.ledgers))
     ask(&effects)
   }
 

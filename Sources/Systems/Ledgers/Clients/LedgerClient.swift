@@ -18,7 +18,7 @@ struct LedgerClient: Sendable {
   /// All ledgers, as the metadata said last.
   private(set) var known: [Ledger] = []
 
-  init(id: NodeID, _ configuration: Configuration, incarnation: Int) {
+  init(id: NodeID, configuration: Configuration, incarnation: Int) {
     self.configuration = configuration
     requests = RequestCounter(incarnation: incarnation)
     history = SequentialClient(

@@ -27,7 +27,7 @@ struct LedgerReader: StateMachine {
   private var workload: LedgerWorkload { client.configuration.workload }
 
   init(id: NodeID, configuration: Configuration, recovery: Recovery) {
-    client = LedgerClient(id: id, configuration, incarnation: recovery.incarnation)
+    client = LedgerClient(id: id, configuration: configuration, incarnation: recovery.incarnation)
   }
 
   mutating func start(_ effects: inout Effects<Message>) {

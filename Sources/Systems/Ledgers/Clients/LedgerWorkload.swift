@@ -30,7 +30,7 @@ struct LedgerWorkload: ValidatedConfiguration {
     consumers < clients
       ? nil
       : ConfigurationComplaint(
-        "consumers", "must be fewer than count", hint: "there are \(clients) clients")
+        "consumers", text: "must be fewer than count", hint: "there are \(clients) clients")
   }
 }
 
@@ -50,7 +50,7 @@ extension LedgerWorkload: ReadableWorkload {
 
   /// What the judge promises.
   static let intactLog = System.Judge(
-    "log", "Nothing is lost, repeated or out of order in the log that the ledgers make.")
+    "log", summary: "Nothing is lost, repeated or out of order in the log that the ledgers make.")
 
   /// What is asked about histories.
   static var judge: HistoryJudge { HistoryJudge(intactLog, by: "log") }

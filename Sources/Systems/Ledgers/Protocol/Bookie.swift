@@ -81,7 +81,7 @@ struct Bookie: StateMachine {
     if !isFormatted, !hasForgotten { effects.append(BookieRecord.formatted) }
     // What an earlier life wrote may not have been on the disk when it ended.
     for (ledger, shelf) in shelves {
-      for number in shelf.entries.keys { deeds.note(.kept(ledger, number), effects) }
+      for number in shelf.entries.keys { deeds.note(.kept(ledger, number), in: effects) }
     }
     effects.syncJournal()
   }
@@ -113,7 +113,7 @@ struct Bookie: StateMachine {
       if shelf.entries[entry.number] == nil {
         shelves[request.ledger, default: Shelf()].entries[entry.number] = entry
         write(.entry(request.ledger, entry), &effects)
-        deeds.note(.kept(request.ledger, entry.number), effects)
+        deeds.note(.kept(request.ledger, entry.number), in: effects)
         effects.note("\(id) keeps entry \(entry.number.number) of \(request.ledger)")
       }
       return .added(entry.number)

@@ -13,7 +13,7 @@ struct LedgerID: WrappedNumber {
 }
 
 extension LedgerID: SentenceSubject {
-  var subject: Subject { Subject("ledger", description) }
+  var subject: Subject { Subject("ledger", name: description) }
   var description: String { "ledger \(number)" }
 }
 

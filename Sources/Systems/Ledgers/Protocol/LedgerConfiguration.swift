@@ -22,11 +22,12 @@ struct LedgerConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if writeQuorum > bookies.count {
       return ConfigurationComplaint(
-        "write_quorum", "must be at most the number of bookies",
+        "write_quorum", text: "must be at most the number of bookies",
         hint: "there are \(bookies.count)")
     }
     guard ackQuorum > writeQuorum else { return nil }
     return ConfigurationComplaint(
-      "ack_quorum", "must be at most write_quorum", hint: "\(writeQuorum) bookies get each entry")
+      "ack_quorum", text: "must be at most write_quorum",
+      hint: "\(writeQuorum) bookies get each entry")
   }
 }

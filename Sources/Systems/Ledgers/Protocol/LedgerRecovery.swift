@@ -23,7 +23,7 @@ struct LedgerRecovery: Sendable {
   /// Who has answered in this step.
   private var answered: [NodeID] = []
 
-  init(of ledger: Ledger, _ configuration: LedgerConfiguration) {
+  init(of ledger: Ledger, configuration: LedgerConfiguration) {
     self.ledger = ledger.changed { $0.state = .inRecovery }
     self.configuration = configuration
   }

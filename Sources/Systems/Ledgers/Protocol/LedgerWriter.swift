@@ -19,7 +19,7 @@ struct LedgerWriter: Sendable {
   private var pending: [Pending] = []
   private var next = EntryNumber.zero
 
-  init(of ledger: Ledger, _ configuration: LedgerConfiguration) {
+  init(of ledger: Ledger, configuration: LedgerConfiguration) {
     (self.ledger, self.configuration) = (ledger, configuration)
   }
 

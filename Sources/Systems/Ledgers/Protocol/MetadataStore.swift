@@ -27,7 +27,7 @@ struct MetadataStore: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     guard effects.journalEnd > .start else { return }
     // What an earlier life wrote may not have been on the disk when it ended.
-    for ledger in ledgers { deeds.note(.decided(ledger), effects) }
+    for ledger in ledgers { deeds.note(.decided(ledger), in: effects) }
     effects.syncJournal()
   }
 
@@ -39,7 +39,7 @@ struct MetadataStore: StateMachine {
       effects.append(change)
       effects.syncJournal()
       effects.note("from now on \(about: change.id)\(change)")
-      deeds.note(.decided(change), effects)
+      deeds.note(.decided(change), in: effects)
     }
     gate.promise(.told(MetadataReply(id: request.id, ledgers: ledgers)), to: sender, &effects)
   }

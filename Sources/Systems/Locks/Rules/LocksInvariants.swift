@@ -77,7 +77,7 @@ struct LocksInvariants: Invariants {
 
   /// Looks at how long sessions have lived.
   mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     if judgesTimes { try times.settle(at: clocks.instant) }
   }

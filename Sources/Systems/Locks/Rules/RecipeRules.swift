@@ -65,7 +65,7 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   /// Two beliefs overlap exactly if the earlier still lasts when the later begins, so it is enough to
   /// look at all others after each event of a client.
   mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     latestInstant = clocks.instant
     if let acknowledged { watches.promise(acknowledged, at: latestInstant) }

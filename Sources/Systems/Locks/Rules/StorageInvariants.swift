@@ -78,7 +78,7 @@ struct StorageInvariants<Message: StorageMessage>: Invariants {
     _ storage: Storage<Message>, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     for (resource, ghost) in ghosts where ghost.keeper == node {
-      try judge(mark: storage.resources[resource]?.mark ?? .start, of: resource, ghost)
+      try judge(mark: storage.resources[resource]?.mark ?? .start, of: resource, ghost: ghost)
     }
     while let served = pending[node]?.first, served.until <= synced {
       pending[node]?.removeFirst()
@@ -86,7 +86,7 @@ struct StorageInvariants<Message: StorageMessage>: Invariants {
       var ghost = ghosts[resource, default: Ghost()]
       try judge(served.request, &ghost)
       let mark = storage.resources[resource]?.mark ?? .start
-      try judge(mark: mark, of: resource, ghost)
+      try judge(mark: mark, of: resource, ghost: ghost)
       // What came after this request raised the mark, too, and may not be on the disk yet.
       ghost.mark = min(mark, max(ghost.mark, served.request.point))
       ghost.keeper = node
@@ -155,7 +155,7 @@ extension StorageInvariants {
   }
 
   private mutating func judge(
-    mark: FencePoint, of resource: LockName, _ ghost: Ghost
+    mark: FencePoint, of resource: LockName, ghost: Ghost
   ) throws(InvariantViolation) {
     guard fencing != .none else { return }
     counts[2] += 1

@@ -42,7 +42,8 @@ struct WatchRules: Sendable {
     guard adoption.version >= last, adoption.isRead || adoption.version > last else {
       throw Self.inOrder.broken(
         "a watcher saw a version that was not new",
-        detail: "\(node) took over version \(Subject("version", adoption.version)) after \(last)")
+        detail:
+          "\(node) took over version \(Subject("version", name: adoption.version)) after \(last)")
     }
     guard !adoption.isRead else { return }
     exercised[1] += 1
@@ -50,7 +51,8 @@ struct WatchRules: Sendable {
       throw Self.gapless.broken(
         "a watcher missed a version",
         detail:
-          "\(node) took over version \(Subject("version", adoption.version)) right after \(last)")
+          "\(node) took over version \(Subject("version", name: adoption.version)) right after \(last)"
+      )
     }
     exercised[2] += 1
     let value = values[adoption.version] ?? adoption.value
@@ -59,7 +61,7 @@ struct WatchRules: Sendable {
       throw Self.agreement.broken(
         "two watchers saw different values of one version",
         detail:
-          "version \(Subject("version", adoption.version)) is \(value) for one and \(adoption.value) for \(node)"
+          "version \(Subject("version", name: adoption.version)) is \(value) for one and \(adoption.value) for \(node)"
       )
     }
   }
@@ -81,8 +83,8 @@ struct WatchRules: Sendable {
       guard version < owed.version else { continue }
       throw Self.delivers.broken(
         "a watcher never heard of a version",
-        detail: "\(node) has version \(Subject("version", version)), but "
-          + "\(Subject("version", owed.version)) was written at \(owed.time)"
+        detail: "\(node) has version \(Subject("version", name: version)), but "
+          + "\(Subject("version", name: owed.version)) was written at \(owed.time)"
       )
     }
   }

@@ -51,7 +51,7 @@ struct WorkerRules<Holder: LockHolder>: Invariants {
 
   /// Compares what a worker believes with what the others do.
   mutating func observeClocks(
-    after node: NodeID, _ clocks: some ClockReadings
+    after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     guard let own = beliefs[node], isRunning(own, at: node, clocks: clocks) else { return }
     for (other, grant) in beliefs where other != node && grant.lock == own.lock {

@@ -76,16 +76,17 @@ struct LogWorkload: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if consumers >= clients {
       return ConfigurationComplaint(
-        "consumers", "must be fewer than count", hint: "there are \(clients) clients")
+        "consumers", text: "must be fewer than count", hint: "there are \(clients) clients")
     }
     if transactions == .on, idempotence == .off || acknowledgement != .all {
       return ConfigurationComplaint(
-        "transactions", "need acks from all and idempotence", hint: "leave acks and idempotence out"
+        "transactions", text: "need acks from all and idempotence",
+        hint: "leave acks and idempotence out"
       )
     }
     guard idempotence == .on, inFlight > ProducerTable.remembered else { return nil }
     return ConfigurationComplaint(
-      "in_flight", "must be at most \(ProducerTable.remembered) where idempotence is on",
+      "in_flight", text: "must be at most \(ProducerTable.remembered) where idempotence is on",
       hint: "partitions recognise no more batches of a producer")
   }
 }

@@ -11,7 +11,7 @@ extension Consumer {
   /// Keeps what was made of a record until all of its batch is done.
   mutating func addResult(_ effects: inout Effects<Message>) {
     guard let batch, let record = batch.items.first?.record else { return }
-    self.batch?.results.append((PartitionID(.results, batch.partition.place), record))
+    self.batch?.results.append((PartitionID(.results, place: batch.partition.place), record))
     finishRecord(&effects)
   }
 

@@ -52,17 +52,17 @@ struct ConsumerOptions: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if group.session < group.heartbeat * 3 {
       return ConfigurationComplaint(
-        "session", "must be at least three times heartbeat",
+        "session", text: "must be at least three times heartbeat",
         hint: "a single lost heartbeat must not end it")
     }
     if effect == .results, commit == .beforeProcessing {
       return ConfigurationComplaint(
-        "commit", "must be after-processing where results go back to the log",
+        "commit", text: "must be after-processing where results go back to the log",
         hint: "leave it out: offsets are committed together with the results")
     }
     guard group.pollInterval < group.session else { return nil }
     return ConfigurationComplaint(
-      "poll_interval", "must be at least session",
+      "poll_interval", text: "must be at least session",
       hint: "a consumer may be silent for its session before it is given up")
   }
 }

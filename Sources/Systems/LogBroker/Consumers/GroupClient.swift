@@ -38,7 +38,7 @@ struct GroupClient: Sendable {
   mutating func ask(
     _ body: GroupRequest.Body, as id: RequestID, _ effects: inout Effects<LogMessage>
   ) {
-    let request = GroupRequest(id: id, group: .only, member: member, body)
+    let request = GroupRequest(id: id, group: .only, member: member, body: body)
     open = request
     effects.send(.group(request), to: coordinator)
   }
@@ -55,7 +55,7 @@ struct GroupClient: Sendable {
     guard hasPlace else { return }
     if heartbeat != nil { coordinator = brokers.choose(effects.choose()) }
     heartbeat = id
-    let request = GroupRequest(id: id, group: .only, member: member, .heartbeat(generation))
+    let request = GroupRequest(id: id, group: .only, member: member, body: .heartbeat(generation))
     effects.send(.group(request), to: coordinator)
   }
 
@@ -63,7 +63,7 @@ struct GroupClient: Sendable {
   mutating func leave(as id: RequestID, _ effects: inout Effects<LogMessage>) {
     (mustJoin, hasPlace) = (true, false)
     effects.send(
-      .group(GroupRequest(id: id, group: .only, member: member, .leave)), to: coordinator)
+      .group(GroupRequest(id: id, group: .only, member: member, body: .leave)), to: coordinator)
   }
 
   /// Wants the partitions to be shared anew.

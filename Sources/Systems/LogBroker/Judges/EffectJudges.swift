@@ -6,13 +6,13 @@ import SystemKit
 /// What is asked about records and what became of them: the histories of producers and of the sink together.
 extension ConsumerConfiguration {
   static let noneSkipped = System.Judge(
-    "every-record-takes-effect", "Every record that was acknowledged takes effect.")
+    "every-record-takes-effect", summary: "Every record that was acknowledged takes effect.")
   static let noneRepeated = System.Judge(
-    "no-effect-repeated", "No record takes effect twice.")
+    "no-effect-repeated", summary: "No record takes effect twice.")
   static let effectsStay = System.Judge(
-    "set-full", "The books list every record that was acknowledged, once and for ever.")
+    "set-full", summary: "The books list every record that was acknowledged, once and for ever.")
   static let allCounted = System.Judge(
-    "counter", "In the end as many records have taken effect as were sent.")
+    "counter", summary: "In the end as many records have taken effect as were sent.")
 
   static let judges = [noneSkipped, noneRepeated, effectsStay, allCounted]
 
@@ -61,7 +61,7 @@ extension Operation {
     case ("send", _):
       [Translation("add", by: self, input: .integer(Int64(invocation.input.items.count)))]
     case (Sink.reading, .ok(let books)) where isLast:
-      [Translation("read", by: self, .ok(.integer(Int64(books.items.count))))]
+      [Translation("read", by: self, completion: .ok(.integer(Int64(books.items.count))))]
     default: []
     }
   }

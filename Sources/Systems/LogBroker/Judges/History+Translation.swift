@@ -11,7 +11,7 @@ struct Translation {
   /// Says it about the same process; what is read from a completed operation has completed as well.
   init(
     _ function: String, by operation: Operation, key: Value = .none, input: Value = .none,
-    _ completion: Completion? = nil
+    completion: Completion? = nil
   ) {
     invocation = Invocation(
       process: operation.invocation.process, function: function, key: key, input: input)
@@ -45,7 +45,7 @@ extension History {
     for (_, time, id, translations) in events.sorted(by: { $0.place < $1.place }) {
       if let begun = open[id] {
         for (part, translation) in zip(begun, translations) {
-          translated.complete(part, translation.completion, at: time)
+          translated.complete(part, as: translation.completion, at: time)
         }
       } else {
         open[id] = translations.map { translated.invoke($0.invocation, at: time) }

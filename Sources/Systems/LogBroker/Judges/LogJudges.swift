@@ -6,11 +6,11 @@ import SystemKit
 /// What is asked about the records that clients wrote and read.
 enum LogJudges {
   static let intactLog = System.Judge(
-    "log", "Nothing is lost, repeated or out of order in any partition.")
+    "log", summary: "Nothing is lost, repeated or out of order in any partition.")
   static let uniqueOffsets = System.Judge(
-    "unique-ids", "No offset of a partition is given to two records.")
+    "unique-ids", summary: "No offset of a partition is given to two records.")
   static let growingOffsets = System.Judge(
-    "monotonic", "Whoever reads a partition from its beginning never goes back.")
+    "monotonic", summary: "Whoever reads a partition from its beginning never goes back.")
 
   static let all = [intactLog, uniqueOffsets, growingOffsets]
 
@@ -41,7 +41,7 @@ extension Operation {
     }
     return result.items.map(\.items).compactMap { sent in
       guard sent.count == 3, let offset = sent[2].items.first, offset != .none else { return nil }
-      return Translation("generate", by: self, .ok(.list([sent[1], offset])))
+      return Translation("generate", by: self, completion: .ok(.list([sent[1], offset])))
     }
   }
 
@@ -52,7 +52,7 @@ extension Operation {
       guard let partition = answer.first, let last = answer.last?.items.last?.items.first else {
         return nil
       }
-      return Translation("read", by: self, key: partition, .ok(last))
+      return Translation("read", by: self, key: partition, completion: .ok(last))
     }
   }
 }

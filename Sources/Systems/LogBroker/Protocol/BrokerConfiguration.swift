@@ -84,12 +84,12 @@ struct BrokerConfiguration: ValidatedConfiguration {
   }
 
   /// What producers write to, in order.
-  var events: [PartitionID] { (0..<partitionCount).map { PartitionID(.events, $0) } }
+  var events: [PartitionID] { (0..<partitionCount).map { PartitionID(.events, place: $0) } }
 
   /// Where consumers write results, one for each partition of events; none if they write them elsewhere.
   var results: [PartitionID] {
     guard hasGroup, consumers.effect == .results else { return [] }
-    return (0..<partitionCount).map { PartitionID(.results, $0) }
+    return (0..<partitionCount).map { PartitionID(.results, place: $0) }
   }
 
   /// Every partition, in order.
@@ -106,27 +106,27 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if replicationFactor > brokers.count {
       return ConfigurationComplaint(
-        "replication_factor", "must be at most the number of brokers",
+        "replication_factor", text: "must be at most the number of brokers",
         hint: "there are \(brokers.count)")
     }
     if leastInSync > replicationFactor {
       return ConfigurationComplaint(
-        "min_insync_replicas", "must be at most replication_factor",
+        "min_insync_replicas", text: "must be at most replication_factor",
         hint: "each partition has \(replicationFactor) replicas")
     }
     if reassignment == .always, replicationFactor == brokers.count {
       return ConfigurationComplaint(
-        "reassignment", "needs more brokers than replication_factor",
+        "reassignment", text: "needs more brokers than replication_factor",
         hint: "all \(brokers.count) brokers have every partition")
     }
     if replicaLag <= fetchWait {
       return ConfigurationComplaint(
-        "replica_lag", "must be longer than fetch_wait",
+        "replica_lag", text: "must be longer than fetch_wait",
         hint: "a replica that has everything asks again after \(fetchWait)")
     }
     guard heartbeat * 4 > session else { return nil }
     return ConfigurationComplaint(
-      "session", "must be at least four times heartbeat",
+      "session", text: "must be at least four times heartbeat",
       hint: "brokers speak every \(heartbeat), and a few of their messages get lost")
   }
 }

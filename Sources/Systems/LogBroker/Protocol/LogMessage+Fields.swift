@@ -5,27 +5,27 @@ import ProtocolKit
 extension LogMessage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .controllers(let message): show(1, message, &visitor)
-    case .change(let command): show(2, command, &visitor)
-    case .heartbeat(let heartbeat): show(3, heartbeat, &visitor)
-    case .cluster(let update): show(4, update, &visitor)
-    case .produce(let request): show(5, request, &visitor)
-    case .produced(let reply): show(6, reply, &visitor)
-    case .fetch(let request): show(7, request, &visitor)
-    case .fetched(let reply): show(8, reply, &visitor)
-    case .transaction(let request): show(9, request, &visitor)
-    case .transacted(let reply): show(10, reply, &visitor)
-    case .marker(let marker): show(11, marker, &visitor)
-    case .marked(let marker): show(12, marker, &visitor)
-    case .group(let request): show(20, request, &visitor)
-    case .grouped(let reply): show(21, reply, &visitor)
-    case .apply(let request): show(22, request, &visitor)
-    case .applied(let reply): show(23, reply, &visitor)
+    case .controllers(let message): show(1, content: message, &visitor)
+    case .change(let command): show(2, content: command, &visitor)
+    case .heartbeat(let heartbeat): show(3, content: heartbeat, &visitor)
+    case .cluster(let update): show(4, content: update, &visitor)
+    case .produce(let request): show(5, content: request, &visitor)
+    case .produced(let reply): show(6, content: reply, &visitor)
+    case .fetch(let request): show(7, content: request, &visitor)
+    case .fetched(let reply): show(8, content: reply, &visitor)
+    case .transaction(let request): show(9, content: request, &visitor)
+    case .transacted(let reply): show(10, content: reply, &visitor)
+    case .marker(let marker): show(11, content: marker, &visitor)
+    case .marked(let marker): show(12, content: marker, &visitor)
+    case .group(let request): show(20, content: request, &visitor)
+    case .grouped(let reply): show(21, content: reply, &visitor)
+    case .apply(let request): show(22, content: request, &visitor)
+    case .applied(let reply): show(23, content: reply, &visitor)
     }
   }
 
   private func show(
-    _ number: UInt8, _ content: some Visitable, _ visitor: inout some FieldVisitor
+    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
   ) {
     visitor.visit(case: number)
     visitor.visit(content)

@@ -49,7 +49,7 @@ struct LogRules: Invariants {
         "\(node) acknowledged \(partition) up to offset \(end), and only \(committed) records count"
       )
     case .shown(let partition, let end, let isolation):
-      try judge(shown: end, of: partition, by: node, isolation)
+      try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
     case .retained(let partition, let start, let now):
       try judge(deletionBefore: start, of: partition, by: node, at: now)
@@ -62,7 +62,7 @@ struct LogRules: Invariants {
 
   /// Judges what a consumer sees.
   private mutating func judge(
-    shown end: Offset, of partition: PartitionID, by node: NodeID, _ isolation: Isolation
+    shown end: Offset, of partition: PartitionID, by node: NodeID, isolation: Isolation
   ) throws(InvariantViolation) {
     let committed = partitions[partition]?.committed ?? .zero
     try require(

@@ -59,7 +59,7 @@ struct MultiLeaderConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     guard clock == .wall, schema.conflicts != .lastWriteWins else { return nil }
     return ConfigurationComplaint(
-      "clock", "must be \"hybrid\" unless the last write wins",
+      "clock", text: "must be \"hybrid\" unless the last write wins",
       hint: "conflicts: \"last-write-wins\"")
   }
 }

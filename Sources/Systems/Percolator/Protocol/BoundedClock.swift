@@ -14,16 +14,16 @@ struct BoundedClock: Hashable, Sendable {
 
   /// The latest time that it may be now, as a node names it.
   func latest(at now: LocalTime, of node: NodeID) -> Timestamp {
-    timestamp(now + error, UInt64(node.index) % Self.nodes)
+    timestamp(now + error, node: UInt64(node.index) % Self.nodes)
   }
 
   /// A time that has certainly passed.
   func earliest(at now: LocalTime) -> Timestamp {
-    timestamp(LocalTime(nanoseconds: now.nanoseconds - error.count), 0)
+    timestamp(LocalTime(nanoseconds: now.nanoseconds - error.count), node: 0)
   }
 
   /// A time that no node has taken for a timestamp yet: this clock may be slow, and another one fast.
-  func horizon(at now: LocalTime) -> Timestamp { timestamp(now + error * 3, 0) }
+  func horizon(at now: LocalTime) -> Timestamp { timestamp(now + error * 3, node: 0) }
 
   /// How long it takes until a time has certainly passed; nil if it has.
   func wait(until time: Timestamp, at now: LocalTime) -> Nanoseconds? {
@@ -32,7 +32,7 @@ struct BoundedClock: Hashable, Sendable {
     return end > passed ? Nanoseconds(end - passed) : nil
   }
 
-  private func timestamp(_ time: LocalTime, _ node: UInt64) -> Timestamp {
+  private func timestamp(_ time: LocalTime, node: UInt64) -> Timestamp {
     Timestamp(UInt64(max(0, time.nanoseconds)) / 1_000 * Self.nodes + node)
   }
 }

@@ -53,24 +53,25 @@ struct PercolatorConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if lockLife < resend * 2 {
       return ConfigurationComplaint(
-        "lock_life", "must be at least twice as long as resend",
+        "lock_life", text: "must be at least twice as long as resend",
         hint: "or every lost message ends a transaction")
     }
     if let clockError {
       // Only there shards say which timestamps would be too early.
       guard commit == .asynchronous else {
         return ConfigurationComplaint(
-          "commit", "must be async where timestamps come from clocks",
+          "commit", text: "must be async where timestamps come from clocks",
           hint: "options: { commit: \"async\", clock_error: \"\(clockError)\" }")
       }
       // Otherwise others could commit it before its timestamp has passed.
       guard lockLife > clockError * 4 else {
         return ConfigurationComplaint(
-          "lock_life", "must be more than four times as long as clock_error")
+          "lock_life", text: "must be more than four times as long as clock_error")
       }
     }
     if overdraft != .none, keys % 2 == 1 {
-      return ConfigurationComplaint("overdraft", "needs accounts in pairs: an even number of keys")
+      return ConfigurationComplaint(
+        "overdraft", text: "needs accounts in pairs: an even number of keys")
     }
     return nil
   }

@@ -8,7 +8,7 @@ import ProtocolKit
 extension Shard {
   /// Whether somebody speaks of a transaction that is so old that it gets no lock any more, and of which
   /// nothing is left here.
-  func isForgotten(_ transaction: Timestamp, at key: Key, _ word: Message.Word) -> Bool {
+  func isForgotten(_ transaction: Timestamp, at key: Key, word: Message.Word) -> Bool {
     guard columns.locks[key]?.start != transaction, columns.fate(of: transaction, at: key) == nil
     else { return false }
     return switch word {

@@ -88,7 +88,7 @@ struct Shard: StateMachine {
     _ word: Message.Word, of start: Timestamp, at key: Key, from sender: NodeID,
     _ effects: inout Effects<Message>
   ) {
-    guard !isForgotten(start, at: key, word) else {
+    guard !isForgotten(start, at: key, word: word) else {
       effects.mark("too-old")
       return say(.tooOld, of: start, at: key, to: sender, &effects)
     }

@@ -14,7 +14,7 @@ struct Timestamp: WrappedNumber {
 extension Timestamp: SentenceSubject {
   var description: String { "@\(number)" }
 
-  var subject: Subject { Subject("timestamp", self) }
+  var subject: Subject { Subject("timestamp", name: self) }
 }
 
 /// What a shard keeps versions of: an account, counter or register, or the receipt of a user.

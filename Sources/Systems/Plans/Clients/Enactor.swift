@@ -114,7 +114,10 @@ extension Enactor {
       guard newest > active else { return enter(.reading, &effects) }
       effects.mark("plan-checked")
       effects.note(
-        "\(id) sees that plan \(Subject("plan", newest)) is newer than \(Subject("plan", active)), and prepares it"
+        """
+        \(id) sees that plan \(Subject("plan", name: newest)) is newer than \
+        \(Subject("plan", name: active)), and prepares it
+        """
       )
       stage = .preparing(newest)
       effects.setTimer(
@@ -122,7 +125,8 @@ extension Enactor {
         after: effects.choose().between(workload.workShortest, workload.workLongest))
     case (.applying(let plan), .done(let isDone)):
       client.complete(.ok(.boolean(isDone)), &effects)
-      effects.note("\(id) \(isDone ? "applied" : "was refused") plan \(Subject("plan", plan))")
+      effects.note(
+        "\(id) \(isDone ? "applied" : "was refused") plan \(Subject("plan", name: plan))")
       if !isDone { effects.mark("plan-refused") }
       enter(isDone ? .cleaning(plan) : .reading, &effects)
     case (.cleaning, _): enter(.reading, &effects)

@@ -41,7 +41,7 @@ extension PlanWorkload {
         : "the record was of plan \(read.plan) after plan \(newest.plan) had been applied"
       let anomaly = Anomaly(
         isEmpty ? "empty-record" : "record-went-back", operations: [newest.id, read.id], text: text,
-        about: [newest.plan, read.plan].map { Subject("plan", $0) })
+        about: [newest.plan, read.plan].map { Subject("plan", name: $0) })
       return Assessment(.invalid, anomalies: [anomaly])
     }
     return Assessment(.valid)
@@ -62,7 +62,7 @@ extension PlanWorkload {
       return Anomaly(
         "plan-nobody-applied", operations: [OperationID(position)],
         text: "the record was of plan \(plan), which nobody had applied",
-        about: [Subject("plan", plan)])
+        about: [Subject("plan", name: plan)])
     }
     return nil
   }

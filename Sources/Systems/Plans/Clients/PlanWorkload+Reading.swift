@@ -10,7 +10,8 @@ extension PlanWorkload: ReadableWorkload {
 
   /// What the judge promises.
   static let recordCurrent = System.Judge(
-    "record-current", "The record never goes back to an older plan, and is never left empty.")
+    "record-current",
+    summary: "The record never goes back to an older plan, and is never left empty.")
 
   /// The places that enactors can reach.
   static let marks = ["plan-checked", "plan-refused"]

@@ -79,18 +79,18 @@ struct PlanStore: ReplicatedApplication {
 
   /// What a command did to the record.
   func telling(
-    of command: Command, to earlier: PlanStore, _ response: Response
+    of command: Command, to earlier: PlanStore, response: Response
   ) -> Sentence? {
     switch (command, response) {
     case (.apply(let plan, _), .done(true)):
-      "the record is of plan \(Subject("plan", plan)) now, after \(Subject("plan", earlier.active))"
+      "the record is of plan \(Subject("plan", name: plan)) now, after \(Subject("plan", name: earlier.active))"
     case (.apply(let plan, _), .done(false)):
-      "plan \(Subject("plan", plan)) is refused: the record is of plan \(Subject("plan", active))"
+      "plan \(Subject("plan", name: plan)) is refused: the record is of plan \(Subject("plan", name: active))"
     case (.clean(let bound, _), _) where earlier.plans.contains(active) && !plans.contains(active):
-      "with all plans below \(Subject("plan", bound)) plan \(Subject("plan", active)) is cleaned "
+      "with all plans below \(Subject("plan", name: bound)) plan \(Subject("plan", name: active)) is cleaned "
         + "away, of which the record is"
     case (.clean(let bound, _), _) where earlier.plans != plans:
-      "all plans below \(Subject("plan", bound)) are cleaned away"
+      "all plans below \(Subject("plan", name: bound)) are cleaned away"
     default: nil
     }
   }

@@ -67,6 +67,6 @@ struct QueueWorkload: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     guard consumers >= clients else { return nil }
     return ConfigurationComplaint(
-      "consumers", "must be fewer than count", hint: "there are \(clients) clients")
+      "consumers", text: "must be fewer than count", hint: "there are \(clients) clients")
   }
 }

@@ -6,12 +6,14 @@ import SystemKit
 /// What is asked about what clients published and consumed.
 enum QueueJudges {
   static let noneLost = System.Judge(
-    "total-queue", "Every message that was confirmed is done, and nothing that nobody published.")
+    "total-queue",
+    summary: "Every message that was confirmed is done, and nothing that nobody published.")
   static let noneRepeated = System.Judge(
-    "queue", "No message is done more often than it was published.")
+    "queue", summary: "No message is done more often than it was published.")
   static let inOrder = System.Judge(
-    "in-order", "Messages are done one after the other in the order of publication.")
-  static let oneHolder = System.Judge("one-holder", "Nobody has a lock while somebody else has it.")
+    "in-order", summary: "Messages are done one after the other in the order of publication.")
+  static let oneHolder = System.Judge(
+    "one-holder", summary: "Nobody has a lock while somebody else has it.")
 
   static let all = [noneLost, noneRepeated, inOrder, oneHolder]
 

@@ -134,11 +134,11 @@ extension Replica {
     leadership?.writers.removeAll { writer in
       answered.contains { $0.request == writer.request && $0.client == writer.client }
     }
-    for writer in answered { tell(writer, writer.operation.outcome.body, &effects) }
+    for writer in answered { tell(writer, answer: writer.operation.outcome.body, &effects) }
   }
 
   private mutating func tell(
-    _ writer: WaitingWriter, _ answer: DatabaseReply<ReplicationToken>.Body,
+    _ writer: WaitingWriter, answer: DatabaseReply<ReplicationToken>.Body,
     _ effects: inout Effects<Message>
   ) {
     let place = log.place(at: writer.position)
@@ -165,7 +165,7 @@ extension Replica {
     for writer in hopeless {
       effects.mark("copies-awaited-in-vain")
       guard !succeeds else {
-        tell(writer, .done, &effects)
+        tell(writer, answer: .done, &effects)
         continue
       }
       effects.note(

@@ -104,28 +104,30 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if cascading >= members.count {
       return ConfigurationComplaint(
-        "cascading", "must be below the number of servers", hint: "there are \(members.count)")
+        "cascading", text: "must be below the number of servers", hint: "there are \(members.count)"
+      )
     }
     if acknowledgement == .semiSync, copies >= electorate.count {
       return ConfigurationComplaint(
-        "copies", "must be at most the number of followers of the leader",
+        "copies", text: "must be at most the number of followers of the leader",
         hint: "there are \(electorate.count - 1)")
     }
     if onLostFollower == .degrade, [.leaderOnly, .quorum].contains(acknowledgement) {
       return ConfigurationComplaint(
-        "on_lost_follower", "can be \"degrade\" only where the leader waits for certain followers",
+        "on_lost_follower",
+        text: "can be \"degrade\" only where the leader waits for certain followers",
         hint: "acknowledge: \"sync\" or \"semi-sync\"")
     }
     if failover == .coordinated, coordinators == nil {
       return ConfigurationComplaint(
-        "failover", "by coordination needs servers of the coordination service",
+        "failover", text: "by coordination needs servers of the coordination service",
         hint: "add coordinator: 3 to roles, or choose failover: \"none\"")
     }
     if failover == .monitor, monitors == 0 {
       return ConfigurationComplaint(
-        "failover", "by a monitor needs one", hint: "add monitor: 1 to roles")
+        "failover", text: "by a monitor needs one", hint: "add monitor: 1 to roles")
     }
     guard heartbeat * 4 > lease else { return nil }
-    return ConfigurationComplaint("heartbeat", "must be at most a quarter of lease")
+    return ConfigurationComplaint("heartbeat", text: "must be at most a quarter of lease")
   }
 }

@@ -6,20 +6,20 @@ import Workloads
 extension ReplicationMessage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .request(let request): show(1, request, &visitor)
-    case .register(let registration): show(2, registration, &visitor)
-    case .reply(let reply): show(3, reply, &visitor)
-    case .fetch(let fetch): show(4, fetch, &visitor)
-    case .shipment(let shipment): show(5, shipment, &visitor)
-    case .poll(let id): show(6, id, &visitor)
-    case .standing(let standing): show(7, standing, &visitor)
-    case .appointment(let appointment): show(8, appointment, &visitor)
-    case .directory(let message): show(9, message, &visitor)
+    case .request(let request): show(1, content: request, &visitor)
+    case .register(let registration): show(2, content: registration, &visitor)
+    case .reply(let reply): show(3, content: reply, &visitor)
+    case .fetch(let fetch): show(4, content: fetch, &visitor)
+    case .shipment(let shipment): show(5, content: shipment, &visitor)
+    case .poll(let id): show(6, content: id, &visitor)
+    case .standing(let standing): show(7, content: standing, &visitor)
+    case .appointment(let appointment): show(8, content: appointment, &visitor)
+    case .directory(let message): show(9, content: message, &visitor)
     }
   }
 
   private func show(
-    _ number: UInt8, _ content: some Visitable, _ visitor: inout some FieldVisitor
+    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
   ) {
     visitor.visit(case: number)
     visitor.visit(content)

@@ -83,7 +83,7 @@ struct ReplicationInvariants: Invariants {
     let leads = replica.isLeading ? replica.epoch : nil
     if leads != ghosts[node].leads {
       ghosts[node].leads = leads
-      if let leads { try judge(leader: node, of: leads, replica.log) }
+      if let leads { try judge(leader: node, of: leads, log: replica.log) }
     }
     if replica.log.end != ghosts[node].compared { try compareRecords(of: replica, at: node) }
     if replica.committed != ghosts[node].committed {
@@ -130,7 +130,7 @@ struct ReplicationInvariants: Invariants {
 /// Leaders, and what users hear from them.
 extension ReplicationInvariants {
   private mutating func judge(
-    leader node: NodeID, of epoch: Epoch, _ log: ReplicationLog
+    leader node: NodeID, of epoch: Epoch, log: ReplicationLog
   ) throws(InvariantViolation) {
     counts[0] += 1
     let other = leaders[epoch] ?? node

@@ -13,7 +13,7 @@ extension TravelWorkload: ReadableWorkload {
 
   /// What isolation would promise.
   static let noDirtyRead = System.Judge(
-    "no-dirty-read", "Nobody sees a passenger of a trip that did not take place.")
+    "no-dirty-read", summary: "Nobody sees a passenger of a trip that did not take place.")
 
   /// The places that customers can reach.
   static let marks = ["client-retried"]
@@ -51,7 +51,7 @@ extension TravelWorkload: ReadableWorkload {
           "dirty-read", operations: [booking, OperationID(place)],
           text:
             "a flight had a passenger of trip \(saga), which was refused and did not take place",
-          about: [Subject("saga", saga)])
+          about: [Subject("saga", name: saga)])
         return Assessment(.invalid, anomalies: [anomaly])
       }
     }

@@ -41,7 +41,7 @@ extension SagaID: SentenceSubject {
   var description: String { "\(customer)/\(number)" }
 
   /// The saga.
-  var subject: Subject { Subject("saga", self) }
+  var subject: Subject { Subject("saga", name: self) }
 }
 
 /// What a customer wants: a seat and a room on one day, at a price.

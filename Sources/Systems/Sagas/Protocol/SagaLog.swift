@@ -23,8 +23,8 @@ struct Saga: Hashable, Sendable {
   /// The step or compensation that is under way.
   func task(of id: SagaID) -> SagaTask? {
     switch phase {
-    case .performing(let step): SagaTask(id, step)
-    case .compensating(let step): SagaTask(id, step, isCompensation: true)
+    case .performing(let step): SagaTask(id, step: step)
+    case .compensating(let step): SagaTask(id, step: step, isCompensation: true)
     case .ended: nil
     }
   }

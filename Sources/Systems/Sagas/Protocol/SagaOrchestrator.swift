@@ -75,8 +75,8 @@ struct SagaOrchestrator: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     switch message {
-    case .book(let id, let trip): book(id, trip, &effects)
-    case .outcome(let task, let outcome): goOn(task, outcome, &effects)
+    case .book(let id, let trip): book(id, trip: trip, &effects)
+    case .outcome(let task, let outcome): goOn(task, outcome: outcome, &effects)
     case .order, .answer, .look, .passengers:
       preconditionFailure("orchestrators are asked for trips and told outcomes")
     }
@@ -89,7 +89,7 @@ struct SagaOrchestrator: StateMachine {
       sagas[id]?.waited += 1
       // An order that was sent since the last look has its time yet.
       guard saga.waited > 0 else { continue }
-      if saga.waited < options.patience || !giveUp(id, saga, &effects) { order(id, &effects) }
+      if saga.waited < options.patience || !giveUp(id, saga: saga, &effects) { order(id, &effects) }
     }
   }
 
@@ -104,7 +104,7 @@ struct SagaOrchestrator: StateMachine {
 
 /// How sagas go forward and back.
 extension SagaOrchestrator {
-  private mutating func book(_ id: SagaID, _ trip: Trip, _ effects: inout Effects<Message>) {
+  private mutating func book(_ id: SagaID, trip: Trip, _ effects: inout Effects<Message>) {
     if let known = sagas[id] {
       guard let answer = known.answer else { return }
       return gate.promise(.answer(id, answer), to: id.customer, &effects)
@@ -112,11 +112,11 @@ extension SagaOrchestrator {
     // A customer asks for one trip at a time: an earlier one that is not known any more has ended.
     guard !sagas.keys.contains(where: { $0.customer == id.customer && $0 > id }) else { return }
     effects.note("\(id.customer) asks for a trip: saga \(id) begins")
-    enter(id, Saga(trip: trip, phase: .performing(.charge)), &effects)
+    enter(id, saga: Saga(trip: trip, phase: .performing(.charge)), &effects)
   }
 
   private mutating func goOn(
-    _ task: SagaTask, _ outcome: OrderOutcome, _ effects: inout Effects<Message>
+    _ task: SagaTask, outcome: OrderOutcome, _ effects: inout Effects<Message>
   ) {
     let id = task.saga
     guard var saga = sagas[id], saga.task(of: id) == task else { return }
@@ -133,7 +133,7 @@ extension SagaOrchestrator {
         saga.answer = .booked
       }
       saga.phase = step.next.map { .performing($0) } ?? .ended
-      enter(id, saga, &effects)
+      enter(id, saga: saga, &effects)
     case (_, .ended): preconditionFailure("a saga that has ended waits for nothing")
     }
   }
@@ -157,7 +157,7 @@ extension SagaOrchestrator {
       if step != nil, options.defects.contains(.compensatesForwards) { step = .charge }
     }
     saga.phase = step.map { .compensating($0) } ?? .ended
-    enter(id, saga, &effects)
+    enter(id, saga: saga, &effects)
   }
 
   /// Gives up a step whose service does not answer, and returns whether that may be.
@@ -165,7 +165,7 @@ extension SagaOrchestrator {
   /// The step may have been done, or may come yet: so it is the first to be compensated. What comes behind
   /// the pivot is never given up, and no compensation is.
   private mutating func giveUp(
-    _ id: SagaID, _ saga: Saga, _ effects: inout Effects<Message>
+    _ id: SagaID, saga: Saga, _ effects: inout Effects<Message>
   ) -> Bool {
     let defects = options.defects
     switch saga.phase {
@@ -182,7 +182,7 @@ extension SagaOrchestrator {
   }
 
   /// Writes where a saga is from now on, and does what follows from it.
-  private mutating func enter(_ id: SagaID, _ saga: Saga, _ effects: inout Effects<Message>) {
+  private mutating func enter(_ id: SagaID, saga: Saga, _ effects: inout Effects<Message>) {
     let wasAnswered = sagas[id]?.answer != nil
     var saga = saga
     saga.waited = 0

@@ -88,7 +88,7 @@ struct SagaTask: Hashable, Sendable {
   let isCompensation: Bool
 
   /// Creates the name of a task.
-  init(_ saga: SagaID, _ step: SagaStep, isCompensation: Bool = false) {
+  init(_ saga: SagaID, step: SagaStep, isCompensation: Bool = false) {
     self.saga = saga
     self.step = step
     self.isCompensation = isCompensation

@@ -92,7 +92,7 @@ extension SagaRules {
     let (saga, step) = (deed.task.saga, deed.task.step)
     let fates = ghosts[saga]?.fates ?? SortedMap()
     if deed.task.isCompensation {
-      if deed.kind == .tookEffect { try judgeCompensation(of: step, in: saga, fates) }
+      if deed.kind == .tookEffect { try judgeCompensation(of: step, in: saga, fates: fates) }
       ghosts[saga, default: Ghost()].fates[step] =
         deed.kind == .closed ? .closed : .compensated
       return
@@ -110,7 +110,7 @@ extension SagaRules {
   }
 
   private mutating func judgeCompensation(
-    of step: SagaStep, in saga: SagaID, _ fates: SortedMap<SagaStep, Fate>
+    of step: SagaStep, in saga: SagaID, fates: SortedMap<SagaStep, Fate>
   ) throws(InvariantViolation) {
     try require(
       SagaRule.pivotDecides, fates[.pivot] != .done, "a saga went back behind its pivot",

@@ -21,7 +21,7 @@ struct RecipeCheckerTests {
         Invocation(
           process: ProcessID(1), function: step.function, key: .text("it"),
           input: .list(step.input.map { .integer($0) })), at: begun)
-      history.complete(id, step.result, at: begun + .milliseconds(10))
+      history.complete(id, as: step.result, at: begun + .milliseconds(10))
     }
     return history
   }
@@ -86,7 +86,7 @@ struct RecipeCheckerTests {
       let id = history.invoke(
         Invocation(
           process: ProcessID(1), function: function, key: .text("name/a"), input: .list(input)))
-      history.complete(id, result)
+      history.complete(id, as: result)
     }
     return try RecipeWorkload.checkNames(history).outcome == .valid
   }

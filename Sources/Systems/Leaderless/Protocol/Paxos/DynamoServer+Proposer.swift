@@ -92,12 +92,12 @@ extension DynamoServer {
       let version = Version(
         dot: Dot(proposer, counter: nextNumber().number), time: round.ballot, contents: contents)
       task.proposed.append(version)
-      next.put(version, seen: VersionVector(), options.rules)
+      next.put(version, seen: VersionVector(), by: options.rules)
       effects.observe(.wrote(key: task.key, version, seen: VersionVector()))
       effects.note(
         """
-        \(id) proposes k\(task.key)\(about: Subject("key", task.key)) = \
-        \(Subject("value", version)) after \(Subject("value", present))
+        \(id) proposes k\(task.key)\(about: Subject("key", name: task.key)) = \
+        \(Subject("value", name: version)) after \(Subject("value", name: present))
         """)
     }
     effects.mark("proposed")
@@ -115,12 +115,12 @@ extension DynamoServer {
 
   /// What a key holds after all that was agreed on, and after what may have been.
   private func present(in round: Round, _ effects: inout Effects<Message>) -> Cell {
-    let held = round.promises.values.reduce(into: Cell()) { $0.merge($1.cell, options.rules) }
+    let held = round.promises.values.reduce(into: Cell()) { $0.merge($1.cell, by: options.rules) }
     let last = round.promises.values.compactMap(\.accepted).max { $0.ballot < $1.ballot }
     guard let last, !options.defects.contains(.openProposalsIgnored) else { return held }
     if last.cell.versions != held.versions { effects.mark("open-proposal") }
     var cell = last.cell
-    cell.merge(held, options.rules)
+    cell.merge(held, by: options.rules)
     return cell
   }
 
@@ -137,9 +137,9 @@ extension DynamoServer {
     guard var task = tasks[number], let round = task.round, let step = round.step else { return }
     effects.note(
       """
-      \(id) hears from a majority: k\(task.key)\(about: Subject("key", task.key)) \
-      \(step.to == step.from ? "is still" : "is") \(Subject("value", step.to))\
-      \(step.to == step.from ? "" : " after \(Subject("value", step.from))")
+      \(id) hears from a majority: k\(task.key)\(about: Subject("key", name: task.key)) \
+      \(step.to == step.from ? "is still" : "is") \(Subject("value", name: step.to))\
+      \(step.to == step.from ? "" : " after \(Subject("value", name: step.from))")
       """)
     effects.observe(
       .agreed(

@@ -11,14 +11,15 @@ extension CriticalSectionWorkload: ReadableWorkload {
 
   /// What can be asked about locks with tokens and the resources behind them.
   static let judges = [
-    System.Judge("linearizable", "Locks are granted to one holder after the other, tokens rise."),
+    System.Judge(
+      "linearizable", summary: "Locks are granted to one holder after the other, tokens rise."),
     noLostUpdate,
-    System.Judge("no-stuck-lock", "Locks go on moving after the faults have healed."),
+    System.Judge("no-stuck-lock", summary: "Locks go on moving after the faults have healed."),
   ]
 
   /// What can be asked about the resources alone.
   static let noLostUpdate = System.Judge(
-    "no-lost-update", "Each increment of a counter under a lock is there in the end.")
+    "no-lost-update", summary: "Each increment of a counter under a lock is there in the end.")
 
   /// The places that workers can reach.
   static let marks = [

@@ -79,8 +79,8 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
     stage = .reaching
     let round = (door + 1) / 2
     context.invoke(
-      door % 2 == 1 ? "enter" : "leave", "barrier",
-      .list([.integer(Int64(context.place)), .integer(round)]), &effects)
+      door % 2 == 1 ? "enter" : "leave", key: "barrier",
+      input: .list([.integer(Int64(context.place)), .integer(round)]), &effects)
     writeEntry(&context, &effects)
   }
 

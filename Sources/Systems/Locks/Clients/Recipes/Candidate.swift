@@ -64,7 +64,7 @@ struct Candidate<Holder: Coordinator>: Sendable {
     _ context: inout RecipeContext<Holder>, _ effects: inout Effects<Holder.Message>
   ) {
     stage = .campaigning
-    context.invoke("acquire", "lock/\(lock)", .none, &effects)
+    context.invoke("acquire", key: "lock/\(lock)", input: .none, &effects)
     context.holder.acquire(lock, &effects)
   }
 
@@ -77,7 +77,7 @@ struct Candidate<Holder: Coordinator>: Sendable {
       let epoch = context.holder.grant?.token ?? .none
       context.complete(.ok(.integer(Int64(epoch.number))), &effects)
       effects.mark("leader-takes-office")
-      effects.note("\(context.id) leads epoch \(Subject("epoch", epoch))")
+      effects.note("\(context.id) leads epoch \(Subject("epoch", name: epoch))")
       elections += 1
       office = Office(epoch: epoch)
       stage = .leading
@@ -121,10 +121,11 @@ struct Candidate<Holder: Coordinator>: Sendable {
     guard let storage = context.storage else { preconditionFailure("a leader acts on a storage") }
     isPreparing = false
     if let left = context.holder.grant?.lease.remaining(effects), left > .zero {
-      effects.note("\(context.id) acts as the leader of epoch \(Subject("epoch", office.epoch))")
+      effects.note(
+        "\(context.id) acts as the leader of epoch \(Subject("epoch", name: office.epoch))")
     } else {
       effects.note(
-        "\(context.id) acts as the leader of epoch \(Subject("epoch", office.epoch)), which may be over"
+        "\(context.id) acts as the leader of epoch \(Subject("epoch", name: office.epoch)), which may be over"
       )
     }
     office.sequence += 1
@@ -133,7 +134,8 @@ struct Candidate<Holder: Coordinator>: Sendable {
     self.request = request
     let epoch = Int64(office.epoch.number)
     context.invoke(
-      "act", "office", .list([.integer(epoch), .integer(Int64(context.place))]), &effects)
+      "act", key: "office", input: .list([.integer(epoch), .integer(Int64(context.place))]),
+      &effects)
     effects.setTimer(Participant<Holder>.Timer.own(.timeout), after: context.workload.timeout)
     effects.send(
       .storage(
@@ -175,7 +177,7 @@ struct Candidate<Holder: Coordinator>: Sendable {
     guard let grant = context.holder.grant else { return leave(&context, &effects) }
     stage = .resigning
     let token = Int64(grant.token.number)
-    context.invoke("release", "lock/\(lock)", .integer(token), &effects)
+    context.invoke("release", key: "lock/\(lock)", input: .integer(token), &effects)
     context.holder.release(&effects)
   }
 

@@ -20,7 +20,7 @@ struct ConfigPublisher<Holder: Coordinator>: Sendable {
     case .step:
       count += 1
       let value = count * 100 + Int64(context.place)
-      context.invoke("publish", "config", .integer(value), &effects)
+      context.invoke("publish", key: "config", input: .integer(value), &effects)
       context.holder.write(EntryWrite(name: configuration, value: value), &effects)
     case .news(.written(let version)):
       acknowledged = version
@@ -43,7 +43,7 @@ struct ConfigWatcher<Holder: Coordinator>: Sendable {
   ) {
     switch input {
     case .step:
-      context.invoke("read", "config", .none, &effects)
+      context.invoke("read", key: "config", input: .none, &effects)
       context.holder.read(configuration...configuration, watches: true, &effects)
     case .news(.entries(let entries)):
       let version = entries.first?.version ?? 0
@@ -54,7 +54,7 @@ struct ConfigWatcher<Holder: Coordinator>: Sendable {
       for entry in entries where entry.name == configuration {
         effects.mark("config-changed")
         effects.note(
-          "\(context.id) takes over version \(Subject("version", entry.version)) of the configuration"
+          "\(context.id) takes over version \(Subject("version", name: entry.version)) of the configuration"
         )
         effects.observe(
           .adopted(Adoption(version: entry.version, value: entry.value, isRead: false)))

@@ -44,7 +44,7 @@ struct ElectionChecker {
         "two-leaders-in-one-epoch", operations: [one.id, other.id],
         text:
           "clients \(one.leader) and \(other.leader) both acted as leaders of epoch \(one.epoch)",
-        about: [Subject("epoch", one.epoch)])
+        about: [Subject("epoch", name: one.epoch)])
     }
     return nil
   }
@@ -63,7 +63,7 @@ struct ElectionChecker {
         "deposed-leader-acted", operations: [latest.id, action.id],
         text: "client \(action.leader) acted as the leader of epoch \(action.epoch) after client "
           + "\(latest.leader) had acted as that of epoch \(latest.epoch)",
-        about: [Subject("epoch", action.epoch), Subject("epoch", latest.epoch)])
+        about: [Subject("epoch", name: action.epoch), Subject("epoch", name: latest.epoch)])
     }
     return nil
   }
@@ -73,13 +73,13 @@ struct ElectionChecker {
     var last = start
     for action in actions.sorted(by: { $0.ended < $1.ended }) {
       guard let time = action.time, time >= start else { continue }
-      if time - last > longest { return vacancy(last, time, longest) }
+      if time - last > longest { return vacancy(last, to: time, longest: longest) }
       last = time
     }
-    return end - last > longest ? vacancy(last, end, longest) : nil
+    return end - last > longest ? vacancy(last, to: end, longest: longest) : nil
   }
 
-  private func vacancy(_ start: Instant, _ end: Instant, _ longest: Nanoseconds) -> Anomaly {
+  private func vacancy(_ start: Instant, to end: Instant, longest: Nanoseconds) -> Anomaly {
     Anomaly(
       "office-empty-for-too-long", operations: [],
       text: "no leader acted between \(start) and \(end), although nothing was broken; "

@@ -78,10 +78,10 @@ struct NameUser<Holder: Coordinator>: Sendable {
       let isReserving = effects.choose().below(3) == 0
       stage = .examining(isReserving: isReserving)
       context.invoke(
-        "claim", key, .list([.integer(user(context)), .boolean(isReserving)]), &effects)
+        "claim", key: key, input: .list([.integer(user(context)), .boolean(isReserving)]), &effects)
     } else {
       stage = .looking
-      context.invoke("lookup", key, .none, &effects)
+      context.invoke("lookup", key: key, input: .none, &effects)
     }
     look(&context, &effects)
   }
@@ -130,7 +130,8 @@ struct NameUser<Holder: Coordinator>: Sendable {
     owned[name] = nil
     stage = .releasing
     context.invoke(
-      "release", key, .list([.integer(user(context)), .integer(Int64(version))]), &effects)
+      "release", key: key, input: .list([.integer(user(context)), .integer(Int64(version))]),
+      &effects)
     context.holder.write(
       EntryWrite(name: entry, value: Self.nobody, expected: version), &effects)
   }

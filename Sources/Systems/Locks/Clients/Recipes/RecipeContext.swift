@@ -30,7 +30,7 @@ struct RecipeContext<Holder: Coordinator>: Sendable {
   var isBusy: Bool { client.isBusy }
 
   mutating func invoke(
-    _ function: String, _ key: String, _ input: Value,
+    _ function: String, key: String, input: Value,
     _ effects: inout Effects<Holder.Message>
   ) {
     client.invoke(function, key: .text(key), input: input, &effects)

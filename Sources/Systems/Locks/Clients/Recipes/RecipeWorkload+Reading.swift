@@ -9,10 +9,12 @@ import Text
 extension RecipeWorkload {
   /// What can be asked, each of one recipe or two.
   static let judges = [
-    System.Judge("linearizable", "Locks, or names, behave as if each was changed at once."),
-    System.Judge("one-leader-per-epoch", "No two candidates act as leader of one epoch."),
-    System.Judge("elected-in-time", "Somebody leads soon after the faults have healed."),
-    System.Judge("barrier-holds-all", "Nobody passes a barrier before all have come to it."),
+    System.Judge(
+      "linearizable", summary: "Locks, or names, behave as if each was changed at once."),
+    System.Judge("one-leader-per-epoch", summary: "No two candidates act as leader of one epoch."),
+    System.Judge("elected-in-time", summary: "Somebody leads soon after the faults have healed."),
+    System.Judge(
+      "barrier-holds-all", summary: "Nobody passes a barrier before all have come to it."),
   ]
 
   /// The places that clients can reach.

@@ -49,6 +49,7 @@ struct RecipeWorkload: Hashable, ValidatedConfiguration {
   /// Somebody must be left to watch.
   var complaint: ConfigurationComplaint? {
     guard recipe == .configWatch, publishers >= clients else { return nil }
-    return ConfigurationComplaint("publishers", "counts some of the clients: no watcher is left")
+    return ConfigurationComplaint(
+      "publishers", text: "counts some of the clients: no watcher is left")
   }
 }

@@ -27,7 +27,7 @@ struct LockClient: Coordinator {
 
     /// A lease must leave time to use the resource.
     var complaint: ConfigurationComplaint? {
-      margin < timeToLive ? nil : ConfigurationComplaint("margin", "must be shorter than ttl")
+      margin < timeToLive ? nil : ConfigurationComplaint("margin", text: "must be shorter than ttl")
     }
 
     /// Creates the configuration for clients of some servers.

@@ -14,7 +14,7 @@ struct LockName: WrappedNumber {
 
 extension LockName {
   /// The lock as what sentences are about where nothing tells one grant of it from another.
-  var topic: Subject { Subject("lock", self) }
+  var topic: Subject { Subject("lock", name: self) }
 }
 
 extension LockName: CustomStringConvertible {
@@ -43,7 +43,7 @@ struct FencingToken: WrappedNumber {
 
 extension FencingToken: SentenceSubject {
   /// The token.
-  var subject: Subject { Subject("token", self) }
+  var subject: Subject { Subject("token", name: self) }
 }
 
 extension FencingToken: CustomStringConvertible {

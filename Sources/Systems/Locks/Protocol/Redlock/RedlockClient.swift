@@ -29,7 +29,7 @@ struct RedlockClient: LockHolder {
 
     /// A lease must leave time to use the resource.
     var complaint: ConfigurationComplaint? {
-      margin < timeToLive ? nil : ConfigurationComplaint("margin", "must be shorter than ttl")
+      margin < timeToLive ? nil : ConfigurationComplaint("margin", text: "must be shorter than ttl")
     }
 
     /// Creates the configuration for clients of some stores.

@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// What commands do.
 extension LockService {
-  mutating func keepAlive(_ id: LockSessionID, _ timeToLive: Nanoseconds) -> Response {
+  mutating func keepAlive(_ id: LockSessionID, timeToLive: Nanoseconds) -> Response {
     guard sessions[id] != nil || defects.contains(.reviveExpired) else { return .sessionExpired }
     sessions[id, default: Session(timeToLive: timeToLive)].epoch += 1
     sessionChanges += 1

@@ -14,7 +14,7 @@ struct LockSessionID: WrappedNumber {
 
 extension LockSessionID: SentenceSubject {
   /// The session.
-  var subject: Subject { Subject("session", self) }
+  var subject: Subject { Subject("session", name: self) }
 }
 
 extension LockSessionID: CustomStringConvertible {
@@ -38,7 +38,7 @@ struct Revision: WrappedNumber {
 
 extension Revision: SentenceSubject {
   /// The revision.
-  var subject: Subject { Subject("revision", self) }
+  var subject: Subject { Subject("revision", name: self) }
 }
 
 extension Revision: CustomStringConvertible {
@@ -108,7 +108,7 @@ struct LockService: ReplicatedApplication {
       sessions[id] = Session(timeToLive: timeToLive)
       sessionChanges += 1
       return .opened(id)
-    case .keepAlive(let timeToLive): return keepAlive(command.session, timeToLive)
+    case .keepAlive(let timeToLive): return keepAlive(command.session, timeToLive: timeToLive)
     case .expire(let epoch): return expire(command.session, seen: epoch)
     default: return applyOnce(command)
     }
@@ -128,7 +128,7 @@ struct LockService: ReplicatedApplication {
 
   /// What a command did to its session: whether it lives decides who holds a lock.
   func telling(
-    of command: Command, to earlier: LockService, _ response: Response
+    of command: Command, to earlier: LockService, response: Response
   ) -> Sentence? {
     switch (command.body, response) {
     case (.keepAlive, .alive):

@@ -18,7 +18,7 @@ extension Broker {
     guard let place = placeOfGroups else {
       let leader = cluster.partitions[.groups]?.leader
       let reply = GroupReply(
-        id: request.id, .notCoordinator(hint: leader == id ? nil : leader))
+        id: request.id, body: .notCoordinator(hint: leader == id ? nil : leader))
       return effects.send(.grouped(reply), to: member)
     }
     if case .add(_, _, let stamp) = request.body {
@@ -41,7 +41,7 @@ extension Broker {
     case .fenced, .outOfOrder: reply = .refused(.lateForTransaction)
     }
     answer(
-      .grouped(GroupReply(id: request.id, reply)), to: request.member.node,
+      .grouped(GroupReply(id: request.id, body: reply)), to: request.member.node,
       onceCounted: replicas[place].log.end, at: place)
     advance(place, &effects)
   }

@@ -13,11 +13,13 @@ extension Group {
     if let waiting = members[member]?.waiting, request.id < waiting { return }
     // Who was forgotten meanwhile has to drop what others may have got (KIP-792).
     guard kept.allSatisfy({ owners[$0] == member }) else {
-      return outbox.answer(.refused(.notOwner), to: member, request.id)
+      return outbox.answer(.refused(.notOwner), to: member, request: request.id)
     }
     if options.membership == .static { takeBack(member, &outbox) }
     // Who is in already does not know it: an answer got lost, or this is a copy. What it keeps is old.
-    if members[member] != nil, last < generation { return admit(member, request.id, &outbox) }
+    if members[member] != nil, last < generation {
+      return admit(member, request: request.id, &outbox)
+    }
     if !phase.isJoining { rebalance(&outbox) { "\(member) joins \($0)" } }
     latest = max(latest, last)
     members[member, default: Member(lastHeard: outbox.now)].waiting = request.id
@@ -50,7 +52,7 @@ extension Group {
     if case .empty = phase { delay = options.firstDelay }
     for (member, state) in members {
       guard let request = state.waiting else { continue }
-      outbox.answer(.refused(.rebalancing), to: member, request)
+      outbox.answer(.refused(.rebalancing), to: member, request: request)
       members[member]?.waiting = nil
     }
     phase = .joining(from: outbox.now + delay, until: outbox.now + delay + options.pollInterval)
@@ -70,7 +72,7 @@ extension Group {
     for member in present {
       guard let request = members[member]?.waiting else { continue }
       members[member]?.waiting = nil
-      admit(member, request, &outbox)
+      admit(member, request: request, &outbox)
     }
   }
 
@@ -85,15 +87,15 @@ extension Group {
   }
 
   /// Tells a member in which generation it is, and the leader what everybody keeps.
-  private func admit(_ member: MemberID, _ request: RequestID, _ outbox: inout GroupOutbox) {
+  private func admit(_ member: MemberID, request: RequestID, _ outbox: inout GroupOutbox) {
     let kept = members.map { GroupAssignment($0.key, owns: $0.value.keeps) }
     outbox.answer(
-      .joined(generation, members: member == leader ? kept : []), to: member, request)
+      .joined(generation, members: member == leader ? kept : []), to: member, request: request)
   }
 
   /// Takes over what the leader says, and tells everybody who waits for it.
   mutating func share(
-    _ shares: [GroupAssignment], _ request: GroupRequest, _ outbox: inout GroupOutbox
+    _ shares: [GroupAssignment], request: GroupRequest, _ outbox: inout GroupOutbox
   ) {
     members[request.member]?.waiting = request.id
     if phase.isSharing {
@@ -113,7 +115,7 @@ extension Group {
       guard options.ignoresTransactions || state.owns.allSatisfy(isSettled) else { continue }
       outbox.answer(
         .owns(generation, state.owns, from: state.owns.compactMap { offsets[$0] }), to: member,
-        request)
+        request: request)
     }
   }
 

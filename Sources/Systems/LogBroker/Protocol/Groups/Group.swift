@@ -75,7 +75,7 @@ struct Group: Sendable {
   }
 
   /// Learns how a transaction has ended: its offsets count from now on, or never.
-  mutating func end(_ transaction: ProducerID, _ outcome: TransactionOutcome) {
+  mutating func end(_ transaction: ProducerID, as outcome: TransactionOutcome) {
     let ended = pending[transaction] ?? []
     pending[transaction] = nil
     for offset in ended where outcome == .committed && isNews(offset) {
@@ -100,22 +100,22 @@ extension Group {
       join(request, after: generation, keeping: kept, &outbox)
     case .sync(let generation, let assignments):
       if let refusal = refusal(of: member, in: generation) {
-        return outbox.answer(.refused(refusal), to: member, request.id)
+        return outbox.answer(.refused(refusal), to: member, request: request.id)
       }
-      share(assignments, request, &outbox)
+      share(assignments, request: request, &outbox)
     case .heartbeat(let generation):
       let refusal = refusal(of: member, in: generation)
-      outbox.answer(refusal.map { .refused($0) } ?? .done, to: member, request.id)
+      outbox.answer(refusal.map { .refused($0) } ?? .done, to: member, request: request.id)
     case .leave:
-      outbox.answer(.done, to: member, request.id)
+      outbox.answer(.done, to: member, request: request.id)
       remove([member], &outbox) { "\($0) leaves \($1)" }
     case .commit(let generation, let offsets):
       outbox.answer(
-        commit(offsets, by: member, in: generation, &outbox), to: member, request.id)
+        commit(offsets, by: member, in: generation, &outbox), to: member, request: request.id)
     case .add(let generation, let offsets, let stamp):
       outbox.transaction = stamp
       outbox.answer(
-        commit(offsets, by: member, in: generation, &outbox), to: member, request.id)
+        commit(offsets, by: member, in: generation, &outbox), to: member, request: request.id)
     }
   }
 

@@ -14,7 +14,7 @@ struct GroupCoordinator: Sendable {
     self.options = options
     for batch in log {
       let transaction = batch.producer?.id
-      if let end = batch.marker, let transaction { self.end(transaction, end.outcome) }
+      if let end = batch.marker, let transaction { self.end(transaction, as: end.outcome) }
       for case .group(let record)? in batch.records.map(\.value) {
         self[record.group, now].apply(record, in: transaction, at: now)
       }
@@ -22,8 +22,8 @@ struct GroupCoordinator: Sendable {
   }
 
   /// Learns how a transaction has ended in which members may have committed offsets.
-  mutating func end(_ transaction: ProducerID, _ outcome: TransactionOutcome) {
-    for group in groups.keys { groups[group]?.end(transaction, outcome) }
+  mutating func end(_ transaction: ProducerID, as outcome: TransactionOutcome) {
+    for group in groups.keys { groups[group]?.end(transaction, as: outcome) }
   }
 
   /// Handles a request.

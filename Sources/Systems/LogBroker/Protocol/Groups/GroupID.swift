@@ -16,7 +16,7 @@ struct GroupID: WrappedNumber {
 
 extension GroupID: SentenceSubject {
   var description: String { "group \(number + 1)" }
-  var subject: Subject { Subject("group", self) }
+  var subject: Subject { Subject("group", name: self) }
 }
 
 /// A period in which every partition has at most one owner; later ones have higher numbers.
@@ -34,7 +34,7 @@ struct Generation: WrappedNumber {
 
 extension Generation: SentenceSubject {
   var description: String { "generation \(number)" }
-  var subject: Subject { Subject("generation", self) }
+  var subject: Subject { Subject("generation", name: self) }
 }
 
 /// One life of a consumer, by an identity that it gives itself (KIP-1082), so that asking again is harmless.

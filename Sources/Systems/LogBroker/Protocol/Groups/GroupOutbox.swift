@@ -24,8 +24,8 @@ struct GroupOutbox: Sendable {
 
   mutating func write(_ record: GroupRecord) { records.append(record) }
 
-  mutating func answer(_ body: GroupReply.Body, to member: MemberID, _ request: RequestID) {
-    answers.append((member.node, GroupReply(id: request, body)))
+  mutating func answer(_ body: GroupReply.Body, to member: MemberID, request: RequestID) {
+    answers.append((member.node, GroupReply(id: request, body: body)))
   }
 
   mutating func mark(_ mark: StaticString, _ note: @autoclosure () -> Sentence) {

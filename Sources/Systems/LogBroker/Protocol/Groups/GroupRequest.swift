@@ -28,7 +28,7 @@ struct GroupRequest: Sendable {
   /// What is asked.
   let body: Body
 
-  init(id: RequestID, group: GroupID, member: MemberID, _ body: Body) {
+  init(id: RequestID, group: GroupID, member: MemberID, body: Body) {
     self.id = id
     self.group = group
     self.member = member
@@ -71,7 +71,7 @@ struct GroupReply: Sendable {
   /// The answer.
   let body: Body
 
-  init(id: RequestID, _ body: Body) {
+  init(id: RequestID, body: Body) {
     self.id = id
     self.body = body
   }

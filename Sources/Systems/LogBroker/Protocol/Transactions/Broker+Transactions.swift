@@ -116,7 +116,7 @@ extension Broker {
       case (.produce(let request), _): refuse(.busy, to: request, of: waiting.client, &effects)
       case (.group(let request), .joined): attend(request, at: place, &effects)
       case (.group(let request), .fenced):
-        let refusal = GroupReply(id: request.id, .refused(.lateForTransaction))
+        let refusal = GroupReply(id: request.id, body: .refused(.lateForTransaction))
         effects.send(.grouped(refusal), to: waiting.client)
       case (.group, _): break  // a client that is not answered asks again
       default: preconditionFailure("only what writes to a partition waits for its transaction")
@@ -139,7 +139,7 @@ extension Broker {
       let record = Record(key: 0, intent: 0, value: .marker(marker.end))
       effects.mark("transaction-ended")
       _ = write(RecordBatch(producer: stamp, records: [record]), to: place, &effects)
-      if marker.partition == .groups { self.coordinator?.end(producer, marker.end.outcome) }
+      if marker.partition == .groups { self.coordinator?.end(producer, as: marker.end.outcome) }
     }
     answer(.marked(marker), to: coordinator, onceCounted: replicas[place].log.end, at: place)
     advance(place, &effects)

@@ -37,8 +37,8 @@ struct TransactionCoordinator: Sendable {
     let body =
       switch request.body {
       case .open: open(state)
-      case .join(let epoch, let partition): join(partition, state, in: epoch, at: now)
-      case .end(let epoch, let outcome): end(state, in: epoch, outcome)
+      case .join(let epoch, let partition): join(partition, state: state, in: epoch, at: now)
+      case .end(let epoch, let outcome): end(state, in: epoch, as: outcome)
       }
     let reply = TransactionReply(id: request.id, producer: request.producer, body: body)
     letters.append((.transacted(reply), sender))
@@ -48,7 +48,7 @@ struct TransactionCoordinator: Sendable {
   private mutating func open(_ state: TransactionState) -> TransactionReply.Body {
     var state = state
     guard state.stage == .idle else {
-      if state.stage == .open { finish(state, .aborted) }
+      if state.stage == .open { finish(state, as: .aborted) }
       return .busy
     }
     (state.epoch, state.last) = (state.epoch.next, nil)
@@ -57,7 +57,7 @@ struct TransactionCoordinator: Sendable {
   }
 
   private mutating func join(
-    _ partition: PartitionID, _ state: TransactionState, in epoch: ProducerEpoch, at now: LocalTime
+    _ partition: PartitionID, state: TransactionState, in epoch: ProducerEpoch, at now: LocalTime
   ) -> TransactionReply.Body {
     guard epoch == state.epoch else { return .fenced }
     guard state.stage != .ending else { return .busy }
@@ -72,20 +72,20 @@ struct TransactionCoordinator: Sendable {
   }
 
   private mutating func end(
-    _ state: TransactionState, in epoch: ProducerEpoch, _ outcome: TransactionOutcome
+    _ state: TransactionState, in epoch: ProducerEpoch, as outcome: TransactionOutcome
   ) -> TransactionReply.Body {
     guard epoch == state.epoch else {
       // The answer to an earlier copy of the request may have got lost.
       let isKnown = state.last == TransactionEnd(epoch: epoch, outcome: outcome)
       return isKnown ? .ready(state.epoch) : .fenced
     }
-    return state.stage == .ending ? .busy : .ready(finish(state, outcome))
+    return state.stage == .ending ? .busy : .ready(finish(state, as: outcome))
   }
 
   /// Decides how a transaction ends, and returns the epoch of the next one.
   @discardableResult
   private mutating func finish(
-    _ state: TransactionState, _ outcome: TransactionOutcome
+    _ state: TransactionState, as outcome: TransactionOutcome
   ) -> ProducerEpoch {
     var state = state
     state.end(outcome, reusingEpoch: defects.contains(.reusedTransactionEpoch))
@@ -113,7 +113,7 @@ struct TransactionCoordinator: Sendable {
   /// Aborts what takes too long; returns what partitions still have to hear.
   mutating func look(at now: LocalTime, patience: Nanoseconds) -> [TransactionMarker] {
     for (producer, since) in openSince where now - since > patience {
-      if let state = states[producer] { finish(state, .aborted) }
+      if let state = states[producer] { finish(state, as: .aborted) }
     }
     return states.values.flatMap(\.markers)
   }

@@ -35,7 +35,7 @@ struct LeaderEpoch: WrappedNumber {
 }
 
 extension LeaderEpoch: SentenceSubject {
-  var subject: Subject { Subject("leader epoch", number) }
+  var subject: Subject { Subject("leader epoch", name: number) }
   var description: String { "\(number)" }
 }
 
@@ -58,7 +58,7 @@ struct ProducerID: WrappedNumber {
 }
 
 extension ProducerID: SentenceSubject {
-  var subject: Subject { Subject("producer", description) }
+  var subject: Subject { Subject("producer", name: description) }
   /// The name that it shares with its other lives, if it writes in transactions.
   var description: String {
     let name = TransactionalID(number & 0xFFFF_FFFF)

@@ -35,15 +35,15 @@ struct PartitionID: WrappedNumber {
   }
 
   /// The partition with a place in its topic, from zero.
-  init(_ topic: Topic, _ place: Int) {
+  init(_ topic: Topic, place: Int) {
     number = topic.rawValue << 16 | UInt64(place)
   }
 
   /// Where the groups of consumers are kept.
-  static let groups = PartitionID(.groups, 0)
+  static let groups = PartitionID(.groups, place: 0)
 
   /// Where the coordinator of transactions keeps what it remembers.
-  static let transactions = PartitionID(.transactions, 0)
+  static let transactions = PartitionID(.transactions, place: 0)
 
   /// The topic; a number that no topic has traps.
   var topic: Topic {
@@ -58,6 +58,6 @@ struct PartitionID: WrappedNumber {
 }
 
 extension PartitionID: SentenceSubject {
-  var subject: Subject { Subject("partition", description) }
+  var subject: Subject { Subject("partition", name: description) }
   var description: String { topic.name + "-" + String(place) }
 }

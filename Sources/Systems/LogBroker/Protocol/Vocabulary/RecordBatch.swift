@@ -87,7 +87,7 @@ extension Record: BinaryCodable, Visitable, CustomStringConvertible {
     if case .transaction(let state) = value {
       state.producer.producer.subject
     } else {
-      Subject("record", intent)
+      Subject("record", name: intent)
     }
   }
 }

@@ -20,7 +20,7 @@ extension EditingWorkload {
       let anomaly = Anomaly(
         "mixed-words", operations: [OperationID(position)],
         text: "the words \(one) and \(other) were read mixed letter by letter",
-        about: [one, other].map { Subject("word", $0) })
+        about: [one, other].map { Subject("word", name: $0) })
       return Assessment(.invalid, anomalies: [anomaly])
     }
     return Assessment(.valid)

@@ -8,8 +8,9 @@ import Text
 extension EditingWorkload {
   /// What can be asked, each of one document.
   static let judges = [
-    System.Judge("words-stay-whole", "Words that several people type at one place do not mix."),
-    System.Judge("one-booking", "No room is booked twice."),
+    System.Judge(
+      "words-stay-whole", summary: "Words that several people type at one place do not mix."),
+    System.Judge("one-booking", summary: "No room is booked twice."),
   ]
 
   /// The judges of this document.

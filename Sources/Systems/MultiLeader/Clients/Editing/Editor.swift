@@ -74,7 +74,7 @@ struct Editor: StateMachine {
     case .contents(let contents):
       client.complete(.ok(.list(contents.map(Value.integer))), &effects)
       if workload.document == .text, effects.now < workload.changesEnd, round <= workload.rounds {
-        plan = word(in: contents, effects.choose())
+        plan = word(in: contents, by: effects.choose())
       }
     }
     if plan.isEmpty { think(&effects) } else { invoke(&effects) }
@@ -107,7 +107,7 @@ extension Editor {
   }
 
   /// The letters of a new word, between two others or at an end of the text; now and then a correction.
-  private func word(in text: [Int64], _ draw: Draw) -> [Action] {
+  private func word(in text: [Int64], by draw: Draw) -> [Action] {
     if !text.isEmpty, draw.happens(.percent(20)) {
       return [.edit(0, .remove(text[Int(draw.purpose(1).below(UInt64(text.count)))]))]
     }

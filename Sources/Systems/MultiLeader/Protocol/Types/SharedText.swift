@@ -81,14 +81,14 @@ extension SharedText {
         order.append(dot)
         continue
       }
-      open += hanging(on: dot, .right)
+      open += hanging(on: dot, side: .right)
       if dot != Self.start { open.append((dot, true)) }
-      open += hanging(on: dot, .left)
+      open += hanging(on: dot, side: .left)
     }
     return order
   }
 
-  private func hanging(on parent: Dot, _ side: Side) -> [(dot: Dot, isNext: Bool)] {
+  private func hanging(on parent: Dot, side: Side) -> [(dot: Dot, isNext: Bool)] {
     (children[Place(parent: parent, side: side)] ?? []).reversed().map { ($0, false) }
   }
 

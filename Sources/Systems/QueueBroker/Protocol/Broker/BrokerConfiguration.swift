@@ -54,17 +54,17 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var complaint: ConfigurationComplaint? {
     if deliveryLimit != nil, groups.count < 2 {
       return ConfigurationComplaint(
-        "delivery_limit", "needs a second group of brokers, to which dead letters go",
+        "delivery_limit", text: "needs a second group of brokers, to which dead letters go",
         hint: "say roles: { broker: [\(groups[0].count), 1] }")
     }
     if partitionPolicy != nil, replication == .quorum {
       return ConfigurationComplaint(
-        "partition_policy", "is for mirrored queues: others go by who is in the majority",
+        "partition_policy", text: "is for mirrored queues: others go by who is in the majority",
         hint: "say replication: \"mirrored\"")
     }
     guard heartbeat * 4 > silence else { return nil }
     return ConfigurationComplaint(
-      "heartbeat", "must be at most a quarter of silence", hint: "silence is \(silence)")
+      "heartbeat", text: "must be at most a quarter of silence", hint: "silence is \(silence)")
   }
 }
 

@@ -41,16 +41,16 @@ extension BrokerMessage: WireMessage {
 extension BrokerMessage: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .quorum(let message): show(1, message, &visitor)
-    case .mirrors(let message): show(2, message, &visitor)
-    case .request(let request): show(3, request, &visitor)
-    case .reply(let reply): show(4, reply, &visitor)
-    case .deliveries(let list): show(5, list, &visitor)
+    case .quorum(let message): show(1, content: message, &visitor)
+    case .mirrors(let message): show(2, content: message, &visitor)
+    case .request(let request): show(3, content: request, &visitor)
+    case .reply(let reply): show(4, content: reply, &visitor)
+    case .deliveries(let list): show(5, content: list, &visitor)
     }
   }
 
   private func show(
-    _ number: UInt8, _ content: some Visitable, _ visitor: inout some FieldVisitor
+    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
   ) {
     visitor.visit(case: number)
     visitor.visit(content)

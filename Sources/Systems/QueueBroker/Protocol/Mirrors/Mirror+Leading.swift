@@ -42,7 +42,7 @@ extension Mirror {
         "\(id) gives way, and drops the \(application.content.count) messages that it has")
       follow(nil, &effects)
     } else {
-      if sign.master == nil { tell(sender, sign, &effects) }
+      if sign.master == nil { tell(sender, sign: sign, &effects) }
       countCopies(&effects)
     }
   }
@@ -67,7 +67,7 @@ extension Mirror {
       return follow(nil, &effects)
     }
     guard effects.now - masterlessSince > configuration.silence, !isPaused(at: effects.now),
-      live.allSatisfy({ $0.sign.master == nil && outranks($0.node, $0.sign) })
+      live.allSatisfy({ $0.sign.master == nil && outranks($0.node, sign: $0.sign) })
     else { return }
     let latest = live.map(\.sign.reign.number).max() ?? 0
     effects.mark("master-changed")
@@ -77,7 +77,7 @@ extension Mirror {
   }
 
   /// Whether it has more than somebody else; of equals the first one does.
-  private func outranks(_ node: NodeID, _ sign: MirrorSign) -> Bool {
+  private func outranks(_ node: NodeID, sign: MirrorSign) -> Bool {
     if configuration.defects.contains(.unsynchronisedPromotion) { return id < node }
     return (reign, end, node) > (sign.reign, sign.end, id)
   }
@@ -87,11 +87,11 @@ extension Mirror {
 extension Mirror {
   /// Sends everybody what they may lack.
   func tellFollowers(_ effects: inout Effects<Message>) {
-    for (node, sign) in live(at: effects.now) { tell(node, sign, &effects) }
+    for (node, sign) in live(at: effects.now) { tell(node, sign: sign, &effects) }
   }
 
   /// Sends a broker what is new, or everything if it does not follow yet.
-  private func tell(_ node: NodeID, _ sign: MirrorSign, _ effects: inout Effects<Message>) {
+  private func tell(_ node: NodeID, sign: MirrorSign, _ effects: inout Effects<Message>) {
     guard follows(sign) || sign.master == nil else { return }
     let update = MirrorUpdate(
       reign: reign, counted: counted, content: follows(sign) ? nil : application.content,

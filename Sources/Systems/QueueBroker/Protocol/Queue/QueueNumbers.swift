@@ -9,7 +9,7 @@ struct MessageID: WrappedNumber, SentenceSubject {
     self.number = number
   }
 
-  var subject: Subject { Subject("message", self) }
+  var subject: Subject { Subject("message", name: self) }
   var description: String { "\(number)" }
 }
 

@@ -56,20 +56,22 @@ struct Database: Sendable {
 
   private func evaluate(_ action: DatabaseAction) -> Effect {
     switch action {
-    case .write(let key, let value): Effect(changes: [.put(key, [value])])
-    case .delete(let key): Effect(changes: [.put(key, [])])
+    case .write(let key, let value): Effect(changes: [.put(key, values: [value])])
+    case .delete(let key): Effect(changes: [.put(key, values: [])])
     case .compareAndSet(let key, let expected, let value):
       rows[key]?.first == expected
-        ? Effect(changes: [.put(key, [value])]) : Effect(changes: [], outcome: .mismatch)
+        ? Effect(changes: [.put(key, values: [value])]) : Effect(changes: [], outcome: .mismatch)
     case .append(let key, let element), .add(let key, let element):
       Effect(changes: [Change(key: key, values: [element], isAddition: true)])
-    case .increment(let key, let amount): Effect(changes: [.put(key, [number(key) + amount])])
+    case .increment(let key, let amount):
+      Effect(changes: [.put(key, values: [number(key) + amount])])
     case .transfer(let source, let target, let amount):
       if number(source) < amount {
         Effect(changes: [], outcome: .refused)
       } else {
         Effect(changes: [
-          .put(source, [number(source) - amount]), .put(target, [number(target) + amount]),
+          .put(source, values: [number(source) - amount]),
+          .put(target, values: [number(target) + amount]),
         ])
       }
     case .read, .readAll: preconditionFailure("who reads changes nothing")
@@ -86,7 +88,7 @@ struct Database: Sendable {
 }
 
 extension Change {
-  fileprivate static func put(_ key: UInt64, _ values: [Int64]) -> Change {
+  fileprivate static func put(_ key: UInt64, values: [Int64]) -> Change {
     Change(key: key, values: values, isAddition: false)
   }
 }

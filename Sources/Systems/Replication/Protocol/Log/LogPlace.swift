@@ -16,7 +16,7 @@ struct Epoch: WrappedNumber {
 }
 
 extension Epoch: SentenceSubject {
-  var subject: Subject { Subject("epoch", number) }
+  var subject: Subject { Subject("epoch", name: number) }
   var description: String { "\(number)" }
 }
 
@@ -66,7 +66,7 @@ extension LogPlace: BinaryCodable, Visitable {
 }
 
 extension LogPlace: SentenceSubject {
-  var subject: Subject { Subject("record", description) }
+  var subject: Subject { Subject("record", name: description) }
   var description: String { "\(position) of epoch \(epoch.number)" }
 }
 
