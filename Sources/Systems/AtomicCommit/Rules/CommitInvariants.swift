@@ -3,7 +3,7 @@ import ProtocolKit
 import Workloads
 
 /// What must hold between a coordinator and its participants after every event.
-struct CommitInvariants: Invariants {
+struct CommitInvariants: Invariants, RuleKeeper {
   typealias Machine = CommitCluster
 
   /// What a node said about a transaction, to be held against the disk of the node that said it.
@@ -27,10 +27,7 @@ struct CommitInvariants: Invariants {
   private var underWayAtHeal = SortedMap<NodeID, [TransactionID]>()
   /// The commitments that coordinators had to tell of when all faults had ended.
   private var owedAtHeal: [TransactionID] = []
-  private var counts = [Int](repeating: 0, count: CommitRule.all.count)
-
-  static var rules: [Rule] { CommitRule.all }
-  var exercised: [Int] { counts }
+  var counts = RuleCounts<CommitRule>()
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     coordinators = configuration.first.coordinators.nodes
@@ -111,7 +108,7 @@ struct CommitInvariants: Invariants {
 
   mutating func observeEnd() throws(InvariantViolation) {
     for (node, before) in underWayAtHeal {
-      counts[6] += 1
+      counts[.resolved] += 1
       guard let left = before.first(where: { underWay[node]?.contains($0) ?? false }) else {
         continue
       }
@@ -137,7 +134,7 @@ extension CommitInvariants {
     try judgeVotes(on: transaction, committedBy: writing.node)
     try judgeDecisions(on: transaction)
     let operation = UserOperation(commitment.answer)
-    counts[3] += 1
+    counts[.truthful] += 1
     if let earlier = operations[operation]?.committed, earlier.transaction != transaction {
       throw CommitRule.truthful.broken(
         "an operation took effect twice",
@@ -155,7 +152,7 @@ extension CommitInvariants {
     on transaction: TransactionID, committedBy node: NodeID
   ) throws(InvariantViolation) {
     guard let ghost = transactions[transaction] else { return }
-    counts[2] += 1
+    counts[.unanimous] += 1
     guard let silent = ghost.changers.first(where: { ghost.prepared[$0] == nil }) else { return }
     throw CommitRule.unanimous.broken(
       "a transaction committed without the vote of a participant",
@@ -166,7 +163,7 @@ extension CommitInvariants {
     _ answer: Answer, at writing: Writing
   ) throws(InvariantViolation) {
     let operation = UserOperation(answer)
-    counts[3] += 1
+    counts[.truthful] += 1
     let isCommitted = operations[operation]?.committed != nil
     guard isCommitted == answer.isDone else {
       throw CommitRule.truthful.broken(
@@ -183,7 +180,7 @@ extension CommitInvariants {
     _ decision: Decision, on transaction: TransactionID, by node: NodeID,
     at position: JournalPosition
   ) throws(InvariantViolation) {
-    counts[1] += 1
+    counts[.finalDecision] += 1
     if let earlier = transactions[transaction]?.ended[node], earlier.decision != decision {
       throw CommitRule.finalDecision.broken(
         "a participant decided otherwise than before",
@@ -192,7 +189,7 @@ extension CommitInvariants {
     transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
       decision: decision, position: position)
     if node == queue {
-      counts[8] += 1
+      counts[.inTurn] += 1
       try messages.end(transaction, by: decision)
     }
     // Where participants can decide, they need all votes too.
@@ -206,7 +203,7 @@ extension CommitInvariants {
     on transaction: TransactionID
   ) throws(InvariantViolation) {
     guard let ghost = transactions[transaction] else { return }
-    counts[0] += 1
+    counts[.sameDecision] += 1
     let aborted = ghost.ended.first { $0.value.decision == .abort }?.key
     let committed =
       ghost.ended.first { $0.value.decision == .commit }?.key
@@ -223,7 +220,7 @@ extension CommitInvariants {
   private mutating func judge(
     _ transaction: TransactionID, givingWayTo other: TransactionID, at node: NodeID
   ) throws(InvariantViolation) {
-    counts[9] += 1
+    counts[.oldestFirst] += 1
     guard transaction < other else { return }
     throw CommitRule.oldestFirst.broken(
       "a transaction gave way to a younger one",
@@ -235,7 +232,7 @@ extension CommitInvariants {
     for span: Nanoseconds
   ) throws(InvariantViolation) {
     guard let doubtBound else { return }
-    counts[7] += 1
+    counts[.bounded] += 1
     guard span > doubtBound else { return }
     throw CommitRule.bounded.broken(
       "transactions wait for one that is in doubt, longer than was promised",
@@ -246,7 +243,7 @@ extension CommitInvariants {
   private mutating func judge(
     _ claim: Claim, by node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    counts[4] += 1
+    counts[.durable] += 1
     let ghost = transactions[claim.transaction] ?? TransactionGhost()
     let written = place(of: claim.word, by: node, in: ghost)
     if let written, written <= synced { return }
@@ -277,7 +274,7 @@ extension CommitInvariants {
     _ locked: [(transaction: TransactionID, work: Work)], at node: NodeID
   ) throws(InvariantViolation) {
     for (place, holder) in locked.enumerated().dropFirst() {
-      counts[5] += 1
+      counts[.locked] += 1
       guard let other = locked[..<place].first(where: { $0.work.conflicts(with: holder.work) })
       else { continue }
       throw CommitRule.locked.broken(

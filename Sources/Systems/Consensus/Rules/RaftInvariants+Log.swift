@@ -44,7 +44,7 @@ extension RaftInvariants {
       prefixes[index.number - 1].append(shadow)
       return
     }
-    counts.comparedEntries += 1
+    counts[.logMatching] += 1
     guard known.prefix == prefix else {
       throw RaftRule.logMatching.broken(
         "two logs agree on an entry but not on what precedes it",
@@ -61,11 +61,11 @@ extension RaftInvariants {
       return
     }
     guard ghosts[node].leads != server.term else {
-      counts.leaderEvents += 1
+      counts[.leaderAppendOnly] += 1
       return
     }
     ghosts[node].leads = server.term
-    counts.elections += 1
+    counts[.electionSafety] += 1
     if let other = leaders[server.term], other != node {
       throw RaftRule.electionSafety.broken(
         "two servers lead one term",
@@ -74,7 +74,7 @@ extension RaftInvariants {
     leaders[server.term] = node
     var last = committed.count
     while last > 0, committed[last - 1].inTerm >= server.term { last -= 1 }
-    if last > 0 { counts.electionsAfterCommits += 1 }
+    if last > 0 { counts[.leaderCompleteness] += 1 }
     guard last == 0 || has(committed[last - 1], at: LogIndex(last), node: node) else {
       throw leaderCompletenessViolation(node, index: LogIndex(last), term: server.term)
     }
@@ -99,7 +99,7 @@ extension RaftInvariants {
       if let known = ghosts[peer].counted, known == (node, server.term, index) { continue }
       ghosts[peer].counted = (node, server.term, index)
       guard index > .zero, isHeld(to: server.term, at: peer) else { continue }
-      counts.countedCopies += 1
+      counts[.countedCopies] += 1
       guard !agree(node, peer, upTo: index) else { continue }
       throw RaftRule.countedCopies.broken(
         "a leader counts a copy that is not there",
@@ -141,7 +141,7 @@ extension RaftInvariants {
         if number % Self.stateInterval == 0 { states.append(reference.digest) }
         continue
       }
-      counts.comparedCommits += 1
+      counts[.stateMachineSafety] += 1
       guard committed[number].prefix == shadow.prefix else {
         throw RaftRule.stateMachineSafety.broken(
           "two servers committed different entries",
@@ -150,7 +150,8 @@ extension RaftInvariants {
       }
     }
     guard last == committed.count, let newest = committed.last else { return }
-    counts.commits += 1
+    counts[.durability] += 1
+    counts[.finalCommit] += 1
     try checkDurability(of: newest, at: LogIndex(last))
     try checkLaterLeaders(of: newest, at: LogIndex(last))
     if doubt == nil { doubt = doubt(about: newest, at: LogIndex(last)) }
@@ -172,7 +173,7 @@ extension RaftInvariants {
   ) throws(InvariantViolation) {
     let entries = server.appliedIndex.number
     guard entries % Self.stateInterval == 1 else { return }
-    counts.comparedStates += 1
+    counts[.equalState] += 1
     var state = Digest()
     state.absorb(server.application)
     guard state != states[entries / Self.stateInterval] else { return }

@@ -67,13 +67,13 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   var committedAtHeal = 0
   /// The first commit that was not final, told in the end: until then the run may show the loss.
   var doubt: InvariantViolation?
-  var counts = RuleCounts()
+  var counts = RuleCounts<RaftRule>()
 
   /// The rules of the paper, and those of promises.
-  public static var rules: [Rule] { RaftRule.all.map(\.rule) }
+  public static var rules: [Rule] { RaftRule.allCases.map(\.rule) }
 
   /// How often each rule had something to decide.
-  public var exercised: [Int] { RaftRule.all.map { counts[keyPath: $0.count] } }
+  public var exercised: [Int] { counts.values }
 
   /// Creates the observer of a cluster before its first event.
   public init(configuration: RaftConfiguration, nodeCount: Int) {
@@ -108,8 +108,10 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   ) throws(InvariantViolation) {
     ghosts[node].synced = synced
     // Servers may tell the application what is not in the log before they begin.
-    if counts.events == 0 { reference.begin(with: server.application) }
-    counts.events += 1
+    if counts[.monotoneTerm] == 0 { reference.begin(with: server.application) }
+    counts[.monotoneTerm] += 1
+    counts[.monotoneCommit] += 1
+    counts[.monotoneApplied] += 1
     try checkMonotone(server, at: node)
     try checkVote(of: server, at: node)
     let isBack = !ghosts[node].isUp
@@ -157,7 +159,7 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     guard members.nodes.contains(where: { ghosts[$0].isUp && ghosts[$0].leads != nil })
     else { return }
     for node in members.nodes where ghosts[node].isUp {
-      counts.settled += 1
+      counts[.catchUp] += 1
       guard ghosts[node].commitIndex.number < committedAtHeal else { continue }
       throw RaftRule.catchUp.broken(
         "a live server lacks entries that were committed before the faults healed",
@@ -176,7 +178,7 @@ extension RaftInvariants {
   private mutating func tell(
     voteFor candidate: NodeID, in term: RaftTerm, by node: NodeID
   ) throws(InvariantViolation) {
-    counts.votes += 1
+    counts[.oneVotePerTerm] += 1
     if let told = ghosts[node].toldVote, told.term == term, told.candidate != candidate {
       throw RaftRule.oneVotePerTerm.broken(
         "a server voted twice in one term",
@@ -198,7 +200,7 @@ extension RaftInvariants {
     guard ghosts[node].isUp, candidate != node, let claim = ghosts[candidate].claim,
       claim.term == server.term
     else { return }
-    counts.judgedVotes += 1
+    counts[.electionRestriction] += 1
     let own = (ghosts[node].log.last?.term ?? .zero, LogIndex(ghosts[node].log.count))
     guard (claim.last.term, claim.last.index) < own else { return }
     throw RaftRule.electionRestriction.broken(

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold between the replicas of a leaderless database.
-struct DynamoInvariants: Invariants {
+struct DynamoInvariants: Invariants, RuleKeeper {
   /// The servers that are judged.
   typealias Machine = DynamoServer
 
@@ -23,10 +23,7 @@ struct DynamoInvariants: Invariants {
   private var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()
   /// What users were told in the event that is looked at.
   private var acknowledged: [(key: UInt64, version: Version, copies: Int)] = []
-  private(set) var exercised = [Int](repeating: 0, count: DynamoRule.all.count)
-
-  /// The rules of a leaderless database.
-  static var rules: [Rule] { DynamoRule.all }
+  var counts = RuleCounts<DynamoRule>()
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: DynamoServer.Configuration, nodeCount: Int) {
@@ -65,7 +62,7 @@ struct DynamoInvariants: Invariants {
     case .acknowledged(let key, let version, let copies):
       acknowledged.append((key, version, copies))
     case .promised(let key, let ballot, let remembered, let until):
-      exercised[7] += 1
+      counts[.promisesAreKept] += 1
       if let last = ghosts[node].promised(about: key), remembered.map({ $0 < last }) ?? true {
         throw DynamoRule.promisesAreKept.broken(
           "a replica has forgotten a promise",
@@ -83,7 +80,7 @@ struct DynamoInvariants: Invariants {
   ) throws(InvariantViolation) {
     ghosts[node].sync(synced)
     while let (key, version, copies) = acknowledged.popLast() {
-      exercised[0] += 1
+      counts[.acknowledgedIsKept] += 1
       let holders = options.servers.nodes.filter { isKept(version, of: key, at: $0) }
       guard holders.count < copies else { continue }
       throw DynamoRule.acknowledgedIsKept.broken(
@@ -142,7 +139,7 @@ extension DynamoInvariants {
   private mutating func judgeSuccession(
     from before: [Version], to keyed: KeyedCell, at node: NodeID
   ) throws(InvariantViolation) {
-    exercised[1] += 1
+    counts[.replacedBySuccessor] += 1
     let (key, cell) = (keyed.key, keyed.cell)
     let lost = before.first { old in
       !cell.versions.contains { $0.dot == old.dot } && !isSuperseded(old, of: key, by: cell)
@@ -164,7 +161,7 @@ extension DynamoInvariants {
       try judgeSiblings(keyed, at: node)
     }
     guard let deletion = ghosts[node].forgotten[key] else { return }
-    exercised[3] += 1
+    counts[.noResurrection] += 1
     if let revived = cell.versions.first(where: {
       !$0.contents.isEmpty && deletion.known.contains($0.dot)
     }) {
@@ -179,7 +176,7 @@ extension DynamoInvariants {
   private mutating func judgeSiblings(
     _ keyed: KeyedCell, at node: NodeID
   ) throws(InvariantViolation) {
-    exercised[2] += 1
+    counts[.siblingsAreConcurrent] += 1
     for newer in current[keyed.key] ?? [] where keyed.cell.versions.contains(newer.version) {
       guard let older = keyed.cell.versions.first(where: { newer.seen.contains($0.dot) }) else {
         continue
@@ -197,7 +194,7 @@ extension DynamoInvariants {
   private mutating func judge(
     _ step: (ballot: HybridTime, version: Version?), of key: UInt64, after basis: Version?
   ) throws(InvariantViolation) {
-    exercised[6] += 1
+    counts[.agreedInOrder] += 1
     let last = agreed[key]
     guard last.map({ $0.ballot < step.ballot }) ?? true else { return }
     agreed[key] = step
@@ -216,7 +213,7 @@ extension DynamoInvariants {
   /// Judges what is left when everything has healed and settled.
   mutating func observeEnd() throws(InvariantViolation) {
     for node in options.servers.nodes {
-      exercised[5] += 1
+      counts[.hintsDrain] += 1
       for (id, hint) in ghosts[node].hints where hint.isOld {
         throw DynamoRule.hintsDrain.broken(
           "a stand-in still keeps what it should have given back",
@@ -226,7 +223,7 @@ extension DynamoInvariants {
     }
     guard options.antiEntropy > .zero else { return }
     for key in current.keys {
-      exercised[4] += 1
+      counts[.replicasAgree] += 1
       let replicas = ring.readers(of: key, at: stage)
       let cells = replicas.map { (node: $0, versions: left(of: key, at: $0)) }
       guard let other = cells.first(where: { $0.versions != cells[0].versions }) else { continue }

@@ -2,10 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// The rules of ledgers.
-enum LedgerRule: Int, CaseIterable {
+enum LedgerRule: Int, RuleName {
   case complete, final, kept
-
-  static let all = allCases.map(\.rule)
 
   var rule: Rule {
     switch self {
@@ -33,7 +31,7 @@ enum LedgerRule: Int, CaseIterable {
 }
 
 /// What must hold of ledgers, by what authors confirm and what the metadata say.
-struct LedgerRules: Invariants {
+struct LedgerRules: Invariants, RuleKeeper {
   typealias Machine = LedgerCluster
 
   /// What there is to know of a ledger from outside.
@@ -48,9 +46,8 @@ struct LedgerRules: Invariants {
 
   private var ghosts = SortedMap<LedgerID, Ghost>()
   private let ackQuorum: Int
-  private(set) var exercised = [Int](repeating: 0, count: LedgerRule.allCases.count)
+  var counts = RuleCounts<LedgerRule>()
 
-  static var rules: [Rule] { LedgerRule.all }
   /// Deeds tell all.
   static var watchesMachines: Bool { false }
 
@@ -73,8 +70,8 @@ struct LedgerRules: Invariants {
     case .decided(let ledger):
       let known = ghosts[ledger.id]?.ledger?.end
       try require(
-        .final, known == nil || known == ledger.end, "a closed ledger was changed",
-        "\(ledger.id) had \(known?.number ?? 0) entries, and now \(ledger)")
+        .final, that: known == nil || known == ledger.end, otherwise: "a closed ledger was changed",
+        detail: "\(ledger.id) had \(known?.number ?? 0) entries, and now \(ledger)")
       ghosts[ledger.id, default: Ghost()].ledger = ledger
       guard known == nil, let end = ledger.end else { return }
       try judgeEnd(of: ledger.id)
@@ -85,9 +82,10 @@ struct LedgerRules: Invariants {
   private mutating func judgeEnd(of ledger: LedgerID) throws(InvariantViolation) {
     guard let ghost = ghosts[ledger], let end = ghost.ledger?.end else { return }
     try require(
-      .complete, ghost.confirmed <= end,
-      "a ledger was closed without an entry that was confirmed",
-      "\(ledger) was closed with \(end.number) entries, and \(ghost.confirmed.number) were confirmed"
+      .complete, that: ghost.confirmed <= end,
+      otherwise: "a ledger was closed without an entry that was confirmed",
+      detail:
+        "\(ledger) was closed with \(end.number) entries, and \(ghost.confirmed.number) were confirmed"
     )
   }
 
@@ -97,16 +95,9 @@ struct LedgerRules: Invariants {
     guard let ghost = ghosts[ledger], let bookies = ghost.ledger?.bookies(of: entry) else { return }
     let keepers = bookies.filter { ghost.keepers[entry]?.contains($0) ?? false }
     try require(
-      .kept, keepers.count >= ackQuorum, "too few bookies ever had an entry",
-      "entry \(entry.number) of \(ledger) was kept by \(keepers.count) of its \(bookies.count) bookies"
+      .kept, that: keepers.count >= ackQuorum, otherwise: "too few bookies ever had an entry",
+      detail:
+        "entry \(entry.number) of \(ledger) was kept by \(keepers.count) of its \(bookies.count) bookies"
     )
-  }
-
-  private mutating func require(
-    _ rule: LedgerRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercised[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
   }
 }

@@ -1,12 +1,34 @@
 import Determinism
 import ProtocolKit
 
+/// The rules of tokens.
+enum TokenRule: Int, RuleName {
+  case wasGranted, refusesTheLate
+
+  var rule: Rule {
+    switch self {
+    case .wasGranted:
+      Rule(
+        "token-was-granted", "a storage lets in no token that the servers have not granted",
+        because:
+          "A resource believes the highest token that it is shown: one that was never granted "
+          + "locks out every holder to come.")
+    case .refusesTheLate:
+      Rule(
+        "refusal-has-reason", "a storage refuses only who comes behind somebody else",
+        because:
+          "A lock is there so that its holder can work: a resource that refuses whoever is in time "
+          + "protects itself from everybody.")
+    }
+  }
+}
+
 /// What must hold between a lock service, the resources behind it and who uses both, which none of them
 /// sees alone.
 ///
 /// A resource cannot ask whether a token is real: it believes the highest. So one that was never
 /// granted locks out every holder to come.
-struct GrantedTokens<Client: StateMachine>: Invariants
+struct GrantedTokens<Client: StateMachine>: Invariants, RuleKeeper
 where Client.Message == LocksMessage {
   /// Lock servers, storages, and clients of both.
   typealias Machine = Roles<LockServer, Roles<Storage<LocksMessage>, Client>>
@@ -15,32 +37,9 @@ where Client.Message == LocksMessage {
   private var highest = SortedMap<LockName, FencingToken>()
   /// How many events of the service are in the map.
   private var seen = 0
-  private var count = 0
+  var counts = RuleCounts<TokenRule>()
   /// What each client asked of a storage last.
   private var asked = SortedMap<NodeID, StorageRequest>()
-  private var refusalCount = 0
-
-  /// The rules.
-  static var rules: [Rule] { [wasGranted, refusesTheLate] }
-
-  private static var wasGranted: Rule {
-    Rule(
-      "token-was-granted", "a storage lets in no token that the servers have not granted",
-      because:
-        "A resource believes the highest token that it is shown: one that was never granted "
-        + "locks out every holder to come.")
-  }
-
-  private static var refusesTheLate: Rule {
-    Rule(
-      "refusal-has-reason", "a storage refuses only who comes behind somebody else",
-      because:
-        "A lock is there so that its holder can work: a resource that refuses whoever is in time "
-        + "protects itself from everybody.")
-  }
-
-  /// How often each rule had something to decide.
-  var exercised: [Int] { [count, refusalCount] }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Machine.Configuration, nodeCount: Int) {}
@@ -53,9 +52,9 @@ where Client.Message == LocksMessage {
     guard let reply = message.asStorageReply, case .fenced(let mark) = reply.body,
       let request = asked[recipient], request.id == reply.id
     else { return }
-    refusalCount += 1
+    counts[.refusesTheLate] += 1
     guard request.point > mark else { return }
-    throw Self.refusesTheLate.broken(
+    throw TokenRule.refusesTheLate.broken(
       "a storage refused a holder although nobody had come later",
       detail: "file/\(request.resource) on \(sender) refused token \(request.point) of "
         + "\(recipient), though \(mark) was the highest it had seen")
@@ -88,11 +87,11 @@ where Client.Message == LocksMessage {
   private mutating func judge(
     _ request: StorageRequest, at node: NodeID
   ) throws(InvariantViolation) {
-    count += 1
+    counts[.wasGranted] += 1
     let (token, lock) = (request.point.token, request.resource)
     let granted = highest[lock] ?? .none
     guard token > granted else { return }
-    throw Self.wasGranted.broken(
+    throw TokenRule.wasGranted.broken(
       "a storage let in a token that was never granted",
       detail:
         "file/\(lock) on \(node): token \(token) of \(request.grant.holder), though the highest "

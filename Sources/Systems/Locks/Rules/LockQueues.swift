@@ -8,15 +8,14 @@ import ProtocolKit
 /// a queue and joins it again unseen.
 struct LockQueues: Sendable {
   private var waiting = SortedMap<LockName, [LockSessionID]>()
-  /// How many locks were granted while somebody waited.
-  private(set) var count = 0
 
   /// Judges a grant: of the sessions that still wait, none may have been there before.
-  mutating func judge(
-    _ lock: LockName, grantedTo session: LockSessionID, in service: LockService
+  func judge(
+    _ lock: LockName, grantedTo session: LockSessionID, in service: LockService,
+    _ counts: inout RuleCounts<LocksRule>
   ) throws(InvariantViolation) {
     guard let queue = waiting[lock], let place = queue.firstIndex(of: session) else { return }
-    count += 1
+    counts[.inTurn] += 1
     let left = service.locks[lock]?.queue ?? []
     guard let earlier = queue[..<place].first(where: left.contains) else { return }
     throw LocksRule.inTurn.broken(

@@ -3,37 +3,43 @@ import Determinism
 import ProtocolKit
 
 /// The rules of a lock service.
-enum LocksRule {
-  static let tokenOrder = Rule(
-    "fencing-token-order", "every grant has a token above all earlier ones of its lock",
-    because:
-      "Each grant of a lock has a higher token than the one before: a resource that keeps the "
-      + "highest can refuse whoever comes too late only then.")
-  static let liveHolder = Rule(
-    "holder-has-session", "whoever holds a lock has a session",
-    because:
-      "A lock ends with the session of its holder: one that is held by nobody alive is never "
-      + "free again.")
-  static let liveOwner = Rule(
-    "ephemeral-entry-has-session", "an entry that goes with a session has one that lives",
-    because:
-      "Whoever takes a name for as long as it lives frees it by its end: an entry that outlives the "
-      + "session keeps the name from everybody for ever.")
+enum LocksRule: Int, RuleName {
+  case tokenOrder, liveHolder, liveOwner, fullTime, inTurn
 
-  static let fullTime = Rule(
-    "session-has-its-time", "a session expires only after its time to live",
-    because:
-      "A client counts on its session for as long as it was promised: one that ends before lets "
-      + "somebody else have what the client still believes to hold.")
-
-  static let inTurn = Rule(
-    "lock-in-turn", "a lock goes to whoever has waited for it longest",
-    because:
-      "Whoever waits gets the lock in the end because nobody overtakes: a queue that does not keep "
-      + "its order lets somebody wait for ever.")
-
-  /// All of them, in the order in which reports list them.
-  static let all = [tokenOrder, liveHolder, liveOwner, fullTime, inTurn]
+  var rule: Rule {
+    switch self {
+    case .tokenOrder:
+      Rule(
+        "fencing-token-order", "every grant has a token above all earlier ones of its lock",
+        because:
+          "Each grant of a lock has a higher token than the one before: a resource that keeps the "
+          + "highest can refuse whoever comes too late only then.")
+    case .liveHolder:
+      Rule(
+        "holder-has-session", "whoever holds a lock has a session",
+        because:
+          "A lock ends with the session of its holder: one that is held by nobody alive is never "
+          + "free again.")
+    case .liveOwner:
+      Rule(
+        "ephemeral-entry-has-session", "an entry that goes with a session has one that lives",
+        because:
+          "Whoever takes a name for as long as it lives frees it by its end: an entry that outlives the "
+          + "session keeps the name from everybody for ever.")
+    case .fullTime:
+      Rule(
+        "session-has-its-time", "a session expires only after its time to live",
+        because:
+          "A client counts on its session for as long as it was promised: one that ends before lets "
+          + "somebody else have what the client still believes to hold.")
+    case .inTurn:
+      Rule(
+        "lock-in-turn", "a lock goes to whoever has waited for it longest",
+        because:
+          "Whoever waits gets the lock in the end because nobody overtakes: a queue that does not keep "
+          + "its order lets somebody wait for ever.")
+    }
+  }
 }
 
 /// What must hold among the servers of a lock service: Raft's rules, and those of locks.
@@ -47,9 +53,7 @@ struct LocksInvariants: Invariants {
   /// The events of the service that were judged already, whichever server applied them first.
   private var judged = 0
   private var tokens = SortedMap<LockName, FencingToken>()
-  private var grantCount = 0
-  private var holderCount = 0
-  private var ownerCount = 0
+  private var counts = RuleCounts<LocksRule>()
   private var times = SessionTimes()
   private var queues = LockQueues()
   /// The last entry that any server had applied when it was seen.
@@ -58,12 +62,10 @@ struct LocksInvariants: Invariants {
   private let judgesTimes: Bool
 
   /// The rules of Raft, and those of locks.
-  static var rules: [Rule] { RaftInvariants<LockService>.rules + LocksRule.all }
+  static var rules: [Rule] { RaftInvariants<LockService>.rules + LocksRule.allCases.map(\.rule) }
 
   /// How often each rule had something to decide.
-  var exercised: [Int] {
-    raft.exercised + [grantCount, holderCount, ownerCount, times.count, queues.count]
-  }
+  var exercised: [Int] { raft.exercised + counts.values }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: LockServer.Configuration, nodeCount: Int) {
@@ -79,7 +81,7 @@ struct LocksInvariants: Invariants {
   mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
-    if judgesTimes { try times.settle(at: clocks.instant) }
+    if judgesTimes { try times.settle(at: clocks.instant, &counts) }
   }
 
   /// Shows Raft's messages to Raft's rules.
@@ -140,8 +142,8 @@ extension LocksInvariants {
       judged += 1
       if case .expired(let session) = event { times.end(session) }
       guard case .granted(let lock, let holder, let token) = event else { continue }
-      grantCount += 1
-      try queues.judge(lock, grantedTo: holder, in: service)
+      counts[.tokenOrder] += 1
+      try queues.judge(lock, grantedTo: holder, in: service, &counts)
       let latest = tokens[lock] ?? .none
       tokens[lock] = token
       guard token <= latest else { continue }
@@ -155,7 +157,7 @@ extension LocksInvariants {
   private mutating func judgeOwners(of service: LockService) throws(InvariantViolation) {
     for (name, entry) in service.entries {
       guard let owner = entry.owner else { continue }
-      ownerCount += 1
+      counts[.liveOwner] += 1
       guard service.sessions[owner] == nil else { continue }
       throw LocksRule.liveOwner.broken(
         "an ephemeral entry outlived its session",
@@ -167,7 +169,7 @@ extension LocksInvariants {
   private mutating func judgeHolders(of service: LockService) throws(InvariantViolation) {
     for (name, lock) in service.locks {
       guard let holder = lock.holder else { continue }
-      holderCount += 1
+      counts[.liveHolder] += 1
       guard service.sessions[holder] == nil else { continue }
       throw LocksRule.liveHolder.broken(
         "a lock is held by a session that has ended",

@@ -15,7 +15,7 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   private var latestInstant = Instant.start
 
   /// The rules of all recipes.
-  static var rules: [Rule] { [exclusivity] + WatchRules.all }
+  static var rules: [Rule] { [exclusivity] + WatchRules.rules }
 
   private static var exclusivity: Rule {
     Rule(

@@ -1,26 +1,28 @@
 import Determinism
 import ProtocolKit
 
-/// What a store must never do, whatever its clock shows: give away a key that is not expired.
-struct RedlockInvariants: Invariants {
-  /// The stores that are judged.
-  typealias Machine = RedlockStore
+/// The rule of a store.
+enum RedlockRule: Int, RuleName {
+  case ownership
 
-  private var removals = 0
-
-  /// The rule of a store.
-  static var rules: [Rule] {
-    [
+  var rule: Rule {
+    switch self {
+    case .ownership:
       Rule(
         "key-belongs-to-its-value", "a key stays until its time is over or its owner deletes it",
         because:
           "A key stays until its own time is over or its owner deletes it: given away before, a "
           + "lock has two owners.")
-    ]
+    }
   }
+}
 
-  /// How often a key went.
-  var exercised: [Int] { [removals] }
+/// What a store must never do, whatever its clock shows: give away a key that is not expired.
+struct RedlockInvariants: Invariants, RuleKeeper {
+  /// The stores that are judged.
+  typealias Machine = RedlockStore
+
+  var counts = RuleCounts<RedlockRule>()
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: RedlockStore.Configuration, nodeCount: Int) {}
@@ -30,9 +32,9 @@ struct RedlockInvariants: Invariants {
     _ deed: RedlockObservation, by node: NodeID
   ) throws(InvariantViolation) {
     guard case .removed(let removal) = deed else { return }
-    removals += 1
+    counts[.ownership] += 1
     guard removal.by != removal.owner, removal.at < removal.end else { return }
-    throw Self.rules[0].broken(
+    throw RedlockRule.ownership.broken(
       "a store gave a key away that was not expired",
       detail: "\(node) removed the key of lock/\(removal.lock) "
         + "\((removal.end - removal.at).inWords) before its time, for somebody else")

@@ -15,8 +15,6 @@ struct SessionTimes: Sendable {
 
   private var lives = SortedMap<LockSessionID, Life>()
   private var ended: [LockSessionID] = []
-  /// How many sessions expired.
-  private(set) var count = 0
 
   /// Takes note of sessions that began or were kept alive, whichever server applied it first.
   mutating func look(at service: LockService) {
@@ -30,11 +28,13 @@ struct SessionTimes: Sendable {
   mutating func end(_ id: LockSessionID) { ended.append(id) }
 
   /// Learns the instant of what was noted since the last event.
-  mutating func settle(at now: Instant) throws(InvariantViolation) {
+  mutating func settle(at now: Instant, _ counts: inout RuleCounts<LocksRule>)
+    throws(InvariantViolation)
+  {
     defer { ended.removeAll() }
     for id in ended {
       guard let life = lives[id], let since = life.since else { continue }
-      count += 1
+      counts[.fullTime] += 1
       guard now - since < life.timeToLive else { continue }
       throw LocksRule.fullTime.broken(
         "a session expired before its time to live was over",

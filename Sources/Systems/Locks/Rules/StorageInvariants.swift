@@ -2,31 +2,38 @@ import Determinism
 import ProtocolKit
 
 /// The rules at the resource.
-enum StorageRule {
-  static let mutualExclusion = Rule(
-    "mutual-exclusion-at-resource", "no write of an earlier holder comes after a later holder",
-    because:
-      "A lock protects what is written under it: a write of an earlier holder that comes after a "
-      + "later holder's undoes work that the later one was promised to have for itself.")
-  static let oneHolderPerToken = Rule(
-    "one-holder-per-token", "a token belongs to one grant",
-    because:
-      "A token belongs to one grant: two holders with the same one cannot be told apart, and "
-      + "fencing lets both in.")
-  static let highWaterMark = Rule(
-    "fence-mark-monotone", "the highest token that a resource saw never goes back",
-    because:
-      "The highest token that was seen never goes back: forgotten, it lets in whoever was locked "
-      + "out.")
+enum StorageRule: Int, RuleName {
+  case mutualExclusion, oneHolderPerToken, highWaterMark, writesOnce
 
-  static let writesOnce = Rule(
-    "writes-once-in-order", "strict fencing lets each write of a holder happen once, and in order",
-    because:
-      "The network may deliver a write twice, the second time long after: let in again, it undoes "
-      + "what its own holder wrote since.")
-
-  /// All of them, in the order in which reports list them.
-  static let all = [mutualExclusion, oneHolderPerToken, highWaterMark, writesOnce]
+  var rule: Rule {
+    switch self {
+    case .mutualExclusion:
+      Rule(
+        "mutual-exclusion-at-resource", "no write of an earlier holder comes after a later holder",
+        because:
+          "A lock protects what is written under it: a write of an earlier holder that comes after a "
+          + "later holder's undoes work that the later one was promised to have for itself.")
+    case .oneHolderPerToken:
+      Rule(
+        "one-holder-per-token", "a token belongs to one grant",
+        because:
+          "A token belongs to one grant: two holders with the same one cannot be told apart, and "
+          + "fencing lets both in.")
+    case .highWaterMark:
+      Rule(
+        "fence-mark-monotone", "the highest token that a resource saw never goes back",
+        because:
+          "The highest token that was seen never goes back: forgotten, it lets in whoever was locked "
+          + "out.")
+    case .writesOnce:
+      Rule(
+        "writes-once-in-order",
+        "strict fencing lets each write of a holder happen once, and in order",
+        because:
+          "The network may deliver a write twice, the second time long after: let in again, it undoes "
+          + "what its own holder wrote since.")
+    }
+  }
 }
 
 /// What must hold where a lock matters: at the resource that it protects.
@@ -34,7 +41,7 @@ enum StorageRule {
 /// Grants are ordered by their tokens, or without tokens by their first request that was served. Once a
 /// resource has served a later grant, a write under an earlier one breaks mutual exclusion: its
 /// holder acts on what it saw before.
-struct StorageInvariants<Message: StorageMessage>: Invariants {
+struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
   /// The storages that are judged.
   typealias Machine = Storage<Message>
 
@@ -53,14 +60,8 @@ struct StorageInvariants<Message: StorageMessage>: Invariants {
   private var ghosts = SortedMap<LockName, Ghost>()
   /// What was served and is not on the disk yet.
   private var pending = SortedMap<NodeID, [ServedRequest]>()
-  private var counts: [Int] = Array(repeating: 0, count: StorageRule.all.count)
+  var counts = RuleCounts<StorageRule>()
   private let fencing: Storage<Message>.Fencing
-
-  /// The rules at the resource.
-  static var rules: [Rule] { StorageRule.all }
-
-  /// How often each rule had something to decide.
-  var exercised: [Int] { counts }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Storage<Message>.Configuration, nodeCount: Int) {
@@ -120,7 +121,7 @@ extension StorageInvariants {
     let isLate =
       token == .none ? ordinal < ghost.ordinals[latest] ?? 0 : token < ghost.token
     if case .write = request.action {
-      counts[0] += 1
+      counts[.mutualExclusion] += 1
       if isLate {
         throw StorageRule.mutualExclusion.broken(
           "a write of an earlier holder was accepted after a later holder came",
@@ -131,7 +132,7 @@ extension StorageInvariants {
     }
     if !isLate { (ghost.latest, ghost.token) = (request.grant, token) }
     guard token != .none else { return }
-    counts[1] += 1
+    counts[.oneHolderPerToken] += 1
     let holder = ghost.holders[token] ?? request.grant
     ghost.holders[token] = holder
     if holder != request.grant {
@@ -146,7 +147,7 @@ extension StorageInvariants {
     of write: StorageRequest, _ ghost: inout Ghost
   ) throws(InvariantViolation) {
     guard fencing == .strict else { return }
-    counts[3] += 1
+    counts[.writesOnce] += 1
     guard write.point <= ghost.written else { return ghost.written = write.point }
     throw StorageRule.writesOnce.broken(
       "a write was let in again, or behind a later one",
@@ -158,7 +159,7 @@ extension StorageInvariants {
     mark: FencePoint, of resource: LockName, ghost: Ghost
   ) throws(InvariantViolation) {
     guard fencing != .none else { return }
-    counts[2] += 1
+    counts[.highWaterMark] += 1
     guard mark.token < ghost.mark.token else { return }
     throw StorageRule.highWaterMark.broken(
       "a resource forgot the highest token",

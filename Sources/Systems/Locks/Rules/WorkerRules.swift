@@ -1,35 +1,38 @@
 import Determinism
 import ProtocolKit
 
+/// The rules of holders.
+enum WorkerRule: Int, RuleName {
+  case exclusivity, gapless
+
+  var rule: Rule {
+    switch self {
+    case .exclusivity:
+      Rule(
+        "lease-exclusivity", "no two holders believe in leases of one lock at one true instant",
+        because:
+          "Whoever believes in a lease acts on it: two who do at one time both enter the section "
+          + "that the lock is there to keep for one.")
+    case .gapless:
+      WatchRule.gapless.rule
+    }
+  }
+}
+
 /// What the holders of one lock must never do: believe in it at the same true instant.
 ///
 /// A holder believes in its lock while its own clock is before the end of its lease. Two beliefs
 /// overlap exactly if the earlier still lasts when the later begins, so it is enough to look at all
 /// others after each event of a holder.
-struct WorkerRules<Holder: LockHolder>: Invariants {
+struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
   /// The workers that are judged.
   typealias Machine = Worker<Holder>
 
   private var beliefs = SortedMap<NodeID, LockGrant>()
-  private var checked = 0
-  private var watched = 0
-
-  /// The rules of holders.
-  static var rules: [Rule] { [exclusivity, WatchRules.gapless] }
-
-  private static var exclusivity: Rule {
-    Rule(
-      "lease-exclusivity", "no two holders believe in leases of one lock at one true instant",
-      because:
-        "Whoever believes in a lease acts on it: two who do at one time both enter the section "
-        + "that the lock is there to keep for one.")
-  }
+  var counts = RuleCounts<WorkerRule>()
 
   /// True: beliefs are about time.
   static var watchesClocks: Bool { true }
-
-  /// How often two beliefs were compared.
-  var exercised: [Int] { [checked, watched] }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {}
@@ -39,10 +42,10 @@ struct WorkerRules<Holder: LockHolder>: Invariants {
     _ worker: Worker<Holder>, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     beliefs[node] = worker.stage == .releasing ? nil : worker.holder.grant
-    watched += 1
+    counts[.gapless] += 1
     guard let missed = worker.holder.missed else { return }
     let (first, last) = (missed.lowerBound, missed.upperBound)
-    throw WatchRules.gapless.broken(
+    throw WorkerRule.gapless.broken(
       "a watcher missed an event",
       detail: first == last
         ? "\(node) never saw the event of revision \(first), for which it watched"
@@ -55,9 +58,9 @@ struct WorkerRules<Holder: LockHolder>: Invariants {
   ) throws(InvariantViolation) {
     guard let own = beliefs[node], isRunning(own, at: node, clocks: clocks) else { return }
     for (other, grant) in beliefs where other != node && grant.lock == own.lock {
-      checked += 1
+      counts[.exclusivity] += 1
       guard isRunning(grant, at: other, clocks: clocks) else { continue }
-      throw Self.exclusivity.broken(
+      throw WorkerRule.exclusivity.broken(
         "two holders believed in their leases of one lock at the same time",
         detail: "\(other) and \(node) both believe to hold lock/\(own.lock)"
           + Self.titles([(other, grant), (node, own)]))

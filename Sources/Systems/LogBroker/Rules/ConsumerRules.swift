@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold among the consumers of a log: by what counts in the log of their group, and by what takes effect.
-struct ConsumerRules: Invariants {
+struct ConsumerRules: Invariants, RuleKeeper {
   typealias Machine = Ruled<LogCluster, LogRules>
 
   private let consumers: ConsumerConfiguration
@@ -20,13 +20,12 @@ struct ConsumerRules: Invariants {
   private var effects = SortedMap<Int64, JournalPosition>()
   /// Whether a loss was admitted: nothing is known any more of what should be here.
   private var isForfeited = false
-  private var exercisedHere = [Int](repeating: 0, count: GroupRule.allCases.count)
+  var counts = RuleCounts<GroupRule>()
 
-  static var rules: [Rule] { GroupRule.all }
   /// Deeds tell all.
   static var watchesMachines: Bool { false }
 
-  var exercised: [Int] { zip(audit.exercised, exercisedHere).map { $0 + $1 } }
+  var exercised: [Int] { zip(audit.exercised, counts.values).map { $0 + $1 } }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     consumers = configuration.consumers
@@ -81,8 +80,10 @@ struct ConsumerRules: Invariants {
     guard consumers.repeatsNothing else { return }
     for record in batch.records {
       try require(
-        .effectOnce, effects[record.intent] == nil, "a record took effect twice",
-        "the result of record \(intent: record.intent) is committed again, at offset \(batch.base)")
+        .effectOnce, that: effects[record.intent] == nil, otherwise: "a record took effect twice",
+        detail:
+          "the result of record \(intent: record.intent) is committed again, at offset \(batch.base)"
+      )
       effects[record.intent] = .start
     }
   }
@@ -96,9 +97,9 @@ struct ConsumerRules: Invariants {
         && audit.isMember(claim.member, of: .only)
     }
     try require(
-      .givenUpFirst, other == nil || !audit.isMember(member, of: .only),
-      "a partition was taken over before it was given up",
-      "\(member) works on \(partition), and \(other?.member ?? member) still does")
+      .givenUpFirst, that: other == nil || !audit.isMember(member, of: .only),
+      otherwise: "a partition was taken over before it was given up",
+      detail: "\(member) works on \(partition), and \(other?.member ?? member) still does")
   }
 
   /// Judges where somebody begins with a partition.
@@ -110,9 +111,10 @@ struct ConsumerRules: Invariants {
     waiting[begin.partition]?.removeAll { effects[$0.record.intent] != nil }
     let missed = waiting[begin.partition]?.first { $0.offset < begin.next }
     try require(
-      .leftBehind, missed == nil,
-      "a partition was taken over behind a record that nobody processed",
-      "\(member) begins at \(begin); record \(intent: missed?.record.intent ?? 0) comes before that and "
+      .leftBehind, that: missed == nil,
+      otherwise: "a partition was taken over behind a record that nobody processed",
+      detail:
+        "\(member) begins at \(begin); record \(intent: missed?.record.intent ?? 0) comes before that and "
         + "has not taken effect")
   }
 
@@ -123,8 +125,8 @@ struct ConsumerRules: Invariants {
     effects[request.intent] = position
     guard consumers.repeatsNothing else { return }
     try require(
-      .effectOnce, !isKnown, "a record took effect twice",
-      "record \(intent: request.intent) took effect again")
+      .effectOnce, that: !isKnown, otherwise: "a record took effect twice",
+      detail: "record \(intent: request.intent) took effect again")
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
@@ -143,16 +145,8 @@ struct ConsumerRules: Invariants {
     let count = Int(generation.number - generationAtHeal.number)
     // Each consumer may come back, have an earlier life removed, and give a partition up, one by one.
     try require(
-      .settled, owned == consumers.partitions && count <= 6 * consumers.consumers.count,
-      "a group does not come to rest after the heal",
-      "\(generation) is the \(count)th since then, and in it \(owned.inWords) have owners")
-  }
-
-  private mutating func require(
-    _ rule: GroupRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercisedHere[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
+      .settled, that: owned == consumers.partitions && count <= 6 * consumers.consumers.count,
+      otherwise: "a group does not come to rest after the heal",
+      detail: "\(generation) is the \(count)th since then, and in it \(owned.inWords) have owners")
   }
 }

@@ -4,7 +4,7 @@ import ProtocolKit
 /// What the log of the groups tells an auditor who reads it from the beginning, record by record.
 ///
 /// It knows nothing of coordinators: each of them may have written a part of the log.
-struct GroupAudit: Sendable {
+struct GroupAudit: RuleKeeper {
   private struct Ghost: Sendable {
     var generation = Generation.none
     var members: [MemberID] = []
@@ -16,7 +16,7 @@ struct GroupAudit: Sendable {
 
   private var ghosts = SortedMap<GroupID, Ghost>()
   /// How often each rule had something to decide, in their order.
-  private(set) var exercised = [Int](repeating: 0, count: GroupRule.allCases.count)
+  var counts = RuleCounts<GroupRule>()
 
   /// The latest generation of a group.
   func generation(of group: GroupID) -> Generation { ghosts[group]?.generation ?? .none }
@@ -60,8 +60,10 @@ struct GroupAudit: Sendable {
       share.partitions.map { (share.member, $0) }
     }) {
       try require(
-        .oneOwner, owners[partition] == nil, "a partition has two owners",
-        "\(partition) belongs to \(owners[partition] ?? member) and to \(member) in \(generation)")
+        .oneOwner, that: owners[partition] == nil, otherwise: "a partition has two owners",
+        detail:
+          "\(partition) belongs to \(owners[partition] ?? member) and to \(member) in \(generation)"
+      )
       owners[partition] = member
     }
     // A static member that comes back changes its name, and nothing else.
@@ -69,9 +71,10 @@ struct GroupAudit: Sendable {
       owners.keys == ghost.owners.keys
       && owners.values.map(\.node) == ghost.owners.values.map(\.node)
     try require(
-      .grows, generation > ghost.generation || generation == ghost.generation && isSame,
-      "a generation came again",
-      "\(ghost.generation) of \(group) was followed by \(generation), in which others own partitions"
+      .grows, that: generation > ghost.generation || generation == ghost.generation && isSame,
+      otherwise: "a generation came again",
+      detail:
+        "\(ghost.generation) of \(group) was followed by \(generation), in which others own partitions"
     )
     for (partition, owner) in ghost.owners { ghost.lastOwners[partition] = owner }
     (ghost.generation, ghost.owners) = (generation, owners)
@@ -86,9 +89,10 @@ struct GroupAudit: Sendable {
     let partition = offset.partition
     let owner = ghost.owners[partition] ?? ghost.lastOwners[partition]
     try require(
-      .byOwner, owner == member && generation >= ghost.generation,
-      "offsets were committed by somebody who is not the owner",
-      "\(member) committed \(offset) in \(generation), but in \(ghost.generation) it belongs to "
+      .byOwner, that: owner == member && generation >= ghost.generation,
+      otherwise: "offsets were committed by somebody who is not the owner",
+      detail:
+        "\(member) committed \(offset) in \(generation), but in \(ghost.generation) it belongs to "
         + "\(owner.map { "\($0)" } ?? "nobody")")
   }
 
@@ -99,18 +103,10 @@ struct GroupAudit: Sendable {
     if let last = ghost.offsets[offset.partition] {
       // A later epoch at a lower offset: the log was shortened, and goes on with other records.
       try require(
-        .forwards, offset.next >= last.next || offset.epoch > last.epoch,
-        "the offset of a group went back",
-        "\(group) was at \(last) and is at \(offset) now, says \(author())")
+        .forwards, that: offset.next >= last.next || offset.epoch > last.epoch,
+        otherwise: "the offset of a group went back",
+        detail: "\(group) was at \(last) and is at \(offset) now, says \(author())")
     }
     ghosts[group, default: ghost].offsets[offset.partition] = offset
-  }
-
-  private mutating func require(
-    _ rule: GroupRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercised[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
   }
 }

@@ -1,10 +1,8 @@
 import ProtocolKit
 
 /// The rules of consumers and their groups.
-enum GroupRule: Int, CaseIterable {
+enum GroupRule: Int, RuleName {
   case oneOwner, grows, givenUpFirst, byOwner, forwards, leftBehind, effectOnce, settled
-
-  static let all = allCases.map(\.rule)
 
   var rule: Rule {
     switch self {

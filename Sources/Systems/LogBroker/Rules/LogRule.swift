@@ -1,11 +1,9 @@
 import ProtocolKit
 
 /// The rules of a replicated log, in the order in which reports list them.
-enum LogRule: Int, CaseIterable {
+enum LogRule: Int, RuleName {
   case oneLeader, equalLogs, survives, inSyncComplete, equalBelowWatermark, kept, acknowledged
   case shown, writtenOnce, oneOutcome, decided, retained, viewComplete, settled, allDecided
-
-  static let all = allCases.map(\.rule)
 
   var rule: Rule {
     switch self {

@@ -15,14 +15,17 @@ extension LogRules {
       offset = batch.end
       let isOld = now - batch.written > options.retention
       try require(
-        .retained, isOld || end.number - offset.number >= options.retainedRecords,
-        "records were deleted that had to be kept",
-        "\(node) deleted \(partition) up to offset \(start), and had to keep offset \(batch.base)")
+        .retained, that: isOld || end.number - offset.number >= options.retainedRecords,
+        otherwise: "records were deleted that had to be kept",
+        detail:
+          "\(node) deleted \(partition) up to offset \(start), and had to keep offset \(batch.base)"
+      )
     }
     try require(
-      .retained, offset >= start && ghost.transactions.stableEnd(below: ghost.committed) >= start,
-      "records were deleted that were not decided",
-      "\(node) deleted \(partition) up to offset \(start), and not all of that is decided")
+      .retained,
+      that: offset >= start && ghost.transactions.stableEnd(below: ghost.committed) >= start,
+      otherwise: "records were deleted that were not decided",
+      detail: "\(node) deleted \(partition) up to offset \(start), and not all of that is decided")
     partitions[partition]?.start = max(ghost.start, start)
   }
 
@@ -36,8 +39,10 @@ extension LogRules {
     for (key, entry) in truth.entries where entry.offset < end {
       let known = view.entries[key]?.intent
       try require(
-        .viewComplete, known == entry.intent, "a view has another value than the log",
-        "who reads \(partition) up to offset \(end) finds \(known.map { "\($0)" } ?? "nothing") under "
+        .viewComplete, that: known == entry.intent,
+        otherwise: "a view has another value than the log",
+        detail:
+          "who reads \(partition) up to offset \(end) finds \(known.map { "\($0)" } ?? "nothing") under "
           + "key \(key), and should find \(entry.intent.map { "\($0)" } ?? "nothing")")
     }
   }

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold among brokers and controllers, by what they do.
-struct LogRules: Invariants {
+struct LogRules: Invariants, RuleKeeper {
   typealias Machine = LogCluster
 
   let configuration: BrokerConfiguration
@@ -14,9 +14,8 @@ struct LogRules: Invariants {
   private var outcomes = SortedMap<ProducerID, SortedMap<ProducerEpoch, TransactionOutcome>>()
   /// Whether a disk was lost, with which everything may be.
   private var hasLostDisk = false
-  private(set) var exercised = [Int](repeating: 0, count: LogRule.allCases.count)
+  var counts = RuleCounts<LogRule>()
 
-  static var rules: [Rule] { LogRule.all }
   /// Deeds tell all.
   static var watchesMachines: Bool { false }
 
@@ -44,9 +43,10 @@ struct LogRules: Invariants {
     case .acknowledged(let partition, let end, _):
       let committed = partitions[partition]?.committed ?? .zero
       try require(
-        .acknowledged, end <= committed || isForfeited(partition),
-        "a producer was told of copies that there were not",
-        "\(node) acknowledged \(partition) up to offset \(end), and only \(committed) records count"
+        .acknowledged, that: end <= committed || isForfeited(partition),
+        otherwise: "a producer was told of copies that there were not",
+        detail:
+          "\(node) acknowledged \(partition) up to offset \(end), and only \(committed) records count"
       )
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
@@ -66,15 +66,17 @@ struct LogRules: Invariants {
   ) throws(InvariantViolation) {
     let committed = partitions[partition]?.committed ?? .zero
     try require(
-      .shown, end <= committed || isForfeited(partition),
-      "a consumer saw records that did not count",
-      "\(node) showed \(partition) up to offset \(end), and only \(committed) records count")
+      .shown, that: end <= committed || isForfeited(partition),
+      otherwise: "a consumer saw records that did not count",
+      detail: "\(node) showed \(partition) up to offset \(end), and only \(committed) records count"
+    )
     guard isolation == .committed else { return }
     let stable = partitions[partition]?.transactions.stableEnd(below: committed) ?? .zero
     try require(
-      .decided, end <= stable || isForfeited(partition),
-      "a consumer of committed records saw others",
-      "\(node) showed \(partition) up to offset \(end), and from \(stable) on a transaction is open"
+      .decided, that: end <= stable || isForfeited(partition),
+      otherwise: "a consumer of committed records saw others",
+      detail:
+        "\(node) showed \(partition) up to offset \(end), and from \(stable) on a transaction is open"
     )
   }
 
@@ -104,32 +106,26 @@ struct LogRules: Invariants {
     for (partition, ghost) in partitions {
       let state = cluster.partitions[partition] ?? PartitionState(replicas: [])
       try require(
-        .settled, state.target == nil,
-        "a partition is between two sets of brokers long after the heal",
-        "\(partition) shall be on \(Sentence.list((state.target ?? []).map(\.description)))")
+        .settled, that: state.target == nil,
+        otherwise: "a partition is between two sets of brokers long after the heal",
+        detail: "\(partition) shall be on \(Sentence.list((state.target ?? []).map(\.description)))"
+      )
       for node in state.replicas where ghost.copies[node]?.isUp == true {
         let isBack = state.inSync.contains(node)
         let watermark = ghost.copies[node]?.watermark ?? .zero
         let isCurrent = watermark >= committedAtHeal[partition] ?? .zero || ghost.isForfeited
         try require(
-          .settled, isBack && isCurrent, "a live replica is not in sync long after the heal",
-          "\(node) counts \(watermark) records of \(partition), where \(state.inWords)")
+          .settled, that: isBack && isCurrent,
+          otherwise: "a live replica is not in sync long after the heal",
+          detail: "\(node) counts \(watermark) records of \(partition), where \(state.inWords)")
       }
       // Others may have begun since then.
       let stable = ghost.transactions.stableEnd(below: ghost.committed)
       try require(
-        .allDecided, stable >= committedAtHeal[partition] ?? .zero || ghost.isForfeited,
-        "a transaction is open long after the heal",
-        "nobody ends the transaction in \(partition) that began at offset \(stable)")
+        .allDecided, that: stable >= committedAtHeal[partition] ?? .zero || ghost.isForfeited,
+        otherwise: "a transaction is open long after the heal",
+        detail: "nobody ends the transaction in \(partition) that began at offset \(stable)")
     }
-  }
-
-  mutating func require(
-    _ rule: LogRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercised[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
   }
 }
 
@@ -163,8 +159,10 @@ extension LogRules {
         cluster.brokers[node]?.incarnation == copy.incarnation
       else { continue }
       try require(
-        .inSyncComplete, ghost.isComplete(copy), "a replica lacks what counts and may be elected",
-        "\(node) has \(copy.end) records of \(partition), of which \(ghost.committed) count")
+        .inSyncComplete, that: ghost.isComplete(copy),
+        otherwise: "a replica lacks what counts and may be elected",
+        detail: "\(node) has \(copy.end) records of \(partition), of which \(ghost.committed) count"
+      )
     }
   }
 
@@ -174,15 +172,17 @@ extension LogRules {
     let other = partitions[partition]?.leaders[epoch] ?? node
     partitions[partition, default: .init()].leaders[epoch] = node
     try require(
-      .oneLeader, other == node, "two brokers lead a partition in one epoch",
-      "\(other) and \(node) both lead \(partition) in epoch \(epoch)")
+      .oneLeader, that: other == node, otherwise: "two brokers lead a partition in one epoch",
+      detail: "\(other) and \(node) both lead \(partition) in epoch \(epoch)")
     // A leader that takes up its office late leads no follower any more.
     guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited,
       cluster.partitions[partition]?.epoch == epoch
     else { return }
     try require(
-      .survives, ghost.isComplete(copy), "a new leader lacks a record that had counted",
-      "\(node) leads \(partition) in epoch \(epoch) with \(copy.end) records, and \(ghost.committed) "
+      .survives, that: ghost.isComplete(copy),
+      otherwise: "a new leader lacks a record that had counted",
+      detail:
+        "\(node) leads \(partition) in epoch \(epoch) with \(copy.end) records, and \(ghost.committed) "
         + "had counted")
   }
 }
@@ -196,14 +196,16 @@ extension LogRules {
       let known = outcomes[producer]?[end.epoch] ?? end.outcome
       outcomes[producer, default: .init()][end.epoch] = known
       try require(
-        .oneOutcome, known == end.outcome, "a transaction is committed here and aborted there",
-        "\(producer) wrote in epoch \(end.epoch.number), which is \(end.outcome) in "
+        .oneOutcome, that: known == end.outcome,
+        otherwise: "a transaction is committed here and aborted there",
+        detail: "\(producer) wrote in epoch \(end.epoch.number), which is \(end.outcome) in "
           + "\(partition) and was \(known) before")
     }
     let isEqual = partitions[partition, default: .init()].append(batch, to: node)
     try require(
-      .equalLogs, isEqual, "two logs have different records at one place",
-      "\(node) has another record at offset \(batch.base) of \(partition) in epoch \(batch.epoch), or "
+      .equalLogs, that: isEqual, otherwise: "two logs have different records at one place",
+      detail:
+        "\(node) has another record at offset \(batch.base) of \(partition) in epoch \(batch.epoch), or "
         + "another one before it, than others")
   }
 
@@ -214,9 +216,10 @@ extension LogRules {
     partitions[partition, default: .init()].copies[node, default: .init()].end = end
     let watermark = partitions[partition]?.copies[node]?.watermark ?? .zero
     try require(
-      .kept, end >= watermark || isForfeited(partition),
-      "a broker dropped records that it took for good",
-      "\(node) keeps \(end) records of \(partition), after it had taken \(watermark) for good")
+      .kept, that: end >= watermark || isForfeited(partition),
+      otherwise: "a broker dropped records that it took for good",
+      detail:
+        "\(node) keeps \(end) records of \(partition), after it had taken \(watermark) for good")
     try judgeHeirs(of: partition)
   }
 
@@ -228,9 +231,9 @@ extension LogRules {
     else { return }
     let known = min(end, ghost.committed)
     try require(
-      .equalBelowWatermark, end <= copy.end && ghost.agrees(copy, upTo: known),
-      "two brokers take different records for good",
-      "\(node) has another record before offset \(known) of \(partition) than what counts")
+      .equalBelowWatermark, that: end <= copy.end && ghost.agrees(copy, upTo: known),
+      otherwise: "two brokers take different records for good",
+      detail: "\(node) has another record before offset \(known) of \(partition) than what counts")
     guard end > ghost.committed else { return }
     try commit(from: ghost.committed, upTo: end, of: partition, as: copy)
     try judgeHeirs(of: partition)
@@ -247,12 +250,14 @@ extension LogRules {
       defer { base = batch.end }
       guard let producer = batch.producer else { continue }
       try require(
-        .writtenOnce, verdict != .fenced, "an earlier life of a producer writes on",
-        "the batch at offset \(base) of \(partition.description) is from epoch \(producer.epoch.number) of "
+        .writtenOnce, that: verdict != .fenced,
+        otherwise: "an earlier life of a producer writes on",
+        detail:
+          "the batch at offset \(base) of \(partition.description) is from epoch \(producer.epoch.number) of "
           + "\(producer.id), of which the partition has seen a later one")
       try require(
-        .writtenOnce, verdict == .next, "a batch counts twice or before its turn",
-        "the batch at offset \(base) of \(partition) has sequence \(producer.sequence) of "
+        .writtenOnce, that: verdict == .next, otherwise: "a batch counts twice or before its turn",
+        detail: "the batch at offset \(base) of \(partition) has sequence \(producer.sequence) of "
           + "epoch \(producer.epoch.number) of \(producer.id)")
     }
   }

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold among all replicas, as somebody sees it who sees them all at once.
-struct ReplicaRules: Invariants {
+struct ReplicaRules: Invariants, RuleKeeper {
   typealias Machine = Replica
 
   /// A change, and how it came to be.
@@ -31,8 +31,6 @@ struct ReplicaRules: Invariants {
     var isRestarted = false
   }
 
-  static var rules: [Rule] { ReplicaRule.all.map(\.declaration) }
-
   let configuration: MultiLeaderConfiguration
   var origins = SortedMap<Dot, Origin>()
   var ghosts: DenseMap<NodeID, Ghost>
@@ -40,24 +38,11 @@ struct ReplicaRules: Invariants {
   var agreed = SortedMap<UInt64, UInt64>()
   /// The keys that the event under way has changed.
   private var touched: [UInt64] = []
-  private var counts = [Int](repeating: 0, count: ReplicaRule.all.count)
-
-  /// How often each rule had something to decide.
-  var exercised: [Int] { ReplicaRule.all.map { counts[$0.place] } }
+  var counts = RuleCounts<ReplicaRule>()
 
   init(configuration: MultiLeaderConfiguration, nodeCount: Int) {
     self.configuration = configuration
     ghosts = DenseMap(repeating: Ghost(), count: nodeCount)
-  }
-
-  /// Throws unless a rule holds; the sentences are made only then.
-  mutating func require(
-    _ rule: ReplicaRule, that holds: Bool, otherwise kind: @autoclosure () -> String,
-    detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    counts[rule.place] += 1
-    guard !holds else { return }
-    throw rule.declaration.broken(kind(), detail: detail())
   }
 
   /// Judges what a replica does.

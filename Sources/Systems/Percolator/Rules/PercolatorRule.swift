@@ -11,11 +11,9 @@ enum PercolatorObservation: Sendable {
 }
 
 /// The rules of transactions with snapshot isolation, in the order in which reports list them.
-enum PercolatorRule: Int, CaseIterable {
+enum PercolatorRule: Int, RuleName {
   case timestampsGrow, oneFate, allLocked, firstCommitter, commitsAfterReads, snapshots, truthful,
     durable, locksEnd
-
-  static let all = allCases.map(\.rule)
 
   var rule: Rule {
     switch self {

@@ -3,7 +3,7 @@ import ProtocolKit
 import Workloads
 
 /// What must hold among oracle, shards and coordinators, judged by what is on the disks.
-struct PercolatorRules: Invariants {
+struct PercolatorRules: Invariants, RuleKeeper {
   typealias Machine = PercolatorCluster
 
   /// What a shard said, to be held against its disk.
@@ -40,9 +40,7 @@ struct PercolatorRules: Invariants {
   private var pending = SortedMap<NodeID, [(record: Columns.Record, until: JournalPosition)]>()
   /// What was said in the event that is judged.
   private var claims: [Claim] = []
-  private(set) var exercised = [Int](repeating: 0, count: PercolatorRule.allCases.count)
-
-  static var rules: [Rule] { PercolatorRule.all }
+  var counts = RuleCounts<PercolatorRule>()
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     shards = configuration.first.shards
@@ -56,8 +54,8 @@ struct PercolatorRules: Invariants {
       let last = lastTime
       lastTime = time
       try require(
-        .timestampsGrow, time > last, "the oracle went back",
-        "\(sender) gives out \(time) after \(last)")
+        .timestampsGrow, that: time > last, otherwise: "the oracle went back",
+        detail: "\(sender) gives out \(time) after \(last)")
     case .transaction(let start, let key, let word):
       if case .prewrite = word, !(transactions[start]?.wanted.contains(key) ?? false) {
         transactions[start, default: Transaction()].wanted.append(key)
@@ -77,11 +75,11 @@ struct PercolatorRules: Invariants {
     case .told(let told, let user):
       let known = receipts[user]
       try require(
-        .truthful, known.map { $0 == told || $0.sequence > told.sequence } ?? false,
-        told.isDone
+        .truthful, that: known.map { $0 == told || $0.sequence > told.sequence } ?? false,
+        otherwise: told.isDone
           ? "a user was told of an effect that there is not"
           : "a user was told that something failed which was committed",
-        "\(node) answers operation \(told.sequence) of user \(user.number)")
+        detail: "\(node) answers operation \(told.sequence) of user \(user.number)")
     }
   }
 
@@ -111,17 +109,10 @@ struct PercolatorRules: Invariants {
   mutating func observeEnd() throws(InvariantViolation) {
     for (key, transaction) in locksAtHeal {
       try require(
-        .locksEnd, locks[key] != transaction, "a key is locked since before the faults healed",
-        "transaction \(transaction) still has its lock on \(key)")
+        .locksEnd, that: locks[key] != transaction,
+        otherwise: "a key is locked since before the faults healed",
+        detail: "transaction \(transaction) still has its lock on \(key)")
     }
-  }
-
-  private mutating func require(
-    _ rule: PercolatorRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercised[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
   }
 }
 
@@ -144,8 +135,10 @@ extension PercolatorRules {
       transactions[transaction, default: Transaction()].ended.append(key)
       let end = transactions[transaction]?.end
       try require(
-        .oneFate, end == nil || end?.fate == fate, "a transaction ended in two ways",
-        "transaction \(transaction) is \(fate) at \(key), and \(end.map { "\($0.fate) at \($0.key)" } ?? "")"
+        .oneFate, that: end == nil || end?.fate == fate,
+        otherwise: "a transaction ended in two ways",
+        detail:
+          "transaction \(transaction) is \(fate) at \(key), and \(end.map { "\($0.fate) at \($0.key)" } ?? "")"
       )
       guard case .committed(let time) = fate else {
         transactions[transaction, default: Transaction()].end = (fate, key)
@@ -175,15 +168,18 @@ extension PercolatorRules {
     let transaction = transactions[start] ?? Transaction()
     let missing = transaction.wanted.first { !transaction.locked.contains($0) }
     try require(
-      .allLocked, missing == nil, "a transaction was committed without all of its locks",
-      "transaction \(start) is committed, and \(missing.map { "\($0)" } ?? "") was never locked for it"
+      .allLocked, that: missing == nil,
+      otherwise: "a transaction was committed without all of its locks",
+      detail:
+        "transaction \(start) is committed, and \(missing.map { "\($0)" } ?? "") was never locked for it"
     )
     transactions[start]?.end = (.committed(at: time), key)
     guard let (user, receipt) = transaction.receipt else { return }
     try require(
-      .truthful, (receipts[user]?.sequence ?? 0) < receipt.sequence,
-      "an operation took effect twice",
-      "transaction \(start) does operation \(receipt.sequence) of user \(user.number) again")
+      .truthful, that: (receipts[user]?.sequence ?? 0) < receipt.sequence,
+      otherwise: "an operation took effect twice",
+      detail: "transaction \(start) does operation \(receipt.sequence) of user \(user.number) again"
+    )
     receipts[user] = receipt
   }
 
@@ -192,12 +188,14 @@ extension PercolatorRules {
   ) throws(InvariantViolation) {
     let newest = versions[key]?.last ?? Timestamp(0)
     try require(
-      .firstCommitter, newest <= start, "a transaction overwrote what it had not seen",
-      "transaction \(start) changes \(key), which was changed at \(newest)")
+      .firstCommitter, that: newest <= start,
+      otherwise: "a transaction overwrote what it had not seen",
+      detail: "transaction \(start) changes \(key), which was changed at \(newest)")
     let read = lastRead[key] ?? Timestamp(0)
     try require(
-      .commitsAfterReads, read < time, "something was committed before a read that did not see it",
-      "transaction \(start) changes \(key) as of \(time), which was read as of \(read)")
+      .commitsAfterReads, that: read < time,
+      otherwise: "something was committed before a read that did not see it",
+      detail: "transaction \(start) changes \(key) as of \(time), which was read as of \(read)")
     versions[key, default: []].append(time)
   }
 }
@@ -210,8 +208,10 @@ extension PercolatorRules {
     case .found(let version):
       let newest = versions[key]?.last { $0 <= start }
       try require(
-        .snapshots, version?.time == newest, "a read did not show the newest version",
-        "\(node) shows \(start) the version of \(key) of \(version.map { "\($0.time)" } ?? "the beginning"), "
+        .snapshots, that: version?.time == newest,
+        otherwise: "a read did not show the newest version",
+        detail:
+          "\(node) shows \(start) the version of \(key) of \(version.map { "\($0.time)" } ?? "the beginning"), "
           + "and the newest is of \(newest.map { "\($0)" } ?? "the beginning")")
       lastRead[key] = max(lastRead[key] ?? start, start)
     case .locked:
@@ -231,7 +231,7 @@ extension PercolatorRules {
     _ claim: Claim, of node: NodeID, isOnDisk: Bool
   ) throws(InvariantViolation) {
     try require(
-      .durable, isOnDisk, "a shard said what is not on its disk",
-      "\(node) says of transaction \(claim.transaction) at \(claim.key): \(claim.word)")
+      .durable, that: isOnDisk, otherwise: "a shard said what is not on its disk",
+      detail: "\(node) says of transaction \(claim.transaction) at \(claim.key): \(claim.word)")
   }
 }

@@ -1,10 +1,8 @@
 import ProtocolKit
 
 /// The rules of queues, in the order in which reports list them.
-enum QueueRule: Int, CaseIterable {
+enum QueueRule: Int, RuleName {
   case survives, ownDelivery, equalCopies, publishedOnce, inOrder, prefetch, limit
-
-  static let all = allCases.map(\.rule)
 
   var rule: Rule {
     switch self {

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold among brokers and consumers, by what they tell each other.
-struct QueueRules: Invariants {
+struct QueueRules: Invariants, RuleKeeper {
   typealias Machine = QueueCluster
 
   private let configuration: BrokerConfiguration
@@ -14,9 +14,8 @@ struct QueueRules: Invariants {
   private var confirmations: [MessageID] = []
   /// Whether two queues may go by one name, or a disk was lost: the rules no longer know what should be where.
   private var isForfeited: Bool
-  private(set) var exercised = [Int](repeating: 0, count: QueueRule.allCases.count)
+  var counts = RuleCounts<QueueRule>()
 
-  static var rules: [Rule] { QueueRule.all }
   /// Messages and deeds tell all.
   static var watchesMachines: Bool { false }
 
@@ -61,23 +60,15 @@ struct QueueRules: Invariants {
     case .carriedOut(let count, let fingerprint):
       try judgeConfirmations(by: node)
       try require(
-        .equalCopies, ghosts[place].agrees(fingerprint, after: count),
-        "two brokers made different queues of the same commands",
-        "after \(count) commands the queue of \(node) is not what another broker has")
+        .equalCopies, that: ghosts[place].agrees(fingerprint, after: count),
+        otherwise: "two brokers made different queues of the same commands",
+        detail: "after \(count) commands the queue of \(node) is not what another broker has")
     case .serves(let messages):
       ghosts[place].serve(messages, by: node)
       for (message, fate) in fates where fate.confirmedBy == place && !fate.isDone {
         try judgeSurvival(of: message, in: place)
       }
     }
-  }
-
-  private mutating func require(
-    _ rule: QueueRule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    exercised[rule.rawValue] += 1
-    guard !holds else { return }
-    throw rule.rule.broken(kind, detail: detail())
   }
 }
 
@@ -98,8 +89,10 @@ extension QueueRules {
     guard let server = ghosts[place].server else { return }
     let isThere = ghosts[place].served.contains(sorted: message)
     try require(
-      .survives, isThere, "a confirmed message is gone",
-      "\(server) serves the queue without message \(message), which was confirmed and is not done")
+      .survives, that: isThere, otherwise: "a confirmed message is gone",
+      detail:
+        "\(server) serves the queue without message \(message), which was confirmed and is not done"
+    )
   }
 
   private mutating func judge(
@@ -115,8 +108,10 @@ extension QueueRules {
     case .settled(let tag, let channel, let message?):
       let own = ghosts[place].message(tag, of: channel)
       try require(
-        .ownDelivery, own == message, "an acknowledgement took another message away",
-        "delivery \(tag.number) was message \(own ?? message), and message \(message) is gone")
+        .ownDelivery, that: own == message,
+        otherwise: "an acknowledgement took another message away",
+        detail:
+          "delivery \(tag.number) was message \(own ?? message), and message \(message) is gone")
     case .settled(_, _, nil), .holds, .done: break
     }
   }
@@ -126,26 +121,28 @@ extension QueueRules {
   ) throws(InvariantViolation) {
     let most = prefetch
     try require(
-      .prefetch, list.deliveries.count <= most, "a consumer has more than it wants",
-      "\(consumer) has \(list.deliveries.count) messages at a time, and wants \(most)")
+      .prefetch, that: list.deliveries.count <= most,
+      otherwise: "a consumer has more than it wants",
+      detail: "\(consumer) has \(list.deliveries.count) messages at a time, and wants \(most)")
     // Dead letters stay where they are.
     let limit = place == 0 ? configuration.deliveryLimit ?? .max : .max
     for delivery in list.deliveries {
       let news = ghosts[place].take(delivery, on: list.channel)
       if case .none = news { continue }
       try require(
-        .limit, delivery.returns <= limit,
-        "a message is delivered again that came back too often",
-        "message \(delivery.message) came back \(Int(delivery.returns)) times")
+        .limit, that: delivery.returns <= limit,
+        otherwise: "a message is delivered again that came back too often",
+        detail: "message \(delivery.message) came back \(Int(delivery.returns)) times")
       guard case .first(let isInTurn) = news else { continue }
       try require(
-        .inOrder, isInTurn, "a message overtook another one",
-        "\(consumer) gets message \(delivery.message) after one that was published later")
+        .inOrder, that: isInTurn, otherwise: "a message overtook another one",
+        detail: "\(consumer) gets message \(delivery.message) after one that was published later")
       let isKnown = fates[delivery.message]?.deliveredBy == place
       fates[delivery.message, default: .init()].deliveredBy = place
       try require(
-        .publishedOnce, !isKnown || configuration.deduplication == .off,
-        "a message is in the queue twice", "message \(delivery.message) is in the queue twice")
+        .publishedOnce, that: !isKnown || configuration.deduplication == .off,
+        otherwise: "a message is in the queue twice",
+        detail: "message \(delivery.message) is in the queue twice")
     }
   }
 }

@@ -5,7 +5,7 @@ import Workloads
 /// What must hold among the servers of one shard after every event, as an omniscient observer checks it.
 ///
 /// Each check looks only at the server that changed; a record is hashed once on each server.
-struct ReplicationInvariants: Invariants {
+struct ReplicationInvariants: Invariants, RuleKeeper {
   typealias Machine = Replica
 
   /// What the observer remembers of one server.
@@ -60,10 +60,7 @@ struct ReplicationInvariants: Invariants {
   private var told = SortedMap<Epoch, LogPlace>()
   private var dropped: [(from: LogPlace, through: LogPlace)] = []
   private var committedAtHeal = LogPosition.start
-  private var counts = [Int](repeating: 0, count: ReplicationRule.all.count)
-
-  static var rules: [Rule] { ReplicationRule.all }
-  var exercised: [Int] { counts }
+  var counts = RuleCounts<ReplicationRule>()
 
   init(configuration: ReplicaConfiguration, nodeCount: Int) {
     self.configuration = configuration
@@ -118,7 +115,7 @@ struct ReplicationInvariants: Invariants {
     if nodes.allSatisfy({ ghosts[$0].isUp }) { try judgeLosses(by: leader) }
     guard configuration.losesNothing else { return }
     for node in nodes where ghosts[node].isUp {
-      counts[7] += 1
+      counts[.caughtUp] += 1
       guard ghosts[node].committed < committedAtHeal else { continue }
       throw ReplicationRule.caughtUp.broken(
         "a live server lacks records that counted before the faults healed",
@@ -132,7 +129,7 @@ extension ReplicationInvariants {
   private mutating func judge(
     leader node: NodeID, of epoch: Epoch, log: ReplicationLog
   ) throws(InvariantViolation) {
-    counts[0] += 1
+    counts[.oneLeader] += 1
     let other = leaders[epoch] ?? node
     leaders[epoch] = node
     if other != node {
@@ -141,7 +138,7 @@ extension ReplicationInvariants {
     }
     // A leader that takes up its office late, after the next has answered users, leads no follower any more.
     guard latest > .start, epoch >= answering else { return }
-    counts[4] += 1
+    counts[.survives] += 1
     guard !log.contains(latest) else { return }
     throw ReplicationRule.survives.broken(
       "a new leader lacks a record that users were told of",
@@ -170,7 +167,7 @@ extension ReplicationInvariants {
   ) throws(InvariantViolation) {
     // Where a leader may do without followers, the policy names no number; elections will tell.
     guard level != nil || configuration.onLostFollower == .block else { return }
-    counts[3] += 1
+    counts[.copied] += 1
     let electorate = configuration.electorate
     let owners = electorate.filter { ghosts[$0].has(place) }
     let needed = configuration.copies(for: level)
@@ -186,7 +183,7 @@ extension ReplicationInvariants {
     of node: NodeID, answering place: LogPlace, in epoch: Epoch
   ) throws(InvariantViolation) {
     guard configuration.failover != .monitor else { return }
-    counts[5] += 1
+    counts[.fenced] += 1
     if epoch < answering {
       throw ReplicationRule.fenced.broken(
         "a leader answered users after a later leader had",
@@ -198,7 +195,7 @@ extension ReplicationInvariants {
   /// Whatever was acknowledged is in the last leader's log, or somebody said that it is gone.
   private mutating func judgeLosses(by leader: NodeID) throws(InvariantViolation) {
     for place in told.values where ghosts[leader].history.epoch(at: place.position) != place.epoch {
-      counts[6] += 1
+      counts[.reported] += 1
       guard !dropped.contains(where: { $0.from <= place && place <= $0.through }) else { continue }
       throw ReplicationRule.reported.broken(
         "an acknowledged record disappeared and nobody said so",
@@ -216,7 +213,7 @@ extension ReplicationInvariants {
     let known = max(min(ghosts[node].compared, log.end), log.base.position)
     ghosts[node].compared = log.end
     for position in ReplicationLog.positions(after: known, through: log.end) {
-      counts[1] += 1
+      counts[.equalLogs] += 1
       let place = log.place(at: position)
       var digest = Digest()
       digest.visit(log.history.epoch(at: LogPosition(position.number - 1)))
@@ -235,7 +232,7 @@ extension ReplicationInvariants {
   ) throws(InvariantViolation) {
     // A fingerprint takes the whole database, so only every fourth is compared.
     guard replica.committed.number % 4 == 0, replica.committed > .start else { return }
-    counts[2] += 1
+    counts[.equalState] += 1
     let place = replica.log.place(at: replica.committed)
     var digest = Digest()
     digest.visit(replica.shown)

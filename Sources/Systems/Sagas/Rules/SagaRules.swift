@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 
 /// What must hold among all services and orchestrators, judged by what is on the disks.
-struct SagaRules: Invariants {
+struct SagaRules: Invariants, RuleKeeper {
   typealias Machine = SagaCluster
 
   /// What is known of a step of one saga.
@@ -22,12 +22,8 @@ struct SagaRules: Invariants {
   private var ghosts = SortedMap<SagaID, Ghost>()
   /// What services did and is not on their disks yet.
   private var pending = SortedMap<NodeID, [SagaDeed]>()
-  private var counts = SortedMap<String, Int>()
+  var counts = RuleCounts<SagaRule>()
   private let options: SagaOptions
-
-  static var rules: [Rule] { SagaRule.all }
-
-  var exercised: [Int] { SagaRule.all.map { counts[$0.slug] ?? 0 } }
 
   init(configuration: SagaCluster.Configuration, nodeCount: Int) {
     options = configuration.first.options
@@ -57,9 +53,10 @@ struct SagaRules: Invariants {
     let isDecided = ghosts[saga]?.fates[.pivot] == .done
     ghosts[saga, default: Ghost()].told = told
     try require(
-      SagaRule.answerStands, told == answer && (answer == .booked) == isDecided,
-      "a customer was told something that is not so",
-      "\(saga.customer) is told that saga \(saga) is \(answer), first that it is \(told), and its "
+      .answerStands, that: told == answer && (answer == .booked) == isDecided,
+      otherwise: "a customer was told something that is not so",
+      detail:
+        "\(saga.customer) is told that saga \(saga) is \(answer), first that it is \(told), and its "
         + "pivot is \(isDecided ? "done" : "not done")")
   }
 
@@ -72,22 +69,15 @@ struct SagaRules: Invariants {
       let done = ghost.fates.filter { $0.value == .done }.map(\.key)
       let missing = SagaStep.allCases.filter { !done.contains($0) }
       try require(
-        SagaRule.endsWhole, done.isEmpty || missing.isEmpty, "a saga ended half done",
-        "of saga \(saga) \(Sentence.list(done.map { "\($0)" })) is done and stays so, but not "
+        .endsWhole, that: done.isEmpty || missing.isEmpty, otherwise: "a saga ended half done",
+        detail:
+          "of saga \(saga) \(Sentence.list(done.map { "\($0)" })) is done and stays so, but not "
           + "\(Sentence.list(missing.map { "\($0)" }))")
     }
   }
 }
 
 extension SagaRules {
-  private mutating func require(
-    _ rule: Rule, _ holds: Bool, _ kind: String, _ detail: @autoclosure () -> Sentence
-  ) throws(InvariantViolation) {
-    counts[rule.slug, default: 0] += 1
-    guard !holds else { return }
-    throw rule.broken(kind, detail: detail())
-  }
-
   private mutating func judge(_ deed: SagaDeed) throws(InvariantViolation) {
     let (saga, step) = (deed.task.saga, deed.task.step)
     let fates = ghosts[saga]?.fates ?? SortedMap()
@@ -98,14 +88,16 @@ extension SagaRules {
       return
     }
     try require(
-      SagaRule.stepOnce, fates[step] != .done, "a step took effect twice",
-      "the \(step) of saga \(saga) took effect again")
+      .stepOnce, that: fates[step] != .done, otherwise: "a step took effect twice",
+      detail: "the \(step) of saga \(saga) took effect again")
     try require(
-      SagaRule.staysCompensated, fates[step] == nil, "a step took effect after its compensation",
-      "the \(step) of saga \(saga) took effect after it had been compensated")
+      .staysCompensated, that: fates[step] == nil,
+      otherwise: "a step took effect after its compensation",
+      detail: "the \(step) of saga \(saga) took effect after it had been compensated")
     try require(
-      SagaRule.pivotDecides, step <= .pivot || fates[.pivot] == .done,
-      "something was confirmed before the pivot", "the \(step) of saga \(saga) came too early")
+      .pivotDecides, that: step <= .pivot || fates[.pivot] == .done,
+      otherwise: "something was confirmed before the pivot",
+      detail: "the \(step) of saga \(saga) came too early")
     ghosts[saga, default: Ghost()].fates[step] = .done
   }
 
@@ -113,18 +105,21 @@ extension SagaRules {
     of step: SagaStep, in saga: SagaID, fates: SortedMap<SagaStep, Fate>
   ) throws(InvariantViolation) {
     try require(
-      SagaRule.pivotDecides, fates[.pivot] != .done, "a saga went back behind its pivot",
-      "the \(step) of saga \(saga) was compensated, though its pivot is done")
+      .pivotDecides, that: fates[.pivot] != .done, otherwise: "a saga went back behind its pivot",
+      detail: "the \(step) of saga \(saga) was compensated, though its pivot is done")
     try require(
-      SagaRule.compensationOnce, fates[step] != .compensated, "a compensation took effect twice",
-      "the \(step) of saga \(saga) was compensated again")
+      .compensationOnce, that: fates[step] != .compensated,
+      otherwise: "a compensation took effect twice",
+      detail: "the \(step) of saga \(saga) was compensated again")
     try require(
-      SagaRule.hasStep, fates[step] == .done, "something was compensated that was not done",
-      "the \(step) of saga \(saga) was compensated, but had not been done")
+      .hasStep, that: fates[step] == .done,
+      otherwise: "something was compensated that was not done",
+      detail: "the \(step) of saga \(saga) was compensated, but had not been done")
     let later = fates.first { $0.key > step && $0.value == .done }
     try require(
-      SagaRule.inReverse, later == nil, "a step was compensated before a later one",
-      "the \(step) of saga \(saga) was compensated before its \(later.map { "\($0.key)" } ?? "")")
+      .inReverse, that: later == nil, otherwise: "a step was compensated before a later one",
+      detail:
+        "the \(step) of saga \(saga) was compensated before its \(later.map { "\($0.key)" } ?? "")")
   }
 
   /// Judges what a service has by adding it up anew.
@@ -136,12 +131,12 @@ extension SagaRules {
     for (stock, amount) in taken {
       let free = service.ledger.free(stock)
       try require(
-        SagaRule.notOversold, free >= 0, "more was taken than there is",
-        "\(amount) \(service.kind.goods) of \(stock.number) are taken")
+        .notOversold, that: free >= 0, otherwise: "more was taken than there is",
+        detail: "\(amount) \(service.kind.goods) of \(stock.number) are taken")
       try require(
-        SagaRule.addsUp, free + amount == options.capacity(of: service.kind),
-        "goods appeared or vanished",
-        "\(free) \(service.kind.goods) of \(stock.number) are left and \(amount) taken")
+        .addsUp, that: free + amount == options.capacity(of: service.kind),
+        otherwise: "goods appeared or vanished",
+        detail: "\(free) \(service.kind.goods) of \(stock.number) are left and \(amount) taken")
     }
   }
 }

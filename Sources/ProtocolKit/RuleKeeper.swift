@@ -1,0 +1,60 @@
+public import Determinism
+
+/// The names of some rules: an enum with a case for each, in the order in which reports list them.
+///
+/// The raw values are those that the compiler gives, from zero on.
+public protocol RuleName: CaseIterable, RawRepresentable<Int>, Sendable {
+  /// The rule of this name.
+  var rule: Rule { get }
+}
+
+extension RuleName {
+  /// The finding that it was broken: how in one sentence with roles instead of names, and how this time.
+  public func broken(_ kind: String, detail: Sentence) -> InvariantViolation {
+    rule.broken(kind, detail: detail)
+  }
+}
+
+/// How often each rule had something to decide: a rule that never had proves nothing.
+public struct RuleCounts<Name: RuleName>: Sendable {
+  /// The counts in the order of the rules.
+  public private(set) var values: [Int]
+
+  /// Creates the counts of rules that have decided nothing yet.
+  public init() {
+    values = Array(repeating: 0, count: Name.allCases.count)
+  }
+
+  /// The count of one rule.
+  public subscript(name: Name) -> Int {
+    get { values[name.rawValue] }
+    set { values[name.rawValue] = newValue }
+  }
+}
+
+/// Ghost state that counts its rules by name, and so has the `rules` and `exercised` of `Invariants`.
+public protocol RuleKeeper {
+  /// The names of its rules.
+  associatedtype Name: RuleName
+
+  /// How often each of them had something to decide.
+  var counts: RuleCounts<Name> { get set }
+}
+
+extension RuleKeeper {
+  /// The rules, in the order of their names.
+  public static var rules: [Rule] { Name.allCases.map { $0.rule } }
+
+  /// How often each rule had something to decide, in their order.
+  public var exercised: [Int] { counts.values }
+
+  /// Counts a decision of a rule, and throws unless it holds; the sentences are made only then.
+  @inline(__always)
+  public mutating func require(
+    _ name: Name, that holds: Bool, otherwise kind: @autoclosure () -> String,
+    detail: @autoclosure () -> Sentence
+  ) throws(InvariantViolation) {
+    counts[name] += 1
+    guard holds else { throw name.broken(kind(), detail: detail()) }
+  }
+}
