@@ -208,13 +208,11 @@ extension Scenario {
 extension Scenario.System {
   /// Who is there, with the clients that their section counts; the rest of it belongs to the workload.
   fileprivate func cluster(with clients: StrictValue) throws(ScenarioError) -> ClusterShape {
-    try clients.object { (section) throws(ScenarioError) in
-      let count: Int = try section.required("count").integer(in: 1...32)
-      let idle: Int = try section.optional("idle")?.integer(in: 0...16) ?? 0
-      for key in section.keys { _ = section.optional(key) }
-      return ClusterShape(
-        roles.map { ($0.name, $0.groups) } + [(ClusterShape.clientRole, [count + idle])])
-    }
+    var section = try clients.peek()
+    let count: Int = try section.required("count").integer(in: 1...32)
+    let idle: Int = try section.optional("idle")?.integer(in: 0...16) ?? 0
+    return ClusterShape(
+      roles.map { ($0.name, $0.groups) } + [(ClusterShape.clientRole, [count + idle])])
   }
 
   fileprivate init(section: inout StrictObject) throws(ScenarioError) {

@@ -20,7 +20,7 @@ import Text
     ("redlock", "{ store: 5, storage: 2 }", "storage must be 1, not 2"),
     (
       "coordination", "{ server: 3 }",
-      "leader-election needs a storage on which the leader acts; add storage: 1"
+      "roles lack a storage on which the elected leader acts; add storage: 1"
     ),
   ])
   func `a role that a system does not have, or lacks, is refused at its place`(
@@ -43,5 +43,39 @@ import Text
       _ = try OrreryCatalog.systems.experiment(for: scenario)
     }
     #expect("\(error.message)" + (error.hint.map { "; \($0)" } ?? "") == refusal)
+  }
+
+  @Test(arguments: [
+    ("queue-broker", "broker: 3", "queue", "rejections_of_1000: 5", "rejections_of_1000 needs"),
+    ("queue-broker", "broker: [3, 1]", "queue", "consumers: 1", "consumers must be at least 2"),
+    ("log-broker", "broker: 3, controller: 1, sink: 1", "log", "", "roles must have both"),
+    (
+      "log-broker", "broker: 3, controller: 1, consumer: 1, sink: 1", "log", "transactions: 'on'",
+      "transactions cannot"
+    ),
+    ("replication", "server: 3", "signups", "", "roles must give"),
+    (
+      "replication", "server: [3, 3], coordinator: 3", "database", "data: 'accounts'",
+      "roles must keep"
+    ),
+    ("dynamo", "server: 3", "database", "retry: 'same-identity'", "retry cannot"),
+  ])
+  func `clients that do not fit their system are refused at the value to change`(
+    name: String, roles: String, workload: String, option: String, refusal: String
+  ) throws {
+    let text = """
+      {
+        system: { protocol: "\(name)", roles: { \(roles) } },
+        clients: { workload: "\(workload)", count: 4,
+          \(option) },
+        orrery: 1, name: "n", summary: "s", phases: { chaos: "10ms", quiet: "10ms" },
+      }
+      """
+    let scenario = try Scenario(SourceText(text, file: "s.json5"))
+    let error = try #require(throws: ScenarioError.self) {
+      _ = try OrreryCatalog.systems.experiment(for: scenario)
+    }
+    #expect(error.message.hasPrefix(refusal))
+    #expect(error.span.start.line == (refusal.hasPrefix("roles") ? 2 : 4))
   }
 }

@@ -106,6 +106,12 @@ struct LawTests {
     #expect(Laws.paths(in: text) == ["docs/a.md", "Sources", "Tests/B", "docs/"])
   }
 
+  @Test func `what the kit has a piece for is found`() {
+    #expect(Laws.ownPieces(in: "exercised[3] += 1") == ["has exercised[: use RuleCounts"])
+    #expect(Laws.ownPieces(in: "Roles<A, Roles<B, C>>").count == 1)
+    #expect(Laws.ownPieces(in: "counts[.durable] += 1; Roles3<A, B, C>").isEmpty)
+  }
+
   @Test func `leftovers and namesakes are found`() {
     #expect(Laws.leftovers(in: "// " + "TO" + "DO: later").count == 1)
     #expect(Laws.leftovers(in: "// the work is done").isEmpty)

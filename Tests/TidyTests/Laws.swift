@@ -62,6 +62,15 @@ enum Laws {
       .map { index, _ in "line \(index + 1): ignores all other cases" }
   }
 
+  /// What a family writes itself although the kit has a piece for it.
+  static func ownPieces(in code: SwiftCode) -> [String] {
+    let pieces = [
+      ("func require(", "RuleKeeper"), ("exercised[", "RuleCounts"), (", Roles<", "Roles3"),
+      ("rolesValue.failure", "Scenario.refuse"), ("clients.failure", "Scenario.refuse"),
+    ]
+    return pieces.filter { code.contains($0.0) }.map { "has \($0): use \($1)" }
+  }
+
   /// The words for things that the field calls by another name.
   static func privateWords(in code: SwiftCode) -> [String] {
     let words = ["Yardstick", "Companion", "FaultCast", "Desk", "Wish"]

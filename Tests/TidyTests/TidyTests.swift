@@ -91,7 +91,13 @@ struct TidyTests {
       let lines = file.code.lines.count {
         !$0.allSatisfy(\.isWhitespace) && !$0.contains("import ")
       }
-      #expect(lines <= 40, "\(file.path): move what reads a scenario to …Setup.swift")
+      #expect(lines <= 40, "\(file.path): move what reads options to …Options.swift")
+    }
+  }
+
+  @Test func `families use the pieces of the kit`() {
+    for file in Repository.sources where file.isOfFamily {
+      expectNone(Laws.ownPieces(in: file.code), file)
     }
   }
 

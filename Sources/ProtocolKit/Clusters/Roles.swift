@@ -1,6 +1,6 @@
 /// A cluster whose nodes play different roles: some the first, all others one of the rest.
 ///
-/// A list of roles is a type, such as `Roles<LockServer, Roles<Storage, Worker>>`. Who plays what is
+/// A list of roles is a type, such as `Roles3<LockServer, Storage, Worker>`. Who plays what is
 /// said by name, never by counting: roles may lie between each other in any order.
 ///
 /// Exactly one of the two machines is present. They are stored side by side rather than in an

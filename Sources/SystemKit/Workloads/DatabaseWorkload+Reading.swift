@@ -36,7 +36,7 @@ extension DatabaseWorkload: ReadableWorkload {
     guard heedsWrites || writeLevels.weakest == nil else {
       throw scenario.clients.failure("this database heeds no levels of writes")
     }
-    changesEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 2
+    changesEnd = scenario.changesEnd
   }
 
   /// What can be asked about what users saw; `promised` are the guarantees of this configuration.

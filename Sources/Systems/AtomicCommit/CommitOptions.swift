@@ -1,7 +1,11 @@
 import Consensus
 import Determinism
+import ProtocolKit
+import Scenarios
+import Simulation
 import SystemKit
 import Text
+import Workloads
 
 extension CommitConfiguration {
   /// The role of the node that decides.
@@ -21,6 +25,22 @@ extension CommitConfiguration {
     "ended-without-coordinator", "heuristic-decision", "heuristic-damage", "journal-taken-up",
     "snapshot-taken", "snapshot-installed", "message-consumed",
   ]
+
+  /// Reads the roles and options of a scenario, for users who do this.
+  init(_ scenario: Scenario, serving workload: DatabaseWorkload) throws(ScenarioError) {
+    let cluster = scenario.cluster
+    self.init(
+      coordinators: cluster.members(of: Self.coordinatorRole),
+      participants: cluster.groups(of: Self.participantRole))
+    queue = cluster.nodes(of: Self.queueRole).first
+    // A queue beside groups is one as well, of one node.
+    if let queue, !groups.isEmpty { groups.append(Membership([queue])) }
+    consumers = cluster.nodes(of: Self.consumerRole)
+    accounts = workload.keys
+    roundTrip = scenario.world.links.delay.shortest * 2
+    balance = workload.data == .accounts ? workload.balance : 0
+    try scenario.system.read(Self.options, into: &self)
+  }
 
   /// What scenarios can set.
   static let options: [ConfigurationOption<CommitConfiguration>] = [

@@ -1,22 +1,9 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
 import Workloads
-
-/// Coordinators, those who share a journal, participants, those who do so, consumers and clients.
-typealias CommitCluster = Roles<
-  Coordinator,
-  Roles<
-    Shared<Coordinator>,
-    Roles<
-      Participant,
-      Roles<Shared<Participant>, Roles<Consumer, DatabaseClient<CommitMessage>>>
-    >
-  >
->
-
-/// The cluster with the rules that span its roles.
-typealias CommitMachine = Ruled<CommitCluster, CommitInvariants>
 
 extension System {
   /// Accounts on several participants, and a coordinator that commits changes to them atomically.
@@ -34,6 +21,15 @@ extension System {
     judges: Guarantee.allCases.map(\.declaration),
     marks: CommitConfiguration.marks + DatabaseWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try CommitMachine.setup(scenario, defects: defects)
+    let queue = scenario.cluster.nodes(of: CommitConfiguration.queueRole).first
+    // No account pays for what is added to a counter, so there is no order.
+    let workload = try DatabaseWorkload(
+      scenario, data: queue == nil ? [.accounts, .counter] : [.accounts])
+    var configuration = try CommitConfiguration(scenario, serving: workload)
+    configuration.defects = CommitDefects(named: defects)
+    return Setup(
+      machine: .init(
+        configuration, workload: workload, clients: scenario.clientMembers),
+      judges: workload.judges(promising: Guarantee.allCases, in: scenario.world))
   }
 }

@@ -1,12 +1,12 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
 import Workloads
 
 /// A server of a key-value store behind Raft's log, or a client of it.
-typealias RaftMachine = Roles<
-  Raft<KeyValueStore>, KeyValueClient<RaftMessage<KeyValueStore>>
->
+typealias RaftMachine = Roles<Raft<KeyValueStore>, KeyValueClient<RaftMessage<KeyValueStore>>>
 
 extension System {
   /// Raft with a key-value store behind its log.
@@ -17,6 +17,15 @@ extension System {
     judges: [KeyValueWorkload.linearizable],
     marks: RaftConfiguration.marks + KeyValueWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try RaftMachine.setup(scenario, defects: defects)
+    let workload = try KeyValueWorkload(scenario.clients)
+    var raft = RaftConfiguration(members: scenario.serverMembers)
+    try scenario.system.read(RaftConfiguration.options, into: &raft)
+    raft.defects = RaftDefects(named: defects)
+    return Setup(
+      machine: .init(
+        raft.members.nodes, play: raft,
+        others: KeyValueClient.Configuration(
+          workload: workload, servers: raft.members, clients: scenario.clientMembers)),
+      judges: [KeyValueWorkload.judge])
   }
 }

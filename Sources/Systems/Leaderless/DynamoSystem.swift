@@ -1,4 +1,6 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
 import Workloads
@@ -16,6 +18,20 @@ extension System {
     judges: Guarantee.allCases.map(\.declaration),
     marks: DynamoConfiguration.marks + DatabaseWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try DynamoMachine.setup(scenario, defects: defects)
+    let workload = try DatabaseWorkload(
+      scenario, data: [.register, .set], comparesAndSets: true, readLevels: true,
+      writeLevels: true)
+    var options = DynamoConfiguration(
+      servers: scenario.serverMembers, domains: scenario.profile.domains)
+    try scenario.system.read(DynamoConfiguration.options, into: &options)
+    options.isSerial = workload.compareAndSets > 0
+    try scenario.refuse(options.complaint(about: workload))
+    options.rules.defects = DynamoDefects(named: defects)
+    return Setup(
+      machine: .init(
+        options.servers.nodes, play: DynamoServer.Configuration(options),
+        others: DatabaseClient.Configuration(
+          workload: workload, servers: options.servers, clients: scenario.clientMembers)),
+      judges: workload.judges(promising: options.promises(workload), in: scenario.world))
   }
 }

@@ -1,9 +1,11 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
 
 /// Bookies, their metadata, and clients that write or read.
-typealias LedgerCluster = Roles<Bookie, Roles<MetadataStore, Roles<LedgerAuthor, LedgerReader>>>
+typealias LedgerCluster = Roles4<Bookie, MetadataStore, LedgerAuthor, LedgerReader>
 
 /// The cluster with the rules that span its roles.
 typealias LedgerMachine = Ruled<LedgerCluster, LedgerRules>
@@ -14,12 +16,24 @@ extension System {
     "ledgers", of: LedgerMachine.self,
     summary:
       "A log of ledgers whose authors replicate them and whose successors close them, after BookKeeper.",
-    roles: [
-      Role(LedgerMachine.bookieRole, size: 1...16), Role(LedgerMachine.metadataRole, size: 1...1),
-    ],
+    roles: [Role("bookie", size: 1...16), Role("metadata", size: 1...1)],
     workloads: [LedgerWorkload.name], defects: LedgerDefects.slugs,
     judges: [LedgerWorkload.intactLog], marks: LedgerWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try LedgerMachine.setup(scenario, defects: defects)
+    var workload = try LedgerWorkload(scenario.clients)
+    workload.changesEnd = scenario.changesEnd
+    let cluster = scenario.cluster
+    var ledgers = LedgerConfiguration(
+      bookies: cluster.members(of: "bookie"), metadata: cluster.nodes(of: "metadata")[0])
+    ledgers.defects = LedgerDefects(named: defects)
+    try scenario.system.read(LedgerConfiguration.options, into: &ledgers)
+    let clients = scenario.clientMembers
+    let client = LedgerClient.Configuration(workload: workload, ledgers: ledgers, clients: clients)
+    return Setup(
+      machine: .init(
+        ledgers.bookies.nodes, play: ledgers,
+        and: [ledgers.metadata], play: ledgers,
+        and: Array(clients.nodes.dropLast(workload.consumers)), play: client, others: client),
+      judges: [LedgerWorkload.judge], waitingFunctions: ["poll"])
   }
 }

@@ -8,7 +8,7 @@ import Text
 
 /// Servers of the lock service, then a storage if a leader acts there, then clients.
 typealias CoordinationMachine = Ruled<
-  Roles<LockServer, Roles<Storage<LocksMessage>, Participant<LockClient>>>,
+  Roles3<LockServer, Storage<LocksMessage>, Participant<LockClient>>,
   GrantedTokens<Participant<LockClient>>
 >
 
@@ -28,17 +28,14 @@ extension System {
     var options = try LockServiceOptions(scenario)
     options.holder.defects = LocksDefects(named: defects)
     let storages = scenario.cluster.nodes(of: LockServiceOptions.storageRole)
-    guard storages.count >= workload.storages else {
-      throw scenario.system.rolesValue.failure(
-        "leader-election needs a storage on which the leader acts", hint: "add storage: 1")
-    }
+    try scenario.refuse(workload.complaint(storages: storages.count))
     let participant = Participant<LockClient>.Configuration(
       workload: workload, holder: options.holder, storage: storages.first,
-      clients: scenario.cluster.members(of: ClusterShape.clientRole))
+      clients: scenario.clientMembers)
     return Setup(
       machine: CoordinationMachine.Configuration(
         options.raft.members.nodes, play: options.server,
-        others: .init(storages, play: options.storage, others: participant)),
+        and: storages, play: options.storage, others: participant),
       judges: workload.judges(of: scenario.world, timeToLive: options.holder.timeToLive),
       waitingFunctions: RecipeWorkload.waitingFunctions)
   }

@@ -29,7 +29,7 @@ struct LockServiceOptions: ValidatedConfiguration {
 
   /// Reads the options of a scenario.
   init(_ scenario: Scenario) throws(ScenarioError) {
-    raft = RaftConfiguration(members: scenario.cluster.members(of: ClusterShape.serverRole))
+    raft = RaftConfiguration(members: scenario.serverMembers)
     holder = LockClient.Configuration(servers: raft.members)
     try scenario.system.read(Self.all, into: &self)
   }

@@ -9,7 +9,7 @@ import Text
 
 /// Lock servers, then storages, then workers.
 typealias LocksMachine = Ruled<
-  Roles<LockServer, Roles<Storage<LocksMessage>, Worker<LockClient>>>,
+  Roles3<LockServer, Storage<LocksMessage>, Worker<LockClient>>,
   GrantedTokens<Worker<LockClient>>
 >
 
@@ -30,11 +30,11 @@ extension System {
     let storages = scenario.cluster.nodes(of: LockServiceOptions.storageRole)
     let worker = Worker<LockClient>.Configuration(
       workload: workload, holder: options.holder,
-      storages: storages, clients: scenario.cluster.members(of: ClusterShape.clientRole))
+      storages: storages, clients: scenario.clientMembers)
     return Setup(
       machine: LocksMachine.Configuration(
         options.raft.members.nodes, play: options.server,
-        others: .init(storages, play: options.storage, others: worker)),
+        and: storages, play: options.storage, others: worker),
       judges: workload.judges(of: scenario.world, timeToLive: options.holder.timeToLive),
       waitingFunctions: CriticalSectionWorkload.waitingFunctions)
   }

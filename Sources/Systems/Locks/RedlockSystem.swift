@@ -5,9 +5,7 @@ public import SystemKit
 import Text
 
 /// Stores, then one storage without fencing, then workers.
-typealias RedlockMachine = Roles<
-  RedlockStore, Roles<Storage<RedlockMessage>, Worker<RedlockClient>>
->
+typealias RedlockMachine = Roles3<RedlockStore, Storage<RedlockMessage>, Worker<RedlockClient>>
 
 extension System {
   /// Redlock as published, an unfenced storage, and workers that use both.
@@ -32,11 +30,11 @@ extension System {
     storage.fencing = .none
     let worker = Worker<RedlockClient>.Configuration(
       workload: workload, holder: options.holder, storages: storages,
-      clients: cluster.members(of: ClusterShape.clientRole))
+      clients: scenario.clientMembers)
     return Setup(
       machine: RedlockMachine.Configuration(
         stores.nodes, play: options.store,
-        others: .init(storages, play: storage, others: worker)),
+        and: storages, play: storage, others: worker),
       judges: [workload.counterJudge],
       waitingFunctions: CriticalSectionWorkload.waitingFunctions)
   }

@@ -101,7 +101,7 @@ extension LogWorkload: ReadableWorkload {
   /// Reads the section about clients, and lets producers end in the middle of the quiet phase.
   init(_ scenario: Scenario) throws(ScenarioError) {
     try self.init(scenario.clients)
-    changesEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 2
+    changesEnd = scenario.changesEnd
   }
 
   /// Whether producers write once and in order what they wait for.

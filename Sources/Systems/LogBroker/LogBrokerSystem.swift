@@ -1,22 +1,8 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
-
-/// What stands on brokers: a group of consumers with what they write to, and clients that write or read.
-typealias LogUsers = Roles<
-  Consumer, Roles<Sink, Roles<ResultReader, LogClients>>
->
-
-/// Clients that write, and those that read every partition.
-typealias LogClients = Roles<
-  ProducerClient, Roles<TransactionClient, Roles<PlainConsumer, ViewKeeper>>
->
-
-/// Brokers, controllers, and all who use them.
-typealias LogCluster = Roles<Broker, Roles<Controller, LogUsers>>
-
-/// The cluster with the rules that span its roles.
-typealias LogMachine = Ruled<Ruled<LogCluster, LogRules>, ConsumerRules>
 
 extension System {
   /// A partitioned and replicated log.
@@ -33,6 +19,23 @@ extension System {
     judges: LogJudges.all + ConsumerConfiguration.judges,
     marks: BrokerConfiguration.marks + LogWorkload.marks + ConsumerOptions.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try LogMachine.setup(scenario, defects: defects)
+    let workload = try LogWorkload(scenario)
+    var brokers = try BrokerConfiguration(scenario)
+    brokers.hasTransactions = workload.transactions == .on || !brokers.results.isEmpty
+    brokers.hasViews = workload.reading == .views
+    brokers.defects = LogBrokerDefects(named: defects)
+    brokers.consumers.plant(ConsumerDefects(named: defects))
+    brokers.consumers.stallsEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos
+    let group = scenario.cluster.nodes(of: ConsumerOptions.consumerRole)
+    let sink = scenario.cluster.nodes(of: ConsumerOptions.sinkRole).first
+    try scenario.refuse(workload.complaint(about: group, sink: sink))
+    let machine = LogCluster.Configuration(
+      brokers, workload: workload, clients: scenario.clientMembers, consumers: group, sink: sink)
+    return Setup(
+      machine: machine,
+      judges: LogJudges.judges(
+        isPromised: machine.consumers.isLogIntact && workload.seesNothingAborted)
+        + machine.consumers.judges,
+      waitingFunctions: ["poll"])
   }
 }

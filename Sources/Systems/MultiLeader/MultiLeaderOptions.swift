@@ -15,6 +15,9 @@ struct MultiLeaderOptions: ValidatedConfiguration {
     case follower
   }
 
+  /// The names of what clients can do.
+  static let workloads = [DatabaseWorkload.name] + EditingWorkload.Document.allCases.map(\.rawValue)
+
   private var replicas: MultiLeaderConfiguration
   private var front = Front.leader
   private var database = DatabaseWorkload()
@@ -27,8 +30,8 @@ struct MultiLeaderOptions: ValidatedConfiguration {
     replicas = MultiLeaderConfiguration(leaders: scenario.cluster.members(of: "leader"))
     replicas.followers = scenario.cluster.nodes(of: "follower")
     replicas.defects = MultiLeaderDefects(named: defects)
-    clients = scenario.cluster.members(of: ClusterShape.clientRole)
-    if try Self.workload(of: scenario) == DatabaseWorkload.name {
+    clients = scenario.clientMembers
+    if try scenario.workload(among: Self.workloads) == DatabaseWorkload.name {
       database = try DatabaseWorkload(scenario)
       replicas.schema = Schema(database)
     } else {
@@ -53,15 +56,6 @@ struct MultiLeaderOptions: ValidatedConfiguration {
   /// What is asked about what clients saw.
   private var judges: [HistoryJudge] = []
 
-  private static func workload(of scenario: Scenario) throws(ScenarioError) -> String {
-    try scenario.clients.object { (section) throws(ScenarioError) in
-      let names = [DatabaseWorkload.name] + EditingWorkload.Document.allCases.map(\.rawValue)
-      let name = try section.required("workload").choice(of: "workload", among: names)
-      for key in section.keys { _ = section.optional(key) }
-      return name
-    }
-  }
-
   /// What every node is told.
   var setup: Setup<MultiLeaderMachine> {
     let servers = front == .leader ? replicas.leaders : Membership(replicas.followers)
@@ -72,7 +66,7 @@ struct MultiLeaderOptions: ValidatedConfiguration {
     return Setup(
       machine: MultiLeaderMachine.Configuration(
         replicas.leaders.nodes + replicas.followers, play: replicas,
-        others: .init(editing == nil ? [] : clients.nodes, play: editor, others: users)),
+        and: editing == nil ? [] : clients.nodes, play: editor, others: users),
       judges: judges)
   }
 

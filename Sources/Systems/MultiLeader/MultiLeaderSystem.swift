@@ -8,9 +8,7 @@ import Text
 import Workloads
 
 /// Leaders and followers, then editors of documents or users of a database.
-typealias MultiLeaderMachine = Roles<
-  Replica, Roles<Editor, DatabaseClient<MultiLeaderMessage>>
->
+typealias MultiLeaderMachine = Roles3<Replica, Editor, DatabaseClient<MultiLeaderMessage>>
 
 extension System {
   /// A database with a leader in every data centre, or on every device.
@@ -18,8 +16,7 @@ extension System {
     "multi-leader", of: MultiLeaderMachine.self,
     summary: "Database with several leaders that replicate to each other later.",
     roles: [.init("leader", size: 2...8), .init("follower", size: 0...16)],
-    workloads: [DatabaseWorkload.name] + EditingWorkload.Document.allCases.map(\.rawValue),
-    defects: MultiLeaderDefects.slugs,
+    workloads: MultiLeaderOptions.workloads, defects: MultiLeaderDefects.slugs,
     judges: Guarantee.allCases.map(\.declaration) + [FinalCount.declaration]
       + EditingWorkload.judges,
     marks: MultiLeaderConfiguration.marks + DatabaseWorkload.marks

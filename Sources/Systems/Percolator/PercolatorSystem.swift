@@ -1,15 +1,9 @@
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
 import Workloads
-
-/// An oracle, shards, coordinators and clients.
-typealias PercolatorCluster = Roles<
-  TimestampOracle, Roles<Shard, Roles<Coordinator, DatabaseClient<PercolatorMessage>>>
->
-
-/// The cluster with the rules that span its roles.
-typealias PercolatorMachine = Ruled<PercolatorCluster, PercolatorRules>
 
 extension System {
   /// Keys on several shards, with transactions that their coordinators drive.
@@ -25,6 +19,26 @@ extension System {
     judges: Guarantee.allCases.map(\.declaration) + [PercolatorConfiguration.noWriteSkew],
     marks: PercolatorConfiguration.marks + DatabaseWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try PercolatorMachine.setup(scenario, defects: defects)
+    let workload = try DatabaseWorkload(scenario, data: [.accounts, .counter, .register])
+    let cluster = scenario.cluster
+    let coordinators = cluster.members(of: PercolatorConfiguration.coordinatorRole)
+    var configuration = PercolatorConfiguration(
+      oracle: cluster.nodes(of: PercolatorConfiguration.oracleRole)[0],
+      shards: cluster.members(of: PercolatorConfiguration.shardRole))
+    configuration.data = workload.data
+    configuration.keys = workload.keys
+    configuration.balance = workload.balance
+    try scenario.system.read(PercolatorConfiguration.options, into: &configuration)
+    configuration.defects = PercolatorDefects(named: defects)
+    let clients = DatabaseClient<PercolatorMessage>.Configuration(
+      workload: workload, servers: coordinators, clients: scenario.clientMembers)
+    // Accounts that help each other may be overdrawn one by one.
+    let promised = Guarantee.allCases.filter {
+      $0 != .constantTotal || configuration.overdraft == .none
+    }
+    return Setup(
+      machine: .init(configuration, clients: clients, coordinators: coordinators.nodes),
+      judges: workload.judges(promising: promised, in: scenario.world)
+        + configuration.judges)
   }
 }

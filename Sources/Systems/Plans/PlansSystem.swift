@@ -19,15 +19,13 @@ extension System {
   ) { (scenario, defects) throws(ScenarioError) in
     var workload = try PlanWorkload(scenario.clients)
     workload.defects = PlanDefects(named: defects)
-    let cluster = scenario.cluster
-    var raft = RaftConfiguration(members: cluster.members(of: ClusterShape.serverRole))
+    var raft = RaftConfiguration(members: scenario.serverMembers)
     try scenario.system.read(RaftConfiguration.timeouts, into: &raft)
     return Setup(
       machine: PlansMachine.Configuration(
         raft.members.nodes, play: raft,
         others: Enactor.Configuration(
-          workload: workload, servers: raft.members,
-          clients: cluster.members(of: ClusterShape.clientRole))),
+          workload: workload, servers: raft.members, clients: scenario.clientMembers)),
       judges: [PlanWorkload.judge])
   }
 }

@@ -67,21 +67,7 @@ extension QueueWorkload: ReadableWorkload {
   /// Reads the section about clients, and lets publishers end in the middle of the quiet phase.
   init(_ scenario: Scenario, besides brokers: BrokerConfiguration) throws(ScenarioError) {
     try self.init(scenario.clients)
-    changesEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 2
-    guard brokers.groups.count > 1 else {
-      guard rejectionsOf1000 == 0 else {
-        throw scenario.clients.failure(
-          "what consumers reject needs a second group of brokers to go to",
-          hint:
-            "say roles: { broker: [\(brokers.groups[0].count), 1] }, or leave rejections_of_1000 out"
-        )
-      }
-      return
-    }
-    guard consumers > 1 else {
-      throw scenario.clients.failure(
-        "the last consumer looks after dead letters, so there must be another one",
-        hint: "say consumers: 2")
-    }
+    changesEnd = scenario.changesEnd
+    try scenario.refuse(complaint(about: brokers.groups))
   }
 }

@@ -1,16 +1,8 @@
-import Consensus
 import ProtocolKit
+import Scenarios
+import Simulation
 public import SystemKit
 import Text
-
-/// The clients of a queue.
-typealias QueueUsers = Roles<Publisher, Roles<Consumer, LockUser>>
-
-/// Brokers that vote or mirror, and all who use them.
-typealias QueueCluster = Roles<Broker<Raft<Queue>>, Roles<Broker<Mirror>, QueueUsers>>
-
-/// The cluster with the rules that span its roles.
-typealias QueueMachine = Ruled<QueueCluster, QueueRules>
 
 extension System {
   /// A queue whose messages are acknowledged, with copies.
@@ -22,6 +14,13 @@ extension System {
     workloads: [QueueWorkload.name], defects: QueueDefects.slugs, judges: QueueJudges.all,
     marks: BrokerConfiguration.marks + QueueWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try QueueMachine.setup(scenario, defects: defects)
+    var brokers = try BrokerConfiguration(scenario)
+    let workload = try QueueWorkload(scenario, besides: brokers)
+    brokers.defects = QueueDefects(named: defects)
+    let clients = scenario.clientMembers
+    return Setup(
+      machine: .init(brokers, workload: workload, clients: clients),
+      judges: QueueJudges.judges(of: workload, on: brokers),
+      waitingFunctions: ["dequeue", "acquire"])
   }
 }

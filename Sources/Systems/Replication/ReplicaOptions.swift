@@ -35,6 +35,15 @@ extension ReplicaConfiguration {
     case .register, .list, .set: break
     }
     try scenario.system.read(Self.options, into: &self)
+    try scenario.refuse(complaint(about: workload, shards: cluster.shards.count))
+  }
+
+  /// What is wrong with serving a workload from so many shards.
+  private func complaint(about workload: DatabaseWorkload, shards: Int) -> ConfigurationComplaint? {
+    guard workload.data == .accounts, shards > 1 else { return nil }
+    return ConfigurationComplaint(
+      "roles", text: "must keep accounts that are read together in one group",
+      hint: "server: \(members.count)")
   }
 
   private static let options: [ConfigurationOption<ReplicaConfiguration>] = [

@@ -1,17 +1,9 @@
 import ProtocolKit
+import Scenarios
 import Simulation
 public import SystemKit
 import Text
 import Workloads
-
-/// Servers of one shard or several, the coordination service or a monitor, then clients of either kind.
-typealias ReplicationMachine = Roles<
-  Groups<Replica>,
-  Roles<
-    DirectoryServer,
-    Roles<Monitor, Roles<DatabaseClient<ReplicationMessage>, SignupClient>>
-  >
->
 
 extension System {
   /// A database with one leader and its followers.
@@ -28,6 +20,19 @@ extension System {
     judges: Guarantee.allCases.map(\.declaration) + [SignupWorkload.privateData],
     marks: ReplicaConfiguration.marks + DatabaseWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try ReplicationMachine.setup(scenario, defects: defects)
+    let name = try scenario.workload(among: [DatabaseWorkload.name, SignupWorkload.name])
+    let signups = name == SignupWorkload.name ? try SignupWorkload(scenario.clients) : nil
+    try scenario.refuse(signups?.complaint(about: scenario.cluster.shards))
+    let workload =
+      signups == nil
+      ? try DatabaseWorkload(scenario, comparesAndSets: true, writeLevels: true)
+      : DatabaseWorkload()
+    var replica = try ReplicaConfiguration(scenario, serving: workload)
+    replica.defects = ReplicationDefects(named: defects)
+    return Setup(
+      machine: .init(replica, workload: workload, signups: signups, in: scenario.cluster),
+      judges: signups == nil
+        ? workload.judges(promising: replica.promises(to: workload), in: scenario.world)
+        : [SignupWorkload.judge])
   }
 }

@@ -6,7 +6,7 @@ public import SystemKit
 import Text
 
 /// Orchestrators, then services, then customers.
-typealias SagaCluster = Roles<SagaOrchestrator, Roles<TravelService, Customer>>
+typealias SagaCluster = Roles3<SagaOrchestrator, TravelService, Customer>
 
 extension System {
   /// A travel agency that books flight, hotel and payment by sagas.
@@ -35,12 +35,11 @@ extension System {
     let customer = Customer.Configuration(
       workload: workload, orchestrators: orchestrators,
       flights: cluster.members(of: ServiceKind.flight.rawValue).nodes[0],
-      customers: cluster.members(of: ClusterShape.clientRole))
+      customers: scenario.clientMembers)
     return Setup(
       machine: SagaCluster.Configuration(
         orchestrators.nodes, play: .init(options: options, services: services),
-        others: .init(
-          services.map(\.node), play: .init(kinds: services, options: options), others: customer)),
+        and: services.map(\.node), play: .init(kinds: services, options: options), others: customer),
       judges: [
         HistoryJudge(
           TravelWorkload.noDirtyRead.name, isPromised: options.isolation == .semanticLocks

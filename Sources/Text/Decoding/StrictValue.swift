@@ -70,11 +70,16 @@ public struct StrictValue: Sendable {
   public func object<Result>(
     _ decode: (inout StrictObject) throws(ScenarioError) -> Result
   ) throws(ScenarioError) -> Result {
-    guard case .object(let members) = value.kind else { throw mismatch("an object") }
-    var object = StrictObject(members: members, span: value.span, source: source)
+    var object = try peek()
     let result = try decode(&object)
     try object.finish()
     return result
+  }
+
+  /// An object for a look at some keys; the others are left to the code that decodes it whole.
+  public func peek() throws(ScenarioError) -> StrictObject {
+    guard case .object(let members) = value.kind else { throw mismatch("an object") }
+    return StrictObject(members: members, span: value.span, source: source)
   }
 
   /// One of several names; the noun says what is named, as in `unknown fault "partion"`.

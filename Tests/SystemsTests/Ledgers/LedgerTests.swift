@@ -18,8 +18,8 @@ struct LedgerTests {
     var cluster = try ScriptedCluster<LedgerMachine>(
       LedgerMachine.Configuration(
         ledgers.bookies.nodes, play: ledgers,
-        others: .init(
-          [n5], play: ledgers, others: .init([writer, heir], play: client, others: client))),
+        and: [n5], play: ledgers,
+        and: [writer, heir], play: client, others: client),
       members: [n1, n2, n3, n4, n5, writer, heir])
     try fire(.think, at: writer, &cluster)
     try cluster.settle()

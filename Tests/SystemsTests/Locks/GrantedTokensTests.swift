@@ -11,7 +11,7 @@ import Testing
 /// The rules that span lock servers, storages and clients.
 @Suite struct GrantedTokensTests {
   private typealias Client = Worker<LockClient>
-  private typealias Machine = Roles<LockServer, Roles<Storage<LocksMessage>, Client>>
+  private typealias Machine = Roles3<LockServer, Storage<LocksMessage>, Client>
 
   private let server = NodeID(0)
   private let storage = NodeID(1)
@@ -25,7 +25,7 @@ import Testing
       clients: Membership([client]))
     return Machine.Configuration(
       [server], play: LockServer.Configuration(raft: raft),
-      others: .init([storage], play: .init(), others: worker))
+      and: [storage], play: .init(), others: worker)
   }
 
   private func machine(_ node: NodeID) throws -> Machine {

@@ -32,13 +32,14 @@ struct LockQueuesTests {
 
   @Test func `a lock that goes to whoever came later is noticed`() throws {
     var queues = LockQueues()
+    var counts = RuleCounts<LocksRule>()
     let fair = service(asked: [1, 2, 3])
     queues.look(at: fair)
-    try queues.judge(lock, grantedTo: LockSessionID(2), in: release(fair))
+    try queues.judge(lock, grantedTo: LockSessionID(2), in: release(fair), &counts)
     let unfair = release(service(asked: [1, 3, 2]))
     #expect(throws: InvariantViolation.self) {
-      try queues.judge(lock, grantedTo: LockSessionID(3), in: unfair)
+      try queues.judge(lock, grantedTo: LockSessionID(3), in: unfair, &counts)
     }
-    #expect(queues.count == 2)
+    #expect(counts[.inTurn] == 2)
   }
 }

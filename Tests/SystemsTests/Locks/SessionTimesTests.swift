@@ -16,15 +16,16 @@ struct SessionTimesTests {
   private func expire(at instant: Instant) throws {
     var service = LockService()
     var times = SessionTimes()
+    var counts = RuleCounts<LocksRule>()
     _ = service.apply(command(.open(.milliseconds(300))))
     times.look(at: service)
-    try times.settle(at: .start)
+    try times.settle(at: .start, &counts)
     _ = service.apply(command(.keepAlive(.milliseconds(300))))
     times.look(at: service)
-    try times.settle(at: .start + .milliseconds(200))
+    try times.settle(at: .start + .milliseconds(200), &counts)
     times.end(id)
-    try times.settle(at: instant)
-    #expect(times.count == 1)
+    try times.settle(at: instant, &counts)
+    #expect(counts[.fullTime] == 1)
   }
 
   @Test func `a session has its time from its last keep-alive on`() throws {

@@ -21,11 +21,7 @@ struct PercolatorScript {
       workload: DatabaseWorkload(), servers: Membership([n4, n5]),
       clients: Membership([NodeID(40)]))
     nodes = try ScriptedCluster(
-      PercolatorMachine.Configuration(
-        [n1], play: configuration,
-        others: .init(
-          [n2, n3], play: configuration,
-          others: .init([n4, n5], play: configuration, others: clients))),
+      PercolatorMachine.Configuration(configuration, clients: clients, coordinators: [n4, n5]),
       members: [n1, n2, n3, n4, n5])
     try nodes.settle()
   }

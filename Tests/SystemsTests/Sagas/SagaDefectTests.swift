@@ -17,8 +17,7 @@ extension ScriptedCluster where Machine == Ruled<SagaCluster, SagaRules> {
     return try SagaTable(
       SagaCluster.Configuration(
         [n1], play: .init(options: options, services: services),
-        others: .init(
-          [n2, n3, n4], play: .init(kinds: services, options: options), others: customer)),
+        and: [n2, n3, n4], play: .init(kinds: services, options: options), others: customer),
       members: [n1, n2, n3, n4], nodeCount: 5)
   }
 

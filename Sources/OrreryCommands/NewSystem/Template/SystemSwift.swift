@@ -7,7 +7,6 @@ extension SystemTemplate {
     text: #"""
       import ProtocolKit
       import Scenarios
-      import Simulation
       import SystemKit
       import Text
       import Workloads
@@ -31,8 +30,7 @@ extension SystemTemplate {
           judges: Guarantee.allCases.map(\.declaration), marks: DatabaseWorkload.marks
         ) { (scenario, defects) throws(ScenarioError) in
           let workload = try DatabaseWorkload(scenario, data: [.register])
-          let servers = scenario.cluster.members(of: ClusterShape.serverRole)
-          let clients = scenario.cluster.members(of: ClusterShape.clientRole)
+          let (servers, clients) = (scenario.serverMembers, scenario.clientMembers)
           return Setup(
             machine: .init(
               servers.nodes, play: .init(members: servers, defects: RegisterDefects(named: defects)),

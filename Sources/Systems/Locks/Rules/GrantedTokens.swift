@@ -31,7 +31,7 @@ enum TokenRule: Int, RuleName {
 struct GrantedTokens<Client: StateMachine>: Invariants, RuleKeeper
 where Client.Message == LocksMessage {
   /// Lock servers, storages, and clients of both.
-  typealias Machine = Roles<LockServer, Roles<Storage<LocksMessage>, Client>>
+  typealias Machine = Roles3<LockServer, Storage<LocksMessage>, Client>
 
   /// The tokens that were granted, the highest of each lock.
   private var highest = SortedMap<LockName, FencingToken>()

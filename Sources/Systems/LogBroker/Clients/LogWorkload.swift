@@ -89,4 +89,17 @@ struct LogWorkload: ValidatedConfiguration {
       "in_flight", text: "must be at most \(ProducerTable.remembered) where idempotence is on",
       hint: "partitions recognise no more batches of a producer")
   }
+
+  /// What is wrong with writing for a group of consumers and their sink.
+  func complaint(about group: [NodeID], sink: NodeID?) -> ConfigurationComplaint? {
+    guard group.isEmpty == (sink == nil) else {
+      return ConfigurationComplaint(
+        "roles", text: "must have both consumers and a sink, or neither",
+        hint: "add consumer: 2, sink: 1")
+    }
+    guard !group.isEmpty, transactions == .on else { return nil }
+    return ConfigurationComplaint(
+      "transactions", text: "cannot be read by the consumers of a group",
+      hint: "leave transactions out")
+  }
 }

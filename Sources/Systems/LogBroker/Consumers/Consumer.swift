@@ -94,7 +94,7 @@ struct Consumer: StateMachine {
       if reply.id == effect { finishRecord(&effects) }
     case .produced, .transacted:
       if let news = session?.hear(message, &effects) { hear(news, &effects) }
-    default: return  // no other node speaks to consumers
+    default: preconditionFailure("consumers get nothing but answers")
     }
     poll(&effects)
   }

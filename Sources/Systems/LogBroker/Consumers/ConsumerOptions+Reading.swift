@@ -1,7 +1,5 @@
 import Determinism
 import ProtocolKit
-import Scenarios
-import Simulation
 import SystemKit
 import Text
 
@@ -60,25 +58,5 @@ extension ConsumerOptions {
     self.defects = defects
     group.takesStaleCommits = defects.contains(.staleCommits)
     group.ignoresTransactions = defects.contains(.openTransaction)
-  }
-}
-
-extension Scenario {
-  /// Who consumes, and where records take effect: both or neither.
-  func consumers(
-    besides workload: LogWorkload
-  ) throws(ScenarioError) -> (nodes: [NodeID], sink: NodeID?) {
-    let consumers = cluster.nodes(of: ConsumerOptions.consumerRole)
-    let sink = cluster.nodes(of: ConsumerOptions.sinkRole).first
-    guard consumers.isEmpty == (sink == nil) else {
-      throw system.rolesValue.failure(
-        "consumers need a sink, and a sink needs consumers", hint: "add consumer: 2, sink: 1")
-    }
-    guard consumers.isEmpty || workload.transactions == .off else {
-      throw clients.failure(
-        "consumers of a group read what is written without transactions",
-        hint: "leave transactions out")
-    }
-    return (consumers, sink)
   }
 }

@@ -69,4 +69,17 @@ struct QueueWorkload: ValidatedConfiguration {
     return ConfigurationComplaint(
       "consumers", text: "must be fewer than count", hint: "there are \(clients) clients")
   }
+
+  /// What is wrong with using these groups of brokers, of which a second keeps dead letters.
+  func complaint(about groups: [Membership]) -> ConfigurationComplaint? {
+    if groups.count == 1, rejectionsOf1000 > 0 {
+      return ConfigurationComplaint(
+        "rejections_of_1000", text: "needs a second group of brokers for what is rejected",
+        hint: "say roles: { broker: [\(groups[0].count), 1] }, or leave it out")
+    }
+    guard groups.count > 1, consumers < 2 else { return nil }
+    return ConfigurationComplaint(
+      "consumers", text: "must be at least 2: the last one looks after dead letters",
+      hint: "say consumers: 2")
+  }
 }

@@ -16,4 +16,12 @@ struct SignupWorkload: Hashable, ValidatedConfiguration {
   var timeout = Nanoseconds.milliseconds(100)
 
   init() {}
+
+  /// What is wrong with signing up at these groups of servers.
+  func complaint(about shards: [Membership]) -> ConfigurationComplaint? {
+    guard shards.count != 2 else { return nil }
+    return ConfigurationComplaint(
+      "roles", text: "must give people who sign up a database and another store",
+      hint: "server: [3, 1]")
+  }
 }

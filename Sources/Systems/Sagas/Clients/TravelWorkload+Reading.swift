@@ -30,7 +30,7 @@ extension TravelWorkload: ReadableWorkload {
   /// Reads the section about clients, and lets trips end in the middle of the quiet phase.
   init(_ scenario: Scenario) throws(ScenarioError) {
     try self.init(scenario.clients)
-    tripsEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 2
+    tripsEnd = scenario.changesEnd
   }
 
   /// Decides whether every passenger whom somebody saw was on a trip that was not refused.

@@ -2,13 +2,18 @@ import Determinism
 import ProtocolKit
 
 /// What must hold after every event.
-struct RegisterRules: Invariants {
-  static let rules = [
-    Rule(
-      "backups-follow", "a backup's log is a part of its primary's",
-      because: "A backup that has what its primary has not would bring back what nobody promised.")
-  ]
-  private(set) var exercised = [0]
+struct RegisterRules: Invariants, RuleKeeper {
+  enum Name: Int, RuleName {
+    case backupsFollow
+
+    var rule: Rule {
+      Rule(
+        "backups-follow", "a backup's log is a part of its primary's",
+        because: "A backup with more than its primary would bring back what was never promised.")
+    }
+  }
+
+  var counts = RuleCounts<Name>()
   /// The log of the primary as it was last seen.
   private var primary: [Write] = []
 
@@ -19,11 +24,10 @@ struct RegisterRules: Invariants {
   ) throws(InvariantViolation) {
     if machine.isPrimary { primary = machine.log }
     guard !machine.isPrimary, let last = machine.log.last else { return }
-    exercised[0] += 1
     let place = machine.log.count
-    guard place > primary.count || primary[place - 1] != last else { return }
-    throw Self.rules[0].broken(
-      "a backup's log is no part of the primary's",
+    let follows = place <= primary.count && primary[place - 1] == last
+    try require(
+      .backupsFollow, that: follows, otherwise: "a backup's log is no part of the primary's",
       detail: "\(node) has a write \(place) that the primary has not")
   }
 }

@@ -52,4 +52,11 @@ struct RecipeWorkload: Hashable, ValidatedConfiguration {
     return ConfigurationComplaint(
       "publishers", text: "counts some of the clients: no watcher is left")
   }
+
+  /// What is wrong with running the recipe beside so many storages.
+  func complaint(storages given: Int) -> ConfigurationComplaint? {
+    guard given < storages else { return nil }
+    return ConfigurationComplaint(
+      "roles", text: "lack a storage on which the elected leader acts", hint: "add storage: 1")
+  }
 }

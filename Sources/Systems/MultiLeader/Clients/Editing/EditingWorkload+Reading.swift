@@ -31,7 +31,7 @@ extension EditingWorkload {
       try section.read(Self.options, into: &workload)
       return workload
     }
-    changesEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 2
+    changesEnd = scenario.changesEnd
   }
 
   /// What scenarios can set.

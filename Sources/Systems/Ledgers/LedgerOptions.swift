@@ -1,0 +1,9 @@
+import SystemKit
+
+extension LedgerConfiguration {
+  /// What scenarios can set.
+  static let options: [ConfigurationOption<LedgerConfiguration>] = [
+    .integer("write_quorum", \.writeQuorum, in: 1...7),
+    .integer("ack_quorum", \.ackQuorum, in: 1...7),
+  ]
+}
