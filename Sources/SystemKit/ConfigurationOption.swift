@@ -70,9 +70,15 @@ public struct ConfigurationOption<Configuration>: Sendable {
 
 extension Scenario.System {
   /// Reads the options of the scenario, if there are any, into a configuration.
+  ///
+  /// Without any, a complaint is thrown at the roles: the usual values do not fit every cluster.
   public func read<Configuration: ValidatedConfiguration>(
     _ known: [ConfigurationOption<Configuration>], into configuration: inout Configuration
   ) throws(ScenarioError) {
+    if options == nil, let complaint = configuration.complaint {
+      throw rolesValue.failure(
+        "the option \(complaint.option) \(complaint.text)", hint: complaint.hint)
+    }
     try options?.object { (section) throws(ScenarioError) in
       try section.read(known, into: &configuration)
     }

@@ -17,6 +17,10 @@ import Text
     ),
     ("locks", "{ server: 3 }", "nobody plays the role \"storage\"; add storage: 1"),
     ("locks", "{ server: 3, storage: 9 }", "storage must be 1 to 8, not 9"),
+    (
+      "ledgers", "{ bookie: 1, metadata: 1 }",
+      "the option write_quorum must be at most the number of bookies; there are 1"
+    ),
     ("redlock", "{ store: 5, storage: 2 }", "storage must be 1, not 2"),
     (
       "coordination", "{ server: 3 }",
@@ -28,13 +32,13 @@ import Text
   ) throws {
     let workloads = [
       "raft": "key-value", "locks": "critical-section", "redlock": "critical-section",
-      "coordination": "leader-election",
+      "coordination": "leader-election", "ledgers": "ledgers",
     ]
     let text = """
       {
         orrery: 1, name: "n", summary: "s",
         system: { protocol: "\(name)", roles: \(roles) },
-        clients: { workload: "\(workloads[name] ?? "")", count: 2 },
+        clients: { workload: "\(workloads[name] ?? "")", count: 4 },
         phases: { chaos: "10ms", quiet: "10ms" },
       }
       """
@@ -53,10 +57,10 @@ import Text
       "log-broker", "broker: 3, controller: 1, consumer: 1, sink: 1", "log", "transactions: 'on'",
       "transactions cannot"
     ),
-    ("replication", "server: 3", "signups", "", "roles must give"),
+    ("replication", "server: 3", "signups", "", "roles must have two"),
     (
       "replication", "server: [3, 3], coordinator: 3", "database", "data: 'accounts'",
-      "roles must keep"
+      "roles must have one"
     ),
     ("dynamo", "server: 3", "database", "retry: 'same-identity'", "retry cannot"),
   ])

@@ -42,7 +42,7 @@ extension ReplicaConfiguration {
   private func complaint(about workload: DatabaseWorkload, shards: Int) -> ConfigurationComplaint? {
     guard workload.data == .accounts, shards > 1 else { return nil }
     return ConfigurationComplaint(
-      "roles", text: "must keep accounts that are read together in one group",
+      "roles", text: "must have one group of servers: accounts are read together",
       hint: "server: \(members.count)")
   }
 

@@ -75,7 +75,7 @@ struct QueueWorkload: ValidatedConfiguration {
     if groups.count == 1, rejectionsOf1000 > 0 {
       return ConfigurationComplaint(
         "rejections_of_1000", text: "needs a second group of brokers for what is rejected",
-        hint: "say roles: { broker: [\(groups[0].count), 1] }, or leave it out")
+        hint: "say roles: { broker: [\(groups[0].count), 1] }, or leave rejections_of_1000 out")
     }
     guard groups.count > 1, consumers < 2 else { return nil }
     return ConfigurationComplaint(

@@ -21,7 +21,7 @@ struct SignupWorkload: Hashable, ValidatedConfiguration {
   func complaint(about shards: [Membership]) -> ConfigurationComplaint? {
     guard shards.count != 2 else { return nil }
     return ConfigurationComplaint(
-      "roles", text: "must give people who sign up a database and another store",
+      "roles", text: "must have two groups of servers: a database and another store",
       hint: "server: [3, 1]")
   }
 }
