@@ -118,6 +118,7 @@ extension Simulator {
     for mark in places {
       let name = "\(mark)"
       marks[name, default: 0] += 1
+      markedNodes[name, default: []].moveToEnd(node)
       trail.note(name, at: node)
       recorder.add(.mark(name))
       if !aims.isEmpty { hit(node, reaching: name) }
@@ -134,5 +135,13 @@ extension Simulator {
     ).bits
     let slot = pending.insert(PendingEvent(cause: current, node: node, incarnation: 0, kind: kind))
     queue.push(at: instant, tie: tie, slot: slot)
+  }
+}
+
+extension [NodeID] {
+  fileprivate mutating func moveToEnd(_ node: NodeID) {
+    guard last != node else { return }
+    removeAll { $0 == node }
+    append(node)
   }
 }

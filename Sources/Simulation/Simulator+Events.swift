@@ -65,7 +65,7 @@ extension Simulator {
 
   mutating func beginFault(_ number: Int, cause: EventID) throws(InvariantViolation) {
     let entry = plan.entries[number]
-    let fault = entry.fault.aimed { leader(among: $0) }
+    let fault = entry.fault.aimed { leader(among: $0, marked: $1) }
     if fault != entry.fault { aimedFaults[number] = fault }
     activeFaults.append(number)
     beginEvent(.faultBegins, node: NodeID(0), cause: cause, payload: UInt64(number) + 1)

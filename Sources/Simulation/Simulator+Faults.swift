@@ -21,9 +21,10 @@ extension Simulator: FaultTarget {
     network.unclog(from: from, to: to)
   }
 
-  /// The last of some nodes that claim to lead.
-  func leader(among candidates: [NodeID]) -> NodeID? {
-    candidates.last { isLeading($0) }
+  /// The last of some nodes that claim to lead, or the one that reached a mark last.
+  func leader(among candidates: [NodeID], marked mark: String? = nil) -> NodeID? {
+    guard let mark else { return candidates.last { isLeading($0) } }
+    return markedNodes[mark]?.last(where: candidates.contains)
   }
 
   mutating func crash(_ node: NodeID, losingPower: Bool) {

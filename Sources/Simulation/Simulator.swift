@@ -30,6 +30,8 @@ public struct Simulator: Sendable {
   public internal(set) var evidence = FaultEvidence()
   /// How often each place in the protocol was reached.
   public internal(set) var marks = SortedMap<String, Int>()
+  /// The nodes that have reached each of these places, the latest last.
+  var markedNodes = SortedMap<String, [NodeID]>()
   /// What happened in which order, in outline.
   public internal(set) var trail = BehaviourTrail()
   /// The record of the run.

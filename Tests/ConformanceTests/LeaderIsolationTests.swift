@@ -7,7 +7,7 @@ import Simulation
 import TestKit
 import Testing
 
-/// A fault that looks for the leader finds Raft's.
+/// A fault that looks for the leader finds Raft's, or the node that a mark names.
 struct LeaderIsolationTests {
   private func events(seed: UInt64) throws -> [TraceEvent] {
     let text = """
@@ -22,6 +22,21 @@ struct LeaderIsolationTests {
         phases: { chaos: "3s", quiet: "1s" },
       }
       """
+    return try events(of: text, seed: seed)
+  }
+
+  private func locks(faults: String) -> String {
+    """
+    {
+      orrery: 1, name: "fencing/isolate-holder", summary: "The holder of a lock is isolated.",
+      system: { protocol: "locks", roles: { server: 3, storage: 1 } },
+      clients: { workload: "critical-section", count: 4 },
+      faults: { \(faults) }, phases: { chaos: "1s", quiet: "2s" },
+    }
+    """
+  }
+
+  private func events(of text: String, seed: UInt64) throws -> [TraceEvent] {
     let scenario = try Scenario(SourceText(text, file: "a.json5"))
     let record = try OrreryCatalog.systems.experiment(for: scenario).run(
       seed: seed, recording: .events)
@@ -46,5 +61,30 @@ struct LeaderIsolationTests {
         && !event.notes.contains("lost: the link is cut")
     }
     #expect(!isHeard, "seed \(seed)")
+  }
+
+  @Test(arguments: seeds(1..<11))
+  func `the client that got a lock last is isolated`(seed: UInt64) throws {
+    let script = """
+      script: [{ at: "800ms", for: "100ms", do: "partition", shape: "isolate-leader",
+                 among: "client", marked: "lock-granted" }]
+      """
+    let events = try events(of: locks(faults: script), seed: seed)
+    let begins = try #require(events.firstIndex { $0.kind == .faultBegins })
+    let grant = try #require(events[..<begins].last { $0.notes.contains("mark: lock-granted") })
+    #expect(events[begins].text.contains("{\(grant.node)} |"), "seed \(seed)")
+  }
+
+  @Test(arguments: [
+    ("isolate-leader", "lock-grnted", "unknown mark \"lock-grnted\""),
+    ("split", "lock-granted", "only isolate-leader looks for a marked node"),
+  ])
+  func `a mark that could have no effect is refused`(shape: String, mark: String, refusal: String) {
+    let profile =
+      "partition: { every: '1s', lasts: ['1ms', '2ms'], shapes: ['\(shape)'], marked: '\(mark)' }"
+    let error = #expect(throws: ScenarioError.self) {
+      try events(of: locks(faults: profile), seed: 1)
+    }
+    #expect(error?.message == refusal)
   }
 }

@@ -7,7 +7,7 @@ extension CutFault {
     FaultParameter(
       "shapes", as: .names(noun: "shape", among: Shape.allCases.map(\.rawValue)),
       absence: .standard(.names(Shape.basic.map(\.rawValue)), list(Shape.basic)),
-      meaning: "which of \(list(Shape.allCases)) are drawn"), CutSampler.among,
+      meaning: "which of \(list(Shape.allCases)) are drawn"), CutSampler.among, CutSampler.marked,
   ]
   static let scripted = [
     FaultParameter(
@@ -27,10 +27,13 @@ extension CutFault {
     FaultParameter(
       "among", as: .nodes, absence: .none("everywhere"),
       meaning: "where isolate-leader looks for the leader"),
+    CutSampler.marked,
   ]
 
   static func validate(_ draft: FaultDraft) throws(FaultComplaint) {
-    for (place, shape) in draft.values.cases("shapes", of: Shape.self).enumerated() {
+    let shapes = draft.values.cases("shapes", of: Shape.self)
+    try validateMark(in: draft.values, for: shapes)
+    for (place, shape) in shapes.enumerated() {
       let servers: [NodeID]? = draft.values[optional: CutSampler.among.name]
       try shape.require(
         (servers ?? draft.cluster.servers).count, parameter: "shapes", element: place)
@@ -49,6 +52,7 @@ extension CutFault {
   static func script(_ script: FaultScript) throws(FaultComplaint) -> [FaultPlan.Entry] {
     let shape = Shape(rawValue: script.values["shape"]) ?? .split
     try shape.require(script.cluster.serverCount, parameter: "shape")
+    try validateMark(in: script.values, for: [shape])
     guard shape != .swizzle else {
       throw FaultComplaint(
         message: "swizzle can only be drawn",
@@ -80,6 +84,7 @@ extension CutFault {
     // One cut of the row: the next would begin only after its end.
     if shape == .flapping { values.append(("period", .duration(span * 2))) }
     if !leaderAmong.isEmpty { values.append(("among", .nodes(leaderAmong))) }
+    if let mark { values.append(("marked", .text(mark))) }
     return values
   }
 
@@ -105,8 +110,18 @@ extension CutFault {
     case .split, .isolate, .oneWay, .isolateLeader, .flapping, .swizzle, .zone:
       self.init(
         shape: shape, group: group, others: others ?? script.cluster.nodes(apartFrom: group),
-        leaderAmong: among)
+        leaderAmong: among, marked: script.values[optional: "marked"])
     }
+  }
+
+  private static func validateMark(in values: ParameterValues, for shapes: [Shape])
+    throws(FaultComplaint)
+  {
+    let mark: String? = values[optional: "marked"]
+    guard mark != nil, !shapes.contains(.isolateLeader) else { return }
+    throw FaultComplaint(
+      message: "only isolate-leader looks for a marked node", hint: "ask for that shape",
+      parameter: "marked")
   }
 
   private static func missing(_ key: String) -> FaultComplaint {

@@ -63,15 +63,19 @@ public struct CutFault: FaultType {
   public let others: [NodeID]
   /// Where the shape that isolates a leader looks for it; among all nodes if this is empty.
   let leaderAmong: [NodeID]
+  /// The mark by which that shape knows the leader; nil if by its own claim.
+  let mark: String?
 
   /// Creates a cut between two groups.
   public init(
-    shape: Shape, group: [NodeID], others: [NodeID], leaderAmong: [NodeID] = []
+    shape: Shape, group: [NodeID], others: [NodeID], leaderAmong: [NodeID] = [],
+    marked mark: String? = nil
   ) {
     self.shape = shape
     self.group = group
     self.others = others
     self.leaderAmong = shape == .isolateLeader ? leaderAmong : []
+    self.mark = shape == .isolateLeader ? mark : nil
   }
 
   func begin(in world: inout some FaultTarget) {
@@ -83,14 +87,15 @@ public struct CutFault: FaultType {
   }
 
   /// With its shape, the leader takes the place of the node that was drawn.
-  func aimed(at leader: ([NodeID]) -> NodeID?) -> CutFault {
+  func aimed(at leader: LeaderSearch) -> CutFault {
     let candidates = leaderAmong.isEmpty ? group + others : leaderAmong
-    guard shape == .isolateLeader, let leader = leader(candidates.sorted()),
+    guard shape == .isolateLeader, let leader = leader(candidates.sorted(), mark),
       others.contains(leader), let drawn = group.first(where: candidates.contains)
     else { return self }
     return CutFault(
       shape: shape, group: [leader] + group.filter { $0 != drawn },
-      others: others.map { $0 == leader ? drawn : $0 }.sorted(), leaderAmong: leaderAmong)
+      others: others.map { $0 == leader ? drawn : $0 }.sorted(), leaderAmong: leaderAmong,
+      marked: mark)
   }
 
   var predicate: String? {

@@ -7,6 +7,7 @@ struct CutSampler {
   let domains: [[NodeID]]
   /// The servers that are separated from each other.
   let servers: [NodeID]
+  let mark: String?
   let begins: Instant
   let lasts: Nanoseconds
 
@@ -14,6 +15,7 @@ struct CutSampler {
     cluster = occasion.cluster
     domains = occasion.domains
     servers = occasion.values[optional: Self.among.name] ?? cluster.servers
+    mark = occasion.values[optional: Self.marked.name]
     begins = occasion.time.begins
     lasts = occasion.time.lasts
   }
@@ -22,6 +24,11 @@ struct CutSampler {
   static let among = FaultParameter(
     "among", as: .nodes, absence: .none("all servers"),
     meaning: "the servers that are separated; everyone else stands on either side by chance")
+
+  /// The parameter that lets a mark say which node leads, such as the holder of a lock.
+  static let marked = FaultParameter(
+    "marked", as: .mark, absence: .none("the one that claims to lead"),
+    meaning: "isolate-leader takes the node of among that reached this mark last")
 
   /// Draws one partition; nothing if the cluster is too small for every shape.
   func sample(_ shapes: [CutFault.Shape], by draw: Draw) -> [FaultPlan.Entry] {
@@ -70,7 +77,7 @@ struct CutSampler {
     _ shape: CutFault.Shape, sides: (group: [NodeID], others: [NodeID])
   ) -> FaultPlan.Entry {
     let cut = CutFault(
-      shape: shape, group: sides.group, others: sides.others, leaderAmong: servers)
+      shape: shape, group: sides.group, others: sides.others, leaderAmong: servers, marked: mark)
     return FaultPlan.Entry(begins: begins, lasts: lasts, fault: .cut(cut))
   }
 

@@ -41,7 +41,7 @@ public struct Fault: Sendable {
   }
 
   /// The fault as it hits a world in which this leads some nodes: the same unless it looks for it.
-  func aimed(at leader: ([NodeID]) -> NodeID?) -> Fault {
+  func aimed(at leader: LeaderSearch) -> Fault {
     func aimed(_ behaviour: some FaultType) -> Fault { Fault(behaviour.aimed(at: leader)) }
     return aimed(behaviour)
   }

@@ -38,7 +38,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
   public var scripted: [FaultParameter] { type.scripted }
 
   /// Whether faults of this kind wait for a mark before they strike.
-  public var isAimed: Bool { scripted.contains { $0.form == .mark } }
+  public var isAimed: Bool { type is any AimedFaultType.Type }
 
   /// The keys of faults under which the name of a mark stands.
   public static let markKeys: [String] = {

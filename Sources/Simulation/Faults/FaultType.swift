@@ -49,13 +49,16 @@ protocol FaultType: Hashable, Sendable, CustomStringConvertible {
   /// Whether it keeps messages of a link from arriving in time.
   func obstructs(from sender: NodeID, to recipient: NodeID) -> Bool
   /// The fault as it hits a world in which this leads some nodes: the same unless it looks for it.
-  func aimed(at leader: ([NodeID]) -> NodeID?) -> Self
+  func aimed(at leader: LeaderSearch) -> Self
 
   /// Lets the fault happen.
   func begin(in world: inout some FaultTarget) throws(InvariantViolation)
   /// Takes it back.
   func end(in world: inout some FaultTarget) throws(InvariantViolation)
 }
+
+/// Which of some nodes leads: by its own claim, or as the last to have reached a mark.
+typealias LeaderSearch = ([NodeID], _ mark: String?) -> NodeID?
 
 /// Some parameters of a script by name.
 typealias ScriptedValues = [(name: String, value: ParameterValue)]
@@ -75,7 +78,7 @@ extension FaultType {
   var drift: Int64 { 0 }
   var predicate: String? { nil }
   func obstructs(from sender: NodeID, to recipient: NodeID) -> Bool { false }
-  func aimed(at leader: ([NodeID]) -> NodeID?) -> Self { self }
+  func aimed(at leader: LeaderSearch) -> Self { self }
 }
 
 /// A kind of fault that hits one node, or every possible victim in a domain, one occurrence each.
