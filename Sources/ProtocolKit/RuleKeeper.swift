@@ -22,6 +22,9 @@ public struct RuleCounts<Name: RuleName>: Sendable {
 
   /// Creates the counts of rules that have decided nothing yet.
   public init() {
+    precondition(
+      Name.allCases.enumerated().allSatisfy { $0 == $1.rawValue },
+      "the cases of a RuleName take no numbers of their own")
     values = Array(repeating: 0, count: Name.allCases.count)
   }
 

@@ -30,9 +30,10 @@ extension DatabaseClient {
     let device = Int(effects.choose().below(UInt64(workload.devices)))
     users[user].client.invoke(
       action.function, key: action.historyKey, input: action.historyInput, &effects)
+    let server = server(for: action, of: user, on: device, &effects)
     users[user].task = DatabaseUser.Task(
       action: action, level: level, device: device,
-      server: server(for: action, of: user, on: device, &effects), timeouts: timeouts)
+      request: OpenRequest(to: server, timeouts: timeouts))
     ask(user, &effects)
   }
 
@@ -62,16 +63,15 @@ extension DatabaseClient {
 
   /// Sends the question under the name of a new attempt.
   mutating func ask(_ user: Int, _ effects: inout Effects<Message>) {
-    guard let task = users[user].task else { return }
-    let request = requests.next()
-    users[user].task?.request = request
+    guard let task = users[user].task, let request = users[user].task?.request.attempt(&requests)
+    else { return }
     effects.setTimer(Timer(.timeout, lane: user), after: workload.timeout)
     effects.send(
       .request(
         DatabaseRequest(
           id: request, user: users[user].id, sequence: users[user].sequence, action: task.action,
           token: users[user].tokens[place(of: task.device)], level: task.level)),
-      to: task.server)
+      to: task.request.server)
   }
 
   /// Understands an answer.
@@ -99,35 +99,33 @@ extension DatabaseClient {
     guard let task = users[user].task else { return }
     guard route(of: task.action) == .leader else {
       // An earlier attempt, of which nothing was heard, may have had its effect.
-      let isOver = task.timeouts == 0 || task.action.isRead
+      let isOver = task.request.timeouts == 0 || task.action.isRead
       return finish(user, as: isOver ? .fail : .info, &effects)
     }
     let shard = shard(of: task.action)
     users[user].favourites[shard] = hint
-    users[user].task?.server = hint ?? shards[shard].choose(effects.choose())
-    users[user].task?.request = nil
-    if let hint, hint != task.server { return ask(user, &effects) }
+    let pause = users[user].task?.request.redirect(to: hint, among: shards[shard], &effects)
+    guard let pause else { return ask(user, &effects) }
     effects.cancelTimer(Timer(.timeout, lane: user))
-    let pause = effects.choose().between(.milliseconds(1), .milliseconds(20))
     effects.setTimer(Timer(.retry, lane: user), after: pause)
   }
 
   /// Asks again or gives up, as the workload says.
   mutating func timeOut(_ user: Int, _ effects: inout Effects<Message>) {
     guard var task = users[user].task else { return }
-    task.timeouts += 1
+    let retry = task.request.timeOut(retry: workload.retry, attempts: workload.attempts)
     users[user].favourites[shard(of: task.action)] = nil
-    task.server = server(for: task.action, of: user, on: task.device, &effects)
+    task.request.server = server(for: task.action, of: user, on: task.device, &effects)
     users[user].task = task
-    let mayAskAgain = task.timeouts < workload.attempts && workload.retry != .never
+    let mayAskAgain = retry != .never
     if mayAskAgain { effects.mark("client-retried") }
-    if mayAskAgain, workload.retry == .sameIdentity || task.action.isRead {
+    if mayAskAgain, retry == .sameIdentity || task.action.isRead {
       return ask(user, &effects)
     }
     // A read has no effect, so one without an answer might as well not have happened.
     finish(user, as: task.action.isRead ? .fail : .info, thinks: !mayAskAgain, &effects)
     if mayAskAgain {
-      pursue(task.action, level: task.level, user: user, timeouts: task.timeouts, &effects)
+      pursue(task.action, level: task.level, user: user, timeouts: task.request.timeouts, &effects)
     }
   }
 
@@ -135,7 +133,7 @@ extension DatabaseClient {
     _ user: Int, as completion: Completion, thinks: Bool = true, _ effects: inout Effects<Message>
   ) {
     if let task = users[user].task, completion != .info, route(of: task.action) == .leader {
-      users[user].favourites[shard(of: task.action)] = task.server
+      users[user].favourites[shard(of: task.action)] = task.request.server
     }
     users[user].client.complete(completion, &effects)
     users[user].task = nil

@@ -65,7 +65,7 @@ public struct DatabaseClient<Message: DatabaseMessage>: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard let reply = message.asReply,
-      let user = users.firstIndex(where: { $0.task?.request == reply.id })
+      let user = users.firstIndex(where: { $0.task?.request.id == reply.id })
     else { return }  // an answer to a question that was given up
     hear(reply, for: user, &effects)
   }

@@ -9,12 +9,7 @@ struct DatabaseUser<Token: SessionToken>: Sendable {
     let action: DatabaseAction
     let level: ConsistencyLevel?
     let device: Int
-    /// The attempt whose answer is awaited.
-    var request: RequestID?
-    /// Whom to ask.
-    var server: NodeID
-    /// How often an answer failed to come.
-    var timeouts = 0
+    var request: OpenRequest
   }
 
   let id: UserID

@@ -2,7 +2,7 @@ import Determinism
 import Histories
 import ProtocolKit
 
-/// How a lane gets from a intent to an answer.
+/// How a lane gets from an intent to an answer.
 extension KeyValueClient {
   /// Waits a random time before the next question.
   func think(_ lane: Int, _ effects: inout Effects<Message>) {
@@ -11,7 +11,7 @@ extension KeyValueClient {
     effects.setTimer(Timer(.think, lane: lane), after: pause)
   }
 
-  /// Draws a intent and begins to pursue it.
+  /// Draws an intent and begins to pursue it.
   mutating func begin(_ lane: Int, _ effects: inout Effects<Message>) {
     guard lanes[lane].task == nil else { return }
     lanes[lane].begun += 1
@@ -25,15 +25,14 @@ extension KeyValueClient {
     var server = lanes[lane].favourite ?? randomServer(&effects)
     if isPinned(intent) { server = servers.wrapping(lanes[lane].client.place) }
     lanes[lane].task = KeyValueLane.Task(
-      intent: intent, sequence: 0, server: server, timeouts: timeouts)
+      intent: intent, sequence: 0, request: OpenRequest(to: server, timeouts: timeouts))
     ask(lane, &effects)
   }
 
   /// Sends the intent, or a request for the session that it needs first.
   mutating func ask(_ lane: Int, _ effects: inout Effects<Message>) {
     guard var task = lanes[lane].task else { return }
-    let request = requests.next()
-    task.request = request
+    let request = task.request.attempt(&requests)
     effects.setTimer(Timer(.timeout, lane: lane), after: workload.timeout)
     let body: ServiceRequest<KeyValueStore>.Body
     switch (task.intent, lanes[lane].session) {
@@ -50,7 +49,7 @@ extension KeyValueClient {
       body = .command(session, sequence: task.sequence, command)
     }
     lanes[lane].task = task
-    effects.send(.request(ServiceRequest(id: request, body: body)), to: task.server)
+    effects.send(.request(ServiceRequest(id: request, body: body)), to: task.request.server)
   }
 
   private mutating func invoke(
@@ -68,11 +67,11 @@ extension KeyValueClient {
     case .sessionOpened(let session):
       lanes[lane].session = session
       lanes[lane].sequence = 0
-      lanes[lane].favourite = task.server
-      lanes[lane].task?.timeouts = 0
+      lanes[lane].favourite = task.request.server
+      lanes[lane].task?.request.timeouts = 0
       ask(lane, &effects)
     case .response(let response):
-      lanes[lane].favourite = task.server
+      lanes[lane].favourite = task.request.server
       learn(response, from: task.intent, lane: lane)
       finish(lane, completion: completion(of: response), &effects)
     case .notLeader(let hint): redirect(lane, to: hint, &effects)
@@ -111,35 +110,30 @@ extension KeyValueClient {
     guard let task = lanes[lane].task else { return }
     if isPinned(task.intent) { return finish(lane, completion: .fail, &effects) }
     lanes[lane].favourite = hint
-    let server = hint ?? randomServer(&effects)
-    lanes[lane].task?.server = server
-    lanes[lane].task?.request = nil
-    if hint != nil, hint != task.server { return ask(lane, &effects) }
+    let pause = lanes[lane].task?.request.redirect(to: hint, among: servers, &effects)
+    guard let pause else { return ask(lane, &effects) }
     effects.cancelTimer(Timer(.timeout, lane: lane))
-    let pause = effects.choose().between(.milliseconds(1), .milliseconds(20))
     effects.setTimer(Timer(.retry, lane: lane), after: pause)
   }
 
   /// Asks again or gives up, as the workload says.
   mutating func timeOut(_ lane: Int, _ effects: inout Effects<Message>) {
     guard var task = lanes[lane].task else { return }
-    task.timeouts += 1
+    let retry = task.request.timeOut(retry: workload.retry, attempts: workload.attempts)
     lanes[lane].favourite = nil
-    if !isPinned(task.intent) { task.server = randomServer(&effects) }
+    if !isPinned(task.intent) { task.request.server = randomServer(&effects) }
     lanes[lane].task = task
-    let isOver = workload.retry != .sameIdentity || task.timeouts >= workload.attempts
-    guard lanes[lane].client.isBusy, isOver else {
+    guard lanes[lane].client.isBusy, retry != .sameIdentity else {
       effects.mark("client-retried")
       return ask(lane, &effects)
     }
     // A read has no effect, so one without an answer might as well not have happened.
     let isRead = if case .read = task.intent { true } else { false }
-    let asksAnew =
-      workload.retry == .newIdentity && !isRead && task.timeouts < workload.attempts
+    let asksAnew = retry == .newIdentity && !isRead
     finish(lane, completion: isRead ? .fail : .info, thinks: !asksAnew, &effects)
     if asksAnew {
       effects.mark("client-retried")
-      pursue(task.intent, lane: lane, timeouts: task.timeouts, &effects)
+      pursue(task.intent, lane: lane, timeouts: task.request.timeouts, &effects)
     }
   }
 

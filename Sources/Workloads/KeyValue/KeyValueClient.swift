@@ -60,7 +60,7 @@ where Message.Application == KeyValueStore {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard let reply = message.asReply,
-      let lane = lanes.firstIndex(where: { $0.task?.request == reply.id })
+      let lane = lanes.firstIndex(where: { $0.task?.request.id == reply.id })
     else { return }  // an answer to a question that was given up
     hear(reply.body, on: lane, &effects)
   }

@@ -15,12 +15,7 @@ struct KeyValueLane: Sendable {
     let intent: Intent
     /// The number of the command in its session.
     var sequence: UInt64
-    /// The attempt whose answer is awaited.
-    var request: RequestID?
-    /// Whom to ask.
-    var server: NodeID
-    /// How often an answer failed to come.
-    var timeouts = 0
+    var request: OpenRequest
   }
 
   private let laneTotal: Int

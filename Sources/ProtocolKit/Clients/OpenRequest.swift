@@ -1,0 +1,44 @@
+public import Determinism
+
+/// A request of a client until it is answered: where it goes next, after redirects and timeouts.
+///
+/// The client keeps the timers and makes the messages (Ongaro's dissertation, sections 6.2 and 6.3).
+public struct OpenRequest: Sendable {
+  /// The server to ask.
+  public var server: NodeID
+  /// How often an answer failed to come.
+  public var timeouts: Int
+  /// The attempt whose answer is awaited; nil before the first one and after a redirect.
+  public private(set) var id: RequestID?
+
+  /// Creates a request; one that is asked anew takes over the timeouts of the one before.
+  public init(to server: NodeID, timeouts: Int = 0) {
+    self.server = server
+    self.timeouts = timeouts
+  }
+
+  /// Begins an attempt and returns its name; answers to earlier ones no longer count.
+  public mutating func attempt(_ requests: inout RequestCounter) -> RequestID {
+    let next = requests.next()
+    id = next
+    return next
+  }
+
+  /// Turns to the server that a refusal names, or to any, and returns how long to wait before asking.
+  ///
+  /// Nil means at once: another server is said to lead. Otherwise 1 to 20 ms let an election end.
+  public mutating func redirect(
+    to hint: NodeID?, among servers: Membership, _ effects: inout Effects<some WireMessage>
+  ) -> Nanoseconds? {
+    let isNews = hint != nil && hint != server
+    server = hint ?? servers.choose(effects.choose())
+    id = nil
+    return isNews ? nil : effects.choose().between(.milliseconds(1), .milliseconds(20))
+  }
+
+  /// Counts a timeout, and returns how to go on: by the policy, or `never` after the last attempt.
+  public mutating func timeOut(retry policy: RetryPolicy, attempts: Int) -> RetryPolicy {
+    timeouts += 1
+    return timeouts < attempts ? policy : .never
+  }
+}
