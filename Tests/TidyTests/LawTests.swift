@@ -101,6 +101,7 @@ struct LawTests {
   @Test func `ignored cases, private words and places are found`() {
     #expect(Laws.ignoredCases(in: "switch a {\ncase 1: f()\ndefault: break\n}").count == 1)
     #expect(Laws.ignoredCases(in: "switch a { default: breakfast() }").isEmpty)
+    #expect(Laws.ignoredCases(in: "default: return  // late\ndefault: return nil").count == 1)
     #expect(Laws.privateWords(in: "struct Companion { }") == ["says Companion"])
     let text = "`docs/a.md`, `Sources/<Name>/x`, `Tests/B/<Name>Test.swift`, `raft/a`, `docs/`"
     #expect(Laws.paths(in: text) == ["docs/a.md", "Sources", "Tests/B", "docs/"])

@@ -56,9 +56,9 @@ enum Laws {
 
   /// The cases that let a value pass which the code did not think of.
   static func ignoredCases(in code: SwiftCode) -> [String] {
-    guard code.contains("default: break") || code.contains("default: ()") else { return [] }
+    guard code.contains("default:") else { return [] }
     return code.lines.enumerated()
-      .filter { $1.contains(/default:\s*(break\b|\(\))/) }
+      .filter { $1.contains("default:") && $1.contains(/default:\s*(break\b|\(\)|return\s*$)/) }
       .map { index, _ in "line \(index + 1): ignores all other cases" }
   }
 

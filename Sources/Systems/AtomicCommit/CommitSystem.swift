@@ -28,8 +28,7 @@ extension System {
     var configuration = try CommitConfiguration(scenario, serving: workload)
     configuration.defects = CommitDefects(named: defects)
     return Setup(
-      machine: .init(
-        configuration, workload: workload, clients: scenario.clientMembers),
+      machine: .init(configuration, workload: workload, clients: scenario.clientMembers),
       judges: workload.judges(promising: Guarantee.allCases, in: scenario.world))
   }
 }

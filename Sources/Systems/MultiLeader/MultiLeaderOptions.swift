@@ -54,20 +54,18 @@ struct MultiLeaderOptions: ValidatedConfiguration {
   }
 
   /// What is asked about what clients saw.
-  private var judges: [HistoryJudge] = []
+  private(set) var judges: [HistoryJudge] = []
 
   /// What every node is told.
-  var setup: Setup<MultiLeaderMachine> {
+  var machine: MultiLeaderMachine.Configuration {
     let servers = front == .leader ? replicas.leaders : Membership(replicas.followers)
     let editor = Editor.Configuration(
       workload: editing ?? EditingWorkload(.text), leaders: replicas.leaders, editors: clients)
     let users = DatabaseClient<MultiLeaderMessage>.Configuration(
       workload: database, servers: servers, clients: clients)
-    return Setup(
-      machine: MultiLeaderMachine.Configuration(
-        replicas.leaders.nodes + replicas.followers, play: replicas,
-        and: editing == nil ? [] : clients.nodes, play: editor, others: users),
-      judges: judges)
+    return MultiLeaderMachine.Configuration(
+      replicas.leaders.nodes + replicas.followers, play: replicas,
+      and: editing == nil ? [] : clients.nodes, play: editor, others: users)
   }
 
   /// What is wrong with what replicas are told, or with whom clients ask.

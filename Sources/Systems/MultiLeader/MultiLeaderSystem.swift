@@ -21,6 +21,7 @@ extension System {
       + EditingWorkload.judges,
     marks: MultiLeaderConfiguration.marks + DatabaseWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    try MultiLeaderOptions(scenario, defects: defects).setup
+    let options = try MultiLeaderOptions(scenario, defects: defects)
+    return Setup(machine: options.machine, judges: options.judges)
   }
 }

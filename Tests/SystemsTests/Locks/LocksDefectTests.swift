@@ -149,7 +149,8 @@ struct ClientDefectTests {
     let events = [.released(lock), grant, .expired(LockSessionID(9))]
     holder.tell(after == nil ? [events[2]] : events, upTo: Revision(7))
     #expect((holder.client.grant == nil) == isPlanted)
-    #expect((holder.client.missed != nil) == isPlanted)
+    let steps = holder.node.effects.observations.compactMap(\.asWatched)
+    #expect(steps.contains { $0.behind > $0.seen } == isPlanted)
   }
 
   @Test func `a lease counted from asking is over before the servers' one`() {

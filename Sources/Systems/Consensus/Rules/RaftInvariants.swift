@@ -108,7 +108,8 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   ) throws(InvariantViolation) {
     ghosts[node].synced = synced
     // Servers may tell the application what is not in the log before they begin.
-    if counts[.monotoneTerm] == 0 { reference.begin(with: server.application) }
+    let isFirstEvent = counts[.monotoneTerm] == 0
+    if isFirstEvent { reference.begin(with: server.application) }
     counts[.monotoneTerm] += 1
     counts[.monotoneCommit] += 1
     counts[.monotoneApplied] += 1

@@ -1,6 +1,8 @@
 public import ProtocolKit
 
 /// The rules of a Raft cluster.
+///
+/// Public, so that the code that counts them is specialised in other families too (decision 0006).
 public enum RaftRule: Int, RuleName {
   case electionSafety, leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety
   case monotoneTerm, monotoneCommit, monotoneApplied, oneVotePerTerm, durability, finalCommit

@@ -40,13 +40,18 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
   /// Notes what a worker believes; one that gives its lock back believes nothing any more.
   mutating func observe(
     _ worker: Worker<Holder>, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
+  ) {
     beliefs[node] = worker.stage == .releasing ? nil : worker.holder.grant
-    counts[.gapless] += 1
-    guard let missed = worker.holder.missed else { return }
-    let (first, last) = (missed.lowerBound, missed.upperBound)
-    throw WorkerRule.gapless.broken(
-      "a watcher missed an event",
+  }
+
+  /// Judges whether a watcher went on where it had stopped.
+  mutating func observe(
+    _ deed: Holder.Message.Observation, by node: NodeID
+  ) throws(InvariantViolation) {
+    guard let step = deed.asWatched else { return }
+    let (first, last) = (step.seen.next, step.behind)
+    try require(
+      .gapless, that: first > last, otherwise: "a watcher missed an event",
       detail: first == last
         ? "\(node) never saw the event of revision \(first), for which it watched"
         : "\(node) never saw the events of revisions \(first) to \(last), for which it watched")

@@ -175,7 +175,8 @@ extension Coordinator {
     case (.ended(.rolledBack), .locking), (.ended(.rolledBack), .deciding), (.tooOld, .reading),
       (.tooOld, .locking), (.tooOld, .deciding):
       return tryAgain(operation, &effects)
-    default: return  // It comes late, or twice.
+    case (.found, _), (.locked, _), (.ended, _), (.tooOld, _): return  // It comes late, or twice.
+    default: preconditionFailure("coordinators get nothing but answers from shards")
     }
     if open[operation]?.strike(key) ?? false { goOn(with: operation, &effects) }
   }

@@ -62,7 +62,9 @@ struct TimestampOracle: StateMachine {
       guard unsettled.isEmpty else { return }
       effects.mark("collected")
       for shard in configuration.shards.nodes { effects.send(.collect(horizon), to: shard) }
-    default: return  // It comes late, or twice.
+    case .closed: return  // It comes late, or twice.
+    case .request, .reply, .time, .close, .collect, .transaction:
+      preconditionFailure("the oracle is asked for times and told of horizons")
     }
   }
 

@@ -60,7 +60,8 @@ struct Customer: StateMachine {
       client.complete(answer == .booked ? .ok(.text("\(answer)")) : .fail, &effects)
     case (.passengers(let request, let sagas), .looking(let own, _)) where request == own:
       client.complete(.ok(.list(sagas.map { .text("\($0)") })), &effects)
-    default: return  // An answer that comes late, or twice.
+    case (.answer, _), (.passengers, _): return  // It comes late, or twice.
+    default: preconditionFailure("customers get nothing but answers")
     }
     think(&effects)
   }

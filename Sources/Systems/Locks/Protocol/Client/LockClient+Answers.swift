@@ -95,7 +95,7 @@ extension LockClient {
     _ events: [LockService.Event], upTo revision: Revision, _ effects: inout Effects<Message>
   ) -> LockNews? {
     let first = Revision(revision.number - UInt64(events.count))
-    if let seen, first > seen { missed = seen.next...first }
+    if let seen { effects.observe(.watched(WatchStep(seen: seen, behind: first))) }
     seen = max(seen ?? revision, revision)
     for event in events {
       if case .granted(let lock, let owner, let token) = event, owner == session?.id,

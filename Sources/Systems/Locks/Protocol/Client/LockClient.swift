@@ -84,8 +84,6 @@ struct LockClient: Coordinator {
   var seen: Revision?
   /// Whether the watch is one of entries, which goes on for good.
   var watchesEntries = false
-  /// The latest events that it never saw while it watched for them.
-  var missed: ClosedRange<Revision>?
   /// Whom commands go to, and who tells events: any server can.
   private var server: NodeID
   private var watched: NodeID

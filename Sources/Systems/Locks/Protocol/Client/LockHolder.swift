@@ -140,9 +140,6 @@ protocol LockHolder: Sendable {
   /// The lock in its hands; an expired lease is still named here.
   var grant: LockGrant? { get }
 
-  /// The latest events that it never saw while it watched for them.
-  var missed: ClosedRange<Revision>? { get }
-
   /// Begins to ask for a lock; `granted` or `lost` answers.
   mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>)
 
@@ -159,11 +156,6 @@ protocol LockHolder: Sendable {
 
   /// Handles one of its timers; nil if it brings no news.
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) -> LockNews?
-}
-
-extension LockHolder {
-  /// None: for holders that watch nothing.
-  var missed: ClosedRange<Revision>? { nil }
 }
 
 extension Nanoseconds {

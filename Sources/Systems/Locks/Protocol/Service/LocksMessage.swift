@@ -16,12 +16,27 @@ enum LocksMessage: Sendable {
   case storageReply(StorageReply)
 }
 
+/// How a watcher went on with the events of the service.
+struct WatchStep: Sendable {
+  /// The last revision that it had seen.
+  let seen: Revision
+  /// The revision behind which the new events begin.
+  let behind: Revision
+}
+
 /// What the machines of such a cluster tell rules.
 enum LocksObservation: CoordinationObservation {
   /// A storage let a request in and carried it out.
   case served(ServedRequest)
   /// A watcher took over a version of the configuration.
   case adopted(Adoption)
+  /// A client learned events that it watched for.
+  case watched(WatchStep)
+
+  /// The step of a watcher, if it is one.
+  var asWatched: WatchStep? {
+    if case .watched(let step) = self { step } else { nil }
+  }
 
   /// The request that a storage served, if it is one.
   var asServed: ServedRequest? {

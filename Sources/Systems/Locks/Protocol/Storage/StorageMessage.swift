@@ -137,6 +137,14 @@ protocol StorageObservation: Sendable {
 
   /// The request that a storage served, if it is one.
   var asServed: ServedRequest? { get }
+
+  /// The step of a holder that watches for its grant, if it is one.
+  var asWatched: WatchStep? { get }
+}
+
+extension StorageObservation {
+  /// None: where holders watch nothing.
+  var asWatched: WatchStep? { nil }
 }
 
 /// A message type that can carry requests to a storage, and its replies.
