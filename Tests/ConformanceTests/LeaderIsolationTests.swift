@@ -31,7 +31,7 @@ struct LeaderIsolationTests {
       orrery: 1, name: "fencing/isolate-holder", summary: "The holder of a lock is isolated.",
       system: { protocol: "locks", roles: { server: 3, storage: 1 } },
       clients: { workload: "critical-section", count: 4 },
-      faults: { \(faults) }, phases: { chaos: "1s", quiet: "2s" },
+      faults: { \(faults) }, phases: { chaos: "700ms", quiet: "800ms" },
     }
     """
   }
@@ -66,7 +66,7 @@ struct LeaderIsolationTests {
   @Test(arguments: seeds(1..<11))
   func `the client that got a lock last is isolated`(seed: UInt64) throws {
     let script = """
-      script: [{ at: "800ms", for: "100ms", do: "partition", shape: "isolate-leader",
+      script: [{ at: "600ms", for: "100ms", do: "partition", shape: "isolate-leader",
                  among: "client", marked: "lock-granted" }]
       """
     let events = try events(of: locks(faults: script), seed: seed)

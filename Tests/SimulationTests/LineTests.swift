@@ -8,7 +8,9 @@ import Testing
 ///
 /// Message number k leaves at k + 1 ms and has 100, 200 or 300 bytes in turn.
 struct LineTests {
-  private static let seeds = UInt64(0)..<10
+  private static let seeds = TestKit.seeds(0..<10)
+  /// The messages of all those worlds together.
+  private static let sent = 1_000 * seeds.count
 
   private func world(_ links: LinkConditions, seed: UInt64, beats: Int = 1_000) throws -> World {
     try World(.talk, seed: seed, links: links, chaos: .seconds(3), beats: beats).finished()
@@ -131,9 +133,9 @@ struct LineTests {
       #expect(intact.count == 1_000 - world.evidence[.messagesCorrupted], "seed \(seed)")
       #expect(intact.allSatisfy { $0 < 1_000 }, "seed \(seed)")
     }
-    guard percent < 100 else { return #expect(damaged == 10_000) }
-    let off = deviations(successes: damaged, of: 10_000, probability: Double(percent) / 100)
-    #expect(abs(off) < toleratedDeviations, "seeds 0 to 9: \(damaged) of 10000")
+    guard percent < 100 else { return #expect(damaged == Self.sent) }
+    let off = deviations(successes: damaged, of: Self.sent, probability: Double(percent) / 100)
+    #expect(abs(off) < toleratedDeviations, "seeds \(Self.seeds): \(damaged) of \(Self.sent)")
   }
 
   @Test(arguments: seeds)

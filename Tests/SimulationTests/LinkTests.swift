@@ -7,10 +7,14 @@ import Testing
 /// Links lose, double and delay as often and as long as they are told to, and not otherwise.
 struct LinkTests {
   private static let calm = LinkConditions(delay: .constant(.microseconds(300)))
+  private static let seeds = TestKit.seeds(0..<10)
+  /// The messages of all those worlds together.
+  private static let sent = 1_000 * seeds.count
   private static let percentages: [UInt64] = [1, 5, 33, 90]
 
   /// Worlds of many seeds in which the first node sends a thousand messages to the second.
-  private func worlds(_ links: LinkConditions, seeds: Range<UInt64> = 0..<10) throws -> [World] {
+  private func worlds(_ links: LinkConditions, seeds: Range<UInt64> = Self.seeds) throws -> [World]
+  {
     try seeds.map { seed in
       try World(.talk, seed: seed, links: links, chaos: .milliseconds(1_500), beats: 1_000)
         .finished()
@@ -37,9 +41,9 @@ struct LinkTests {
     let worlds = try worlds(links)
     let arrived = try worlds.reduce(0) { try $0 + $1.probe(1).heard.count }
     let lost = worlds.reduce(0) { $0 + $1.evidence[.messagesLost] }
-    #expect(arrived + lost == 10_000, "seeds 0 to 9")
-    let off = deviations(successes: lost, of: 10_000, probability: Double(percent) / 100)
-    #expect(abs(off) < toleratedDeviations, "seeds 0 to 9: \(lost) of 10000")
+    #expect(arrived + lost == Self.sent, "seeds \(Self.seeds)")
+    let off = deviations(successes: lost, of: Self.sent, probability: Double(percent) / 100)
+    #expect(abs(off) < toleratedDeviations, "seeds \(Self.seeds): \(lost) of \(Self.sent)")
   }
 
   @Test(arguments: percentages)
@@ -58,8 +62,8 @@ struct LinkTests {
       #expect(doubles == world.evidence[.messagesDuplicated], "seed \(seed)")
       doubled += doubles
     }
-    let off = deviations(successes: doubled, of: 10_000, probability: Double(percent) / 100)
-    #expect(abs(off) < toleratedDeviations, "seeds 0 to 9: \(doubled) of 10000")
+    let off = deviations(successes: doubled, of: Self.sent, probability: Double(percent) / 100)
+    #expect(abs(off) < toleratedDeviations, "seeds \(Self.seeds): \(doubled) of \(Self.sent)")
   }
 
   @Test func `messages held back are overtaken, and arrive within the bound`() throws {
@@ -78,8 +82,8 @@ struct LinkTests {
       }
       heldBack += world.evidence[.messagesOvertaken]
     }
-    let off = deviations(successes: heldBack, of: 10_000, probability: 0.2)
-    #expect(abs(off) < toleratedDeviations, "seeds 0 to 9: \(heldBack) of 10000")
+    let off = deviations(successes: heldBack, of: Self.sent, probability: 0.2)
+    #expect(abs(off) < toleratedDeviations, "seeds \(Self.seeds): \(heldBack) of \(Self.sent)")
   }
 
   private static let bounds: [(DelayDistribution, shortest: Int64, longest: Int64)] = [
@@ -124,7 +128,7 @@ struct LinkTests {
     #expect(try delays(2, 1) == [300_000])
   }
 
-  @Test(arguments: seeds(0..<5))
+  @Test(arguments: TestKit.seeds(0..<5))
   func `every direction has luck of its own, which further nodes leave alone`(
     seed: UInt64
   ) throws {
