@@ -69,7 +69,7 @@ public enum RawTerminal {
       let keys = Key.keys(in: String(decoding: bytes[..<count], as: UTF8.self))
       guard keys.contains(.control("z")) else { return .keys(keys) }
       suspend()
-      return .resized
+      return isEnding.load(ordering: .relaxed) ? .closed : .resized
     }
   }
 
@@ -83,6 +83,8 @@ public enum RawTerminal {
   }
 
   private static func resume() {
+    // A shell wakes a stopped job to kill it, and keeps the terminal meanwhile.
+    if isEnding.load(ordering: .relaxed) { return }
     var raw = original
     cfmakeraw(&raw)
     // Lines that are written still end as everywhere.

@@ -40,6 +40,16 @@ struct StudyScreenTests {
     try terminal.type("kill %1; fg; stty -a | grep -o -e ' icanon'", "Enter")
     try terminal.wait { $0.contains(" icanon") }
   }
+
+  @Test func `a stopped program that is killed ends without being brought back`() throws {
+    let terminal = try FakeTerminal(in: workbench, width: 80, height: 24)
+    try terminal.type("\(Workbench.program.path) study raft/steady@1 --full-screen", "Enter")
+    try terminal.wait { $0.last == Self.keys }
+    try terminal.type("C-z")
+    try terminal.wait { $0.contains { $0.contains("Stopped") } }
+    try terminal.type("p=$(jobs -p); kill %1; tail --pid $p -f /dev/null && echo gone", "Enter")
+    try terminal.wait { $0.contains("gone") }
+  }
 }
 
 /// A terminal that exists only in `tmux`, with a shell in it.
