@@ -137,17 +137,17 @@ struct RegisterHistory {
 
   private mutating func noteUnexplained(_ read: KeyedValue, position: Int) {
     let key = keys[read.key]
-    let what = "\(read.value)\(key == .none ? "" : " of key \(key)")"
+    let what: Sentence = "a read\(ofKey: key) returned \(value: read.value)"
     if let failed = failedWriters[read] {
       anomalies.append(
         Anomaly(
           "aborted-read", key: key, operations: [OperationID(failed), OperationID(position)],
-          text: "\(what) was read, although the only write of it failed"))
+          saying: "\(what), although its only write was reported as failed"))
     } else {
       anomalies.append(
         Anomaly(
           "thin-air-read", key: key, operations: [OperationID(position)],
-          text: "\(what) was read, although nobody wrote it"))
+          saying: "\(what), which no client wrote"))
     }
   }
 
@@ -159,6 +159,16 @@ struct RegisterHistory {
       "there is no telling which write the reads of \(read.value)"
       + "\(key == .none ? "" : " of key \(key)") saw: \(why) (event \(events)); "
       + "give every write of a key a value of its own"
+  }
+
+  /// An operation in words, with its key and value as subjects.
+  func sentence(_ position: Int) -> Sentence {
+    let call = operations[position].invocation
+    let isRead = ["read", "get"].contains(call.function)
+    let value = (isRead ? operations[position].output : nil) ?? call.input
+    let keys = call.key == .none ? [] : [Subject("key", name: call.key)]
+    return Sentence(
+      words(position), about: keys + (value == .none ? [] : [Subject("value", name: value)]))
   }
 
   /// An operation in words, such as `write 3 of key "x"`.

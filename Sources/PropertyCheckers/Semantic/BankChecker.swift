@@ -103,21 +103,21 @@ private struct BankAnalysis {
     if let unexpected {
       findings.add(
         "unexpected-key", key: key, operations: [read.id],
-        text: "nobody knows account \(unexpected)")
+        text: "a read returned account \(unexpected), which the first read did not have")
     } else if let empty = read.balances.first(where: { $0.1 == nil }) {
       findings.add(
         "nil-balance", key: key, operations: [read.id],
-        text: "account \(empty.account) has no balance")
+        text: "a read returned no balance for account \(empty.account)")
     } else if sum != total {
       let extremes = wrongTotals ?? (sum, sum)
       wrongTotals = (min(extremes.lowest, sum), max(extremes.highest, sum))
       findings.add(
         "wrong-total", key: key, operations: [read.id],
-        text: "the balances add up to \(sum), not to \(total)")
+        text: "a read returned balances that add up to \(sum), but the total must stay \(total)")
     } else if !allowsNegative, let debt = read.balances.first(where: { $0.1 ?? 0 < 0 }) {
       findings.add(
         "negative-value", key: key, operations: [read.id],
-        text: "account \(debt.account) holds \(debt.1 ?? 0)")
+        text: "a read returned the negative balance \(debt.1 ?? 0) for account \(debt.account)")
     }
   }
 

@@ -96,8 +96,11 @@ private struct CausalReverseAnalysis {
       findings.add(
         "causal-reverse", key: key, operations: [writes[missing].id, writes[effect].id, read.id],
         text:
-          "the read sees \(numbering.elements[effect]) but not \(numbering.elements[missing]), which "
-          + "had been written before")
+          """
+          a read\(ofKey: key) returned \(value: numbering.elements[effect]) but not \
+          \(value: numbering.elements[missing]), whose write had completed before the other \
+          began
+          """)
     }
   }
 }

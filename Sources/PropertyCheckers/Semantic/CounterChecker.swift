@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -32,7 +33,10 @@ extension Checker {
         for read in bounds.reads where !(read.lower...read.upper).contains(read.value) {
           findings.add(
             "out-of-bounds", key: object.key, operations: [read.id],
-            text: "read \(read.value), which should be from \(read.lower) to \(read.upper)")
+            text: """
+              a read\(ofKey: object.key) returned \(read.value), but the acknowledged and the \
+              attempted adds allow only \(read.lower) to \(read.upper)
+              """)
         }
       }
       var assessment = findings.assessment([.count("read-count", count: readCount)])

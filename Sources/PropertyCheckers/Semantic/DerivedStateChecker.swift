@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -88,7 +89,7 @@ private struct DerivedStateAnalysis {
     for (offset, first, second) in log.conflicts {
       findings.add(
         "inconsistent-log", key: object.key, operations: [first, second],
-        text: "two entries have offset \(offset)")
+        text: "two different entries were seen at offset \(offset) of the log\(ofKey: object.key)")
     }
     try compare(readings, log: log, key: object.key)
     judgeLast(of: readings, log: log, key: object.key)
@@ -112,7 +113,10 @@ private struct DerivedStateAnalysis {
       guard !state.equals(reading.state) else { continue }
       findings.add(
         "wrong-state", key: key, operations: [reading.id],
-        text: "after \(covered) entries the state should be \(state.value), not \(reading.state)")
+        text: """
+          a read of the derived state returned \(reading.state), but the \(covered) log entries \
+          that it covers give \(state.value)
+          """)
     }
   }
 
@@ -128,7 +132,10 @@ private struct DerivedStateAnalysis {
     else { return }
     findings.add(
       "behind", key: key, operations: [most.id, last.id],
-      text: "the last derived state covers \(last.count) of at least \(most.count) entries")
+      text: """
+        the derived state never caught up: its final read covers \(last.count) of at least \
+        \(most.count) log entries
+        """)
   }
 
   var assessment: Assessment {

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -30,7 +31,7 @@ extension Checker {
           if answer == request || answer.elements?.contains(entry) == true { continue }
           findings.add(
             "wrong-echo", key: object.key, operations: [id],
-            text: "\(request.excerpt) was answered with \(answer.excerpt)")
+            text: "the echo of \(request.excerpt) was answered with \(answer.excerpt)")
         }
       }
       return findings.assessment([.count("answered-count", count: answered)])

@@ -127,7 +127,11 @@ private struct LongForkAnalysis {
         findings.add(
           "long-fork", operations: [left.id, right.id].sorted(),
           text:
-            "one read saw \(keys.elements[one]) but not \(keys.elements[other]), another the reverse"
+            """
+            two reads disagree on the order of two writes: one saw key \
+            \(Subject("key", name: keys.elements[one])) but not key \
+            \(Subject("key", name: keys.elements[other])), the other the reverse
+            """
         )
       }
     }

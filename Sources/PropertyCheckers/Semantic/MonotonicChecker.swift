@@ -76,7 +76,7 @@ private struct MonotonicAnalysis {
         isRepeated[place] = true
         findings.add(
           "repeated", key: key(glimpse), operations: [first[number], glimpse.id],
-          text: "two increments returned \(glimpse.text)")
+          text: "two increments\(ofKey: key(glimpse)) both returned \(glimpse.subject)")
       }
     }
     return isRepeated
@@ -104,11 +104,17 @@ private struct MonotonicAnalysis {
       if glimpse.rank < best.rank {
         findings.add(
           "backwards", key: key(glimpse), operations: [best.id, glimpse.id],
-          text: "\(glimpse.text) was seen after \(best.text)")
+          text: """
+            the value\(ofKey: key(glimpse)) went backwards: \(glimpse.subject) was returned after \
+            \(best.subject)
+            """)
       } else if glimpse.isIncrement, !isRepeated[place], glimpse.rank == best.rank {
         findings.add(
           "repeated", key: key(glimpse), operations: [best.id, glimpse.id],
-          text: "an increment returned \(glimpse.text), which had been seen before")
+          text: """
+            an increment\(ofKey: key(glimpse)) returned \(glimpse.subject), which had been \
+            returned before it began
+            """)
       }
     }
   }
@@ -147,7 +153,7 @@ private struct MonotonicAnalysis {
       let cycle = graph.cycle(in: component).filter { $0 < reads.count }.map { reads[$0] }
       findings.add(
         "skew", operations: cycle,
-        text: "these reads of several keys fit into no order in which every key grows")
+        text: "\(cycle.count) reads of several keys fit into no order in which every key grows")
     }
   }
 }

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -75,11 +76,13 @@ private struct OnceAnalysis {
       if tally.requestedAt > sighting.end {
         findings.add(
           "unrequested", key: ledger.key, operations: [sighting.id],
-          text: "\(identifier) took effect before any request")
+          text: "request \(value: identifier) took effect before any client had sent it")
       } else {
         findings.add(
           "revived", key: ledger.key, operations: [sighting.id],
-          text: "\(identifier) took effect, but its requests failed")
+          text:
+            "request \(value: identifier) took effect, although every attempt was reported as failed"
+        )
       }
     }
   }
@@ -92,7 +95,7 @@ private struct OnceAnalysis {
     if tally.count > 1 {
       findings.add(
         "repeated", isHarmless: mayRepeat, key: ledger.key, operations: tally.repetition,
-        text: "\(identifier) took effect \(tally.count) times")
+        text: "request \(value: identifier) took effect \(tally.count) times")
     }
     guard let request = tally.acknowledged else { return }
     acknowledged += 1
@@ -100,7 +103,7 @@ private struct OnceAnalysis {
     if request.end < ledger.due {
       findings.add(
         "missing", isHarmless: mayBeMissing, key: ledger.key, operations: [request.id],
-        text: "\(identifier) was acknowledged but never took effect")
+        text: "request \(value: identifier) was acknowledged but never took effect")
     } else if !mayBeMissing {
       doubt = "some requests were acknowledged after effects were read last: read them once more"
     }

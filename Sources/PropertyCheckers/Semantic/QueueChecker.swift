@@ -89,15 +89,15 @@ private struct QueueAnalysis {
     if tally.attempts == 0 {
       findings.add(
         "unexpected", key: key, operations: [take.id],
-        text: "\(value) came out, but nobody had put it in")
+        text: "\(value: value) was dequeued, but no client had enqueued it")
     } else if tally.attempts == tally.failures {
       findings.add(
         "revived", key: key, operations: [take.id],
-        text: "\(value) came out, although putting it in had failed")
+        text: "\(value: value) was dequeued, although its enqueue was reported as failed")
     } else {
       findings.add(
         "duplicated", key: key, operations: (tally.takenBy.map { [$0] } ?? []) + [take.id],
-        text: "\(value) came out more often than it can have been put in")
+        text: "\(value: value) was dequeued more often than it was enqueued")
     }
   }
 }

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -95,12 +96,17 @@ private struct ZoneAnalysis {
     guard let (write, witness) = late else {
       findings.add(
         "not-linearizable", key: key, operations: (one.evidence + other.evidence).distinct,
-        text: "\(one.value) and \(other.value) were each seen both before and after the other")
+        text: """
+          the values \(value: one.value) and \(value: other.value)\(ofKey: key) were each seen \
+          both before and after the other
+          """)
       return
     }
     findings.add(
       "surfaced", key: key, operations: (write.evidence + witness.evidence).distinct,
-      text: "writing \(write.value) timed out, \(witness.value) was there later, and then "
-        + "\(write.value) surfaced")
+      text: """
+        the timed-out write of \(value: write.value)\(ofKey: key) took effect late: it \
+        surfaced after \(value: witness.value) had been seen
+        """)
   }
 }

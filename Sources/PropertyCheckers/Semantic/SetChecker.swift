@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 extension Checker {
@@ -65,7 +66,7 @@ private struct SetAnalysis {
     guard element.attemptedAt < read.end else {
       findings.add(
         "unexpected", key: set.key, operations: [read.id],
-        text: "\(value) was read, but nobody had tried to add it")
+        text: "the final read\(ofKey: set.key) returned \(value: value), which no client had added")
       return
     }
     found += 1
@@ -73,7 +74,10 @@ private struct SetAnalysis {
     if element.possibleAt > read.end {
       findings.add(
         "revived", key: set.key, operations: [read.id],
-        text: "\(value) was read, although adding it had failed")
+        text: """
+          the final read\(ofKey: set.key) returned \(value: value), although its add was \
+          reported as failed
+          """)
     }
   }
 
@@ -84,7 +88,10 @@ private struct SetAnalysis {
     if element.acknowledgedAt < read.invokedAt {
       findings.add(
         "lost", key: set.key, operations: [add, read.id],
-        text: "\(set.value(number)) was added, but the final read misses it")
+        text: """
+          the acknowledged add of \(value: set.value(number)) was lost: the final \
+          read\(ofKey: set.key) does not return it
+          """)
     } else {
       late += 1
     }

@@ -90,20 +90,25 @@ private struct SetFullAnalysis {
       guard sightings[number].latest != place else {
         findings.add(
           "duplicated", key: set.key, operations: [read.id],
-          text: "\(set.value(number)) is twice in one read")
+          text: "a read\(ofKey: set.key) returned \(value: set.value(number)) twice")
         continue
       }
       sightings[number].latest = place
       if set.elements[number].attemptedAt > read.end {
         findings.add(
           "unexpected", key: set.key, operations: [read.id],
-          text: "\(set.value(number)) was read, but nobody had tried to add it")
+          text:
+            "a read\(ofKey: set.key) returned \(value: set.value(number)), which no client had added"
+        )
         continue
       }
       if set.elements[number].possibleAt > read.end {
         findings.add(
           "revived", key: set.key, operations: [read.id],
-          text: "\(set.value(number)) was read, although adding it had failed")
+          text: """
+            a read\(ofKey: set.key) returned \(value: set.value(number)), although its add was \
+            reported as failed
+            """)
       }
       if sightings[number].last == nil { sightings[number].last = place }
       if place == set.reads.count - 1 - sightings[number].unbroken {
@@ -131,11 +136,15 @@ private struct SetFullAnalysis {
       if sightings.last == nil { neverRead += 1 } else { settle(from: nil, known: known.id) }
       return
     }
+    let how = known.id == element.acknowledgement ? "acknowledged" : "read"
     if let last = sightings.last, last > lastMissing {
       settle(from: missing.id, known: known.id)
       findings.add(
         "stale", isHarmless: !mustBeLinearizable, key: set.key, operations: [known.id, missing.id],
-        text: "\(set.value(number)) was there, but a later read misses it for the time being")
+        text: """
+          a read\(ofKey: set.key) was stale: it missed \(value: set.value(number)), which had \
+          been \(how) before it began
+          """)
     } else {
       let last = sightings.last.map { set.reads[$0].id }
       lostLatencies += latency(from: known.id, to: last)
@@ -143,7 +152,10 @@ private struct SetFullAnalysis {
         "lost", key: set.key,
         operations: [known.id] + (last == known.id ? [] : last.map { [$0] } ?? [])
           + [missing.id],
-        text: "\(set.value(number)) was there, but the last reads miss it")
+        text: """
+          element \(value: set.value(number)) was \(how) and then lost: the final \
+          read\(ofKey: set.key) does not return it
+          """)
     }
   }
 

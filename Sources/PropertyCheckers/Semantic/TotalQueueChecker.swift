@@ -108,7 +108,7 @@ private struct TotalQueueAnalysis {
     for (value, id) in losses {
       findings.add(
         "lost", isHarmless: mayBeTaken, key: key, operations: [id],
-        text: "\(value) was put in but never came out"
+        text: "the enqueue of \(value: value) was acknowledged, but it was never dequeued"
           + (mayBeTaken ? ", unless a dequeue with an unknown outcome took it" : ""))
     }
   }
@@ -126,20 +126,24 @@ private struct TotalQueueAnalysis {
     if tally.attempts == 0 {
       for id in surplus {
         findings.add(
-          "unexpected", key: key, operations: [id], text: "\(value) came out, but nobody put it in")
+          "unexpected", key: key, operations: [id],
+          text: "\(value: value) was dequeued, but no client had enqueued it")
       }
     } else if tally.attempts == tally.failures {
       for id in surplus {
         findings.add(
           "revived", key: key, operations: [id],
-          text: "\(value) came out, although putting it in failed")
+          text: "\(value: value) was dequeued, although its enqueue was reported as failed")
       }
     } else {
       for id in surplus {
         findings.add(
           "duplicated", isHarmless: !forbidsDuplicates, key: key,
           operations: [tally.takenBy[0], id],
-          text: "\(value) came out \(tally.takenBy.count) times")
+          text: """
+            \(value: value) was dequeued \(tally.takenBy.count) times, more often than it was \
+            enqueued
+            """)
       }
     }
   }

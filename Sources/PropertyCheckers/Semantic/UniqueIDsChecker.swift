@@ -37,7 +37,7 @@ extension Checker {
           guard holders[number].count == 2 else { continue }
           findings.add(
             "duplicated", key: object.key, operations: [holders[number].id, id],
-            text: "\(identifier) was given out twice")
+            text: "two calls of generate returned the same identifier, \(value: identifier)")
         }
       }
       return findings.assessment([

@@ -21,7 +21,10 @@ extension CausalOrder {
     }
     return Anomaly(
       "causal-cycle", operations: Set(operations).sorted().map { OperationID($0) },
-      text: sentences.joined(separator: "; "))
+      saying: """
+        reads saw writes in an order that contradicts causality. The cycle: \
+        \(sentences.joined(separator: "; "))
+        """)
   }
 
   /// A read of an initial value although a write happened before it.
@@ -30,8 +33,10 @@ extension CausalOrder {
     let call = registers.operations[missed.read].invocation
     return Anomaly(
       "missed-write", key: call.key, operations: operations.map { OperationID($0) },
-      text: "\(registers.words(missed.write)) happened before \(registers.words(missed.read)), "
-        + "which missed it: \(causes.joined(separator: "; "))")
+      saying: """
+        \(registers.sentence(missed.read)) missed \(registers.sentence(missed.write)), which \
+        causally precedes it. The chain: \(causes.joined(separator: "; "))
+        """)
   }
 
   /// How one operation happened before another.

@@ -39,7 +39,8 @@ struct CausalOrder {
       let (operations, sentences) = describe(cycle)
       return Anomaly(
         "future-read", operations: operations.map { OperationID($0) },
-        text: "a value was read before it was written: " + sentences.joined(separator: "; "))
+        saying:
+          "a value was read before it was written. The cycle: \(sentences.joined(separator: "; "))")
     }
   }
 

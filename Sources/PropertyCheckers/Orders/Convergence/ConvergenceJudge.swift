@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 /// Judges the late reads of one object.
@@ -50,8 +51,7 @@ struct ConvergenceJudge {
       return [
         anomaly(
           "divergence", operations: [first.operation, other.operation],
-          text: "process \(first.process.number) finally read \(first.result), but process "
-            + "\(other.process.number) read \(other.result)")
+          text: divergence(first, from: other))
       ]
     }
     return wrongContent(first) + reverted(from: agrees)
@@ -77,7 +77,10 @@ struct ConvergenceJudge {
         anomaly(
           "wrong-sum", operations: [read.operation],
           text:
-            "process \(read.process.number) finally read \(read.result), but the sum is \(sums.words)"
+            """
+            the final read\(ofKey: object.key) by process \(read.process.number) returned \
+            \(read.result), but the adds sum to \(sums.words)
+            """
         )
       ]
     }
@@ -112,8 +115,10 @@ struct ConvergenceJudge {
           anomaly(
             "reverted-read", operations: [before.operation, read.operation],
             text:
-              "process \(read.process.number) had read the final \(before.result) and then read "
-              + "\(read.result) again"))
+              """
+              the value\(ofKey: object.key) reverted: process \(read.process.number) had read the \
+              final \(before.result.excerpt) and then read \(read.result.excerpt)
+              """))
       }
     }
     return anomalies
@@ -122,18 +127,42 @@ struct ConvergenceJudge {
   private func thinAir(_ read: ConvergenceHistory.Read, value: Value) -> Anomaly {
     anomaly(
       "thin-air-read", operations: [read.operation],
-      text: "\(value) was finally read, although nobody wrote it")
+      text: "the final read\(ofKey: object.key) returned \(value: value), which no client wrote")
   }
 
   private func lost(_ write: ConvergenceHistory.Write, read: ConvergenceHistory.Read) -> Anomaly {
     anomaly(
       "lost-write", operations: [write.operation, read.operation],
-      text: "\(write.value) was acknowledged, but the final read returned \(read.result)")
+      text: """
+        the acknowledged write of \(value: write.value) was lost: the final \
+        read\(ofKey: object.key) returned \(read.result.excerpt)
+        """)
   }
 
-  private func anomaly(_ name: String, operations: [Int], text: String) -> Anomaly {
-    let key = object.key == .none ? "" : "key \(object.key): "
-    return Anomaly(
-      name, key: object.key, operations: operations.map { OperationID($0) }, text: key + text)
+  /// Two final reads that differ; of collections, an element that only one of them has.
+  private func divergence(_ one: ConvergenceHistory.Read, from other: ConvergenceHistory.Read)
+    -> Sentence
+  {
+    let start: Sentence = "the replicas\(ofKey: object.key) never converged"
+    for (has, lacks) in [(one, other), (other, one)] {
+      guard case .list(let elements) = has.result, let others = lacks.result.elements else {
+        continue
+      }
+      let known = Set(others)
+      guard let element = elements.first(where: { !known.contains($0) }) else { continue }
+      return """
+        \(start): the final read by process \(has.process.number) has \(value: element), and \
+        the one by process \(lacks.process.number) does not
+        """
+    }
+    let results = [one.result, other.result].map { Subject("value", name: $0.excerpt) }
+    return """
+      \(start): the final read by process \(one.process.number) returned \(results[0]), and \
+      the one by process \(other.process.number) returned \(results[1])
+      """
+  }
+
+  private func anomaly(_ name: String, operations: [Int], text: Sentence) -> Anomaly {
+    Anomaly(name, key: object.key, operations: operations.map { OperationID($0) }, saying: text)
   }
 }

@@ -149,7 +149,9 @@ struct PrefixConstraints {
       Anomaly(
         "forked-list", key: history.keys[key],
         operations: [read, longest].sorted().map { OperationID($0) },
-        text: "neither of \(history.words(read)) and \(history.words(longest)) is a prefix of "
-          + "the other"))
+        saying: """
+          two reads\(ofKey: history.keys[key]) returned lists of which neither is a prefix of \
+          the other. They are \(history.words(read)) and \(history.words(longest))
+          """))
   }
 }

@@ -105,7 +105,7 @@ struct PrefixHistory {
         anomalies.append(
           Anomaly(
             "duplicate-element", key: part.key, operations: [OperationID(position)],
-            text: "\(part.value)\(words(forKey: key)) was read, with an element twice"))
+            saying: "a read\(ofKey: part.key) returned an element twice: \(part.value.excerpt)"))
       }
       for value in values {
         guard let write = author(of: Effect(key: key, value: value), read: position) else {
@@ -144,12 +144,17 @@ struct PrefixHistory {
         Anomaly(
           "aborted-read", key: keys[effect.key],
           operations: [OperationID(failed), OperationID(read)],
-          text: "\(what) was read, although the only write of it failed"))
+          saying: """
+            a read\(ofKey: keys[effect.key]) returned \(value: effect.value), although its only \
+            write was reported as failed
+            """))
     } else {
       anomalies.append(
         Anomaly(
           "thin-air-read", key: keys[effect.key], operations: [OperationID(read)],
-          text: "\(what) was read, although nobody wrote it"))
+          saying:
+            "a read\(ofKey: keys[effect.key]) returned \(value: effect.value), which no client wrote"
+        ))
     }
     return nil
   }

@@ -45,8 +45,11 @@ struct PrefixReport {
           Anomaly(
             "inconsistent-prefix", key: history.keys[choice.key],
             operations: [choice.read, choice.write, other].sorted().map { OperationID($0) },
-            text: "\(history.words(other)) can come neither before \(write) nor after \(read), "
-              + "which saw the latter: either way other reads contradict")
+            saying: """
+              reads saw no consistent prefix of the writes\(ofKey: history.keys[choice.key]). In \
+              any order, \(history.words(other)) can come neither before \(write) nor after \
+              \(read), which saw the latter: either way other reads contradict
+              """)
         ])
     case .exhausted:
       return Assessment(
@@ -77,7 +80,10 @@ struct PrefixReport {
     }
     return Anomaly(
       "inconsistent-prefix", operations: Set(operations).sorted().map { OperationID($0) },
-      text: "a cycle: " + sentences.joined(separator: "; "))
+      saying: """
+        reads saw no consistent prefix: no one order of the writes explains them. The cycle: \
+        \(sentences.joined(separator: "; "))
+        """)
   }
 
   private func because(_ reason: PrefixReason, target: Int) -> String {

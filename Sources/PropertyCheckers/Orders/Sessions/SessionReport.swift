@@ -33,7 +33,10 @@ struct SessionReport {
       let cause = because(write, target: nil, rule: reason.rule, reads: reason.reads)
       return Anomaly(
         "", key: key, operations: [OperationID(write)] + reason.reads.map { OperationID($0) },
-        text: "\(words(write)) must be seen by \(words(read)) because \(cause)")
+        saying: """
+          \(headline(reason.rule, source: write, read: read, target: nil)). It had to be seen \
+          because \(cause)
+          """)
     }
     return constraints.graph.shortCycle().map(describe)
   }
@@ -44,12 +47,20 @@ struct SessionReport {
     var sentences: [String] = []
     var source = 0
     var reads: [Int] = []
+    var latest: (operation: Int, headline: Sentence)?
     for edge in cycle {
       if edge.source < history.registers.operations.count { source = Int(edge.source) }
       reads += edge.reason.reads
       guard edge.target < history.registers.operations.count else { continue }
       let target = Int(edge.target)
       operations += ([source] + reads).map { OperationID($0) }
+      // The demand that arose last closed the cycle.
+      let last = max(reads.last ?? target, target)
+      if last > latest?.operation ?? -1 {
+        latest = (
+          last, headline(edge.reason.rule, source: source, read: reads.last, target: target)
+        )
+      }
       sentences.append(
         "\(words(source)) must be ordered before \(words(target)) because "
           + because(source, target: target, rule: edge.reason.rule, reads: reads))
@@ -59,7 +70,38 @@ struct SessionReport {
     return Anomaly(
       "", key: keys.allSatisfy { $0 == keys[0] } ? keys[0] : nil,
       operations: operations.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } },
-      text: sentences.joined(separator: "; "))
+      saying: """
+        \(latest?.headline ?? ""). No order of the writes fits: \
+        \(sentences.joined(separator: "; "))
+        """)
+  }
+
+  /// The guarantee that a demand stands for, and the operation that broke it.
+  private func headline(_ rule: Reason.Rule, source: Int, read: Int?, target: Int?) -> Sentence {
+    let process = history.process(of: read ?? source)
+    let earlier = history.registers.sentence(source)
+    let seen = history.registers.sentence(read ?? source)
+    let later = history.registers.sentence(target ?? source)
+    return switch rule {
+    case .readYourWrites:
+      "process \(process) did not read its own write: \(seen) came after its \(earlier)"
+    case .monotonicReads:
+      """
+      the reads of process \(process) went back in time: \(seen) came after it had seen \
+      \(earlier)
+      """
+    case .monotonicWrites:
+      """
+      the writes of process \(process) were reordered: \(later) took effect before its \
+      earlier \(earlier)
+      """
+    case .writesFollowReads:
+      """
+      \(later) by process \(process) took effect before \(earlier), which that process had \
+      already read
+      """
+    case .helper: preconditionFailure("a helper is half a reason")
+    }
   }
 
   private func because(

@@ -71,7 +71,10 @@ extension Checker {
     let key = operations.first.map { registers.operations[$0].invocation.key }
     return Anomaly(
       "stale-read", key: key, operations: Set(operations).sorted().map { OperationID($0) },
-      text: "\(sentences.joined(separator: ", and ")); this fits together only if reads had been "
-        + "invoked \(need.span) \(unit) earlier")
+      saying: """
+        a read\(ofKey: key ?? .none) was stale by \(need.span) \(unit), more than the bound \
+        allows. To see why: \(sentences.joined(separator: ", and ")); this fits together only \
+        if reads had been invoked \(need.span) \(unit) earlier
+        """)
   }
 }

@@ -57,12 +57,15 @@ struct KStalenessSearch {
     guard assessment.outcome == .invalid else { return assessment }
     assessment.anomalies = stale.anomalies(depth: chosen)
     if assessment.anomalies.isEmpty, let explanation = assessment.explanation {
-      let words = registers.words(explanation.operation.position)
+      let words = registers.sentence(explanation.operation.position)
       assessment.anomalies = [
         Anomaly(
           "stale-read", key: explanation.key, operations: [explanation.operation],
-          text: "no order of the operations up to the completion of \(words) lets every read "
-            + "return one of the last \(chosen == 1 ? "value" : "\(chosen) values")")
+          saying: """
+            a read was stale: no order of the operations up to the completion of \(words) lets \
+            every read return \
+            \(chosen == 1 ? "the last value" : "one of the last \(chosen) values")
+            """)
       ]
     }
     return assessment

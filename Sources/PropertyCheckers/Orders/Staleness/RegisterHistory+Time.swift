@@ -12,7 +12,10 @@ extension RegisterHistory {
       return Anomaly(
         "future-read", key: keys[access.key],
         operations: [OperationID(write), OperationID(access.operation)],
-        text: "\(words(access.operation)) completed before \(words(write)) was invoked")
+        saying: """
+          a value was read before it was written: \(sentence(access.operation)) completed \
+          before \(words(write)) was invoked
+          """)
     }
   }
 

@@ -48,8 +48,10 @@ struct StaleReads {
       let operations = (write.map { [$0] } ?? []) + between + [read]
       return Anomaly(
         "stale-read", key: registers.keys[key], operations: operations.map { OperationID($0) },
-        text: "\(registers.words(read)) returned a value behind which at least \(newer) newer "
-          + "\(newer == 1 ? "write" : "writes") had taken effect")
+        saying: """
+          \(registers.sentence(read)) was stale: at least \(newer) newer \
+          \(newer == 1 ? "write" : "writes") had taken effect before it began
+          """)
     }
   }
 

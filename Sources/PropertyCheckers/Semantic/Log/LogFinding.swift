@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 /// An anomaly of a log, as numbers; names and sentences come when it is told.
@@ -63,39 +64,73 @@ extension LogAnalysis {
   }
 
   /// The finding in one plain sentence.
-  func text(_ finding: LogFinding) -> String {
-    let values = finding.messages.map { history.value($0).description }
-    let list = values.prefix(8).joined(separator: ", ")
-    let value = values.first ?? ""
+  func text(_ finding: LogFinding) -> Sentence {
+    let values = finding.messages.map { Subject("value", name: history.value($0)) }
+    let log = finding.key.map { history.keys.elements[$0] } ?? .none
     switch finding.kind {
     case .lostWrite:
-      return "\(value) was sent and later messages were polled, but nobody ever polled it"
-    case .inconsistentOffsets: return "offset \(offsets(finding)[0]) holds \(list)"
+      return """
+        \(isAcknowledged(finding.messages[0]) ? "acknowledged" : "committed") record \
+        \(values[0]) at offset \(offsets(finding)[0])\(ofKey: log) was lost: consumers polled \
+        up to that offset or past it, and none received it
+        """
+    case .inconsistentOffsets:
+      let first = isAcknowledged(finding.messages[0]) ? "acknowledged record" : "record"
+      return """
+        \(first) \(values[0]) at offset \(offsets(finding)[0])\(ofKey: log) was overwritten: \
+        record \(values[1]) was seen at the same offset
+        """
     case .duplicate:
-      let places = offsets(finding).prefix(8).map(String.init).joined(separator: ", ")
-      return "\(value) is at offsets \(places)"
-    case .abortedRead: return "\(value) was polled, although sending it failed"
-    case .unwritten: return "\(value) was polled, but nobody sent it"
-    case .precommittedRead: return "\(value) was polled by the transaction that sends it"
+      let places = Sentence.list(offsets(finding).prefix(8).map(String.init))
+      return "record \(values[0]) was written more than once, at offsets \(places)\(ofKey: log)"
+    case .abortedRead:
+      return "a poll returned record \(values[0]), whose send had failed or was aborted"
+    case .unwritten: return "a poll returned record \(values[0]), which no producer sent"
+    case .precommittedRead:
+      return "a transaction polled its own record \(values[0]) before it had committed"
     case .internalPollSkip, .pollSkip, .internalSendSkip:
-      let passed = skipped(finding, most: 8).map(\.description)
-      let verb = finding.kind == .internalSendSkip ? "was sent" : "was polled"
-      return "\(values[1]) \(verb) right after \(value), past \(passed.joined(separator: ", "))"
+      let passed = skipped(finding, most: 4).map { Subject("value", name: $0) }
+      let more = finding.slots.count - passed.count
+      let list = Sentence(
+        Sentence.list(passed.map(\.name) + (more > 0 ? ["\(more) more"] : [])), about: passed)
+      guard finding.kind == .internalSendSkip else {
+        return
+          "a consumer skipped \(list)\(ofKey: log): it polled \(values[1]) right after \(values[0])"
+      }
+      return
+        "the records \(values[0]) and \(values[1]) of one transaction have \(list) between them"
     case .internalNonmonotonicPoll, .nonmonotonicPoll:
-      return "\(values[1]) was polled after \(value), but is not behind it"
+      return """
+        a consumer went backwards: it polled record \(values[1])\(ofKey: log) after \
+        \(values[0]), but not at a higher offset
+        """
     case .internalNonmonotonicSend, .nonmonotonicSend:
-      return "\(values[1]) was sent after \(value), but is not behind it"
+      return """
+        a producer's records were reordered: \(values[1])\(ofKey: log) was sent after \
+        \(values[0]), but has no higher offset
+        """
     case .circularFlow:
-      return "each of these transactions depends on the one before, \(circle(finding))"
-    case .writeCycle: return "each of these transactions wrote before the next, \(circle(finding))"
+      return """
+        \(finding.operations.count) transactions form a dependency cycle: each read from or \
+        wrote after the one before\(circle(finding))
+        """
+    case .writeCycle:
+      return """
+        \(finding.operations.count) transactions form a write cycle: each wrote after the one \
+        before\(circle(finding))
+        """
     }
+  }
+
+  private func isAcknowledged(_ message: Int) -> Bool {
+    order.writer[message].map { history.transactions[$0].outcome == .ok } ?? false
   }
 
   private func circle(_ finding: LogFinding) -> String {
     switch finding.precedence {
-    case .none: "in a circle"
-    case .process: "or its process went on to the next, in a circle"
-    case .realTime: "or was over before the next began, in a circle"
+    case .none: ""
+    case .process: ", or followed it in the same process"
+    case .realTime: ", or began after it had completed"
     }
   }
 }

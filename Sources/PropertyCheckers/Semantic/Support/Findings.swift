@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 /// What a checker finds wrong: every anomaly counted, and the first of each kind told.
@@ -26,14 +27,14 @@ struct Findings {
   /// A harmless one is told but does not make the history invalid.
   mutating func add(
     _ kind: String, isHarmless: Bool = false, key: Value = .none, operations: [OperationID],
-    text: @autoclosure () -> String
+    text: @autoclosure () -> Sentence
   ) {
     let place = place(of: kind)
     counts[place] += 1
     areHarmless = areHarmless && isHarmless
     guard lists[place].count < Self.mostListed else { return }
     lists[place].append(
-      Anomaly(kind, key: key == .none ? nil : key, operations: operations, text: text()))
+      Anomaly(kind, key: key == .none ? nil : key, operations: operations, saying: text()))
   }
 
   /// The answer: invalid if anything harmful was found, else unknown if there is a doubt.

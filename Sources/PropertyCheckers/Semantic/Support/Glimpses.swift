@@ -16,7 +16,7 @@ struct Glimpse {
   let isIncrement: Bool
 
   /// The value in words.
-  var text: String { rank == .min ? "nil" : String(rank) }
+  var subject: Subject { Subject("value", name: rank == .min ? "nil" : String(rank)) }
 }
 
 /// Everything that the operations of a history saw of its keys, in order of invocation.
@@ -52,7 +52,11 @@ struct Glimpses {
       let numbers = elements.compactMap(\.integer)
       for (left, right) in zip(numbers, numbers.dropFirst()) where left >= right {
         findings.add(
-          "reordered", key: key, operations: [id], text: "\(right) comes after \(left) in one read")
+          "reordered", key: key, operations: [id],
+          text: """
+            a read\(ofKey: key) returned \(value: .integer(right)) after \
+            \(value: .integer(left)), but its values must ascend
+            """)
       }
       add(id, operation: operation, key: key, rank: numbers.last ?? .min)
     case .list(let elements):

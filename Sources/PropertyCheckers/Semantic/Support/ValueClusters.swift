@@ -95,11 +95,12 @@ struct ValueClusters {
     let reason =
       cluster.write != nil
       ? "before it was written"
-      : cluster.hasFailedWrite ? "although writing it failed" : "but nobody wrote it"
+      : cluster.hasFailedWrite
+        ? "although its write was reported as failed" : "but no client wrote it"
     findings.add(
       "not-linearizable", key: key,
       operations: [cluster.write, first.id].compactMap(\.self).sorted(),
-      text: "\(cluster.value) was read, \(reason)")
+      text: "a read\(ofKey: key) returned \(value: cluster.value), \(reason)")
     return false
   }
 
