@@ -1,3 +1,4 @@
+import Determinism
 import Histories
 import Testing
 
@@ -23,6 +24,22 @@ struct CheckersTests {
     let assessment = try checker.check(HistoryReader.read(guide.failure))
     #expect(assessment.outcome == .invalid)
     #expect(!assessment.anomalies.isEmpty || assessment.explanation != nil)
+  }
+
+  @Test func `an anomaly names the operation and the value, and is about its key and value`() throws
+  {
+    let history = try HistoryReader.read(
+      """
+      {:process 0 :type :invoke :f :send :value [[:send :x 298]]}
+      {:process 0 :type :ok :f :send :value [[:send :x [354 298]]]}
+      {:process 1 :type :invoke :f :poll :value [[:poll]]}
+      {:process 1 :type :ok :f :poll :value [[:poll {:x [[354 7]]}]]}
+      """)
+    let anomalies = try #require(Checkers.named("log")).check(history).anomalies
+    let anomaly = try #require(anomalies.first { $0.name == "inconsistent-offsets" })
+    #expect(
+      anomaly.text.hasPrefix("acknowledged record 298 at offset 354 of key :x was overwritten"))
+    #expect(anomaly.subjects.map { "\($0.kind) \($0.name)" } == ["key :x", "value 298", "value 7"])
   }
 
   @Test(arguments: Checkers.all.map(\.name))

@@ -44,7 +44,7 @@ import Testing
       with: ["system.options": "{acknowledge: 'async'}", "faults": cut, "check": "{}"]
     ).outcome
     #expect(try outcome.result(of: "acknowledged-survives").waiver == "acknowledge: \"async\"")
-    #expect(outcome.losses.first?.hasPrefix("the acknowledged record") == true)
+    #expect(outcome.losses.first?.hasPrefix("the acknowledged write") == true)
   }
 
   @Test func `a queue that ignores partitions promises none of its rules`() throws {

@@ -28,11 +28,23 @@ public protocol ReplicatedApplication: Sendable, Visitable {
   /// What a command has just made of an earlier state, for people who read along; nil if that is not
   /// worth a sentence.
   func telling(of command: Command, to earlier: Self, response: Response) -> Sentence?
+
+  /// The keys and values that a command is about, by which stories find the notes on it.
+  static func subjects(of command: Command) -> [Subject]
+
+  /// The keys and values that a query and its answer are about.
+  static func subjects(of query: Query, response: Response) -> [Subject]
 }
 
 extension ReplicatedApplication {
   /// Nothing: for applications whose log is kept whole.
   public var summary: [Command]? { nil }
+
+  /// None: stories then follow only causes.
+  public static func subjects(of command: Command) -> [Subject] { [] }
+
+  /// None: stories then follow only causes.
+  public static func subjects(of query: Query, response: Response) -> [Subject] { [] }
 
   /// Nothing: for applications whose commands say all.
   public func telling(of command: Command, to earlier: Self, response: Response) -> Sentence? {

@@ -136,3 +136,18 @@ extension KeyValueStore.Response: Visitable, CustomStringConvertible {
     }
   }
 }
+
+extension KeyValueStore {
+  /// The key, and the value that is written.
+  public static func subjects(of command: Command) -> [Subject] {
+    switch command {
+    case .write(let key, let value), .compareAndSet(let key, _, let value):
+      [Subject("key", name: key), Subject("value", name: value)]
+    }
+  }
+
+  /// The key, and the value that was read.
+  public static func subjects(of query: Query, response: Response) -> [Subject] {
+    [Subject("key", name: query.key), Subject("value", name: response)]
+  }
+}

@@ -25,7 +25,8 @@ struct CausalTests {
     #expect(assessment.culprits == [[0, 2, 4, 5, 6]])
     #expect(
       assessment.anomalies[0].text == """
-        write 1 of key "post" happened before read nil of key "post", which missed it: write 1 of \
+        read nil of key "post" missed write 1 of key "post", which causally precedes it. \
+        The chain: write 1 of \
         key "post" was seen by read 1 of key "post"; process 1 made read 1 of key "post" before \
         write 2 of key "reply"; write 2 of key "reply" was seen by read 2 of key "reply"; process \
         2 made read 2 of key "reply" before read nil of key "post"

@@ -40,7 +40,8 @@ struct ConsistentPrefixTests {
     #expect(assessment.culprits == [[2, 3]])
     #expect(
       assessment.anomalies[0].text
-        == "neither of read [2] of key \"x\" and read [1 2] of key \"x\" is a prefix of the other")
+        == "two reads of key \"x\" returned lists of which neither is a prefix of the other. They "
+        + "are read [2] of key \"x\" and read [1 2] of key \"x\"")
   }
 
   @Test func `a process's appends keep their order`() throws {
@@ -50,7 +51,8 @@ struct ConsistentPrefixTests {
     #expect(swapped.culprits == [[0, 1, 2]])
     #expect(
       swapped.anomalies[0].text == """
-        a cycle: append 1 of key "x" precedes append 2 of key "x" in the history; append 2 of key \
+        reads saw no consistent prefix: no one order of the writes explains them. \
+        The cycle: append 1 of key "x" precedes append 2 of key "x" in the history; append 2 of key \
         "x" comes right before append 1 of key "x" in read [2 1] of key "x"
         """)
     let skipped = try checkScript(

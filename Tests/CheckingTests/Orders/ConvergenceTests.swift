@@ -20,7 +20,8 @@ struct ConvergenceTests {
     #expect(assessment.culprits == [[2, 3]])
     #expect(
       assessment.anomalies[0].text
-        == "key \"x\": process 0 finally read 1, but process 1 read 2")
+        == "the replicas of key \"x\" never converged: the final read by process 0 returned 1, and "
+        + "the one by process 1 returned 2")
   }
 
   @Test func `reads before the last write ends do not count`() throws {

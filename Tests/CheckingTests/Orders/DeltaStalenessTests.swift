@@ -24,6 +24,7 @@ struct DeltaStalenessTests {
     #expect(assessment.culprits == [[0, 1, 2]])
     #expect(
       assessment.anomalies[0].text == """
+        a read of key "x" was stale by 60 nanoseconds, more than the bound allows. The proof: \
         write 1 of key "x" completed before write 2 of key "x" was invoked, and write 2 of key "x" \
         completed before read 1 of key "x" was invoked; this fits together only if reads had been \
         invoked 60 nanoseconds earlier

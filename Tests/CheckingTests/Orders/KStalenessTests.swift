@@ -32,8 +32,8 @@ struct KStalenessTests {
     #expect(assessment.culprits == [[0, 1, 2, 4]])
     #expect(
       assessment.anomalies[0].text
-        == "read 1 of key \"x\" returned a value behind which at least 3 newer writes had taken "
-        + "effect")
+        == "read 1 of key \"x\" was stale: at least 3 newer writes had taken effect before it began"
+    )
   }
 
   @Test func `the initial value counts as a version`() throws {

@@ -19,8 +19,11 @@ struct SessionsTests {
     #expect(assessment.culprits == [[0, 2]])
     #expect(
       assessment.anomalies[0].text
-        == "write 1 of key \"x\" must be seen by read nil of key \"x\" because process 0 had made "
-        + "it when it read the initial value")
+        == "process 0 did not read its own write: read nil of key \"x\" came after its write 1 of "
+          + """
+          key \"x\". It had to be seen because process 0 had made it when it read the initial \
+          value
+          """)
   }
 
   @Test func `another session may miss the write`() throws {
@@ -63,6 +66,8 @@ struct SessionsTests {
     #expect(assessment.culprits == [[0, 1, 2, 3, 4]])
     #expect(
       assessment.anomalies[0].text == """
+        the reads of process 2 went back in time: read 1 of key "x" came after it had seen write 2 \
+        of key "x". No order of the writes fits: \
         write 1 of key "x" must be ordered before write 2 of key "x" because process 2 had seen it \
         when it read 2; write 2 of key "x" must be ordered before write 1 of key "x" because \
         process 2 had seen it when it read 1

@@ -79,9 +79,10 @@ struct JepsenConformanceTests {
       #expect(fact?.value == .integer(number), "\(name)")
     }
     for name in ["lost", "stale"] {
-      let told = assessment.anomalies.filter { $0.name == name }.map(\.text)
+      let told = assessment.anomalies.filter { $0.name == name }.flatMap(\.subjects)
       for element in detail.values(name) {
-        #expect(told.contains { $0.hasPrefix("\(element) ") }, "\(name) \(element)")
+        #expect(
+          told.contains { $0.kind == "value" && $0.name == "\(element)" }, "\(name) \(element)")
       }
     }
     guard row.model.contains("counter") else { return }

@@ -31,6 +31,17 @@ struct LogBrokerDefectTests {
       })
   }
 
+  @Test func `a truncation is told with the high watermark and inclusive offsets`() throws {
+    var cluster = try LogScript(planting: .truncatesToWatermark, isNarrated: true)
+    cluster.nodes.ignoredProperty = "in-sync-is-complete"
+    try cluster.write(to: n1)
+    cluster.nodes.crash(n1)
+    try cluster.pass(.milliseconds(400), among: [n2, n3, n4])
+    let note = try #require(cluster.nodes.log.first { $0.hasPrefix("n3 truncates") })
+    #expect(note.contains("to offset 0, with its high watermark at 0"))
+    #expect(note.hasSuffix("at offset 0 of events-0"))
+  }
+
   @Test func `a follower keeps records of an epoch that its leader never had`() throws {
     #expect(
       try breaks("equal-logs", .endWithoutEpoch) { cluster in

@@ -18,7 +18,7 @@ struct LogScript {
   private var sequences = SortedMap<ProducerID, UInt64>()
 
   init(
-    planting defects: LogBrokerDefects = [],
+    planting defects: LogBrokerDefects = [], isNarrated: Bool = false,
     _ change: (inout BrokerConfiguration) -> Void = { _ in }
   ) throws {
     var configuration = BrokerConfiguration(
@@ -30,7 +30,7 @@ struct LogScript {
       LogCluster.Configuration(
         configuration, workload: LogWorkload(),
         clients: Membership([Self.producer, Self.consumer])),
-      members: [n1, n2, n3, n4])
+      members: [n1, n2, n3, n4], isNarrated: isNarrated)
     try nodes.fire(.init(rawValue: Controller.Timer.inner(.election).rawValue), at: n4)
     try settle()
     try pass(.milliseconds(200))

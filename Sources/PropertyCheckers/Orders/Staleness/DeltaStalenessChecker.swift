@@ -73,7 +73,7 @@ extension Checker {
       "stale-read", key: key, operations: Set(operations).sorted().map { OperationID($0) },
       saying: """
         a read\(ofKey: key ?? .none) was stale by \(need.span) \(unit), more than the bound \
-        allows. To see why: \(sentences.joined(separator: ", and ")); this fits together only \
+        allows. The proof: \(sentences.joined(separator: ", and ")); this fits together only \
         if reads had been invoked \(need.span) \(unit) earlier
         """)
   }

@@ -41,7 +41,7 @@ extension Raft {
   ) {
     let entry = RaftEntry(term: term, payload: payload)
     append(entry, &effects)
-    effects.note("\(id) appends entry \(log.lastIndex) in term \(term): \(entry)")
+    effects.note("\(id) appends entry \(log.lastIndex) in term \(term): \(entry.words)")
     role.leadership?.waiting[log.lastIndex] = RaftLeadership.WaitingClient(
       client: client, request: request)
     replicate(&effects)
@@ -67,9 +67,16 @@ extension Raft {
   /// A commit in words; that an entry is of an earlier term is what figure 3.7 turns on.
   private func committing(_ index: LogIndex) -> Sentence {
     let origin = log[index].term
-    return origin == term
-      ? "\(id) commits entry \(index) in term \(term)"
-      : "\(id), which leads term \(term), commits entry \(index) of the earlier term \(origin)"
+    let holders = configuration.members.nodes.filter {
+      ($0 == id ? durableIndex : role.leadership?.followers[$0].matchIndex ?? .zero) >= index
+    }
+    let entry: Sentence =
+      origin == term ? "entry \(index)" : "entry \(index) of the earlier term \(origin)"
+    let subjects = log.entries(
+      from: commitIndex.next, atMost: min(64, index.number - commitIndex.number)
+    ).flatMap(\.words.subjects)
+    let copies = Sentence(Sentence.list(holders.map(\.description)), about: subjects)
+    return "\(id), leader of term \(term), commits \(entry), counting copies on \(copies)"
   }
 
   /// What an entry has done to the application, in words.
@@ -103,7 +110,7 @@ extension Raft {
   /// clients hear nothing.
   mutating func abandonLeadership(_ effects: inout Effects<Message>) {
     effects.mark("leader-stepped-down")
-    effects.note("\(id) learns of a later term and leads term \(term) no longer")
+    effects.note("\(id) sees a later term and steps down as leader of term \(term)")
     effects.cancelTimer(Timer.heartbeat)
     for read in pendingReads {
       reply(.notLeader(hint: nil), to: read.client, request: read.request, &effects)
@@ -116,5 +123,13 @@ extension Raft {
     _ effects: inout Effects<Message>
   ) {
     effects.send(.reply(ServiceReply(id: request, body: body)), to: client)
+  }
+}
+
+extension RaftEntry {
+  /// The entry in words, about what clients know its command by.
+  fileprivate var words: Sentence {
+    guard case .command(_, _, let command) = payload else { return Sentence(description) }
+    return Sentence(description, about: Application.subjects(of: command))
   }
 }

@@ -14,7 +14,7 @@ extension Raft {
     guard !role.isLeader else { return }
     enter(term.next, votingFor: id)
     effects.mark("election-started")
-    effects.note("\(id) hears no leader and starts an election in term \(term)")
+    effects.note("\(id) times out and starts an election in term \(term)")
     resetElectionTimer(&effects)
     let request = RequestVote(term: term, lastIndex: log.lastIndex, lastTerm: log.lastTerm)
     for peer in peers { promise(.requestVote(request), to: peer, &effects) }
@@ -50,6 +50,11 @@ extension Raft {
     let isCurrent = voteTerm == term || configuration.defects.contains(.staleVoteReply)
     guard isGranted, isCurrent, case .candidate(var candidacy) = role else { return }
     candidacy.votes.insert(voter)
+    effects.note(
+      """
+      \(id), a candidate in term \(term), counts the vote that \(voter) granted in term \
+      \(voteTerm.number)
+      """)
     role = .candidate(candidacy)
     leadIfElected(&effects)
   }
@@ -73,7 +78,8 @@ extension Raft {
         followers: MemberMap(repeating: progress, of: configuration.members),
         firstIndex: next))
     effects.mark("leader-elected")
-    effects.note("\(id) leads term \(term)")
+    effects.note(
+      "\(id) becomes leader of term \(term) with the votes of \(candidacy.votes.inWords)")
     effects.cancelTimer(Timer.election)
     // A leader cannot commit entries of earlier terms by counting, so it begins with one of its own.
     append(RaftEntry(term: term, payload: .noop), &effects)

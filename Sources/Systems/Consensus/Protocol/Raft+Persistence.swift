@@ -46,6 +46,10 @@ extension Raft {
     guard isHardStateDirty else { return }
     isHardStateDirty = false
     let vote = configuration.defects.contains(.lostVotedFor) ? nil : votedFor
+    if votedFor != nil {
+      effects.note(
+        "\(id) persists term \(term) with \(vote.map { "its vote for \($0)" } ?? "no vote")")
+    }
     write(.hardState(term, vote: vote), &effects)
   }
 }

@@ -12,10 +12,7 @@ extension Raft {
     _ effects: inout Effects<Message>
   ) {
     if configuration.defects.contains(.localLeaderRead) {
-      effects.note(
-        "\(id) answers at once from entries up to \(appliedIndex) of its \(log.lastIndex)")
-      reply(.response(state.application.answer(query)), to: client, request: request, &effects)
-      return
+      return answer(query, to: client, request: request, isConfirmed: false, &effects)
     }
     guard let leadership = role.leadership else { return }
     let isRoundUnderWay = leadership.round > leadership.confirmedRound
@@ -46,10 +43,24 @@ extension Raft {
     let applied = appliedIndex
     let isReady = { (read: PendingRead) in read.round <= confirmed && read.readIndex <= applied }
     for read in pendingReads where isReady(read) {
-      let response = state.application.answer(read.query)
-      effects.note("\(id) answers \(read.query): \(response); a majority agrees that it leads")
-      reply(.response(response), to: read.client, request: read.request, &effects)
+      answer(read.query, to: read.client, request: read.request, isConfirmed: true, &effects)
     }
     pendingReads.removeAll(where: isReady)
+  }
+
+  private func answer(
+    _ query: Application.Query, to client: NodeID, request: RequestID, isConfirmed: Bool,
+    _ effects: inout Effects<Message>
+  ) {
+    let response = state.application.answer(query)
+    effects.note(
+      Sentence(
+        """
+        \(id), as leader of term \(term), answers \"\(query)\" with \(response) from its \
+        state at entry \(appliedIndex), \
+        \(isConfirmed ? "after a heartbeat round with a quorum" : "without a heartbeat round")
+        """,
+        about: [id.subject] + Application.subjects(of: query, response: response)))
+    reply(.response(response), to: client, request: request, &effects)
   }
 }

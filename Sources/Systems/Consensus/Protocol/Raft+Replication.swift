@@ -80,12 +80,23 @@ extension Raft {
     if version >= RaftRelease.tellsCommitInConflicts, case .conflict = reply.outcome {
       reply.committed = commitIndex
     }
-    if configuration.defects.contains(.ackBeforeFsync) {
-      effects.note("\(id) answers without waiting for its disk")
+    let isAtOnce = configuration.defects.contains(.ackBeforeFsync)
+    if effects.isNarrated, case .matched(let last) = reply.outcome, last > durableIndex {
+      effects.note(note(ofAcknowledging: last, isAtOnce: isAtOnce))
+    }
+    if isAtOnce {
       effects.send(.appendReply(reply), to: leader)
     } else {
       promise(.appendReply(reply), to: leader, &effects)
     }
+  }
+
+  private func note(ofAcknowledging last: LogIndex, isAtOnce: Bool) -> Sentence {
+    let unsynced = (durableIndex.number..<last.number).suffix(64).map { LogIndex($0 + 1).subject }
+    let deed = isAtOnce ? "acknowledges them at once" : "will acknowledge them after its fsync"
+    return Sentence(
+      "\(id) has entries up to \(last), fsynced up to \(durableIndex), and \(deed)",
+      about: [id.subject] + unsynced)
   }
 
   /// Follows the leader of our term; false if we do, which makes two: the invariants report it.
@@ -125,7 +136,11 @@ extension Raft {
             detail: "\(id) committed entry \(index), the leader of term \(term) has another one")
         }
         effects.mark("entries-truncated")
-        effects.note("\(id) drops entry \(index) and what follows: its leader has other entries")
+        effects.note(
+          """
+          \(id) truncates its log from entry \(index), which conflicts with the leader's entry \
+          of term \(entry.term.number)
+          """)
         truncate(from: index)
       }
       self.append(entry, &effects)

@@ -64,7 +64,7 @@ extension Raft {
     guard follow(leader, &effects) else { return }
     if snapshot.index > commitIndex {
       effects.mark("snapshot-installed")
-      effects.note("\(id) takes over from \(leader) what entries up to \(snapshot.index) add up to")
+      effects.note("\(id) installs the snapshot of \(leader) up to entry \(snapshot.index)")
       // Entries behind another one than the leader's are not the leader's either.
       if log.term(at: snapshot.index) != snapshot.term { truncate(from: log.start.next) }
       state.begin(with: snapshot.summary)

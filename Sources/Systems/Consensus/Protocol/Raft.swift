@@ -114,6 +114,13 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   /// Records that a crashed process wrote may not be on the disk yet, so the journal is synced
   /// first; until then nothing is promised on their strength.
   public mutating func start(_ effects: inout Effects<Message>) {
+    if term > .zero {
+      effects.note(
+        """
+        \(id) recovers from disk: term \(term), \
+        \(votedFor.map { "voted for \($0)" } ?? "no vote"), last entry \(log.lastIndex)
+        """)
+    }
     resetElectionTimer(&effects)
     finishStep(&effects)
   }

@@ -20,7 +20,7 @@ extension RaftInvariants {
       if ghosts[node].leads == server.term, server.role.isLeader {
         throw RaftRule.leaderAppendOnly.broken(
           "a leader removed an entry of its own log",
-          detail: "\(node) removed entry \(kept + 1) while it led term \(server.term)")
+          detail: "\(node) removed entry \(LogIndex(kept + 1)) while it led term \(server.term)")
       }
       ghosts[node].log.truncate(to: kept)
       try checkMemory(at: node)
@@ -147,7 +147,10 @@ extension RaftInvariants {
         throw RaftRule.stateMachineSafety.broken(
           "two servers committed different entries",
           detail:
-            "\(node) committed another entry \(number + 1) than \(committed[number].by) did before")
+            """
+            \(committed[number].by) and \(node) committed different entries at index \
+            \(LogIndex(number + 1))
+            """)
       }
     }
     guard last == committed.count, let newest = committed.last else { return }
@@ -195,8 +198,10 @@ extension RaftInvariants {
     throw RaftRule.durability.broken(
       "a committed entry was on the disks of too few",
       detail:
-        "entry \(index), which \(entry.by) committed, has \(copies.count) of the \(quorum) copies on "
-        + "disk that it takes")
+        """
+        \(entry.by) committed entry \(index), but it is fsynced on only \(copies.count) of \
+        the \(quorum) servers that a quorum takes
+        """)
   }
 
   /// A leader elected before an entry committed in an earlier term must have had it already.
@@ -216,9 +221,11 @@ extension RaftInvariants {
       guard end >= (entry.entryTerm, index) else { continue }
       return RaftRule.finalCommit.broken(
         "an entry committed that could still be lost",
-        detail: "\(entry.by) committed entry \(index) of term \(entry.entryTerm) in term "
-          + "\(entry.inTerm), while \(node) had another log, which ends in term \(end.0) and "
-          + "counts as newer")
+        detail: """
+          \(entry.by) committed entry \(index) of term \(entry.entryTerm) in term \
+          \(entry.inTerm), but \(node) lacks it and could still win an election with a log that \
+          ends in term \(end.0)
+          """)
     }
     return nil
   }

@@ -14,9 +14,10 @@ public enum RaftRule: Int, RuleName {
     case .electionSafety:
       Rule(
         "election-safety", "a term has at most one leader",
-        because:
-          "A term has at most one leader: two would put different entries at the same place of the "
-          + "log under the same term, and nobody could tell them apart.")
+        because: """
+          Two leaders in one term write different entries with the same index and term, and the \
+          consistency check cannot tell them apart.
+          """)
     case .leaderAppendOnly:
       Rule(
         "leader-append-only", "a leader never removes entries of its own log",
@@ -37,8 +38,10 @@ public enum RaftRule: Int, RuleName {
     case .stateMachineSafety:
       Rule(
         "state-machine-safety", "no two servers commit different entries at one index",
-        because:
-          "All servers apply the same entry at each place: otherwise their states differ for ever.")
+        because: """
+          All servers must apply the same entry at each index. Otherwise their state machines \
+          diverge for good.
+          """)
     case .monotoneTerm:
       Rule(
         "monotone-term", "a term that was told never goes back, not even after a restart",
@@ -54,21 +57,25 @@ public enum RaftRule: Int, RuleName {
     case .oneVotePerTerm:
       Rule(
         "one-vote-per-term", "a server votes for one candidate a term, across restarts",
-        because:
-          "A server votes for one candidate a term, even if it restarts between: with two votes two "
-          + "candidates can both have a majority.")
+        because: """
+          A vote must be on disk before it is sent. A server that votes twice in a term lets \
+          two candidates each reach a majority.
+          """)
     case .durability:
       Rule(
-        "durability", "an entry that commits is on the disks of a quorum",
-        because:
-          "A committed entry is on the disks of a majority: on fewer, one loss of power can make a "
-          + "majority forget it.")
+        "durability", "a committed entry is fsynced on a quorum",
+        because: """
+          A follower may acknowledge an entry only after its fsync. Otherwise one power loss \
+          can erase a committed entry from a majority.
+          """)
     case .finalCommit:
       Rule(
-        "final-commit", "whoever lacks an entry that commits has a log that is behind it",
-        because:
-          "A committed entry is never taken back: a server that lacks it and has a newer log may still be "
-          + "elected, and would overwrite it on the others (figure 8 of the paper).")
+        "final-commit", "no server that lacks a committed entry can win an election",
+        because: """
+          A leader may commit by counting copies only an entry of its own term. Otherwise a \
+          server with a later last term can be elected and overwrite the entry (figure 8 of the \
+          Raft paper).
+          """)
     case .electionRestriction:
       Rule(
         "election-restriction", "a server votes only for a candidate whose log is up to date",
@@ -78,9 +85,7 @@ public enum RaftRule: Int, RuleName {
     case .catchUp:
       Rule(
         "catch-up", "after the heal every live server commits what was committed by then",
-        because:
-          "Once all faults have ended, a leader brings every server up to date: one that never gets the "
-          + "entries is a copy less than clients were promised.")
+        because: "A follower that never catches up is one copy fewer than clients were promised.")
     case .equalState:
       Rule(
         "equal-state", "a server has the state that its entries give, each applied once",
@@ -89,13 +94,14 @@ public enum RaftRule: Int, RuleName {
           + "not answers differently from then on, though its log is right.")
     case .countedCopies:
       Rule(
-        "counted-copies", "a leader counts only copies and answers that are there",
-        because:
-          "A leader commits what it believes to be stored by a majority, and reads when it believes that a "
-          + "majority still follows: what it merely believes is lost with it.")
+        "counted-copies", "a leader counts only acknowledgements that are true",
+        because: """
+          A leader commits by its followers' match indexes, and serves reads by their heartbeat \
+          replies. A wrong count commits an entry that no quorum has.
+          """)
     }
   }
 
   private static let deceived =
-    "Numbers that others were told never go back: whoever relied on them would be deceived."
+    "Terms and indexes only grow: other servers and clients have acted on the higher value."
 }

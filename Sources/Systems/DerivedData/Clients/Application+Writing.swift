@@ -77,7 +77,7 @@ extension Application {
     write.token.version = UInt64(old.values.first ?? 0) + 1
     let number = position * UInt64(configuration.clients.count) + UInt64(place)
     let outbox = Tables.outbox.lowerBound + number
-    effects.note("\(id) draws outbox row \(Subject.outboxRow(outbox)) for \(write.row().words)")
+    effects.note("\(id) allocates outbox ID \(Subject.outboxRow(outbox)) for \(write.row().words)")
     commit(
       write,
       with: [
@@ -102,7 +102,7 @@ extension Application {
     _ write: PendingWrite, at position: UInt64, _ effects: inout Effects<Message>
   ) {
     effects.mark("row-committed")
-    effects.note("\(id) learns that \(write.row().words) is committed at position \(position)")
+    effects.note("\(id) learns that \(write.row().words) is committed at LSN \(position)")
     var write = write
     (write.stage, write.token.position) = (.pushing, position)
     operation = .write(write)
@@ -113,6 +113,11 @@ extension Application {
       acknowledge(write, &effects)
     case .polledOutbox: acknowledge(write, &effects)
     case .dualWrite:
+      effects.note(
+        """
+        \(id) now writes \(write.row().words) to \(Sentence.list(stores.map(\.description))) \
+        itself
+        """)
       let version = configuration.defects.contains(.dualWritePartial) ? position : 0
       send(.put(write: write.number, write.row(version: version)), to: stores, &effects)
     case .twoPhaseCommit:

@@ -37,6 +37,14 @@ extension Subject {
 
   static let slot: Subject = Subject("key", name: ReplicatedDatabase.slotKey)
 
+  /// The change at an LSN, which a gap in the stream may skip.
+  static func change(at position: UInt64) -> Subject { Subject("change", name: position) }
+
+  /// The entry of a key in an index's postings of a term.
+  static func posting(of key: UInt64, under term: UInt64) -> Subject {
+    Subject("posting", name: "\(key)/\(term)")
+  }
+
   static func outboxRow(_ key: UInt64) -> Subject {
     Subject("outbox row", name: key - Tables.outbox.lowerBound)
   }
@@ -81,8 +89,8 @@ struct ChangeEvent: Hashable, Sendable {
     switch kind {
     case .change: "\(row.words) (version \(row.version))"
     case .read: "snapshot row \(row.words) (version \(row.version))"
-    case .begin: "the begin of a snapshot at position \(row.version)"
-    case .end: "the end of a snapshot at position \(row.version)"
+    case .begin: "the begin of a snapshot at LSN \(row.version)"
+    case .end: "the end of a snapshot at LSN \(row.version)"
     case .barrier: "a barrier"
     }
   }

@@ -36,7 +36,7 @@ struct DatabaseGhost: Sendable {
         .slotRetains, that: state.compacted <= slot || state.position > slot + maxSlotRetained,
         otherwise: "a server drops log that the replication slot holds",
         detail:
-          "\(node) compacts its log up to position \(state.compacted), and the slot is at \(slot)\(about: Subject.slot)"
+          "\(node) compacts its log up to LSN \(state.compacted), and the slot is at \(slot)\(about: Subject.slot)"
       )
     }
     guard (state.epoch, state.position) > (head.epoch, head.position),

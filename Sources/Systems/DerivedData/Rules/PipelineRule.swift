@@ -10,7 +10,7 @@ enum PipelineRule: Int, RuleName {
     switch self {
     case .slotRetains:
       Rule(
-        "cdc-slot-retains", "a server keeps the log behind the replication slot, up to the limit",
+        "cdc-slot-retains", "a server retains the log after the replication slot, up to the limit",
         because: "A connector that finds its next record gone has to take a new snapshot.")
     case .eventCommitted:
       Rule(

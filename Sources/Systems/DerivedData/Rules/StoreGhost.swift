@@ -107,9 +107,9 @@ struct StoreGhost: Sendable {
       return "\(name) shows no state that the database had since its last one"
     }
     let due = source[stale, source.index(of: stale, at: newest)]
-    return "\(name) has the change at position \(newest) and still shows "
+    return "\(name) has the change at LSN \(newest) and still shows "
       + "\(RowVersion.words(stale, value: rows?[stale]?.value)), although the database had "
-      + "\(RowVersion.words(stale, value: due.value)) since position \(due.position)"
+      + "\(RowVersion.words(stale, value: due.value)) since LSN \(due.position)"
   }
 
   /// Judges an answer against the rows, from which its derived part is computed anew.
@@ -136,6 +136,7 @@ struct StoreGhost: Sendable {
         ? "\(name) answers \(row.words), which it does not have"
         : "\(name) answers \(derived) for \(kind == .index ? "term" : "group") \(bucket), "
           + "and its rows give \(expected); it has \(RowVersion.words(key, value: rows?[key]?.value))"
+          + "\(about: Subject.posting(of: key, under: UInt64(bucket)))"
     )
   }
 

@@ -41,7 +41,7 @@ struct TopicGhost: Sendable {
         .exactSnapshot, that: version.value == row.value,
         otherwise: "a snapshot row differs from the database",
         detail: "\(place) has \(event.words), but the database had "
-          + "\(RowVersion.words(row.key, value: version.value)) since position \(version.position)")
+          + "\(RowVersion.words(row.key, value: version.value)) since LSN \(version.position)")
     case .begin:
       let covered = source.count(in: record.partition, through: row.version)
       published[record.partition] = max(published[record.partition], covered)
@@ -75,9 +75,10 @@ struct TopicGhost: Sendable {
     let (count, next) = (source.count(in: home, through: row.version), published[home])
     try promises.check(
       .noGap, that: count <= next + 1, otherwise: "the log skips a committed change",
-      detail: "\(place) has \(row.words) (position \(row.version)), but "
-        + "\(source.changes[home][next].words) at position \(source.changes[home][next].version) "
-        + "is not in the log\(about: Subject.stream)")
+      detail: "the topic went on to LSN \(row.version) at \(place), but the committed change "
+        + "\(source.changes[home][next].words) at LSN \(source.changes[home][next].version) "
+        + "was never published\(about: Subject.stream)"
+        + "\(about: Subject.change(at: source.changes[home][next].version))")
     published[home] = max(next, count)
   }
 
@@ -87,8 +88,8 @@ struct TopicGhost: Sendable {
       try promises.check(
         .noGap, that: next >= changes.count,
         otherwise: "a committed change is not in the log long after the heal",
-        detail: "\(changes[next].words) at position \(changes[next].version) is not in the log"
-          + "\(about: Subject.stream)")
+        detail: "\(changes[next].words) at LSN \(changes[next].version) was never published"
+          + "\(about: Subject.stream)\(about: Subject.change(at: changes[next].version))")
     }
   }
 }

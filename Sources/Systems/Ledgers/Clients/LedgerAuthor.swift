@@ -65,7 +65,14 @@ struct LedgerAuthor: StateMachine {
     case (.retry, .writing(var writer)):
       let isReplacing = writer.change != nil
       writer.replaceTheSilent(effects.choose())
-      if !isReplacing, writer.change != nil { effects.mark("bookie-replaced") }
+      if !isReplacing, writer.change != nil {
+        effects.mark("bookie-replaced")
+        effects.note(
+          """
+          the writer times out on \(writer.ledger.id.words(writer.confirmed)) and changes to \
+          \(writer.ensembleInWords)
+          """)
+      }
       stage = .writing(writer)
       ask(&effects)
     case (.retry, _): ask(&effects)
@@ -113,13 +120,15 @@ extension LedgerAuthor {
     case (.reply(let reply), .recovering(var recovery)) where reply.ledger == recovery.ledger.id:
       let isNews = recovery.hear(reply.body, from: sender)
       stage = .recovering(recovery)
-      if isNews { ask(&effects) }
+      guard isNews else { return }
+      effects.note(recovery.note)
+      ask(&effects)
     case (.reply(let reply), .writing(var writer)) where reply.ledger == writer.ledger.id:
       if case .fenced = reply.body { return lose(&effects) }
       guard case .added(let number) = reply.body else { return }
       let confirmed = writer.hear(number, from: sender)
       stage = .writing(writer)
-      tell(confirmed, of: writer.ledger.id, &effects)
+      tell(confirmed, by: writer, &effects)
     case (.reply, _), (.ask, _), (.request, _): break  // late, or for others
     }
   }
@@ -137,6 +146,7 @@ extension LedgerAuthor {
       // Somebody else recovers it as well: one of us will close it.
       guard state == change else { return state.version >= change.version ? rest(&effects) : () }
       recovery.enter()
+      effects.note(recovery.note)
       stage = .recovering(recovery)
       ask(&effects)
     case .creating(let ledger):
@@ -149,7 +159,7 @@ extension LedgerAuthor {
       guard state != writer.change else {
         let confirmed = writer.enter()
         stage = .writing(writer)
-        tell(confirmed, of: writer.ledger.id, &effects)
+        tell(confirmed, by: writer, &effects)
         return writer.ledger.end == nil ? ask(&effects) : rest(&effects)
       }
       if state.state != .open { lose(&effects) }
@@ -160,8 +170,9 @@ extension LedgerAuthor {
   private mutating func takeLog(_ effects: inout Effects<Message>) {
     guard let last = client.known.last, last.end == nil else { return create(&effects) }
     effects.mark("ledger-taken")
-    effects.note("\(last.id) shall be closed, whoever writes to it")
-    stage = .recovering(LedgerRecovery(of: last, configuration: client.configuration.ledgers))
+    let recovery = LedgerRecovery(of: last, configuration: client.configuration.ledgers)
+    effects.note(recovery.note)
+    stage = .recovering(recovery)
     ask(&effects)
   }
 
@@ -178,10 +189,15 @@ extension LedgerAuthor {
 
   /// Tells its user what is kept for ever.
   private mutating func tell(
-    _ entries: [Entry], of ledger: LedgerID, _ effects: inout Effects<Message>
+    _ entries: [Entry], by writer: LedgerWriter, _ effects: inout Effects<Message>
   ) {
+    let ledger = writer.ledger.id
     for entry in entries {
-      effects.note("entry \(entry.number.number) of \(ledger) is confirmed")
+      effects.note(
+        """
+        the writer confirms \(ledger.words(entry)) on \
+        \(client.configuration.ledgers.ackQuorum) acks from \(writer.ensembleInWords)
+        """)
       effects.observe(.confirmed(ledger, entry))
       let place = (client.place(of: ledger) ?? 0) + entry.number.number
       client.history.complete(.ok(.sent(entry.value, at: place)), &effects)

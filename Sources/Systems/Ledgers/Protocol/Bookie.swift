@@ -78,6 +78,7 @@ struct Bookie: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    if hasForgotten { effects.note("\(id) restarts with an empty disk") }
     if !isFormatted, !hasForgotten { effects.append(BookieRecord.formatted) }
     // What an earlier life wrote may not have been on the disk when it ended.
     for (ledger, shelf) in shelves {
@@ -109,18 +110,30 @@ struct Bookie: StateMachine {
     let shelf = shelves[request.ledger] ?? Shelf()
     switch request.body {
     case .add(let entry, let isSaving):
-      if shelf.isFenced, !isSaving { return .fenced }
+      if shelf.isFenced, !isSaving {
+        effects.note("\(id) rejects \(request.ledger.words(entry)): the ledger is fenced here")
+        return .fenced
+      }
       if shelf.entries[entry.number] == nil {
         shelves[request.ledger, default: Shelf()].entries[entry.number] = entry
         write(.entry(request.ledger, entry), &effects)
         deeds.note(.kept(request.ledger, entry.number), in: effects)
-        effects.note("\(id) keeps entry \(entry.number.number) of \(request.ledger)")
+        effects.note(
+          """
+          \(id) stores \
+          \(request.ledger.words(entry))\(isSaving ? " for the recovery" : "; the ledger is not fenced here")
+          """)
       }
       return .added(entry.number)
     case .read(let number, let isFencing):
       if isFencing { fence(request.ledger, &effects) }
       if let entry = shelf.entries[number] { return .entry(entry) }
-      effects.note("\(id) has no entry \(number.number) of \(request.ledger)")
+      effects.note(
+        """
+        \(id) answers that it has no \(request.ledger.words(number)); the ledger is \
+        \(isFencing || shelf.isFenced ? "" : "not ")fenced \
+        here\(hasForgotten ? ", and it has restarted with an empty disk" : "")
+        """)
       return .missing(number)
     case .confirmed(let isFencing):
       if isFencing { fence(request.ledger, &effects) }
@@ -132,7 +145,7 @@ struct Bookie: StateMachine {
     guard shelves[ledger]?.isFenced != true else { return }
     shelves[ledger, default: Shelf()].isFenced = true
     write(.fenced(ledger), &effects)
-    effects.note("\(id) takes nothing of the author of \(ledger) any more")
+    effects.note("\(id) fences \(ledger)")
   }
 
   private func write(_ record: BookieRecord, _ effects: inout Effects<Message>) {

@@ -17,6 +17,19 @@ extension LedgerID: SentenceSubject {
   var description: String { "ledger \(number)" }
 }
 
+extension LedgerID {
+  /// `entry 5 of ledger 2`, about both.
+  func words(_ entry: EntryNumber) -> Sentence {
+    let subject = Subject("ledger entry", name: "\(number)/\(entry.number)")
+    return "entry \(entry.number) of \(self)\(about: subject)"
+  }
+
+  /// The same, with the value by which clients know the entry.
+  func words(_ entry: Entry) -> Sentence {
+    "\(words(entry.number)) (value \(Subject("value", name: entry.value)))"
+  }
+}
+
 /// The place of an entry in its ledger, from zero; as an end, how many entries there are.
 struct EntryNumber: WrappedNumber {
   let number: UInt64
@@ -142,7 +155,7 @@ extension Ledger: CustomStringConvertible {
   var description: String {
     let names = Sentence.list(bookies.map(\.description))
     return switch state {
-    case .open: "\(id) is kept by \(names) from entry \(fragments.last?.first.number ?? 0) on"
+    case .open: "\(id) has the ensemble \(names) from entry \(fragments.last?.first.number ?? 0)"
     case .inRecovery: "\(id) is in recovery"
     case .closed(let end): "\(id) is closed with \(end.number) entries"
     }

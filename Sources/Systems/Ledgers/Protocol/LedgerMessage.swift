@@ -107,7 +107,7 @@ extension LedgerMessage: WireMessage {
   var description: String {
     switch self {
     case .ask(let request):
-      request.change.map { "let it be that \($0)" } ?? "which ledgers are there?"
+      request.change.map { "update: \($0)" } ?? "list ledgers"
     case .told(let reply):
       reply.ledgers.last.map { "\($0)" }
         ?? (reply.first == nil ? "there are no ledgers" : "there is no later ledger")
@@ -137,11 +137,11 @@ extension BookieRequest.Body: Visitable, CustomStringConvertible {
   var description: String {
     switch self {
     case .add(let entry, let isSaving):
-      "\(isSaving ? "save" : "keep") entry \(entry.number.number), \(entry.value)"
+      "\(isSaving ? "recovery add" : "add") entry \(entry.number.number), value \(entry.value)"
     case .read(let number, let isFencing):
-      "have you entry \(number.number)?" + (isFencing ? " Take no other" : "")
+      "read entry \(number.number)" + (isFencing ? " and fence" : "")
     case .confirmed(let isFencing):
-      "how many entries are confirmed?" + (isFencing ? " Take no other" : "")
+      "read last add confirmed" + (isFencing ? " and fence" : "")
     }
   }
 }
@@ -167,10 +167,10 @@ extension BookieReply.Body: Visitable, CustomStringConvertible {
 
   var description: String {
     switch self {
-    case .added(let number): "entry \(number.number) is kept"
-    case .fenced: "somebody closes it"
+    case .added(let number): "ack entry \(number.number)"
+    case .fenced: "fenced"
     case .entry(let entry): "entry \(entry.number.number) is \(entry.value)"
-    case .missing(let number): "there is no entry \(number.number)"
+    case .missing(let number): "no entry \(number.number)"
     case .confirmed(let end): "\(end.number) entries are confirmed"
     }
   }

@@ -39,7 +39,6 @@ struct LedgerRecovery: Sendable {
 
   /// What it asks of bookies that have not answered.
   var questions: [(BookieRequest.Body, to: NodeID)] {
-    let isFencing = !configuration.defects.contains(.unfencedRead)
     let body: BookieRequest.Body? =
       switch step {
       case .claiming, .closing: nil
@@ -50,6 +49,32 @@ struct LedgerRecovery: Sendable {
     guard let body else { return [] }
     return ledger.bookies.filter { !answered.contains($0) }.map { (body, to: $0) }
   }
+
+  /// The step that it has just begun, in words.
+  var note: Sentence {
+    switch step {
+    case .claiming: "a client starts to recover \(ledger.id)"
+    case .fencing:
+      """
+      the recovery sends a fence for \(ledger.id) to \
+      \(Sentence.list(ledger.bookies.map(\.description)))
+      """
+    case .reading(let number):
+      """
+      the recovery reads \(ledger.id.words(number)), \(isFencing ? "with" : "without") the \
+      fence flag
+      """
+    case .saving(let entry): "the recovery finds \(ledger.id.words(entry)) and writes it back"
+    case .closing(let end):
+      """
+      the recovery has \(configuration.disproof) answers that \(ledger.id.words(end)) does \
+      not exist, and closes the ledger before it
+      """
+    }
+  }
+
+  /// Whether its reads fence the bookies that they reach.
+  private var isFencing: Bool { !configuration.defects.contains(.unfencedRead) }
 
   private mutating func go(to step: Step) { (self.step, answered) = (step, []) }
 

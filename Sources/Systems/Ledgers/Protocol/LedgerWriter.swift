@@ -41,6 +41,13 @@ struct LedgerWriter: Sendable {
   /// Who keeps entries from now on, whether the metadata know or not.
   private var bookies: [NodeID] { (change ?? ledger).bookies }
 
+  /// The ensemble that it counts acknowledgements from, and whether the metadata have it.
+  var ensembleInWords: String {
+    let (own, stored) = (bookies.map(\.description), ledger.bookies.map(\.description))
+    let remark = own == stored ? "" : "; the metadata still name \(Sentence.list(stored))"
+    return "the ensemble \(Sentence.list(own))\(remark)"
+  }
+
   /// What it asks of bookies that have not answered.
   var questions: [(BookieRequest.Body, to: NodeID)] {
     pending.flatMap { pending in

@@ -38,7 +38,7 @@ struct MetadataStore: StateMachine {
     if let change = request.change, Self.enter(change, in: &ledgers) {
       effects.append(change)
       effects.syncJournal()
-      effects.note("from now on \(about: change.id)\(change)")
+      effects.note("the metadata store records that \(about: change.id)\(change)")
       deeds.note(.decided(change), in: effects)
     }
     let told = request.first.map { Array(ledgers.dropFirst(Int($0.number))) } ?? ledgers

@@ -10,22 +10,26 @@ enum LedgerRule: Int, RuleName {
     case .complete:
       Rule(
         "closed-with-all", "a closed ledger has every entry that was ever confirmed",
-        because:
-          "Its author was told by enough bookies that the entry is kept, and told its user. Whoever closed "
-          + "the ledger did not find it, and nobody will look again.")
+        because: """
+          Recovery may close a ledger only before an entry that can never reach its ack quorum: \
+          enough bookies must be fenced and truly lack it. Otherwise an acknowledged write is \
+          lost.
+          """)
     case .final:
       Rule(
-        "closed-for-ever", "what a closed ledger has never changes",
-        because:
-          "Readers go on with the next ledger at its end. One that ends elsewhere later gives two readers "
-          + "two logs.")
+        "closed-for-ever", "a closed ledger never changes",
+        because: """
+          Readers move on to the next ledger at its last entry. If that changes later, two \
+          readers see different logs.
+          """)
     case .kept:
       Rule(
         "kept-by-enough",
-        "an entry that is confirmed or in a closed ledger was on the disks of ack_quorum of its bookies",
-        because:
-          "Whoever closes the ledger asks so many of the bookies that the metadata name, that one of them "
-          + "must have the entry; and one broken disk must not be the end of it.")
+        "a confirmed or recovered entry was stored by an ack quorum of its ensemble",
+        because: """
+          Recovery and readers ask only the ensemble in the metadata. An entry that too few of \
+          those bookies have can be missed, or lost with one disk.
+          """)
     }
   }
 }
@@ -71,7 +75,7 @@ struct LedgerRules: Invariants, RuleKeeper {
       let known = ghosts[ledger.id]?.ledger?.end
       try require(
         .final, that: known == nil || known == ledger.end, otherwise: "a closed ledger was changed",
-        detail: "\(ledger.id) had \(known?.number ?? 0) entries, and now \(ledger)")
+        detail: "\(ledger.id) was closed with \(known?.number ?? 0) entries, but now \(ledger)")
       ghosts[ledger.id, default: Ghost()].ledger = ledger
       guard known == nil, let end = ledger.end else { return }
       try judgeEnd(of: ledger.id)
@@ -85,7 +89,7 @@ struct LedgerRules: Invariants, RuleKeeper {
       .complete, that: ghost.confirmed <= end,
       otherwise: "a ledger was closed without an entry that was confirmed",
       detail:
-        "\(ledger) was closed with \(end.number) entries, and \(ghost.confirmed.number) were confirmed"
+        "\(ledger.words(end)) was confirmed to its writer, but the ledger was closed without it"
     )
   }
 
@@ -93,11 +97,16 @@ struct LedgerRules: Invariants, RuleKeeper {
     _ entry: EntryNumber, of ledger: LedgerID
   ) throws(InvariantViolation) {
     guard let ghost = ghosts[ledger], let bookies = ghost.ledger?.bookies(of: entry) else { return }
+    let ackQuorum = ackQuorum
     let keepers = bookies.filter { ghost.keepers[entry]?.contains($0) ?? false }
     try require(
       .kept, that: keepers.count >= ackQuorum, otherwise: "too few bookies ever had an entry",
       detail:
-        "entry \(entry.number) of \(ledger) was kept by \(keepers.count) of its \(bookies.count) bookies"
+        """
+        \(ledger.words(entry)) is confirmed, but only \(keepers.count) of the \
+        \(bookies.count) bookies in its metadata ever stored it; the ack quorum is \
+        \(ackQuorum)
+        """
     )
   }
 }

@@ -23,7 +23,7 @@ struct PartitionReader: Sendable {
   }
 
   let partition: PartitionID
-  private let isolation: Isolation
+  let isolation: Isolation
   /// Where it goes on if what it wants is not kept any more.
   private let reset: OffsetReset
   /// The next offset that it wants.
@@ -79,16 +79,36 @@ struct PartitionReader: Sendable {
     switch reply.content {
     case .batches(let batches):
       if let home, batches.isEmpty { leader = home }
+      if begin == nil {
+        effects.note(
+          "the consumer resets \(partition) to the latest offset, \(reply.highWatermark)")
+      }
       let begin = begin ?? reply.highWatermark
       self.begin = begin
-      return batches.flatMap { take($0, leavingOut: reply.aborted) }.filter { $0.offset >= begin }
+      let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
+      if let first = items.first, first.offset < begin {
+        effects.note(
+          """
+          the consumer skips \(items.filter { $0.offset < begin }.map(\.record).inWords) of \
+          \(partition), below the latest offset \(begin) to which it was reset
+          """)
+      }
+      return items.filter { $0.offset >= begin }
     case .diverging(let common):
       effects.mark("consumer-rewound")
-      effects.note("what came behind offset \(common.end) of \(partition) is another log by now")
+      effects.note(
+        """
+        the consumer finds \(partition) truncated, and moves from offset \(position) to \
+        \(min(position, common.end))
+        """)
       (position, lastEpoch, begin) = (min(position, common.end), common.epoch, .zero)
     case .outOfRange:
       effects.mark("records-missed")
-      effects.note("what came before offset \(reply.start) of \(partition) is not kept any more")
+      effects.note(
+        """
+        the consumer's offset \(position) of \(partition) is out of range: the log starts at \
+        \(reply.start)
+        """)
       (position, lastEpoch) = (reply.start, .zero)
       if reset == .latest { begin = nil }
     case .beginning: break  // for followers

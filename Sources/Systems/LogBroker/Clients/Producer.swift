@@ -146,6 +146,11 @@ struct Producer: Sendable {
       guard case .sent(let time) = deliveries[place].stage, effects.now - time >= settings.timeout
       else { continue }
       effects.mark("client-retried")
+      effects.note(
+        """
+        the producer times out and retries \(deliveries[place].batch.records.inWords) for \
+        \(deliveries[place].partition)
+        """)
       leaders[deliveries[place].partition] = brokers.choose(effects.choose())
       deliveries[place].stage = .waiting
     }

@@ -106,6 +106,14 @@ extension TransactionSession {
     case .ending(let outcome): body = .end(epoch, outcome)
     }
     let request = TransactionRequest(id: requests.next(), producer: name, body: body)
+    if case .ending(let outcome) = stage {
+      effects.note(
+        """
+        the producer asks to \(outcome == .committed ? "commit" : "abort") \
+        \(name.producer.transaction(in: epoch)), with \
+        \(producer.written.map(\.record).inWords)
+        """)
+    }
     coordinator.question = request.id
     effects.send(.transaction(request), to: coordinator.node)
   }

@@ -18,9 +18,19 @@ extension Consumer {
     guard !offsets.isEmpty else { return }
     effects.mark("offsets-auto-committed")
     effects.note(
-      "\(group.member) auto-commits \(Sentence.list(offsets.map(\.description))) in \(group.generation)"
+      "\(group.member) auto-commits \(words(forCommitOf: offsets))"
     )
     group.autoCommit(offsets, as: requests.next(), &effects)
+  }
+
+  /// The offsets of a commit, with what the consumer owns and has yet to process.
+  func words(forCommitOf offsets: [GroupOffset]) -> Sentence {
+    let commit: Sentence = "\(offsets.inWords) in \(group.generation)"
+    let owned: Sentence =
+      offsets.allSatisfy { claims[$0.partition] != nil }
+      ? "" : ", while it owns \(Array(claims.keys).inWords)"
+    guard let items = batch?.items, !items.isEmpty else { return commit + owned }
+    return "\(commit + owned), with \(items.map(\.record).inWords) polled and not yet processed"
   }
 
   /// Adds the offsets of partitions that it has given up; it keeps these only under a known bug.
@@ -44,7 +54,7 @@ extension Consumer {
 
   /// Seeks back to an earlier commit in order to replay, and commits that offset again.
   private mutating func rewind(to offset: GroupOffset, _ effects: inout Effects<Message>) {
-    effects.note("\(group.member) seeks back to \(offset)")
+    effects.note("\(group.member) seeks back to \(offset.inWords)")
     // The history has no seek: assigning the partition anew lets its position start afresh.
     recordAssignment(claims.keys.filter { $0 != offset.partition }, &effects)
     recordAssignment(Array(claims.keys), &effects)

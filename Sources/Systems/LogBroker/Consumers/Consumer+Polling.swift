@@ -42,7 +42,7 @@ extension Consumer {
   mutating func commit(_ offsets: [GroupOffset], _ effects: inout Effects<Message>) {
     let offsets = withRevoked(offsets)
     effects.note(
-      "\(group.member) commits \(Sentence.list(offsets.map(\.description))) in \(group.generation)")
+      "\(group.member) commits \(words(forCommitOf: offsets))")
     ask(.commit(group.generation, offsets), &effects)
   }
 
@@ -65,7 +65,7 @@ extension Consumer {
     case .autoCommitted(let offsets): acknowledge(offsets, &effects)
     case .lost:
       effects.mark("partitions-lost")
-      effects.note("\(group.member) learns that its partitions are not its own any more")
+      effects.note("the commit of \(group.member) is rejected, and it drops its partitions")
       if session != nil, batch != nil { end(.aborted, &effects) }
       forgetClaims(&effects)
     }
@@ -96,9 +96,18 @@ extension Consumer {
         failPoll(because: "the group has no offset for \(partition)", seeking: .zero, &effects)
         continue
       }
-      let place = begin.map { "offset \($0.next)" } ?? "the \(reset.rawValue) offset"
-      effects.note("\(group.member) begins with \(partition) at \(place), in \(group.generation)")
+      effects.note(note(ofStarting: partition, at: begin))
     }
+  }
+
+  private func note(ofStarting partition: PartitionID, at begin: GroupOffset?) -> Sentence {
+    let level = claims[partition]?.reader.isolation.level ?? ""
+    let start: Sentence =
+      "\(group.member) is assigned \(partition) in \(group.generation), with \(level)"
+    guard let begin else {
+      return "\(start); it finds no committed offset and resets to \(reset.rawValue)"
+    }
+    return "\(start); it resumes at the committed \(begin.inWords)"
   }
 
   /// Drops its claims to all but some partitions, and says in the history what it polls from now on.
@@ -107,6 +116,11 @@ extension Consumer {
     recordAssignment(partitions, &effects)
     effects.observe(.consumer(.claims(partitions, as: group.member)))
     for partition in claims.keys where !partitions.contains(partition) {
+      effects.note(
+        """
+        \(group.member) gives up \
+        \(claims[partition]?.done.map { "its partition at \($0.inWords)" as Sentence } ?? "\(partition)")
+        """)
       if options.defects.contains(.commitsRevoked), let done = claims[partition]?.done {
         revoked[partition] = done
       }
@@ -141,7 +155,7 @@ extension Consumer {
       return group.beat(as: requests.next(), &effects)
     }
     effects.mark("poll-overdue")
-    effects.note("\(group.member) has not polled for too long, and leaves its group")
+    effects.note("\(group.member) exceeds its maximum poll interval and leaves the group")
     group.leave(as: requests.next(), &effects)
   }
 }

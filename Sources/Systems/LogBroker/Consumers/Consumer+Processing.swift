@@ -25,14 +25,19 @@ extension Consumer {
     batch = Batch(partition: partition, items: items)
     client.invoke("poll", key: .none, input: .list([.list([.keyword("poll")])]), &effects)
     client.complete(.ok(.polled([(partition, Array(items))])), &effects)
-    if let first = items.first { effects.observe(.consumer(.polls(partition, from: first.offset))) }
+    if let first = items.first, let last = items.last {
+      effects.note(
+        """
+        \(group.member) polls \(items.map(\.record).inWords) at \
+        \(partition.words(from: first.offset, until: last.offset.advanced(by: 1)))
+        """)
+      effects.observe(.consumer(.polls(partition, from: first.offset)))
+    }
     if handsOff, let last = items.last {
-      effects.note("\(group.member) hands \(items.map(\.record).inWords) to its worker")
       claims[partition]?.done = last.next(in: partition)
       claims[partition]?.isCommitted = false
     }
     guard commitsFirst, let last = items.last else { return beginRecord(&effects) }
-    effects.note("\(group.member) gets \(items.map(\.record).inWords), and has not begun with them")
     commit([last.next(in: partition)], &effects)
   }
 
@@ -49,7 +54,7 @@ extension Consumer {
     {
       work = options.stall
       effects.mark("poll-stalled")
-      effects.note("\(group.member) gets stuck with record \(intent: item.record.intent)")
+      effects.note("\(group.member) stalls while processing record \(intent: item.record.intent)")
     }
     effects.setTimer(Timer.work, after: work)
   }
@@ -69,6 +74,7 @@ extension Consumer {
     // Nothing by which it could be recognised.
     case .counter, .payments, .transaction, .results: break
     }
+    effects.note("\(group.member) asks the sink to \(request.inWords)")
     effect = id
     effects.setTimer(Timer.sink, after: options.timeout)
     effects.send(.apply(request), to: sink)
@@ -77,6 +83,11 @@ extension Consumer {
   /// Asks again, unless that could let the record take effect twice although it must not.
   mutating func missAnswer(_ effects: inout Effects<Message>) {
     effects.mark("effect-unanswered")
+    effects.note(
+      """
+      \(group.member) times out waiting for the sink to apply \
+      \((batch?.items.prefix(1) ?? []).map(\.record).inWords)
+      """)
     if commitsFirst, options.effect == .counter { return finishRecord(&effects) }
     applyRecord(&effects)
   }

@@ -47,18 +47,27 @@ extension Consumer {
       guard let batch, let done = batch.done else { return end(.aborted, &effects) }
       if commitsOutside { return end(.committed, &effects) }
       guard let stamp = session?.stamp else { return }
-      effects.note("\(group.member) adds \(done) to its transaction, in \(group.generation)")
+      effects.note(
+        """
+        \(group.member) adds \(done.inWords) to its transaction for \
+        \(batch.results.map(\.record).inWords), in \(group.generation)
+        """)
       ask(.add(group.generation, [done], to: stamp), &effects)
     case .ready(let outcome, _):
       effects.cancelTimer(Timer.transaction)
       guard outcome == .committed, let batch else { return }
       let isCommitted = !commitsOutside
+      effects.note(
+        """
+        \(group.member) has committed the results of \(batch.results.map(\.record).inWords); \
+        their input offset is \(isCommitted ? "committed too" : "not committed yet")
+        """)
       claims[batch.partition]?.done = batch.done
       claims[batch.partition]?.isCommitted = isCommitted
       self.batch = nil
     case .fenced:
       effects.mark("producer-fenced")
-      effects.note("the transaction of \(group.member) has ended without it")
+      effects.note("\(group.member) is fenced as a producer, and drops its partitions")
       // Only the group knows how far it is.
       forgetClaims(&effects)
       group.rejoin()

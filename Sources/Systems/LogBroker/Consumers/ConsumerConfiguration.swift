@@ -138,6 +138,6 @@ enum ConsumerDeed: Sendable {
 extension Sentence.Parts {
   /// Adds the number by which a record is known wherever it goes.
   mutating func appendInterpolation(intent: Int64) {
-    appendInterpolation(Subject("record", name: intent))
+    appendInterpolation(Subject("value", name: intent))
   }
 }

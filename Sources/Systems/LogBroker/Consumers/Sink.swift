@@ -60,8 +60,10 @@ struct Sink: StateMachine {
     latest[sender] = request.id
     if isKnown(request, at: effects.now) {
       effects.mark("effect-recognised")
-      effects.note("record \(intent: request.intent) has taken effect already: nothing is done")
+      effects.note("the sink skips record \(intent: request.intent) as a duplicate")
     } else {
+      let now = effects.now
+      effects.note(note(ofApplying: request, for: sender, at: now))
       apply(SinkRecord(client: sender, request: request), &effects)
     }
     gate.promise(.applied(SinkReply(id: request.id)), to: sender, &effects)
@@ -81,15 +83,31 @@ extension Sink {
     }
     guard let key = request.key, let payment = payments[key] else { return false }
     if options.defects.contains(.checkThenAct), payment.until > gate.synced { return false }
-    let isShort = options.defects.contains(.shortWindow)
-    return now - payment.at <= (isShort ? options.timeout : options.dedupeWindow)
+    return now - payment.at <= window
+  }
+
+  /// How long it honours an idempotency key.
+  private var window: Nanoseconds {
+    options.defects.contains(.shortWindow) ? options.timeout : options.dedupeWindow
+  }
+
+  private func note(ofApplying request: SinkRequest, for client: NodeID, at now: LocalTime)
+    -> Sentence
+  {
+    let applies: Sentence = "the sink applies record \(intent: request.intent) for \(client)"
+    guard let key = request.key else { return applies }
+    guard let payment = payments[key] else { return "\(applies); its idempotency key is new" }
+    let state = payment.until > gate.synced ? "not yet fsynced" : "fsynced"
+    return """
+      \(applies); its idempotency key was stored \(now - payment.at) ago and is \(state), \
+      and the dedupe window is \(window)
+      """
   }
 
   private mutating func apply(_ record: SinkRecord, _ effects: inout Effects<Message>) {
     effects.append(record)
     effects.syncJournal()
     take(record, at: effects.now, until: effects.journalEnd)
-    effects.note("record \(intent: record.request.intent) takes effect, as \(record.client) wants")
     effects.observe(.consumer(.tookEffect(record.request, until: effects.journalEnd)))
   }
 

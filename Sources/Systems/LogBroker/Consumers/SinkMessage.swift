@@ -64,9 +64,14 @@ extension SinkRequest: BinaryCodable, Visitable, CustomStringConvertible {
       place: try reader.readOptional(GroupOffset.self))
   }
 
-  var description: String {
-    "apply record \(intent)" + (key == nil ? "" : " under its key")
-      + (place.map { " and remember \($0)" } ?? "")
+  var description: String { inWords.text }
+
+  /// The record, and what the sink could recognise it by.
+  var inWords: Sentence {
+    let record: Sentence = "apply record \(intent: intent)"
+    if let place { return "\(record) and store \(place.description) with it" }
+    guard let key else { return "\(record), with no idempotency key or offset" }
+    return "\(record) with idempotency key \(key.intent)-\(key.attempt)"
   }
 }
 

@@ -40,17 +40,17 @@ extension LogMessage: CustomStringConvertible {
   var description: String {
     switch self {
     case .controllers(let message): message.description
-    case .change(let command): "please \(command)"
-    case .heartbeat(let heartbeat): "I live, and know version \(heartbeat.seen)"
+    case .change(let command): command.description
+    case .heartbeat(let heartbeat): "Heartbeat, metadata version \(heartbeat.seen)"
     case .cluster(let update): update.description
     case .produce(let request): request.description
-    case .produced(let reply): "request \(reply.id.number): \(reply.outcome)"
+    case .produced(let reply): "\(reply.outcome) (request \(reply.id.number))"
     case .fetch(let request): request.description
     case .fetched(let reply): reply.description
     case .transaction(let request): request.description
     case .transacted(let reply): reply.description
     case .marker(let marker): marker.description
-    case .marked(let marker): "noted: \(marker)"
+    case .marked(let marker): "written: \(marker)"
     case .group(let request): request.description
     case .grouped(let reply): reply.description
     case .apply(let request): request.description
@@ -78,7 +78,7 @@ extension ClusterUpdate: Visitable, CustomStringConvertible {
   var description: String {
     let source = controller.map { "\($0) is the controller" } ?? "there is no controller"
     let since = base == 0 ? "" : " since version \(base)"
-    return image.map { "\(source), metadata of version \($0.version)\(since)" } ?? source
+    return image.map { "metadata version \($0.version)\(since) (\(source))" } ?? source
   }
 }
 
@@ -91,9 +91,9 @@ extension ProduceRequest: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    let records = Sentence.list(batch.records.map(\.description))
-    let place = batch.producer.map { ", sequence \($0.sequence) of epoch \($0.epoch.number)" } ?? ""
-    return "request \(id.number): write \(records) to \(partition)\(place)"
+    let records = batch.records.inWords
+    let place = batch.producer.map { ", sequence \($0.sequence), epoch \($0.epoch.number)" } ?? ""
+    return "Produce \(records) to \(partition)\(place) (request \(id.number))"
   }
 }
 
@@ -118,12 +118,12 @@ extension ProduceReply: Visitable {
 extension ProduceReply.Outcome: CustomStringConvertible {
   var description: String {
     switch self {
-    case .written(let offset): "written from offset \(offset) on"
+    case .written(let offset): "appended at offset \(offset)"
     case .notLeader(let hint): hint.map { "not the leader, try \($0)" } ?? "not the leader"
-    case .tooFewInSync: "too few replicas are in sync"
-    case .outOfOrder: "something is missing before this"
-    case .fenced: "a later life of yours has written already"
-    case .busy: "your last transaction is still ending"
+    case .tooFewInSync: "not enough in-sync replicas"
+    case .outOfOrder: "out-of-order sequence number"
+    case .fenced: "producer fenced"
+    case .busy: "the previous transaction is still completing"
     }
   }
 }
@@ -147,8 +147,8 @@ extension FetchRequest: Visitable, CustomStringConvertible {
   var description: String {
     switch reader {
     case .replica(_, let epoch):
-      "Fetch \(partition) from offset \(offset) on, in leader epoch \(epoch)"
-    case .consumer: "request \(id.number): read \(partition) from offset \(offset) on"
+      "Fetch \(partition) from offset \(offset), leader epoch \(epoch)"
+    case .consumer: "Fetch \(partition) from offset \(offset) (request \(id.number))"
     }
   }
 }
@@ -185,10 +185,10 @@ extension FetchReply: Visitable, CustomStringConvertible {
         : "\(partition): offsets \(batches[0].base) to \(Offset(batches[batches.count - 1].end.number - 1)),"
           + " high watermark \(highWatermark)"
     case .diverging(let end):
-      "\(partition): your log is another one; epoch \(end.epoch) ends at offset \(end.end)"
-    case .outOfRange: "\(partition): the log begins at offset \(start) by now"
+      "\(partition): logs diverge, leader epoch \(end.epoch) has end offset \(end.end)"
+    case .outOfRange: "\(partition): offset out of range, log start offset \(start)"
     case .beginning(let beginning):
-      "\(partition): begin anew, the log begins at offset \(beginning.offset) by now"
+      "\(partition): restart at log start offset \(beginning.offset)"
     case .notLeader(let hint):
       "\(partition): " + (hint.map { "not the leader, try \($0)" } ?? "not the leader")
     }

@@ -28,7 +28,10 @@ struct CommitAudit: RuleKeeper {
       try require(
         .catchesUp, that: next > first, otherwise: "auto-commit lags long after the heal",
         detail:
-          "offset \(first) of \(partition) was polled before the heal; the group is at \(next)")
+          """
+          offset \(first) of \(partition) was polled before the heal, but the committed offset \
+          is still \(next)
+          """)
     }
   }
 
@@ -42,7 +45,10 @@ struct CommitAudit: RuleKeeper {
       try require(
         .commitStored, that: written.contains(offset),
         otherwise: "an offset commit was acknowledged and not stored",
-        detail: "\(member) was told that \(offset) is committed, and the group's log lacks it")
+        detail: """
+          the commit of \(offset.inWords) by \(member) was acknowledged, but is not in the \
+          group's log
+          """)
     }
   }
 
@@ -55,7 +61,10 @@ struct CommitAudit: RuleKeeper {
       .resumes, that: begin == last,
       otherwise: "a partition was taken over elsewhere than at its last commit",
       detail:
-        "\(member) got \(words(begin)) for \(partition), and the group's log has \(words(last))"
+        """
+        \(member) was given \(words(begin)) for \(partition), but the last commit in the \
+        group's log is \(last?.inWords ?? "none")
+        """
     )
   }
 }

@@ -143,13 +143,28 @@ struct ConsumerRules: Invariants, RuleKeeper {
     for record in batch.records { try input.judge(effectOf: record.intent) }
     guard consumers.repeatsNothing else { return }
     for record in batch.records {
+      let origin = effects[record.intent] == nil ? nil : origin(of: record.intent)
       try require(
         .effectOnce, that: effects[record.intent] == nil, otherwise: "a record took effect twice",
         detail:
-          "the result of record \(intent: record.intent) is committed again, at offset \(batch.base)"
+          """
+          the result of record \(intent: record.intent)\(origin ?? "") was \
+          committed twice
+          """
       )
       effects[record.intent] = .start
     }
+  }
+
+  /// Where a record stands in the input, if that is still known.
+  private func origin(of intent: Int64) -> Sentence {
+    for (partition, items) in waiting {
+      guard let offset = items.first(where: { $0.record.intent == intent })?.offset else {
+        continue
+      }
+      return " (\(partition.words(from: offset, until: offset.advanced(by: 1))))"
+    }
+    return ""
   }
 
   /// Judges that somebody begins with a partition, or goes on with it.
@@ -164,7 +179,8 @@ struct ConsumerRules: Invariants, RuleKeeper {
     try require(
       .givenUpFirst, that: other == nil || !isLive(member),
       otherwise: "a partition was taken over before it was given up",
-      detail: "\(member) works on \(partition), and \(other?.member ?? member) still does")
+      detail:
+        "\(member) took over \(partition) while \(other?.member ?? member) was still consuming it")
   }
 
   /// Whether a consumer is a member and no zombie.
@@ -188,8 +204,11 @@ struct ConsumerRules: Invariants, RuleKeeper {
       .leftBehind, that: missed == nil,
       otherwise: "a partition was taken over behind a record that nobody processed",
       detail:
-        "\(member) begins at \(begin); record \(intent: missed?.record.intent ?? 0) comes before that and "
-        + "has not taken effect")
+        """
+        \(member) resumed at the committed \(begin.inWords), so record \
+        \(intent: missed?.record.intent ?? 0) at offset \(missed?.offset ?? .zero) is never \
+        processed
+        """)
   }
 
   /// Judges the offset that a member was given; once a later generation exists, others may have moved it.
@@ -211,7 +230,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
     guard consumers.repeatsNothing else { return }
     try require(
       .effectOnce, that: !isKnown, otherwise: "a record took effect twice",
-      detail: "record \(intent: request.intent) took effect again")
+      detail: "the sink applied record \(intent: request.intent) twice")
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
@@ -235,7 +254,10 @@ struct ConsumerRules: Invariants, RuleKeeper {
     try require(
       .settled, that: owned == consumers.partitions && count <= 6 * consumers.consumers.count,
       otherwise: "a group does not come to rest after the heal",
-      detail: "\(generation) is the \(count)th since then, and in it \(owned.inWords) have owners")
+      detail: """
+        the group has rebalanced \(count) times since the heal, and \(generation) assigns \
+        \(owned.inWords)
+        """)
     guard consumers.options.commit == .auto, consumers.lagWaiver == nil else { return }
     try commits.judgeLag(of: audit)
   }

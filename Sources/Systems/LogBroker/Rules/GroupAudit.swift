@@ -76,7 +76,7 @@ struct GroupAudit: RuleKeeper {
       try require(
         .oneOwner, that: owners[partition] == nil, otherwise: "a partition has two owners",
         detail:
-          "\(partition) belongs to \(owners[partition] ?? member) and to \(member) in \(generation)"
+          "\(partition) is assigned to both \(owners[partition] ?? member) and \(member) in \(generation)"
       )
       owners[partition] = member
     }
@@ -110,8 +110,10 @@ struct GroupAudit: RuleKeeper {
       .byOwner, that: owner == member && generation >= ghost.generation,
       otherwise: "offsets were committed by somebody who is not the owner",
       detail:
-        "\(member) committed \(offset) in \(generation), but in \(ghost.generation) it belongs to "
-        + "\(owner.map { "\($0)" } ?? "nobody")")
+        """
+        \(member) committed \(offset.inWords) in \(generation), but \(ghost.generation) \
+        assigns that partition to \(owner?.description ?? "no member")
+        """)
   }
 
   private mutating func advance(
@@ -123,7 +125,10 @@ struct GroupAudit: RuleKeeper {
       try require(
         .forwards, that: offset.next >= last.next || offset.epoch > last.epoch,
         otherwise: "the offset of a group went back",
-        detail: "\(group) was at \(last) and is at \(offset) now, says \(author())")
+        detail: """
+          the committed offset went back from \(last.inWords) to \(offset.inWords), by a commit \
+          of \(author())
+          """)
     }
     ghosts[group, default: ghost].offsets[offset.partition] = offset
   }

@@ -9,23 +9,22 @@ enum GroupRule: Int, RuleName {
     switch self {
     case .oneOwner:
       Rule(
-        "partition-has-one-owner", "in a generation no partition belongs to two members",
-        because:
-          "Two consumers that both believe to own a partition process every record of it twice, and each "
-          + "commits what the other one has not done.")
+        "partition-has-one-owner", "no generation assigns a partition to two members",
+        because: "Two owners process every record twice and overwrite each other's offset commits.")
     case .grows:
       Rule(
-        "generations-grow", "every generation of a group has a number above all before it",
-        because:
-          "The number tells a coordinator who is late: if it comes again, a consumer of the old "
-          + "generation passes for one of the new.")
+        "generations-grow", "the generation number of a group only grows",
+        because: """
+          The coordinator fences zombie consumers by generation. If a number is reused, a \
+          member of the old generation passes for a current one.
+          """)
     case .givenUpFirst:
       Rule(
-        "given-up-before-taken-over",
-        "no two members of a generation work on the same partition",
-        because:
-          "Nobody fences what consumers do outside of the log. One that has not given a partition up yet "
-          + "processes the same records as the next owner.")
+        "given-up-before-taken-over", "no two live members consume the same partition",
+        because: """
+          Nothing fences a consumer's side effects outside the log. Until it has revoked a \
+          partition, it processes the same records as the next owner.
+          """)
     case .byOwner:
       Rule(
         "commit-by-owner",
@@ -36,30 +35,32 @@ enum GroupRule: Int, RuleName {
     case .forwards:
       Rule(
         "group-offsets-advance",
-        "the offset of a group never goes back while the log keeps its records",
+        "a committed offset never goes back while the log keeps its records",
         because:
-          "Whoever takes the partition over begins at that offset: everything behind it is processed "
-          + "again.")
+          "The next owner resumes at the committed offset, and processes everything after it again."
+      )
     case .leftBehind:
       Rule(
         "no-record-left-behind",
-        "whoever takes a partition over begins no later than at the first record that has not taken effect",
-        because:
-          "The committed offset is all that the next owner knows of the last one. What lies before it is "
-          + "never read again, by anybody.")
+        "a new owner resumes no later than at the first unprocessed record",
+        because: """
+          The committed offset is all that the next owner knows. An offset committed past an \
+          unprocessed record loses that record for good.
+          """)
     case .effectOnce:
       Rule(
         "record-takes-effect-once",
-        "a record has its effect once, where consumers and sinks are set up so that it has",
-        because:
-          "Consumers are interrupted and begin again, and what goes unanswered is asked for again. "
-          + "Somebody has to recognise it, or a customer pays twice.")
+        "a record takes effect once, where consumers and sink are configured for that",
+        because: """
+          Delivery is at least once: consumers retry, and replay from the committed offset. \
+          Exactly-once processing needs a lasting idempotency key, or the offset stored \
+          atomically with the effect.
+          """)
     case .settled:
       Rule(
-        "group-settles", "after the heal a group comes to rest, and every partition has an owner",
+        "group-settles", "after the heal rebalances stop, and every partition has an owner",
         because:
-          "While a group shares its partitions anew, its consumers do not work. One that never ends with "
-          + "it does nothing else.")
+          "Consumers pause during a rebalance. A group that keeps rebalancing makes no progress.")
     case .commitStored:
       Rule(
         "commit-is-stored", "an acknowledged offset commit is in the group's log, also a lower one",

@@ -41,8 +41,10 @@ struct InputAudit: RuleKeeper {
       .committedInput, that: partition == nil,
       otherwise: "a record of an open or aborted transaction took effect",
       detail:
-        "record \(intent: intent) took effect, and its transaction has not committed in "
-        + "\(partition?.description ?? "its partition")")
+        """
+        record \(intent: intent)\(partition.map { " of \($0)" as Sentence } ?? "") took \
+        effect, although its transaction is open or aborted
+        """)
   }
 
   /// Judges an error that tells the application which offsets it has missed.
@@ -53,7 +55,10 @@ struct InputAudit: RuleKeeper {
     let start = starts[partition] ?? .zero
     try require(
       .gapsReported, that: end <= start, otherwise: "records were reported gone that are retained",
-      detail: "\(partition) was said to begin at offset \(end), and begins at offset \(start)")
+      detail: """
+        an error reported \(partition) as deleted below offset \(end), but its log start \
+        offset is \(start)
+        """)
     unread[partition]?.removeAll { $0.offset >= first && $0.offset < end }
   }
 
@@ -66,8 +71,10 @@ struct InputAudit: RuleKeeper {
     try require(
       .gapsReported, that: missed == nil, otherwise: "a record was skipped without an error",
       detail:
-        "a poll of \(partition) begins at offset \(first); record \(intent: missed?.record.intent ?? 0) "
-        + "comes before that, has not taken effect, and no error has covered it")
+        """
+        a poll of \(partition) began at offset \(first) and skipped the unprocessed record \
+        \(intent: missed?.record.intent ?? 0) without an error
+        """)
     unread[partition]?.removeAll { $0.offset < first }
   }
 }

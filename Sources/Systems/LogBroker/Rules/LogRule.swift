@@ -11,96 +11,109 @@ enum LogRule: Int, RuleName {
     case .oneLeader:
       Rule(
         "one-leader-per-epoch", "a partition has one leader in each leader epoch",
-        because:
-          "Epoch and offset name a record. Two leaders of one epoch write different records under the "
-          + "same name, and no follower can see that its log is another one.")
+        because: """
+          Leader epoch and offset identify a record. Two leaders in one epoch write different \
+          records under the same identity, and followers cannot detect the divergence.
+          """)
     case .equalLogs:
       Rule(
         "equal-logs", "logs that share a record are equal up to it",
-        because:
-          "A follower goes on from the end of its log. If something before that is not what the leader "
-          + "has, it stays so for ever, and shows when the follower leads.")
+        because: """
+          A follower appends at its log end offset. If it has not truncated to the point of \
+          divergence first, it keeps records that the leader does not have, and serves them \
+          once it leads.
+          """)
     case .survives:
       Rule(
-        "committed-survives", "a new leader has every record that had counted",
-        because:
-          "What counts was acknowledged and read. A leader without it makes everybody else drop it, and "
-          + "gives its offsets to other records.")
+        "committed-survives", "a new leader has every committed record",
+        because: """
+          Records below the high watermark have been acknowledged and consumed. A leader \
+          without them makes its followers truncate them, and reuses their offsets.
+          """)
     case .inSyncComplete:
       Rule(
-        "in-sync-is-complete", "whoever may be elected has every record that counts",
-        because:
-          "The controller elects a leader by a list of names alone. Whoever is on it without having "
-          + "everything takes records away on the day on which it leads.")
+        "in-sync-is-complete", "every replica that may be elected has every committed record",
+        because: """
+          The controller elects from the ISR without comparing logs. A member that lacks \
+          committed records loses them for the whole partition if it is elected.
+          """)
     case .equalBelowWatermark:
       Rule(
-        "equal-below-watermark", "what counts is the same on every broker",
-        because:
-          "Consumers may be sent from one broker to the next. An offset below the high watermark means "
-          + "one record, or their positions mean nothing.")
+        "equal-below-watermark", "all replicas are equal below the high watermark",
+        because: """
+          Consumers move between brokers with only an offset. Below the high watermark, an \
+          offset must mean the same record on each.
+          """)
     case .kept:
       Rule(
-        "watermark-is-kept", "nobody drops a record that it took for good",
-        because:
-          "The high watermark says that every replica in sync has a record. If one of them can drop it "
-          + "later, it had said nothing.")
+        "watermark-is-kept", "no replica truncates below its high watermark",
+        because: """
+          Records below the high watermark are committed: producers and consumers have already \
+          acted on them.
+          """)
     case .acknowledged:
       Rule(
-        "acknowledged-counts",
-        "a producer that asks for all replicas in sync hears of records that count",
-        because:
-          "It waited for the copies, so that the loss of one broker cannot take back what it was told."
-      )
+        "acknowledged-counts", "acks=all acknowledges only committed records",
+        because: """
+          With acks=all the leader must wait until the whole ISR has the record. Otherwise the \
+          loss of one broker loses an acknowledged write.
+          """)
     case .shown:
       Rule(
-        "shown-counts", "consumers see only records that count",
-        because:
-          "A record that few brokers have may be gone after the next election, and another one stands at "
-          + "its offset: whoever acted on it acted on something that never was.")
+        "shown-counts", "consumers see only records below the high watermark",
+        because: """
+          A record at or above the high watermark can be truncated after the next election, and \
+          its offset reused. The consumer has then processed a record that does not exist.
+          """)
     case .writtenOnce:
       Rule(
-        "written-once", "what an idempotent producer sends counts once and in its order",
-        because:
-          "Producers send again what nobody has answered, and one that was taken for dead may go on. "
-          + "Partitions know the numbers of batches and the epoch of each life, so that nothing counts twice, "
-          + "overtakes another batch or comes after its successor.")
+        "written-once", "an idempotent producer's batches are committed once and in order",
+        because: """
+          Producers retry after timeouts, and a replaced producer may keep sending. The leader \
+          must check sequence numbers and producer epochs to reject duplicates, reordered \
+          batches and zombies.
+          """)
     case .oneOutcome:
       Rule(
         "one-outcome", "a transaction ends the same way in every partition",
-        because:
-          "All of its records count, or none does. If partitions are told different things, half of it "
-          + "stays: money has left one account and reached no other.")
+        because: """
+          A transaction is atomic only if all its partitions get the same marker. Otherwise \
+          half of it is visible.
+          """)
     case .decided:
       Rule(
-        "shown-is-decided", "who wants committed records sees none of which that is not known",
-        because:
-          "A record of an open transaction may still be aborted. Whoever has seen it acted on something "
-          + "that never came to be.")
+        "shown-is-decided",
+        "read_committed consumers see nothing at or above the last stable offset",
+        because: """
+          An open transaction may still abort. A consumer that has seen its records has made a \
+          dirty read.
+          """)
     case .retained:
       Rule(
-        "retained-for-so-long", "only records that are old or many enough are deleted",
-        because:
-          "A consumer that is away for a while relies on it that everything is still there when it comes "
-          + "back. Nobody tells it what it has missed.")
+        "retained-for-so-long", "records are deleted only when retention has expired",
+        because: """
+          A consumer that is down for less than the retention period relies on finding every \
+          record when it returns.
+          """)
     case .viewComplete:
       Rule(
-        "view-is-complete",
-        "who reads a compacted log from its beginning knows the last value of every key",
-        because:
-          "Caches and indexes are made like this. A record that compaction took too early is missing there, "
-          + "and a deletion that it took too early leaves a value that nobody will ever delete.")
+        "view-is-complete", "a reader of a compacted log ends with the latest value of every key",
+        because: """
+          Caches and indexes are rebuilt from compacted logs. A record removed too early is \
+          missing there, and a tombstone removed too early leaves a deleted value for ever.
+          """)
     case .allDecided:
       Rule(
         "all-decided", "after the heal every transaction ends",
-        because:
-          "Who wants committed records waits at the first transaction that is open. One that nobody will "
-          + "end stops everybody for ever.")
+        because: """
+          Consumers with read_committed wait at the first open transaction. A hanging \
+          transaction blocks them for ever.
+          """)
     case .settled:
       Rule(
-        "in-sync-again", "after the heal every replica gets in sync",
-        because:
-          "A partition with fewer replicas in sync than it could have is one fault closer to standing "
-          + "still, or to a loss.")
+        "in-sync-again", "after the heal every replica rejoins the ISR",
+        because: "An under-replicated partition is one fault closer to unavailability or data loss."
+      )
     case .sendOrder:
       Rule(
         "appended-in-send-order",

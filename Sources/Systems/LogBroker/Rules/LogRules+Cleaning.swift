@@ -18,14 +18,14 @@ extension LogRules {
         .retained, that: isOld || end.number - offset.number >= options.retainedRecords,
         otherwise: "records were deleted that had to be kept",
         detail:
-          "\(node) deleted \(partition) up to offset \(start), and had to keep offset \(batch.base)"
+          "\(node) deleted \(partition) below offset \(start), but offset \(batch.base) is within retention"
       )
     }
     try require(
       .retained,
       that: offset >= start && ghost.transactions.stableEnd(below: ghost.committed) >= start,
       otherwise: "records were deleted that were not decided",
-      detail: "\(node) deleted \(partition) up to offset \(start), and not all of that is decided")
+      detail: "\(node) deleted \(partition) below offset \(start), past the last stable offset")
     partitions[partition]?.start = max(ghost.start, start)
   }
 
@@ -42,8 +42,11 @@ extension LogRules {
         .viewComplete, that: known == entry.intent,
         otherwise: "a view has another value than the log",
         detail:
-          "who reads \(partition) up to offset \(end) finds \(known.map { "\($0)" } ?? "nothing") under "
-          + "key \(key), and should find \(entry.intent.map { "\($0)" } ?? "nothing")")
+          """
+          a reader of \(partition) up to offset \(end) found \
+          \(known.map { "\($0)" } ?? "nothing") under key \(key), but the latest record is \
+          \(entry.intent.map { "\($0)" } ?? "a tombstone")
+          """)
     }
   }
 }

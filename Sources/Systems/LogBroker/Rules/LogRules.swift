@@ -49,10 +49,8 @@ struct LogRules: Invariants, RuleKeeper {
       let committed = partitions[partition]?.committed ?? .zero
       try require(
         .acknowledged, that: end <= committed || isForfeited(partition),
-        otherwise: "a producer was told of copies that there were not",
-        detail:
-          "\(node) acknowledged \(partition) up to offset \(end), and only \(committed) records count"
-      )
+        otherwise: "a producer was told of copies that there were not", in: partition
+      ) { $0.detail(ofAcknowledging: end, of: partition, by: node) }
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
@@ -73,17 +71,14 @@ struct LogRules: Invariants, RuleKeeper {
     let committed = partitions[partition]?.committed ?? .zero
     try require(
       .shown, that: end <= committed || isForfeited(partition),
-      otherwise: "a consumer saw records that did not count",
-      detail: "\(node) showed \(partition) up to offset \(end), and only \(committed) records count"
-    )
+      otherwise: "a consumer saw records that did not count", in: partition
+    ) { $0.detail(ofShowing: end, of: partition, by: node) }
     guard isolation == .committed else { return }
     let stable = partitions[partition]?.transactions.stableEnd(below: committed) ?? .zero
     try require(
       .decided, that: end <= stable || isForfeited(partition),
-      otherwise: "a consumer of committed records saw others",
-      detail:
-        "\(node) showed \(partition) up to offset \(end), and from \(stable) on a transaction is open"
-    )
+      otherwise: "a consumer of committed records saw others", in: partition
+    ) { $0.detail(ofShowing: end, past: stable, of: partition, by: node) }
   }
 
   /// Whether a loss in a partition was admitted, so that the rules cannot know what counts.
@@ -114,7 +109,7 @@ struct LogRules: Invariants, RuleKeeper {
       try require(
         .settled, that: state.target == nil,
         otherwise: "a partition is between two sets of brokers long after the heal",
-        detail: "\(partition) shall be on \(Sentence.list((state.target ?? []).map(\.description)))"
+        detail: "the reassignment of \(partition) to \((state.target ?? []).asSet) never finished"
       )
       for node in state.replicas where ghost.copies[node]?.isUp == true {
         let isBack = state.inSync.contains(node)
@@ -123,14 +118,16 @@ struct LogRules: Invariants, RuleKeeper {
         try require(
           .settled, that: isBack && isCurrent,
           otherwise: "a live replica is not in sync long after the heal",
-          detail: "\(node) counts \(watermark) records of \(partition), where \(state.inWords)")
+          detail:
+            "\(node) never caught up with \(partition): high watermark \(watermark), \(state.inWords)"
+        )
       }
       // Others may have begun since then.
       let stable = ghost.transactions.stableEnd(below: ghost.committed)
       try require(
         .allDecided, that: stable >= committedAtHeal[partition] ?? .zero || ghost.isForfeited,
         otherwise: "a transaction is open long after the heal",
-        detail: "nobody ends the transaction in \(partition) that began at offset \(stable)")
+        detail: ghost.hangingTransaction(at: stable, of: partition))
     }
   }
 }
@@ -167,7 +164,10 @@ extension LogRules {
       try require(
         .inSyncComplete, that: ghost.isComplete(copy),
         otherwise: "a replica lacks what counts and may be elected",
-        detail: "\(node) has \(copy.end) records of \(partition), of which \(ghost.committed) count"
+        detail: """
+          \(node) \(state.inSync.contains(node) ? "is in the ISR" : "is eligible to lead") but \
+          lacks \(ghost.lack(of: copy, in: partition))
+          """
       )
     }
   }
@@ -179,7 +179,7 @@ extension LogRules {
     partitions[partition, default: .init()].leaders[epoch] = node
     try require(
       .oneLeader, that: other == node, otherwise: "two brokers lead a partition in one epoch",
-      detail: "\(other) and \(node) both lead \(partition) in epoch \(epoch)")
+      detail: "\(other) and \(node) both lead \(partition) in leader epoch \(epoch)")
     // A leader that takes up its office late leads no follower any more.
     guard let ghost = partitions[partition], let copy = ghost.copies[node],
       cluster.partitions[partition]?.epoch == epoch
@@ -194,8 +194,7 @@ extension LogRules {
       .survives, that: ghost.isComplete(copy),
       otherwise: "a new leader lacks a record that had counted",
       detail:
-        "\(node) leads \(partition) in epoch \(epoch) with \(copy.end) records, and \(ghost.committed) "
-        + "had counted")
+        "\(node) became leader in epoch \(epoch) but lacks \(ghost.lack(of: copy, in: partition))")
   }
 }
 
@@ -210,15 +209,16 @@ extension LogRules {
       try require(
         .oneOutcome, that: known == end.outcome,
         otherwise: "a transaction is committed here and aborted there",
-        detail: "\(producer) wrote in epoch \(end.epoch.number), which is \(end.outcome) in "
-          + "\(partition) and was \(known) before")
+        detail: """
+          \(producer.transaction(in: end.epoch)) got both markers: first \(known.markerName), \
+          then \(end.outcome.markerName) in \(partition.description)
+          """)
     }
     let isEqual = partitions[partition, default: .init()].append(batch, to: node)
     try require(
       .equalLogs, that: isEqual, otherwise: "two logs have different records at one place",
-      detail:
-        "\(node) has another record at offset \(batch.base) of \(partition) in epoch \(batch.epoch), or "
-        + "another one before it, than others")
+      in: partition
+    ) { $0.detail(ofDiverging: batch, in: partition, on: node) }
   }
 
   private mutating func judge(
@@ -231,7 +231,10 @@ extension LogRules {
       .kept, that: end >= watermark || isForfeited(partition),
       otherwise: "a broker dropped records that it took for good",
       detail:
-        "\(node) keeps \(end) records of \(partition), after it had taken \(watermark) for good")
+        """
+        \(node) truncated \(partition.words(from: end, until: watermark)), below its own high \
+        watermark \(watermark)
+        """)
     try judgeHeirs(of: partition)
   }
 
@@ -245,7 +248,10 @@ extension LogRules {
     try require(
       .equalBelowWatermark, that: end <= copy.end && ghost.agrees(copy, upTo: known),
       otherwise: "two brokers take different records for good",
-      detail: "\(node) has another record before offset \(known) of \(partition) than what counts")
+      detail: """
+        \(node) raised its high watermark to \(end) but lacks \
+        \(ghost.lack(of: copy, in: partition))
+        """)
     guard end > ghost.committed else { return }
     try commit(from: ghost.committed, upTo: end, of: partition, as: copy)
     try judgeHeirs(of: partition)
@@ -265,12 +271,13 @@ extension LogRules {
         .writtenOnce, that: verdict != .fenced,
         otherwise: "an earlier life of a producer writes on",
         detail:
-          "the batch at offset \(base) of \(partition.description) is from epoch \(producer.epoch.number) of "
-          + "\(producer.id), of which the partition has seen a later one")
+          """
+          \(batch.words(in: partition)) came from the fenced epoch \(producer.epoch.number) of \
+          \(producer.id): the partition already had a later producer epoch
+          """)
       try require(
         .writtenOnce, that: verdict == .next, otherwise: "a batch counts twice or before its turn",
-        detail: "the batch at offset \(base) of \(partition) has sequence \(producer.sequence) of "
-          + "epoch \(producer.epoch.number) of \(producer.id)")
+        detail: batch.detail(for: verdict, of: producer, in: partition))
     }
   }
 }

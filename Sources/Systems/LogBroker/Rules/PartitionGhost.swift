@@ -59,6 +59,41 @@ struct PartitionGhost: Sendable {
     copy.end >= committed && agrees(copy, upTo: committed)
   }
 
+  /// The record that a leader epoch wrote at an offset, in words.
+  func words(at offset: Offset, in epoch: LeaderEpoch, of partition: PartitionID) -> Sentence {
+    let place = partition.words(from: offset, until: offset.advanced(by: 1))
+    let items = batches.values.first {
+      $0.content.epoch == epoch && $0.content.base <= offset && offset < $0.content.end
+    }?.content.items
+    let records = (items ?? []).filter { $0.offset == offset }.map(\.record).inWords
+    return records.subjects.isEmpty ? "the record at \(place)" : "\(records) at \(place)"
+  }
+
+  /// The record that a node has at an offset, in words.
+  func words(at offset: Offset, on node: NodeID, of partition: PartitionID) -> Sentence {
+    words(at: offset, in: copies[node]?.epochs.epoch(at: offset) ?? .zero, of: partition)
+  }
+
+  /// The first committed record that a log lacks, and what the log has instead.
+  func lack(of copy: Copy, in partition: PartitionID) -> Sentence {
+    let end = min(copy.end, committed)
+    let other = (start.number..<max(start, end).number).lazy.map { Offset($0) }.first {
+      copy.epochs.epoch(at: $0) != epochs.epoch(at: $0)
+    }
+    let offset = other ?? end
+    let record = words(at: offset, in: epochs.epoch(at: offset), of: partition)
+    guard let other else {
+      return """
+        \(record), which is committed: its log end offset is \(copy.end), and the high \
+        watermark has reached \(committed)
+        """
+    }
+    return """
+      \(record), which is committed: it has a record of leader epoch \
+      \(copy.epochs.epoch(at: other)) there, not of epoch \(epochs.epoch(at: other).number)
+      """
+  }
+
   /// Whether a log is the same as what counts, up to an offset that both have.
   ///
   /// A leader epoch has one leader, so logs with the same epoch at an offset are equal up to there.

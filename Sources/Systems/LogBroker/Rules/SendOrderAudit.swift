@@ -44,8 +44,10 @@ extension LogRules {
         .sendOrder, that: isInOrder,
         otherwise: "a batch was appended twice or out of order without a retry",
         detail:
-          "\(node) appended request \(request.number) of \(client) to \(partition), which was not sent "
-          + "since the request that it appended before")
+          """
+          \(node) appended request \(request.number) of \(client) to \(partition) again or out \
+          of send order, without a retry
+          """)
     }
   }
 }

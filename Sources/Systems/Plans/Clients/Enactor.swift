@@ -115,8 +115,8 @@ extension Enactor {
       effects.mark("plan-checked")
       effects.note(
         """
-        \(id) sees that plan \(Subject("plan", name: newest)) is newer than \
-        \(Subject("plan", name: active)), and prepares it
+        \(id) checks that plan \(PlanStore.subject(newest)) is newer than the active plan \
+        \(active), and starts to prepare it
         """
       )
       stage = .preparing(newest)
@@ -126,7 +126,7 @@ extension Enactor {
     case (.applying(let plan), .done(let isDone)):
       client.complete(.ok(.boolean(isDone)), &effects)
       effects.note(
-        "\(id) \(isDone ? "applied" : "was refused") plan \(Subject("plan", name: plan))")
+        "\(id) learns that plan \(PlanStore.subject(plan)) was \(isDone ? "applied" : "rejected")")
       if !isDone { effects.mark("plan-refused") }
       enter(isDone ? .cleaning(plan) : .reading, &effects)
     case (.cleaning, _): enter(.reading, &effects)
@@ -172,6 +172,11 @@ extension Enactor {
 
   private mutating func ask(_ effects: inout Effects<Message>) {
     guard let body else { return }
+    if case .command(_, _, let command) = body, case .applying(let plan) = stage {
+      effects.note("\(id) asks the store to \(command)\(about: PlanStore.subject(plan))")
+    } else if case .command(_, _, let command) = body, case .cleaning(let plan) = stage {
+      effects.note("\(id) asks the store to \(command)\(about: PlanStore.subject(plan))")
+    }
     let request = requests.next()
     self.request = request
     effects.setTimer(Timer.answer, after: workload.timeout)

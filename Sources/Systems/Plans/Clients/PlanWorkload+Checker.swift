@@ -37,11 +37,13 @@ extension PlanWorkload {
       let isEmpty = read.plan == 0
       let text =
         isEmpty
-        ? "the record was empty after plan \(newest.plan) had been applied"
-        : "the record was of plan \(read.plan) after plan \(newest.plan) had been applied"
+        ? "a read found the record empty, although plan \(newest.plan) had been applied"
+        : "a read returned the stale plan \(read.plan) after plan \(newest.plan) had been applied"
       let anomaly = Anomaly(
         isEmpty ? "empty-record" : "record-went-back", operations: [newest.id, read.id], text: text,
-        about: [newest.plan, read.plan].map { Subject("plan", name: $0) })
+        about: (isEmpty ? [newest.plan] : [newest.plan, read.plan]).map {
+          Subject("plan", name: $0)
+        })
       return Assessment(.invalid, anomalies: [anomaly])
     }
     return Assessment(.valid)
@@ -61,7 +63,7 @@ extension PlanWorkload {
       else { continue }
       return Anomaly(
         "plan-nobody-applied", operations: [OperationID(position)],
-        text: "the record was of plan \(plan), which nobody had applied",
+        text: "a read returned plan \(plan), which no enactor had applied",
         about: [Subject("plan", name: plan)])
     }
     return nil

@@ -83,17 +83,25 @@ struct PlanStore: ReplicatedApplication {
   ) -> Sentence? {
     switch (command, response) {
     case (.apply(let plan, _), .done(true)):
-      "the record is of plan \(Subject("plan", name: plan)) now, after \(Subject("plan", name: earlier.active))"
+      """
+      the store activates plan \(Self.subject(plan)) in place of plan \
+      \(Self.subject(earlier.active))
+      """
     case (.apply(let plan, _), .done(false)):
-      "plan \(Subject("plan", name: plan)) is refused: the record is of plan \(Subject("plan", name: active))"
+      "the store rejects plan \(Self.subject(plan)): plan \(Self.subject(active)) is active"
     case (.clean(let bound, _), _) where earlier.plans.contains(active) && !plans.contains(active):
-      "with all plans below \(Subject("plan", name: bound)) plan \(Subject("plan", name: active)) is cleaned "
-        + "away, of which the record is"
+      """
+      the store deletes all plans below \(Self.subject(bound)), including the active plan \
+      \(Self.subject(active))
+      """
     case (.clean(let bound, _), _) where earlier.plans != plans:
-      "all plans below \(Subject("plan", name: bound)) are cleaned away"
+      "the store deletes the inactive plans below \(Self.subject(bound))"
     default: nil
     }
   }
+
+  /// A plan, as stories follow it.
+  static func subject(_ plan: UInt64) -> Subject { Subject("plan", name: plan) }
 }
 
 extension PlanStore.Command: BinaryCodable {
@@ -130,7 +138,7 @@ extension PlanStore.Command: Visitable, CustomStringConvertible {
     case .publish: "publish a plan"
     case .apply(let plan, let ifNewer): "apply plan \(plan)\(ifNewer ? " if it is newer" : "")"
     case .clean(let bound, let sparesActive):
-      "clean plans below \(bound)\(sparesActive ? " but the active one" : "")"
+      "delete plans below \(bound)\(sparesActive ? " except the active one" : "")"
     }
   }
 }
@@ -142,7 +150,7 @@ extension PlanStore.Query: Visitable, CustomStringConvertible {
   }
 
   /// The query in words.
-  var description: String { self == .plans ? "which plans are there" : "read the record" }
+  var description: String { self == .plans ? "list plans" : "read the record" }
 }
 
 extension PlanStore.Response: Visitable, CustomStringConvertible {

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Exploration
 import Histories
 import ProtocolKit
@@ -30,11 +31,13 @@ extension SignupWorkload: ReadableWorkload {
       let (identifier, owner) = (answer[0], answer[1])
       let first = history.operations.firstIndex { $0.invocation.input == owner }
       let text =
-        "person \(operation.invocation.input) got \(identifier) as a new identifier, and found the "
-        + "private data of person \(owner) under it"
+        """
+        the sign-up of user \(operation.invocation.input) got the reused ID \(identifier), \
+        and found the private data of user \(owner) under it
+        """
       let anomaly = Anomaly(
         "foreign-data", operations: [first, place].compactMap { $0.map { OperationID($0) } },
-        text: text)
+        text: text, about: [Subject("key", name: identifier)])
       return Assessment(.invalid, anomalies: [anomaly])
     }
     return Assessment(.valid)

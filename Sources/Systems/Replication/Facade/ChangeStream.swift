@@ -118,7 +118,12 @@ public struct ChangeStream: StateMachine {
     guard case .shipment(let shipment) = message.content, shipment.id == fetch?.id else { return }
     fetch = nil
     switch shipment.content {
-    case .records(let records): read(records, committed: shipment.committed ?? .start)
+    case .records(let records):
+      let first = offset.end
+      read(records, committed: shipment.committed ?? .start)
+      guard offset.end > first else { return }
+      effects.note(
+        note(ofReadingAfter: first, from: sender, committed: shipment.committed ?? .start))
     case .snapshot where !configuration.acceptsSnapshots:
       if !expired.contains(sender) { expired.append(sender) }
       if expired.count >= configuration.servers.majority { failure = .expired }
@@ -144,6 +149,18 @@ public struct ChangeStream: StateMachine {
     }
     guard offset.end > first else { return }
     (batch, expired) = (Batch(changes: changes, isSnapshot: false), [])
+  }
+
+  private func note(ofReadingAfter first: LogPosition, from server: NodeID, committed: LogPosition)
+    -> Sentence
+  {
+    let range = first.next == offset.end ? "\(offset.end)" : "\(first.next) to \(offset.end)"
+    return Sentence(
+      """
+      the change stream reads LSN \(range) from \(server), which has committed up to LSN \
+      \(committed)
+      """,
+      about: (batch?.changes ?? []).map { DatabaseRow($0.key, values: $0.values).subject })
   }
 
   /// Hands out what has arrived, once.

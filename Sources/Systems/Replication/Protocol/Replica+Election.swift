@@ -100,7 +100,7 @@ extension Replica {
     var candidacy = Candidacy(replaced: tenure?.entry, request: request)
     candidacy.standings[id] = standing(for: request)
     self.candidacy = candidacy
-    effects.note("\(id) wants to lead, and asks how far the others are")
+    effects.note("\(id) stands for epoch \(candidacy.epoch) and asks the others for their last LSN")
     for node in rule.members where node != id { effects.send(.poll(request), to: node) }
     effects.setTimer(Timer.election, after: configuration.heartbeat)
   }
@@ -131,13 +131,24 @@ extension Replica {
     guard candidacy.standings.count >= electing, better == nil,
       tenure?.entry?.version == candidacy.replaced?.version
     else {
+      if let better {
+        effects.note(
+          """
+          \(id) withdraws in favour of \(better.key), comparing \
+          \(Standing.words([(id, own), (better.key, better.value)]))
+          """)
+      }
       self.candidacy = nil
       return
     }
     let next = Tenure(
       version: .init(epoch: candidacy.epoch, renewals: 0), leader: id, rule: rule)
     effects.note(
-      "\(id) is as far as any of \(candidacy.standings.count) servers, with record \(own.last)")
+      """
+      \(id) claims the lease for epoch \(candidacy.epoch), having compared \
+      \(Standing.words(candidacy.standings.map { ($0.key, $0.value) })); the registered \
+      write quorum is \(rule)
+      """)
     enter(next, replacing: candidacy.replaced, &effects)
   }
 

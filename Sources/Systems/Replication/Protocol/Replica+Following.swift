@@ -14,7 +14,7 @@ extension Replica {
   mutating func follow(_ leader: NodeID, in epoch: Epoch, _ effects: inout Effects<Message>) {
     guard epoch >= self.epoch, epoch > self.epoch || leader != self.leader else { return }
     stepDown(&effects)
-    effects.note("\(id) follows \(leader) in epoch \(epoch)")
+    effects.note("\(id) follows \(leader) in epoch \(epoch), with its log ending at LSN \(log.end)")
     (self.epoch, self.leader, candidacy) = (epoch, leader, nil)
     fetch(&effects)
   }
@@ -55,7 +55,7 @@ extension Replica {
     _ fetch: Fetch, from node: NodeID, _ effects: inout Effects<Message>
   ) {
     if fetch.epoch > epoch, isLeading {
-      effects.note("\(id) hears from \(node) of epoch \(fetch.epoch)")
+      effects.note("\(id) learns of epoch \(fetch.epoch) from \(node)")
       stepDown(&effects)
     }
     var follower = followers[node, default: Follower(heardAt: effects.now)]
@@ -64,13 +64,14 @@ extension Replica {
     if isLeading, fetch.epoch == epoch, shared(with: fetch) == fetch.end {
       follower.position = fetch.end
     }
+    if effects.isNarrated, let note = note(ofDiverging: fetch, from: node) { effects.note(note) }
     followers[node] = follower
     advance(&effects)
     serve(node, isDue: false, &effects)
   }
 
   /// Up to where a follower's log is our own.
-  private func shared(with fetch: Fetch) -> LogPosition {
+  func shared(with fetch: Fetch) -> LogPosition {
     if defects.contains(.noRewind) { return fetch.end }
     return log.history.shared(upTo: log.end, with: fetch.history, upTo: fetch.end)
   }

@@ -48,7 +48,11 @@ extension Replica {
     _ effects: inout Effects<Message>
   ) {
     effects.mark("leader-elected")
-    effects.note("\(id) leads epoch \(epoch) from record \(log.end) on; \(rule) must have a record")
+    effects.note(
+      """
+      \(id) becomes leader of epoch \(epoch), with its log ending at LSN \(log.end) and a \
+      write quorum of \(rule)
+      """)
     (self.epoch, leader, candidacy, fetching) = (epoch, id, nil, nil)
     effects.cancelTimer(Timer.fetch)
     for node in configuration.electorate where node != id {
@@ -79,7 +83,7 @@ extension Replica {
   ) -> Database.LastOperation? {
     guard let head = leadership?.head else { return nil }
     if let last = head.users[user], sequence <= last.sequence { return last }
-    let position = log.end.next
+    let (position, now) = (log.end.next, effects.now)
     let own = ownValues(for: head, at: LogPlace(epoch: epoch, position: position), &effects)
     let shipsStatement =
       configuration.shipping == .statements || defects.contains(.shippedStatements)
@@ -91,7 +95,11 @@ extension Replica {
           ? .statement(statement) : .effect(head.evaluate(statement, adding: own))))
     append(record, &effects)
     leadership?.head.apply(record, at: position, adding: own)
-    effects.note("\(id) writes record \(log.last): \(statement.words)")
+    effects.note(
+      """
+      \(id) logs \(shipsStatement ? "the statement " : "")\"\(statement.words)\" at \
+      \(log.last)\(statement.words(generating: own))\(leaseRemark(at: now))
+      """)
     return leadership?.head.users[user]
   }
 
@@ -142,18 +150,25 @@ extension Replica {
     _ effects: inout Effects<Message>
   ) {
     let place = log.place(at: writer.position)
-    effects.note(copies(of: place))
+    let now = effects.now
+    effects.note(
+      """
+      \(id) acknowledges \(log.words(at: writer.position)) to \(writer.client) after \
+      \(now - writer.since): \
+      \(copies(of: place))\(tokenRemark(for: answer, upTo: max(committed, writer.position)))\(leaseRemark(at: now))
+      """)
     effects.observe(.told(place, at: writer.level, in: epoch))
     reply(answer, to: writer.request, of: writer.client, seen: writer.position, &effects)
   }
 
   /// Who has a record on disk, in words.
   private func copies(of place: LogPlace) -> Sentence {
-    let others = configuration.electorate.filter { $0 != id && copied(by: $0) >= place.position }
-    return others.isEmpty
-      ? "\(id) tells its user that record \(place) is written; no other server has it yet"
-      : "\(id) tells its user that record \(place) is written; "
-        + "\(Sentence.list(others.map(\.description))) \(others.count == 1 ? "has" : "have") it too"
+    let holders = configuration.electorate.filter { copied(by: $0) >= place.position }
+    let names = holders.isEmpty ? "no server" : Sentence.list(holders.map(\.description))
+    return """
+      it knows it fsynced on \(names), and its write quorum is \
+      \(leadership?.rule.description ?? "none")
+      """
   }
 
   /// Tells writers who have waited too long, or wait in vain, that the outcome is unknown.
@@ -169,8 +184,10 @@ extension Replica {
         continue
       }
       effects.note(
-        "\(id) answers \"perhaps done\" for record \(log.place(at: writer.position)), of which it "
-          + "does not know enough copies")
+        """
+        \(id) stops waiting for \(log.words(at: writer.position)) and answers \"unknown\": \
+        \(copies(of: log.place(at: writer.position)))
+        """)
       reply(.unknown, to: writer.request, of: writer.client, &effects)
     }
   }
@@ -192,8 +209,14 @@ extension Replica {
     let isSafe = next.reached { copied(by: $0) } >= needed
     guard isSafe, next != leadership.rule else { return }
     effects.mark("copies-changed")
-    effects.note("\(id) wants \(next) to have a record, after \(leadership.rule)")
-    if configuration.failover == .coordinated, !defects.contains(.silentDegradation) {
+    let isRegistered =
+      configuration.failover == .coordinated && !defects.contains(.silentDegradation)
+    effects.note(
+      """
+      \(id) changes its write quorum from \(leadership.rule) to \(next), \
+      \(isRegistered ? "once the coordination service has registered that" : "locally and at once")\(Sentence("", about: log.subjects(after: committed)))
+      """)
+    if isRegistered {
       self.leadership?.wanted = next
       look(&effects)
     } else {
@@ -206,7 +229,7 @@ extension Replica {
   mutating func stepDown(_ effects: inout Effects<Message>) {
     guard leadership != nil else { return }
     effects.mark("leader-stepped-down")
-    effects.note("\(id) leads epoch \(epoch) no longer")
+    effects.note("\(id) steps down as leader of epoch \(epoch)")
     let succeeds = defects.contains(.lostConnectionSucceeds)
     giveUp(on: { _ in true }, succeeds: succeeds, &effects)
     leadership = nil

@@ -108,9 +108,8 @@ extension Replica {
       effects.observe(.shown(log.place(at: position), in: epoch))
     }
     let contents = database.contents(for: reader.request.action)
-    let place = log.place(at: position)
-    effects.note(
-      "\(id) answers \"\(reader.request.action)\" from its log up to record \(place)")
+    let now = effects.now
+    effects.note(note(ofAnswering: reader, with: contents, upTo: position, at: now))
     reply(.contents(contents), to: reader.request.id, of: reader.client, &effects)
   }
 
@@ -127,7 +126,7 @@ extension Replica {
   }
 
   /// What a session has seen with an answer: everything up to here, and all that led to it elsewhere.
-  private func token(
+  func token(
     for body: DatabaseReply<ReplicationToken>.Body, upTo position: LogPosition
   ) -> ReplicationToken {
     var isNews = body == .done

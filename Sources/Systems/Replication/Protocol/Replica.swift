@@ -184,10 +184,18 @@ extension Replica {
     guard target > committed else { return }
     for position in ReplicationLog.positions(after: committed, through: target) {
       let own = ownValues(for: shown, at: log.place(at: position), &effects)
+      if effects.isNarrated, case .statement(let statement) = log[position].deed?.content {
+        effects.note(
+          """
+          \(id) executes the statement at \(log.place(at: position)): \
+          \(statement.words)\(statement.words(generating: own))
+          """)
+      }
       shown.apply(log[position], at: position, adding: own)
     }
     committed = target
     if log.isDue(at: committed, every: configuration.retained), !isHeldBySlot {
+      effects.note(noteOfCompaction)
       log.compact(with: snapshot)
       writeSnapshot(&effects)
     }
@@ -213,7 +221,7 @@ extension Replica {
   /// Begins anew from a snapshot.
   mutating func install(_ snapshot: Snapshot, _ effects: inout Effects<Message>) {
     effects.mark("snapshot-installed")
-    effects.note("\(id) begins anew from a snapshot of record \(snapshot.position)")
+    effects.note("\(id) replaces its log with a snapshot at LSN \(snapshot.position)")
     log = ReplicationLog(after: snapshot)
     shown = snapshot.database
     committed = snapshot.position
@@ -225,8 +233,13 @@ extension Replica {
     effects.mark("log-rewound")
     let lost = log.place(at: fork.next)
     effects.note(
-      "\(id) drops its log from record \(lost) to \(log.last): epoch \(epoch) never had that"
-        + (fork < committed ? ", though readers had seen some of it" : ""))
+      Sentence(
+        """
+        \(id) rewinds to LSN \(fork) in epoch \(epoch) and discards \
+        \(lost == log.last ? "" : "\(lost) to ")\(log.last)
+        """
+          + (fork < committed ? "; it had committed up to LSN \(committed)" : ""),
+        about: log.subjects(after: fork)))
     effects.observe(.rewound(from: lost, through: log.last))
     let isBeforeBase = fork < log.base.position
     let isBeforeShown = fork < committed

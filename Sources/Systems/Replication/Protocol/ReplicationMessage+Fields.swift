@@ -34,10 +34,10 @@ extension ReplicationMessage: CustomStringConvertible {
     case .register(let registration): "request \(registration.id.number): add a row"
     case .reply(let reply): "reply \(reply.id.number): \(reply)"
     case .fetch(let fetch):
-      "Fetch what follows record \(fetch.end) of epoch \(fetch.history.last.number)"
+      "Fetch after LSN \(fetch.end) of epoch \(fetch.history.last.number)"
     case .shipment(let shipment): shipment.description
-    case .poll: "How far does your log reach?"
-    case .standing(let standing): "my log reaches record \(standing.last)"
+    case .poll: "last LSN?"
+    case .standing(let standing): "log ends at \(standing.last)"
     case .appointment(let appointment):
       "\(appointment.leader) leads epoch \(appointment.epoch.number)"
     case .directory(let message): message.description
@@ -85,13 +85,13 @@ extension Shipment: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    let bound = committed.map { ", committed up to \($0)" } ?? ""
+    let bound = committed.map { ", committed up to LSN \($0)" } ?? ""
     return switch content {
     case .records(let records):
-      "epoch \(epoch.number): \(records.count) records\(bound)"
+      "epoch \(epoch.number): \(records.count) \(records.count == 1 ? "record" : "records")\(bound)"
     case .rewind(let position):
-      "epoch \(epoch.number): your log is another one from \(position.next) on"
-    case .snapshot(let snapshot): "epoch \(epoch.number): a snapshot of record \(snapshot.position)"
+      "epoch \(epoch.number): logs diverge, rewind to LSN \(position)"
+    case .snapshot(let snapshot): "epoch \(epoch.number): snapshot at LSN \(snapshot.position)"
     }
   }
 }

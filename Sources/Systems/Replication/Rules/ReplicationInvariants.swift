@@ -78,7 +78,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     caveats.watchesLosses = true
     if let loss {
       caveats.losses = [
-        "the acknowledged record \(loss.place) is not in the log of the leader \(loss.leader)"
+        "the acknowledged write at \(loss.place) is not in the log of the leader \(loss.leader)"
       ]
     }
     return caveats
@@ -143,7 +143,10 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
       guard ghosts[node].committed < committedAtHeal else { continue }
       throw ReplicationRule.caughtUp.broken(
         "a live server lacks records that counted before the faults healed",
-        detail: "\(node) carried out \(ghosts[node].committed) of \(committedAtHeal) records")
+        detail: """
+          \(node) has applied the log only up to LSN \(ghosts[node].committed), but LSN \
+          \(committedAtHeal) was committed before the heal
+          """)
     }
   }
 }
@@ -166,8 +169,10 @@ extension ReplicationInvariants {
     guard !log.contains(latest) else { return }
     throw ReplicationRule.survives.broken(
       "a new leader lacks a record that users were told of",
-      detail: "\(node) leads epoch \(epoch) without record \(latest); its log ended at "
-        + "\(log.end)")
+      detail: """
+        \(node) became leader of epoch \(epoch) without \(latest), which a client had seen or \
+        had been acknowledged
+        """)
   }
 
   private mutating func judge(
@@ -198,9 +203,11 @@ extension ReplicationInvariants {
     guard owners.count < needed else { return }
     throw ReplicationRule.copied.broken(
       "a leader acknowledged a record of which there were too few copies",
-      detail: "\(node) acknowledged record \(place), which \(needed) servers must have on disk; "
-        + (owners.isEmpty
-          ? "none had it" : "only \(Sentence.list(owners.map(\.description))) had it"))
+      detail: """
+        \(node) acknowledged \(place) while it was fsynced on \
+        \(owners.isEmpty ? "no server" : "only " + Sentence.list(owners.map(\.description))); \
+        the write quorum is \(needed)
+        """)
   }
 
   private mutating func judgeOffice(
@@ -211,7 +218,10 @@ extension ReplicationInvariants {
     if epoch < answering {
       throw ReplicationRule.fenced.broken(
         "a leader answered users after a later leader had",
-        detail: "\(node) answered in epoch \(epoch) with record \(place), after epoch \(answering)")
+        detail: """
+          \(node) answered a client at \(place) as leader of epoch \(epoch), after the leader \
+          of epoch \(answering) had begun to answer
+          """)
     }
     answering = epoch
   }
@@ -223,7 +233,10 @@ extension ReplicationInvariants {
       guard !dropped.contains(where: { $0.from <= place && place <= $0.through }) else { continue }
       throw ReplicationRule.reported.broken(
         "an acknowledged record disappeared and nobody said so",
-        detail: "record \(place) is not in the log of \(leader)")
+        detail: """
+          the acknowledged write at \(place) is not in the log of leader \(leader), and no \
+          rewind reported it
+          """)
     }
   }
 }
@@ -247,7 +260,7 @@ extension ReplicationInvariants {
       guard other != digest else { continue }
       throw ReplicationRule.equalLogs.broken(
         "two logs have different records at one place",
-        detail: "\(node) has another record \(place), or another one before it, than others")
+        detail: "the log of \(node) differs from another replica's at or before \(place)")
     }
   }
 
@@ -269,6 +282,10 @@ extension ReplicationInvariants {
     guard other.state != digest else { return }
     throw ReplicationRule.equalState.broken(
       "two servers carried out the same records and hold different rows",
-      detail: "\(node) and \(other.by) differ after record \(place)")
+      detail: Sentence(
+        "\(node) and \(other.by) applied the same log up to \(place) and hold different rows",
+        about: (0..<4).map {
+          replica.log.place(at: LogPosition(place.position.number - $0)).subject
+        } + [node.subject, other.by.subject]))
   }
 }

@@ -20,51 +20,54 @@ enum ReplicationRule: Int, RuleName {
     case .oneLeader:
       Rule(
         "one-leader-per-epoch", "an epoch has one leader",
-        because:
-          "Records are told apart by epoch and position: two leaders of one epoch write different records "
-          + "under the same name, and no server can see that its log is another one.")
+        because: """
+          Epoch and LSN identify a record. Two leaders in one epoch write different records \
+          under the same identity, and no replica can detect the divergence.
+          """)
     case .equalLogs:
       Rule(
         "equal-logs", "logs that share a record are equal up to it",
-        because:
-          "A follower that has the leader's last record must have all before it as well: otherwise it is a "
-          + "copy in name only, and what it shows never was.")
+        because: """
+          A replica that rejoins must first rewind to the point of divergence. Otherwise it \
+          keeps and serves writes that the leader does not have.
+          """)
     case .equalState:
       Rule(
-        "equal-state", "servers that carried out the same records hold the same",
-        because:
-          "Replicas are copies because the same log gives the same database: a statement that depends on who "
-          + "carries it out leaves each of them with rows of its own.")
+        "equal-state", "replicas that applied the same log hold the same rows",
+        because: """
+          Replication relies on deterministic replay. A statement that uses random numbers, \
+          clocks or generated IDs gives each replica different rows.
+          """)
     case .copied:
       Rule(
-        "acknowledged-is-copied", "what is acknowledged is on as many disks as was asked for",
-        because:
-          "Synchronous copies are paid for with waiting: an answer that does not wait for them promises "
-          + "what one broken server can take back.")
+        "acknowledged-is-copied", "an acknowledged write is fsynced on its write quorum",
+        because: """
+          Synchronous replication must wait for the quorum before it acknowledges. Otherwise \
+          one failover loses the write.
+          """)
     case .survives:
       Rule(
-        "acknowledged-survives", "a new leader has everything that users were told or shown",
+        "acknowledged-survives", "a new leader has every write that was acknowledged or read",
         because:
-          "A failover may cost time and not data: what users were told or shown is gone for good if the new "
-          + "leader does not have it, because everybody else follows its log.")
+          "All replicas adopt the new leader's log, so a write that it lacks is lost for good.")
     case .fenced:
       Rule(
-        "one-leader-at-a-time", "no leader answers users after a later one has",
-        because:
-          "With two leaders at work each has users who are told that all is well, and only one of the two "
-          + "histories can be kept.")
+        "one-leader-at-a-time", "no leader answers clients after a later one has",
+        because: """
+          A deposed leader must be fenced. In a split brain both leaders answer clients, and \
+          only one of the two histories survives.
+          """)
     case .reported:
       Rule(
-        "loss-is-reported", "a record that was acknowledged and is dropped is reported",
-        because:
-          "Asynchronous copies may lose what was acknowledged. Somebody has to know what: nothing can be "
-          + "repaired that nobody hears of.")
+        "loss-is-reported", "the loss of an acknowledged write is reported",
+        because: """
+          Asynchronous replication may lose acknowledged writes in a failover. An operator can \
+          repair only what is reported.
+          """)
     case .caughtUp:
       Rule(
-        "caught-up", "after the heal every live server carries out what counted by then",
-        because:
-          "Once all faults have ended, every follower gets the records that it missed: one that does not is a "
-          + "copy less than users were promised.")
+        "caught-up", "after the heal every live replica applies what was committed before it",
+        because: "A replica that never catches up is one copy fewer than clients were promised.")
     }
   }
 }

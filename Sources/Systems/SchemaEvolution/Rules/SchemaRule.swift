@@ -82,7 +82,7 @@ enum RecordRule: Int, RuleName {
     case .resume:
       Rule(
         "schema-resume",
-        "a restarted consumer does not go behind its stored offsets, except to replay",
+        "a restarted consumer does not resume below its stored offsets, except to replay",
         because: "An unplanned replay meets old versions that only a transitive mode can read.")
     case .catchUp:
       Rule(

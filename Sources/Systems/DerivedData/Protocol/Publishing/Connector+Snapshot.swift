@@ -18,12 +18,12 @@ extension Connector {
     case .expired:
       effects.mark("slot-lost")
       effects.note(
-        "\(id) finds that the database no longer has the log behind position \(position)\(about: Subject.stream)"
+        "\(id) finds that the database no longer retains its log after LSN \(position)\(about: Subject.stream)"
       )
     case .diverged:
       effects.mark("stream-diverged")
       effects.note(
-        "\(id) finds that the database has lost its log up to position \(position)\(about: Subject.stream)"
+        "\(id) finds that the database's log has diverged at or before LSN \(position)\(about: Subject.stream)"
       )
     }
     session.act(&effects) { session, _ in session.abandon() }
@@ -34,6 +34,7 @@ extension Connector {
   /// Asks for the end of the log.
   mutating func locate(_ phase: Phase, _ effects: inout Effects<Message>) {
     self.phase = phase
+    effects.note("\(id) asks the database for its current LSN\(about: Subject.stream)")
     let readsTable = phase == .locating && defects.contains(.snapshotBeforeSlot)
     select(readsTable: readsTable, &effects)
   }
@@ -49,7 +50,7 @@ extension Connector {
     case (.locating, .rows(let rows, let position)):
       if defects.contains(.snapshotBeforeSlot) { earlyRows = read(rows, at: position, &effects) }
       effects.note(
-        "\(id) creates the replication slot at position \(position)\(about: Subject.stream)")
+        "\(id) creates the replication slot at LSN \(position)\(about: Subject.stream)")
       phase = .creatingSlot
       writeSlot(position, &effects)
     case (.creatingSlot, .committed):
@@ -71,7 +72,7 @@ extension Connector {
   ) -> [DatabaseRow] {
     for row in rows {
       effects.note(
-        "\(id) reads \(RowVersion.words(row.key, value: row.values.first)) at position \(position)")
+        "\(id) reads \(RowVersion.words(row.key, value: row.values.first)) at LSN \(position)")
     }
     return rows
   }
@@ -80,7 +81,7 @@ extension Connector {
     _ rows: [DatabaseRow], at position: UInt64, _ effects: inout Effects<Message>
   ) {
     effects.mark("snapshot-published")
-    effects.note("\(id) takes a snapshot at position \(position)\(about: Subject.stream)")
+    effects.note("\(id) takes a snapshot at LSN \(position)\(about: Subject.stream)")
     let begin = [marker(.begin, at: position)]
     guard options.snapshot == .blocking else {
       progress.nextChunk = 0
@@ -92,9 +93,18 @@ extension Connector {
   /// Streams from the position of the latest query.
   private mutating func handOver(_ effects: inout Effects<Message>) {
     let offset = session.inner.offset
-    effects.note("\(id) streams from behind position \(offset.position)\(about: Subject.stream)")
+    effects.note(
+      """
+      \(id) streams the changes after LSN \
+      \(offset.position)\(about: Subject.stream)\(changes(after: progress.offset?.position ?? confirmed, through: offset.position))
+      """)
     stream.act(&effects) { stream, _ in stream.seek(to: offset) }
     (phase, progress.offset) = (.streaming, offset)
+  }
+
+  /// No words, about the changes in a range of LSNs.
+  func changes(after first: UInt64, through last: UInt64) -> Sentence {
+    Sentence("", about: (min(first, last)..<last).prefix(256).map { Subject.change(at: $0 + 1) })
   }
 
   func marker(_ kind: ChangeEvent.Kind, at position: UInt64) -> ChangeEvent {

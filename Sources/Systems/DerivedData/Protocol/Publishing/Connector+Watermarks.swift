@@ -75,9 +75,16 @@ extension Connector {
   }
 
   private mutating func reconcile(with row: RowVersion, _ effects: inout Effects<Message>) {
-    guard let low = window?.low, row.version > low, !defects.contains(.snapshotOverwritesNewer),
-      let place = window?.chunk?.rows.firstIndex(where: { $0.key == row.key })
+    guard let low = window?.low, row.version > low,
+      let chunk = window?.chunk?.rows, let place = chunk.firstIndex(where: { $0.key == row.key })
     else { return }
+    let isKept = defects.contains(.snapshotOverwritesNewer)
+    effects.note(
+      """
+      \(id) sees \(row.words) at LSN \(row.version), after the low watermark at LSN \(low), \
+      and \(isKept ? "keeps" : "drops") the snapshot chunk's \(chunk[place].subject)
+      """)
+    guard !isKept else { return }
     effects.mark("chunk-row-superseded")
     window?.chunk?.rows.remove(at: place)
   }

@@ -79,7 +79,8 @@ struct Connector: StateMachine {
       effects.setTimer(Timer.snapshotRequest, after: options.snapshotInterval)
     }
     guard let offset = progress.offset else { return }
-    effects.note("\(id) starts with the stored offset \(offset.position)\(about: Subject.stream)")
+    effects.note(
+      "\(id) restarts with its stored offset at LSN \(offset.position)\(about: Subject.stream)")
     phase = .streaming
     if defects.contains(.resumeFromEnd) { locate(.seeking, &effects) }
   }
@@ -158,7 +159,12 @@ struct Connector: StateMachine {
   mutating func store(_ state: ConnectorProgress, _ effects: inout Effects<Message>) {
     if let offset = state.offset, state != checkpoint.written {
       effects.mark("offset-stored")
-      effects.note("\(id) stores position \(offset.position) as its offset\(about: Subject.stream)")
+      let acknowledged = acknowledged.offset?.position ?? 0
+      effects.note(
+        """
+        \(id) stores its offset at LSN \(offset.position); the brokers have acknowledged up \
+        to LSN \(acknowledged)\(changes(after: acknowledged, through: offset.position))
+        """)
     }
     checkpoint.store(state, &effects)
   }
@@ -174,7 +180,7 @@ struct Connector: StateMachine {
 
   mutating func writeSlot(_ position: UInt64, _ effects: inout Effects<Message>) {
     confirmed = position
-    effects.note("\(id) sets the replication slot to position \(position)\(about: Subject.slot)")
+    effects.note("\(id) sets the replication slot to LSN \(position)\(about: Subject.slot)")
     let slot = DatabaseRow(ReplicatedDatabase.slotKey, values: [Int64(position)])
     session.act(&effects) { $0.commit(DatabaseTransaction(writes: [slot]), &$1) }
   }

@@ -69,14 +69,16 @@ struct OutboxRelay: StateMachine {
   private mutating func publish(_ rows: [DatabaseRow], _ effects: inout Effects<Message>) {
     guard let last = rows.last else { return }
     batch = rows
-    if configuration.defects.contains(.outboxPollByID) {
-      let passed = cursor..<last.key
-      cursor = last.key + 1
-      effects.note(
-        Sentence(
-          "\(id) polls only behind outbox row \(Subject.outboxRow(last.key)) from now on",
-          about: passed.map(Subject.outboxRow)))
-    }
+    let first = cursor
+    if configuration.defects.contains(.outboxPollByID) { cursor = last.key + 1 }
+    effects.note(
+      Sentence(
+        """
+        \(id) polls \(rows.count) outbox \(rows.count == 1 ? "row" : "rows") up to ID \
+        \(Subject.outboxRow(last.key)); its next poll starts at ID \
+        \(Subject.outboxRow(cursor))
+        """,
+        about: (first..<cursor).suffix(256).map(Subject.outboxRow)))
     let events = rows.map {
       ChangeEvent(kind: .change, epoch: epoch, row: RowVersion(outbox: $0.values))
     }
@@ -88,7 +90,11 @@ struct OutboxRelay: StateMachine {
   private mutating func delete(_ effects: inout Effects<Message>) {
     effects.mark("outbox-cleaned")
     for row in batch {
-      effects.note("\(id) deletes the outbox row of \(RowVersion(outbox: row.values).words)")
+      effects.note(
+        """
+        \(id) deletes the outbox row of \(RowVersion(outbox: row.values).words), which the \
+        brokers have \(writer.inner.isBusy ? "not yet " : "")acknowledged
+        """)
     }
     let transaction = DatabaseTransaction(
       expecting: batch, writes: batch.map { DatabaseRow($0.key, values: []) })

@@ -76,6 +76,11 @@ struct LogView: StateMachine {
     }
     guard recovery.incarnation > 0 else { return }
     if recovery.records.isEmpty { effects.mark("view-replayed") }
+    effects.note(
+      """
+      \(name) restarts from its checkpoint and \
+      \(restoring.isEmpty ? "serves it at once" : "catches up before it serves")
+      """)
     for row in checkpoint.written.rows { effects.note("\(name) recovers \(row.words)") }
     let barriers = restoring.map(barrier.record)
     if !barriers.isEmpty { writer.act(&effects) { _ = $0.write(barriers, &$1) } }
@@ -89,7 +94,9 @@ struct LogView: StateMachine {
     for item in blue.readers.receive(message, from: sender, &effects) {
       let event = ChangeEvent(item.record)
       if event == barrier { restoring.removeAll { $0 == item.record.partition } }
-      for row in blue.state.apply(item, as: event) { effects.note("\(name) applies \(row.words)") }
+      let earlier = effects.isNarrated ? blue.state : nil
+      let changed = blue.state.apply(item, as: event)
+      if let earlier { note(changed, of: item.record.partition, since: earlier, &effects) }
     }
     for item in green?.readers.receive(message, from: sender, &effects) ?? [] {
       _ = green?.state.apply(item, as: ChangeEvent(item.record))
@@ -124,15 +131,45 @@ struct LogView: StateMachine {
     checkpoint.synced(position, &effects)
   }
 
+  /// Tells what a record has changed, and at the end of a snapshot which rows that did not have.
+  private func note(
+    _ changed: [RowVersion], of partition: Int, since earlier: Materialization,
+    _ effects: inout Effects<Message>
+  ) {
+    let projection = blue.state.projection
+    for row in changed {
+      let old = earlier.projection[row.key]
+      effects.note(
+        """
+        \(name) applies \(row.words) (version \(row.version)) over \(old.words) (version \
+        \(old.version))\(projection.postings(after: old))
+        """)
+    }
+    guard let staged = earlier.partitions[partition].staged,
+      blue.state.partitions[partition].staged == nil
+    else { return }
+    for row in projection.rows.values
+    where row.value != nil && configuration.partition(of: row.key) == partition {
+      guard !staged.contains(where: { $0.key == row.key }) else { continue }
+      effects.note("\(name) completes a snapshot that lacks key \(row.key), and keeps \(row.words)")
+    }
+  }
+
   private mutating func swapIfCaughtUp(_ effects: inout Effects<Message>) {
     guard let green, green.state.isComplete,
       green.state.hasReached(blue.state) || configuration.defects.contains(.swapBeforeCatchUp)
     else { return }
     effects.mark("view-swapped")
-    effects.note("\(name) swaps in the rebuilt view")
+    effects.note(
+      """
+      \(name) swaps in the rebuilt view, which is at offsets \
+      \(green.state.partitions.map(\.position.offset)); the old one was at \
+      \(blue.state.partitions.map(\.position.offset))
+      """)
     for key in blue.state.projection.rows.keys where green.state[key].value != blue.state[key].value
     {
-      effects.note("the rebuilt view has \(green.state[key].words)")
+      effects.note(
+        "the rebuilt view has \(green.state[key].words) in place of \(blue.state[key].words)")
     }
     (blue, self.green) = (green, nil)
   }

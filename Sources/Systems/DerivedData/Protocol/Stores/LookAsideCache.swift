@@ -64,6 +64,11 @@ struct LookAsideCache: StateMachine {
     let wanted = configuration.defects.contains(.ignoredPosition) ? 0 : token.position
     if let entry = entries[key], entry.version >= wanted {
       effects.mark("cache-hit")
+      effects.note(
+        """
+        the cache \(id) answers with \(entry.words), read at LSN \
+        \(entry.version)\(token.position == 0 ? "" : "; the reader's last write is at LSN \(token.position)")
+        """)
       return .answer(request, entry, derived: [])
     }
     let lease = tokens.next().number
@@ -74,8 +79,14 @@ struct LookAsideCache: StateMachine {
   private mutating func fill(_ row: RowVersion, lease: UInt64, _ effects: inout Effects<Message>) {
     let checksLease =
       configuration.views.cache == .asideWithLeases && !configuration.defects.contains(.staleSet)
-    guard leases[row.key] == lease || !checksLease else { return effects.mark("fill-refused") }
-    effects.note("the cache \(id) stores \(row.words), read at position \(row.version)")
+    let isValid = leases[row.key] == lease
+    effects.note(
+      """
+      the cache \(id) \(isValid || !checksLease ? "stores" : "rejects") the fill \
+      \(row.words), read at LSN \(row.version); its lease \
+      \(isValid ? "is current" : "is no longer current")
+      """)
+    guard isValid || !checksLease else { return effects.mark("fill-refused") }
     (entries[row.key], leases[row.key]) = (row, nil)
   }
 

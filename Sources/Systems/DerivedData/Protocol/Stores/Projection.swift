@@ -43,5 +43,18 @@ struct Projection: Equatable, Sendable {
     }
   }
 
+  /// What an index holds for a key after a change of its row from `old`; nothing for other stores.
+  func postings(after old: RowVersion) -> Sentence {
+    guard kind == .index else { return "" }
+    let terms = derived.indices.filter { derived[$0].contains(Int64(old.key)) }
+    let list = Sentence.list(terms.map(\.description))
+    let left = old.value.map { [Subject.posting(of: old.key, under: UInt64($0) % Self.buckets)] }
+    return Sentence(
+      """
+      ; the key is now posted under \
+      \(terms.isEmpty ? "no term" : terms.count == 1 ? "term \(list)" : "terms \(list)")
+      """, about: left ?? [])
+  }
+
   private static func bucket(_ number: UInt64) -> Int { Int(number % buckets) }
 }

@@ -91,7 +91,12 @@ struct PushedView: StateMachine {
     let current = state.rows[row.key]?.version ?? 0
     let version = row.version == 0 ? current + 1 : row.version
     guard version > current else { return }
-    effects.note("\(name) applies \(row.words)")
+    effects.note(
+      """
+      \(name) applies \(row.words) \
+      (\(row.version == 0 ? "unversioned" : "version \(row.version)")) over \
+      \(RowVersion.words(row.key, value: state.rows[row.key]?.value))
+      """)
     state.rows[row.key] = RowVersion(row.key, version: version, value: row.value)
   }
 
@@ -108,6 +113,11 @@ struct PushedView: StateMachine {
     let (now, patience) = (effects.now, configuration.views.resolveAfter)
     guard let write = inDoubt.first(where: { now - $0.value >= patience })?.key else { return }
     effects.mark("in-doubt-resolved")
+    effects.note(
+      """
+      \(name) has had \(state.prepared[write]?.words ?? "a write") prepared for \
+      \(now - (inDoubt[write] ?? now)) without a decision
+      """)
     guard !configuration.defects.contains(.heuristicAbort) else {
       finish(write, commits: false, &effects)
       return checkpoint.store(state, &effects)

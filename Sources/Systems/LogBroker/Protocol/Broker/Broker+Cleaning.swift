@@ -40,7 +40,11 @@ extension Broker {
   mutating func begin(_ place: Int, at start: Offset, _ effects: inout Effects<Message>) {
     let partition = replicas[place].partition
     effects.mark("log-shortened")
-    effects.note("\(id) deletes the records of \(partition) before offset \(start)")
+    effects.note(
+      """
+      \(id) advances the log start offset of \(partition) from \(replicas[place].log.start) \
+      to \(start) and deletes the records below it
+      """)
     replicas[place].log.begin(at: start)
     effects.append(BrokerRecord.begins(partition, replicas[place].log.beginning))
   }
@@ -51,7 +55,11 @@ extension Broker {
   ) {
     let partition = replicas[place].partition
     effects.mark("follower-restarted")
-    effects.note("\(id) begins anew with \(partition) at offset \(beginning.offset)")
+    effects.note(
+      """
+      \(id) discards its log of \(partition) and restarts at the leader's log start offset \
+      \(beginning.offset)
+      """)
     effects.append(BrokerRecord.truncated(partition, to: replicas[place].log.start))
     effects.append(BrokerRecord.begins(partition, beginning))
     replicas[place].restart(from: beginning)

@@ -6,7 +6,11 @@ extension Broker {
   /// Begins to follow the current leader; only its log can tell where ours is another one.
   mutating func follow(_ place: Int, _ effects: inout Effects<Message>) {
     let (state, partition) = (replicas[place].state, replicas[place].partition)
-    effects.note("\(id) follows in \(partition): \(state.inWords)")
+    effects.note(
+      """
+      \(id) becomes a follower of \(partition) (\(state.inWords)); its log end offset is \
+      \(replicas[place].log.end), its high watermark \(replicas[place].highWatermark)
+      """)
     if defects.contains(.truncatesToWatermark) {
       truncate(place, to: replicas[place].highWatermark, &effects)
     }
@@ -67,17 +71,16 @@ extension Broker {
       .counts(replicas[place].partition, upTo: offset, in: replicas[place].state.epoch))
   }
 
-  /// Drops the end of a log, which the leader does not have.
+  /// Drops the end of a log.
   private mutating func truncate(
     _ place: Int, to end: Offset, _ effects: inout Effects<Message>
   ) {
     let (partition, last) = (replicas[place].partition, replicas[place].log.end)
     guard end < last else { return }
     effects.mark("log-truncated")
+    effects.note(note(ofTruncationTo: end, at: place))
     replicas[place].truncate(to: end)
     let kept = replicas[place].log.end
-    effects.note(
-      "\(id) drops offsets \(kept) to \(last) of \(partition), which its leader never had")
     effects.append(BrokerRecord.truncated(partition, to: kept))
     effects.observe(.truncated(partition, to: kept))
   }

@@ -8,11 +8,11 @@ extension Broker {
     let (state, partition) = (replicas[place].state, replicas[place].partition)
     let end = replicas[place].log.end
     effects.mark("leader-elected")
-    effects.note("\(id) leads \(partition) from offset \(end) on: \(state.inWords)")
     effects.observe(.leads(partition, state.epoch))
     replicas[place].leadership = Leadership(start: end)
     knowFollowers(place, at: effects.now)
     if defects.contains(.lostProducerState) { replicas[place].log.forgetProducers() }
+    effects.note(note(ofLeading: place))
     if partition == .groups { takeOverGroups(at: place, &effects) }
     if partition == .transactions { takeOverTransactions(at: place, &effects) }
     advance(place, &effects)
@@ -36,7 +36,7 @@ extension Broker {
   /// Leads no longer: what waits may still come to count, which its sender has to find out.
   mutating func stepDown(_ place: Int, _ effects: inout Effects<Message>) {
     effects.mark("leader-stepped-down")
-    effects.note("\(id) leads \(replicas[place].partition) no longer")
+    effects.note("\(id) steps down as leader of \(replicas[place].partition)")
     let parked = replicas[place].parked
     (replicas[place].leadership, replicas[place].parked) = (nil, [])
     if replicas[place].partition == .groups { coordinator = nil }
@@ -97,10 +97,14 @@ extension Broker {
   ) {
     let (partition, state) = (replicas[place].partition, replicas[place].state)
     // What coordinators answer says enough.
-    if case .produced = message {
+    if case .produced(let reply) = message, case .written(let base) = reply.outcome {
       effects.note(
-        "\(id) tells \(recipient) that \(partition) has its records for good; they are on "
-          + "\(Sentence.list(holders(of: end, at: place).map(\.description)))")
+        """
+        \(id) acknowledges \
+        \(replicas[place].log.words(from: base, until: end, of: partition)) to \(recipient) \
+        (acks=all): on \(holders(of: end, at: place).asSet), ISR \(state.inSync.asSet), high \
+        watermark \(replicas[place].highWatermark)
+        """)
     }
     effects.observe(.acknowledged(partition, until: end, in: state.epoch))
     effects.send(message, to: recipient)
@@ -169,9 +173,7 @@ extension Broker {
       })
     replicas[place].leadership?.proposal = (proposal, effects.now)
     effects.mark("in-sync-set-changed")
-    effects.note(
-      "\(id) wants \(Sentence.list(members.map(\.description))) to be in sync with "
-        + "\(proposal.partition), after \(Sentence.list(state.inSync.map(\.description)))")
+    effects.note(note(of: proposal, at: place))
     askController(for: proposal, &effects)
   }
 }

@@ -34,6 +34,11 @@ extension Broker {
       }
     case .repeated(let known):
       effects.mark("batch-repeated")
+      effects.note(
+        """
+        \(id) recognises a retry of \(request.batch.records.inWords), already at \
+        \(request.partition.words(from: known, until: known.advanced(by: request.batch.records.count)))
+        """)
       base = known
     case .outOfOrder: return refuse(.outOfOrder, to: request, of: client, &effects)
     case .fenced: return refuse(.fenced, to: request, of: client, &effects)
@@ -64,24 +69,9 @@ extension Broker {
     batch.base = replicas[place].log.end
     batch.epoch = replicas[place].state.epoch
     batch.written = effects.wallClock
+    effects.note(note(ofAppending: batch, at: place))
     append(batch, to: place, &effects)
-    effects.note(telling(of: batch, in: replicas[place].partition))
     return batch.base
-  }
-
-  private func telling(of batch: RecordBatch, in partition: PartitionID) -> Sentence {
-    if let end = batch.marker, let producer = batch.producer?.id {
-      return
-        "\(id) marks in \(partition) that what \(producer) wrote in epoch \(end.epoch.number) is "
-        + "\(end.outcome)"
-    }
-    guard partition.topic.isForApplications else {
-      return "\(id) notes in \(partition): \(batch.records.inWords)"
-    }
-    let place: Sentence = "\(partition) at offset \(batch.base), in leader epoch \(batch.epoch)"
-    let what: Sentence = "\(id) writes \(batch.records.inWords) to \(place)"
-    guard let stamp = batch.producer, stamp.transactional != nil else { return what }
-    return "\(what), for epoch \(stamp.epoch.number) of \(stamp.id)"
   }
 
   func refuse(
@@ -101,6 +91,9 @@ extension Broker {
     guard let place = place(of: request.partition), serves(request, at: place),
       isMeant(request, in: replicas[place].state.epoch)
     else { return turnAway(request, from: reader, &effects) }
+    if effects.isNarrated, let note = note(ofDiverging: request, from: reader, at: place) {
+      effects.note(note)
+    }
     replicas[place].parked.removeAll { $0.reader == reader }
     replicas[place].parked.append(
       ParkedFetch(request: request, reader: reader, since: effects.now))
@@ -163,7 +156,7 @@ extension Broker {
       let last = batches.last
     {
       if replicas[place].leadership == nil { effects.mark("follower-read") }
-      effects.note("\(id) shows \(fetch.reader) the records of \(partition) before \(last.end)")
+      effects.note(note(ofReturning: batches[0].base..<last.end, for: fetch, at: place))
       effects.observe(.shown(partition, until: last.end, fetch.request.isolation))
     }
     let reply = FetchReply(
@@ -199,7 +192,7 @@ extension Broker {
     return batches.isEmpty ? nil : .batches(batches)
   }
 
-  private func divergence(of request: FetchRequest, at place: Int) -> EpochEnd? {
+  func divergence(of request: FetchRequest, at place: Int) -> EpochEnd? {
     let common = replicas[place].log.divergence(of: request.offset, after: request.lastEpoch)
     guard let common, defects.contains(.endWithoutEpoch) else { return common }
     // As if it were the end of the epoch that was asked about.

@@ -85,6 +85,9 @@ struct Broker: StateMachine {
   var isLeading: Bool { replicas.contains { $0.leadership != nil } }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    if effects.isNarrated, incarnation > 0 {
+      for replica in replicas { effects.note(note(ofRecovering: replica)) }
+    }
     if format != release {
       effects.append(BrokerRecord.formatted(release: release))
     }

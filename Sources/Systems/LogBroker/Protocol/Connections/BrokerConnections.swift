@@ -66,7 +66,7 @@ struct BrokerConnections: Sendable {
       id.number += 1
       connections[peer] = Connection(id: id)
       effects.mark("connection-reset")
-      effects.note("a request of \(peer.client) is missing: its connection is reset")
+      effects.note("the connection of \(peer.client) is reset after a gap in its requests")
       effects.send(.reset(id), to: peer.client)
     }
   }

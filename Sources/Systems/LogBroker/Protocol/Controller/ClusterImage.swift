@@ -99,8 +99,9 @@ extension PartitionState: Visitable {
 extension PartitionState {
   /// Who leads and who is in sync, in words.
   var inWords: Sentence {
-    let names = Sentence.list(inSync.map(\.description))
-    guard let leader else { return "nobody leads in epoch \(epoch)" }
-    return "\(leader) leads in epoch \(epoch), with \(names) in sync"
+    """
+    leader \(leader?.description ?? "none"), leader epoch \(epoch.number), ISR \
+    \(inSync.asSet)
+    """
   }
 }

@@ -50,16 +50,15 @@ extension ClusterMetadata.Command: BinaryCodable, Visitable, CustomStringConvert
   var description: String {
     switch self {
     case .register(let node, let incarnation, _, let isComplete):
-      "register \(node) in its life \(incarnation + 1)"
-        + (isComplete ? "" : ", which may lack what it had promised to keep")
+      "register \(node), incarnation \(incarnation + 1)"
+        + (isComplete ? "" : ", whose log may be incomplete")
     case .fence(let node, _): "fence \(node)"
-    case .unfence(let node, _): "rely on \(node)"
+    case .unfence(let node, _): "unfence \(node)"
     case .alterInSync(let proposal):
-      "let \(Sentence.list(proposal.members.map(\.node.description))) be in sync with "
-        + "\(proposal.partition)"
-    case .electPreferred: "let preferred leaders lead"
+      "set the ISR of \(proposal.partition) to \(proposal.members.map(\.node).asSet)"
+    case .electPreferred: "elect preferred leaders"
     case .reassign(let partition, let target, _):
-      "move \(partition) to \(Sentence.list(target.map(\.description)))"
+      "reassign \(partition) to \(Sentence.list(target.map(\.description)))"
     }
   }
 }

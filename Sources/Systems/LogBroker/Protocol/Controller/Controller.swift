@@ -65,10 +65,12 @@ struct Controller: EmbeddingHost {
   mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
+    let earlier = effects.isNarrated ? image : nil
     if try !embedded.offer(message, from: sender, &effects), raft.isLeading {
       hear(message, from: sender, &effects)
     }
     finishStep(&effects)
+    if let earlier { note(changesSince: earlier, &effects) }
     if case .heartbeat(let heartbeat) = message { answer(heartbeat, of: sender, &effects) }
   }
 
@@ -90,8 +92,16 @@ struct Controller: EmbeddingHost {
   mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
+    let earlier = effects.isNarrated ? image : nil
     try embedded.journalSynced(position, &effects)
     finishStep(&effects)
+    if let earlier { note(changesSince: earlier, &effects) }
+  }
+
+  /// Tells what the active controller has decided in this step; the others only repeat it.
+  private func note(changesSince earlier: ClusterImage, _ effects: inout Effects<Message>) {
+    guard raft.isLeading, image.version > earlier.version else { return }
+    for change in image.notes(since: earlier) { effects.note("controller \(id) \(change)") }
   }
 
   private mutating func propose(
@@ -172,7 +182,11 @@ extension Controller {
     for (node, broker) in image.brokers where !broker.isFenced {
       guard let last = heard[node], effects.now - last > configuration.session else { continue }
       let silence = effects.now - last
-      effects.note("\(id) has not heard from \(node) for \(silence)")
+      effects.note(
+        """
+        controller \(id) has had no heartbeat from \(node) for \(silence), and proposes to \
+        fence it
+        """)
       propose(.fence(node, broker.epoch), &effects)
     }
   }

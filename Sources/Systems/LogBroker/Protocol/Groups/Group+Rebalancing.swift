@@ -37,10 +37,11 @@ extension Group {
     if leader == earlier { leader = member }
     if phase.isSharing {
       // The member that shares the partitions out knows only the earlier life.
-      rebalance(&outbox) { "\(member) comes back to \($0)" }
+      rebalance(&outbox) { "static member \(member) rejoins \($0)" }
     } else if phase == .stable {
       write(.generation(id, generation, assignments), &outbox)
-      outbox.mark("static-member-returned", "\(member) gets back what it owned in \(id)")
+      outbox.mark(
+        "static-member-returned", "static member \(member) rejoins \(id) and keeps its partitions")
     }
   }
 
@@ -56,7 +57,7 @@ extension Group {
       members[member]?.waiting = nil
     }
     phase = .joining(from: outbox.now + delay, until: outbox.now + delay + options.pollInterval)
-    outbox.mark("rebalance-begun", "\(reason(id)), which shares its partitions anew")
+    outbox.mark("rebalance-begun", "\(reason(id)): a rebalance begins")
   }
 
   /// Begins the next generation once all members are there, or those who are not took too long.
@@ -82,7 +83,7 @@ extension Group {
       members[member]?.keeps = owners.filter { $0.value == member }.map(\.key)
     } else {
       members[member] = nil
-      outbox.mark("member-removed", "\(id) goes on without \(member), which did not join in time")
+      outbox.mark("member-removed", "\(member) did not rejoin in time and is removed from \(id)")
     }
   }
 
@@ -111,8 +112,15 @@ extension Group {
     for (member, state) in members {
       guard let request = state.waiting else { continue }
       members[member]?.waiting = nil
+      let isAnswered = options.ignoresTransactions || state.owns.allSatisfy(isSettled)
+      if outbox.isNarrated {
+        let verb = isAnswered ? "sends" : "holds back"
+        for pending in notes(ofPendingIn: state.owns) {
+          outbox.note("the coordinator \(verb) the assignment of \(member): \(pending)")
+        }
+      }
       // It will ask again.
-      guard options.ignoresTransactions || state.owns.allSatisfy(isSettled) else { continue }
+      guard isAnswered else { continue }
       outbox.answer(
         .owns(generation, state.owns, from: state.owns.compactMap { offsets[$0] }), to: member,
         request: request)
@@ -133,18 +141,20 @@ extension Group {
       $0.value.waiting == nil && outbox.now - $0.value.lastHeard > options.session
     }
     remove(silent.map(\.key), &outbox) {
-      "\($0) is silent for too long and loses its place in \($1)"
+      "the session of \($0) times out, and it is removed from \($1)"
     }
     if case .sharing(let until) = phase, outbox.now >= until {
       let late = members.filter { $0.value.waiting == nil }
-      remove(late.map(\.key), &outbox) { "\($0) did not take up its place in \($1)" }
+      remove(late.map(\.key), &outbox) {
+        "\($0) sent no SyncGroup in time and is removed from \($1)"
+      }
     }
     endJoining(&outbox)
     guard case .empty(let since) = phase, !offsets.isEmpty,
       outbox.now - since >= options.offsetsRetention
     else { return }
     write(.forgotten(id), &outbox)
-    outbox.mark("offsets-expired", "\(id) was empty for so long that its offsets are forgotten")
+    outbox.mark("offsets-expired", "the committed offsets of the empty \(id) expire")
   }
 
   /// Goes on without some members.
@@ -163,7 +173,7 @@ extension Group {
     } else if phase.isJoining {
       endJoining(&outbox)
     } else {
-      rebalance(&outbox) { "\(first) is not in \($0) any more" }
+      rebalance(&outbox) { "\($0) has lost \(first)" }
     }
   }
 }

@@ -83,6 +83,18 @@ struct Group: Sendable {
     }
   }
 
+  /// For each of some partitions, the offset that an open transaction may still commit.
+  func notes(ofPendingIn partitions: [PartitionID]) -> [Sentence] {
+    pending.values.joined().filter { partitions.contains($0.partition) }.map { offset in
+      let committed = offsets[offset.partition]?.next ?? .zero
+      let range = offset.partition.words(from: committed, until: offset.next)
+      return """
+        the committed offset is \(committed), and an open transaction has a pending commit \
+        for \(range)
+        """
+    }
+  }
+
   /// Whether it is known how far the group is with a partition: a consumer that begins with it while a transaction is
   /// open repeats what that may still commit (KIP-447).
   func isSettled(_ partition: PartitionID) -> Bool {
@@ -136,15 +148,28 @@ extension Group {
     if let refusal, !options.takesStaleCommits {
       outbox.mark(
         "commit-refused",
-        "\(id) refuses what \(member) commits in \(generation): \(refusal.rawValue)")
+        """
+        the coordinator rejects the commit of \(offsets.inWords) by \(member) in \
+        \(generation): \(refusal.words)
+        """)
       return .refused(refusal)
     }
     for offset in offsets where accepts(offset) || options.takesStaleCommits {
       if options.commitCheck == .generation, let known = self.offsets[offset.partition],
         offset.next < known.next
       {
-        outbox.mark("offset-rewound", "\(id) goes back from \(known) to offset \(offset.next)")
+        outbox.mark(
+          "offset-rewound", "the committed offset goes back from \(known.next) to \(offset.inWords)"
+        )
       }
+      let isPending = outbox.transaction != nil
+      outbox.note(
+        """
+        the coordinator stores \(offset.inWords) from \(member) in \
+        \(generation.description)\(isPending ? ", pending its transaction" : ""); \
+        the group is in \(self.generation.description), and the partition was last assigned \
+        to \(owners[offset.partition]?.description ?? "no member")
+        """)
       write(.offset(id, offset, by: member, generation), &outbox)
     }
     return .done

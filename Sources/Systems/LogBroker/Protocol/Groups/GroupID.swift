@@ -70,7 +70,7 @@ extension MemberID: BinaryCodable, Visitable {
 extension MemberID: SentenceSubject {
   /// The consumer, and which of its lives if it is not the first.
   var description: String {
-    incarnation == 0 ? "\(node)" : "\(node) in life \(incarnation + 1)"
+    incarnation == 0 ? "\(node)" : "\(node) (incarnation \(incarnation + 1))"
   }
 
   /// The consumer, whichever life it is in.

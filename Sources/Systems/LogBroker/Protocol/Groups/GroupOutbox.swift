@@ -5,7 +5,7 @@ import ProtocolKit
 struct GroupOutbox: Sendable {
   /// What the clock of the coordinator shows.
   let now: LocalTime
-  private let isNarrated: Bool
+  let isNarrated: Bool
   /// The transaction in which it is written; nil if in none.
   var transaction: ProducerStamp?
   /// What has to be written, in this order.
@@ -30,6 +30,10 @@ struct GroupOutbox: Sendable {
 
   mutating func mark(_ mark: StaticString, _ note: @autoclosure () -> Sentence) {
     marks.append(mark)
+    self.note(note())
+  }
+
+  mutating func note(_ note: @autoclosure () -> Sentence) {
     if isNarrated { notes.append(note()) }
   }
 }

@@ -114,8 +114,8 @@ extension GroupRecord: BinaryCodable, Visitable, CustomStringConvertible {
       "\(generation) of \(group): "
         + (assignments.isEmpty ? "empty" : Sentence.list(assignments.map(\.description)))
     case .offset(let group, let offset, let member, let generation):
-      "\(group) is done up to \(offset), says \(member) in \(generation)"
-    case .forgotten(let group): "the offsets of \(group) are forgotten"
+      "\(member) committed \(offset) for \(group) in \(generation)"
+    case .forgotten(let group): "the offsets of \(group) have expired"
     }
   }
 }

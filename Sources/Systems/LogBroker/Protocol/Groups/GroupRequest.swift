@@ -48,6 +48,17 @@ enum GroupRefusal: String, Hashable, Sendable {
   case notOwner = "the partition is somebody else's"
   /// The transaction has ended already.
   case lateForTransaction = "the transaction has ended without this"
+
+  /// The error as Kafka's users know it; the raw value is part of a run's digest.
+  var words: String {
+    switch self {
+    case .unknownMember: "unknown member"
+    case .otherGeneration: "illegal generation"
+    case .rebalancing: "rebalance in progress"
+    case .notOwner: "not the partition's owner"
+    case .lateForTransaction: "the transaction has already ended"
+    }
+  }
 }
 
 /// What the coordinator of a group answers.
@@ -110,18 +121,20 @@ extension GroupRequest: Visitable, CustomStringConvertible {
   var description: String {
     switch body {
     case .join(let generation, let kept):
-      "join \(group) after \(generation), keeping \(kept.inWords)"
+      "JoinGroup after \(generation), keeping \(kept.inWords)"
     case .sync(let generation, let assignments):
       assignments.isEmpty
-        ? "what do I own in \(generation)?"
-        : "in \(generation) \(Sentence.list(assignments.map(\.description)))"
-    case .heartbeat(let generation): "alive in \(generation)"
-    case .leave: "leave \(group)"
+        ? "SyncGroup in \(generation)"
+        : "SyncGroup in \(generation): \(Sentence.list(assignments.map(\.description)))"
+    case .heartbeat(let generation): "Heartbeat in \(generation)"
+    case .leave: "LeaveGroup"
     case .commit(let generation, let offsets):
-      "commit \(Sentence.list(offsets.map(\.description))) in \(generation)"
+      "OffsetCommit \(offsets.inWords) in \(generation)"
     case .add(let generation, let offsets, let stamp):
-      "commit \(Sentence.list(offsets.map(\.description))) in \(generation), together with the "
-        + "transaction of epoch \(stamp.epoch.number)"
+      """
+      TxnOffsetCommit \(offsets.inWords) in \(generation), producer epoch \
+      \(stamp.epoch.number)
+      """
     }
   }
 }
@@ -152,12 +165,12 @@ extension GroupReply: Visitable, CustomStringConvertible {
   var description: String {
     switch body {
     case .joined(let generation, let members):
-      "joined \(generation)\(members.isEmpty ? "" : ", and leads it")"
+      "joined \(generation)\(members.isEmpty ? "" : " as group leader")"
     case .owns(let generation, let partitions, let offsets):
-      "owns \(partitions.inWords) in \(generation)"
-        + (offsets.isEmpty ? "" : ", from \(Sentence.list(offsets.map(\.description))) on")
+      "assigned \(partitions.inWords) in \(generation)"
+        + (offsets.isEmpty ? "" : ", committed \(offsets.inWords)")
     case .done: "done"
-    case .refused(let refusal): refusal.rawValue
+    case .refused(let refusal): refusal.words
     case .notCoordinator(let hint):
       hint.map { "not the coordinator, try \($0)" } ?? "not the coordinator"
     }

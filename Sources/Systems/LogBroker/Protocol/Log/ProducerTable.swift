@@ -62,6 +62,12 @@ struct ProducerTable: Sendable {
     return batch.marker != nil || producer.recent.contains { $0.base == batch.base }
   }
 
+  /// How many producers it knows.
+  var count: Int { producers.count }
+
+  /// The sequence that a producer's next batch should have; nil if the producer is unknown.
+  func nextSequence(of producer: ProducerID) -> UInt64? { producers[producer]?.next }
+
   /// The epoch in which a producer has written; zero for one that is not known.
   func epoch(of producer: ProducerID) -> ProducerEpoch { producers[producer]?.epoch ?? .zero }
 

@@ -24,6 +24,9 @@ struct TransactionTable: Sendable {
     open[producer]?.stamp.epoch == epoch
   }
 
+  /// The first offset of a producer's open transaction.
+  func firstOffset(of producer: ProducerID) -> Offset? { open[producer]?.first }
+
   /// Takes note of a batch that was written.
   mutating func take(_ batch: RecordBatch) {
     guard let stamp = batch.producer, stamp.transactional != nil else { return }

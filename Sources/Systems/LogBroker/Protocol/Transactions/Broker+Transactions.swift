@@ -92,6 +92,11 @@ extension Broker {
     let question = TransactionRequest(
       id: requests.next(), producer: producer,
       body: .join(stamp.epoch, replicas[place].partition))
+    effects.note(
+      """
+      \(id) asks coordinator \(coordinator) to add \(replicas[place].partition) to \
+      \(stamp.id.transaction(in: stamp.epoch))
+      """)
     effects.send(.transaction(question), to: coordinator)
     if defects.contains(.unverifiedTransaction) { return true }
     replicas[place].leadership?.joining.removeAll {

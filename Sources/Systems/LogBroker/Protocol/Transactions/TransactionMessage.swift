@@ -115,11 +115,11 @@ extension TransactionRequest: Visitable, CustomStringConvertible {
   var description: String {
     let name = "producer \(producer.number)"
     return switch body {
-    case .open: "\(name) begins a new life"
+    case .open: "InitProducerId for \(name)"
     case .join(let epoch, let partition):
-      "\(name) writes to \(partition) in epoch \(epoch.number)"
+      "AddPartitionsToTxn \(partition) for \(name), epoch \(epoch.number)"
     case .end(let epoch, let outcome):
-      "let the transaction of \(name) in epoch \(epoch.number) be \(outcome)"
+      "EndTxn \(outcome.markerName) for \(name), epoch \(epoch.number)"
     }
   }
 }
@@ -146,10 +146,10 @@ extension TransactionReply: Visitable, CustomStringConvertible {
 
   var description: String {
     switch body {
-    case .ready(let epoch): "your next transaction has epoch \(epoch.number)"
-    case .joined(_, let partition): "\(partition) takes part in the transaction"
-    case .busy: "your last transaction is still ending"
-    case .fenced: "your transaction has ended without you"
+    case .ready(let epoch): "ok, next producer epoch \(epoch.number)"
+    case .joined(_, let partition): "\(partition) added to the transaction"
+    case .busy: "the previous transaction is still completing"
+    case .fenced: "producer fenced"
     case .notCoordinator(let hint):
       hint.map { "not the coordinator, try \($0)" } ?? "not the coordinator"
     }
@@ -165,7 +165,9 @@ extension TransactionMarker: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    "what producer \(producer.number) wrote to \(partition) in epoch \(end.epoch.number) is "
-      + "\(end.outcome)"
+    """
+    \(end.outcome.markerName) marker on \(partition) for producer \(producer.number), \
+    epoch \(end.epoch.number)
+    """
   }
 }

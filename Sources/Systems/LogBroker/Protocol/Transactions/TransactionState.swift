@@ -40,13 +40,19 @@ struct TransactionState: Hashable, Sendable {
 extension TransactionState {
   /// How far its producer is.
   var inWords: Sentence {
-    let name = producer.producer
+    let name: ProducerID = producer.producer
     return switch stage {
-    case .idle: "\(name) goes on in epoch \(epoch.number)"
+    case .idle: "\(name) has no open transaction, and producer epoch \(epoch.number)"
     case .open:
-      "\(name) writes to \(Sentence.list(partitions.map(\.description))) in epoch \(epoch.number)"
+      """
+      \(name.transaction(in: epoch)) is open on \
+      \(Sentence.list(partitions.map(\.description)))
+      """
     case .ending:
-      "what \(name) wrote in epoch \(last?.epoch.number ?? 0) is \(last?.outcome ?? .aborted)"
+      """
+      \(name.transaction(in: last?.epoch ?? epoch)) is \(last?.outcome ?? .aborted), and \
+      the next one has producer epoch \(epoch.number)
+      """
     }
   }
 }

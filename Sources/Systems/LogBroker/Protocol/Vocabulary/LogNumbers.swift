@@ -62,7 +62,7 @@ extension ProducerID: SentenceSubject {
   /// The name that it shares with its other lives, if it writes in transactions.
   var description: String {
     let name = TransactionalID(number & 0xFFFF_FFFF)
-    return name.producer == self ? "producer \(name.number)" : "nameless producer \(number)"
+    return name.producer == self ? "producer \(name.number)" : "idempotent producer \(number)"
   }
 }
 

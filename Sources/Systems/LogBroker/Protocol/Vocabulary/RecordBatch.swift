@@ -83,22 +83,6 @@ extension Record: BinaryCodable, Visitable, CustomStringConvertible {
     case .number, .bytes, .marker, .removed, nil: "\(intent)"
     }
   }
-
-  /// What it is about.
-  fileprivate var subject: Subject {
-    if case .transaction(let state) = value {
-      state.producer.producer.subject
-    } else {
-      Subject("record", name: intent)
-    }
-  }
-}
-
-extension [Record] {
-  /// What their producers wanted.
-  var inWords: Sentence {
-    Sentence(Sentence.list(map(\.description)), about: map(\.subject))
-  }
 }
 
 extension Record.Value: BinaryCodable, Visitable {

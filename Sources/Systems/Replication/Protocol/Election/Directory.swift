@@ -80,7 +80,10 @@ extension Tenure: BinaryCodable, Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    "\(leader) leads epoch \(epoch.number) with \(rule), renewed \(version.renewals) times"
+    """
+    lease of \(leader) for epoch \(epoch.number), renewal \(version.renewals), quorum \
+    \(rule)
+    """
   }
 }
 
@@ -109,17 +112,17 @@ extension Directory.Command: BinaryCodable, Visitable, CustomStringConvertible {
       tenure: try Tenure(from: &reader))
   }
 
-  var description: String { "enter that \(tenure)" }
+  var description: String { "register \(tenure)" }
 }
 
 extension Directory.Query: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(shard) }
 
-  var description: String { "who leads" }
+  var description: String { "read the lease" }
 }
 
 extension Directory.Response: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(tenure) }
 
-  var description: String { tenure?.description ?? "nobody leads" }
+  var description: String { tenure?.description ?? "no lease" }
 }

@@ -97,7 +97,11 @@ struct Monitor: StateMachine {
     effects.mark("leader-promoted")
     if let old = watch.appointment?.leader {
       effects.note(
-        "\(id) does not hear from \(old) and promotes \(leader) to lead epoch \(latestEpoch)")
+        """
+        monitor \(id) considers \(old) failed and promotes \(leader) for epoch \
+        \(latestEpoch), having compared \
+        \(Standing.words(candidates.compactMap { node in watch.heard[node].map { (node, $0.standing) } }))
+        """)
     }
     shards[shard].appointment = Appointment(
       epoch: latestEpoch, leader: leader, incarnation: standing.incarnation)

@@ -66,8 +66,8 @@ extension LogPlace: BinaryCodable, Visitable {
 }
 
 extension LogPlace: SentenceSubject {
-  var subject: Subject { Subject("record", name: description) }
-  var description: String { "\(position) of epoch \(epoch.number)" }
+  var subject: Subject { Subject("LSN", name: description) }
+  var description: String { "LSN \(position) of epoch \(epoch.number)" }
 }
 
 /// Where in a log an epoch begins.

@@ -59,9 +59,11 @@ extension ReplicationToken: BinaryCodable, Visitable {
 }
 
 extension ReplicationToken: CustomStringConvertible {
-  var description: String {
-    places.isEmpty
-      ? "nothing seen"
-      : "seen up to " + places.map(\.place.description).joined(separator: " and ")
+  var description: String { "token of \(positions)" }
+
+  /// The LSN of each shard.
+  var positions: String {
+    guard !places.isEmpty else { return "no LSN" }
+    return places.map { "LSN \($0.place.position) on shard \($0.shard)" }.joined(separator: " and ")
   }
 }

@@ -74,11 +74,28 @@ extension Statement: BinaryCodable, Visitable {
 }
 
 extension Statement: CustomStringConvertible {
-  /// The statement in words; a transaction is about the rows and keys that it writes.
+  /// The statement in words, about the keys and the values or rows that it writes.
   var words: Sentence {
-    guard case .transaction(let transaction) = self else { return Sentence(description) }
-    return Sentence(
-      description, about: transaction.writes.flatMap { [$0.subject, Subject("key", name: $0.key)] })
+    let subjects: [Subject] =
+      switch self {
+      case .transaction(let transaction):
+        transaction.writes.flatMap { [$0.subject, Subject("key", name: $0.key)] }
+      case .register(let owner): [Subject("value", name: owner)]
+      case .action(.write(let key, let value)), .action(.compareAndSet(let key, _, let value)),
+        .action(.append(let key, let value)), .action(.add(let key, let value)):
+        [Subject("key", name: key), Subject("value", name: value)]
+      case .action(let action): action.key.map { [Subject("key", name: $0)] } ?? []
+      }
+    return Sentence(description, about: subjects)
+  }
+
+  /// What a server has generated for it; nothing if it needs no such values.
+  func words(generating own: OwnValues) -> Sentence {
+    guard case .register = self else { return "" }
+    return """
+      , with the generated ID \(Subject("key", name: own.identifier)) and the random code \
+      \(own.code)
+      """
   }
 
   var description: String {

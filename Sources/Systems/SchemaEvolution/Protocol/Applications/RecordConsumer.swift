@@ -151,8 +151,10 @@ struct RecordConsumer: StateMachine {
     if written.number < own.number { effects.mark("older-record-read") }
     if written.number > own.number { effects.mark("newer-record-read") }
     let step = { [id] () -> Sentence in
-      "\(id) resolves \(key), ID \(wire.schema), from the cached \(written.description), "
-        + "ID \(written.id), to its own \(own.description)"
+      """
+      \(id), on \(own.description), decodes \(key) (schema ID \(wire.schema)) with the \
+      cached writer schema \(written.description) (ID \(written.id))
+      """
     }
     switch result {
     case .success(let decoded):
@@ -178,7 +180,7 @@ struct RecordConsumer: StateMachine {
     if !record.unknown.payloads.isEmpty { effects.mark("unknown-fields-kept") }
     let (kept, found) = (record.unknown.payloads.count, original.unknown.payloads.count)
     effects.note(
-      "\(id) rewrites \(key) as \(record.row.text) with \(kept) of \(found) unknown fields")
+      "\(id) rewrites \(key) as \(record.row.text) and keeps \(kept) of \(found) unknown fields")
     let bytes = record.encoded(writer: written.schema, reader: own.schema).bytes
     return TopicRecord(partition: own.topic.outputPartition, key: key.number, value: bytes)
   }

@@ -85,9 +85,14 @@ struct Registry: StateMachine {
       guard let entry = try? SchemaLogEntry(from: &bytes) else {
         preconditionFailure("only the registry writes to _schemas")
       }
-      if store.apply(entry), let version = entry.registration {
+      let isOvertaken = effects.isNarrated && !store.isCurrent(entry.barrier)
+      let isApplied = store.apply(entry)
+      if let version = entry.registration {
         effects.note(
-          "\(id) applies \(version), ID \(version.id), written by \(entry.barrier.instance)")
+          """
+          \(id) \(isApplied ? "applies" : "ignores") \(version), ID \(version.id), written by \
+          \(entry.barrier.instance)\(isOvertaken ? "; another record has superseded the barrier at which it was checked" : "")
+          """)
       }
       nextOffset = item.next.offset
       if entry == unread { (unread, hasCaughtUp) = (nil, true) }
@@ -136,7 +141,11 @@ struct Registry: StateMachine {
   private func basis(among versions: [SchemaVersion]) -> Sentence {
     let numbers = check.compared(among: versions).map { "v\($0.number)" }
     let compared = numbers.isEmpty ? "no version" : Sentence.list(numbers)
-    return "\(id), at offset \(nextOffset) of _schemas, checks against \(compared)"
+    let barrier = unread == nil ? "" : " and not yet at its own barrier"
+    return """
+      \(id), at offset \(nextOffset) of _schemas\(barrier), checks \(check.mode.rawValue) \
+      compatibility against \(compared)
+      """
   }
 
   private mutating func conclude(

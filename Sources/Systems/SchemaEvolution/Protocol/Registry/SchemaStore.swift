@@ -74,6 +74,9 @@ struct SchemaStore: Sendable {
       id: known?.id ?? SchemaID(lastID.number + 1), schema: schema)
   }
 
+  /// Whether no registration has taken effect since a barrier.
+  func isCurrent(_ barrier: Barrier) -> Bool { barriers[barrier.instance] == barrier.number }
+
   /// Returns whether the entry registers a version.
   @discardableResult
   mutating func apply(_ entry: SchemaLogEntry) -> Bool {
@@ -82,7 +85,7 @@ struct SchemaStore: Sendable {
       barriers[barrier.instance] = barrier.number
       return false
     }
-    guard barriers[barrier.instance] == barrier.number || !isFenced else { return false }
+    guard isCurrent(barrier) || !isFenced else { return false }
     barriers.removeAll()
     subjects[version.topic.index].append(version)
     lastID = max(lastID, version.id)
