@@ -43,19 +43,6 @@ enum StoryWords {
     let prefix = ["\(node) ", "\(node): "].first { text.hasPrefix($0) }
     return prefix.map { String(text.dropFirst($0.count)) } ?? text
   }
-
-  /// A condition of links or clocks.
-  static func trouble(_ trouble: Trouble) -> String {
-    switch trouble {
-    case .loss: "messages that are lost by chance"
-    case .duplication: "messages that arrive twice"
-    case .reordering: "messages that are held back and overtaken"
-    case .corruption: "messages that are damaged"
-    case .varyingDelay: "messages that take different times"
-    case .clockDrift: "clocks that run fast or slow"
-    case .wallOffset: "wall clocks that are off"
-    }
-  }
 }
 
 extension String {
