@@ -13,3 +13,27 @@ extension DefectSet {
     self.init(Self.catalogue.filter { names.contains($0.slug) }.map(\.defect))
   }
 }
+
+extension DefectSet {
+  /// Whether a defect is switched on.
+  @inlinable @inline(__always)
+  public func contains(_ defect: Self) -> Bool {
+    isSuperset(of: defect) && DefectSuspension.permitsDefects()
+  }
+}
+
+/// Switches all defects off for some events of a run, to find out at which event one mattered.
+///
+/// It is read only where a defect is on, so a run without defects never pays for it.
+@usableFromInline
+package enum DefectSuspension {
+  @TaskLocal private static var isActive: Bool = false
+
+  @usableFromInline @inline(never)
+  static func permitsDefects() -> Bool { !isActive }
+
+  /// Does some work as if no defect were switched on.
+  package static func during<Value>(_ work: () -> Value) -> Value {
+    $isActive.withValue(true, operation: work)
+  }
+}

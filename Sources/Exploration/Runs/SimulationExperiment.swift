@@ -93,7 +93,7 @@ public struct SimulationExperiment: Sendable {
   public func study(seed: UInt64) -> StudiedRun { StudiedRun(of: self, seed: seed) }
 
   /// Runs a world on to its end or to a horizon, unless something is wrong before, and judges it.
-  private func complete(
+  func complete(
     _ world: inout Simulator, seed: UInt64, until horizon: Instant? = nil
   ) -> RunRecord {
     var violation: InvariantViolation?

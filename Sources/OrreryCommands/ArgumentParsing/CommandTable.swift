@@ -200,7 +200,7 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
-        help: "determinism [SCENARIO...], checkers [NAME...] or readers.")
+        help: "determinism [SCENARIO...], checkers [NAME...], readers or stories RUN....")
     ],
     options: [
       .value(.runs, "N", .integer(1 ... .max), help: "Seeds for each (default: 20 or 1000)."),

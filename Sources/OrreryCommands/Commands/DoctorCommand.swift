@@ -30,11 +30,13 @@ struct DoctorCommand {
       case "determinism": return try examineDeterminism(subjects)
       case "checkers": return try examine(Audits.all, about: subjects)
       case "readers": return try examine(Audits.readers, about: subjects)
+      case "stories": return try examineStories(subjects)
       default:
-        let hint = Suggestion.hint(for: what, among: ["determinism", "checkers", "readers"])
+        let known = ["determinism", "checkers", "readers", "stories"]
+        let hint = Suggestion.hint(for: what, among: known)
         throw CommandFailure(
           "\(Program.name) doctor: cannot examine \"\(what)\"\n"
-            + "  \(hint ?? "one of determinism, checkers, readers")\n", code: .usage)
+            + "  \(hint ?? "one of \(known.joined(separator: ", "))")\n", code: .usage)
       }
     }
     var examinations = [build, cores]
@@ -77,6 +79,21 @@ struct DoctorCommand {
       tell(mismatch, of: files[mismatch.scenario], with: surroundings)
       return .nondeterminism
     }
+  }
+
+  private func examineStories(_ runs: ArraySlice<String>) throws(CommandFailure) -> ExitCode {
+    guard !runs.isEmpty else {
+      throw CommandFailure(
+        "\(Program.name) doctor stories: no run is named\n"
+          + "  name findings of known bugs as SCENARIO@SEED\n", code: .usage)
+    }
+    var examinations: [Examination] = []
+    for run in runs {
+      let result = try StoryExamination(run, context: context)
+      examinations.append(Examination(status: result.showsDefect ? .ok : .warn, text: result.text))
+    }
+    show(examinations)
+    return examinations.allSatisfy { $0.status == .ok } ? .clean : .inconclusive
   }
 
   /// Compares checkers with their definitions, or lets readers read damaged files.

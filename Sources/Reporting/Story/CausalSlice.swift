@@ -41,6 +41,8 @@ struct CausalSlice {
   let notable: NotableEvents
   /// Where the search began.
   let roots: [Int]
+  /// The events that are shown for what they say, however far back they lie.
+  private(set) var highlights: [Int] = []
   /// The last event of the run, if it has nothing to do with the violation.
   let idleEnd: Int?
 
@@ -56,7 +58,14 @@ struct CausalSlice {
     (roots, idleEnd) = (start.places, start.isEndIdle ? start.places.last : nil)
     // A story about clients begins when the first of their operations that matter does.
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
+    guard let last = roots.last else { return }
+    let ranking = Highlights(of: record, through: last)
+    highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)
+    let nodes = places.map { events[$0].actor }
+    let rare = ranking.rare(at: nodes, since: places.first ?? last, besides: places)
+    highlights += rare
+    places = (places + rare).sorted()
   }
 
   /// Takes the nearest events first (Dijkstra 1959), the later one of two that are equally near.
@@ -65,16 +74,22 @@ struct CausalSlice {
     var isTaken = [Bool](repeating: false, count: events.count)
     var open = roots
     for root in roots { distances[root] = 0 }
-    var room = max(limit, roots.count)
+    // A highlight is taken in any case, and what sent its message if there is room.
+    for place in highlights {
+      distances[place] = Step.most - Step.message
+      open.append(place)
+    }
+    var room = max(limit - highlights.count, roots.count + Self.leastCauses(limit))
     while let next = open.indices.min(by: { isNearer(open[$0], open[$1], by: distances) }) {
       let place = open.remove(at: next)
       guard !isTaken[place], let distance = distances[place] else { continue }
-      guard room > 0, distance <= Step.most else {
+      let isOwed = highlights.contains(place)
+      guard isOwed || room > 0 && distance <= Step.most else {
         isCut = true
-        break
+        continue
       }
       isTaken[place] = true
-      if isVisible(place) { room -= 1 }
+      if isVisible(place), !isOwed { room -= 1 }
       for (earlier, step) in predecessors(of: place)
       where distance + step < distances[earlier] ?? .max && earlier >= horizon {
         distances[earlier] = distance + step
@@ -83,6 +98,9 @@ struct CausalSlice {
     }
     places = isTaken.indices.filter { isTaken[$0] && isVisible($0) }
   }
+
+  /// How many causes of the roots are taken, however many highlights there are.
+  private static func leastCauses(_ limit: Int) -> Int { limit / 3 }
 
   private func isNearer(_ left: Int, _ right: Int, by distances: [Int?]) -> Bool {
     (distances[left] ?? 0, -left) < (distances[right] ?? 0, -right)

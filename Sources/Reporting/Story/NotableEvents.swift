@@ -52,7 +52,7 @@ struct NotableEvents {
     essential = record.evidence?.essential?.operations ?? []
     bookmarks = Array(repeating: Bookmarks(), count: record.world.cluster.nodeCount)
     let events = record.recorder.events
-    let topics = Topics(of: record.evidence)
+    let topics = Topics(of: record)
     isNarrated = events.contains { $0.details.contains(where: \.isTold) }
     for (place, event) in events.enumerated() {
       let nodes = event.nodesHit

@@ -93,7 +93,7 @@ extension StoryTeller {
       // What a client learns says from whom.
       if !event.details.contains(where: isToldAsLearned) {
         let brief = StoryWords.brief(message)
-        sentences.append("\(event.node) gets \"\(brief)\" from \(sender)\(delay(of: event)).")
+        sentences.append("\(event.node) receives \"\(brief)\" from \(sender)\(delay(of: event)).")
       }
     case .fault(let fault, let entry, let lasts):
       let name = faults.name(ofEntry: entry) ?? "A fault"
@@ -116,20 +116,19 @@ extension StoryTeller {
 
   /// What the protocol and its clients tell about an event.
   func notes(of event: TraceEvent) -> [String] {
-    let topics = Topics(of: record.evidence)
     let isOnTopic = event.details.contains(where: topics.occur)
     let told: [String] = event.details.compactMap { detail in
       switch detail {
       case .told(let sentence):
         return isOnTopic && topics.isAboutOthers(sentence) ? nil : sentence.text
-      case .stops(let node, let mark): return "\(node) stops right after \(mark)"
+      case .stops(let node, let mark): return "\(node) pauses right after \(mark)"
       case .asks(let operation, let invocation) where isEssential(operation):
-        return "\(event.node) asks: \(invocation.words(namesKey: !isAboutOneKey))"
+        return "\(event.node) invokes \(invocation.words(namesKey: !isAboutOneKey))"
       case .learns(let operation, let invocation, let completion) where isEssential(operation):
         let request = invocation.words(namesKey: !isAboutOneKey)
-        let source = event.sender.map { " from \($0)" } ?? ""
+        let source = event.sender.map { " (reply from \($0))" } ?? ""
         let answer = completion.words(to: invocation)
-        return "\(event.node) learns\(source): \(request) -> \(answer)"
+        return "\(event.node) completes \(request) -> \(answer)\(source)"
       case .isLost(let reason): return "The message is \(reason.words(to: event.node))"
       case .other(let text) where event.kind != .clockSync: return text
       case .asks, .learns, .leads, .mark, .lost, .other: return nil
@@ -138,7 +137,7 @@ extension StoryTeller {
     if !told.isEmpty { return told }
     return event.details.compactMap { detail in
       switch detail {
-      case .leads(let node, let leads): leads ? "\(node) leads" : "\(node) leads no longer"
+      case .leads(let node, let leads): leads ? "\(node) becomes leader" : "\(node) steps down"
       // Where the protocol tells what it does, its marks say nothing more to a reader.
       case .mark(let name) where !slice.notable.isNarrated: "\(event.node): \(name)"
       default: nil
@@ -164,9 +163,13 @@ extension StoryTeller {
     var reasons: [String] = []
     for loss in lost where !reasons.contains(reason(of: loss)) { reasons.append(reason(of: loss)) }
     return reasons.map { reason in
-      let recipients = lost.filter { self.reason(of: $0) == reason }.map(\.to.description)
-      let names = recipients.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-      return "What it sends to \(Sentence.list(names)) is \(reason)."
+      let alike = lost.filter { self.reason(of: $0) == reason }
+      let names = alike.map(\.to.description).reduce(into: [String]()) {
+        if !$0.contains($1) { $0.append($1) }
+      }
+      let messages = Set(alike.map { StoryWords.brief($0.message) })
+      let what = messages.count == 1 ? "Its \"\(messages.joined())\"" : "What it sends"
+      return "\(what) to \(Sentence.list(names)) is \(reason)."
     }
   }
 }

@@ -23,6 +23,7 @@ extension Story {
 struct StoryTeller {
   let record: RunRecord
   let slice: CausalSlice
+  let topics: Topics
   let events: ChunkedLog<TraceEvent>
   let ablation: Ablation?
   /// The nodes with a lane, not in order yet.
@@ -38,6 +39,7 @@ struct StoryTeller {
   init?(_ record: RunRecord, ablation: (Instant) -> Ablation?) {
     self.record = record
     slice = CausalSlice(of: record)
+    topics = Topics(of: record)
     events = record.recorder.events
     faults = StoryFaults(record)
     guard let first = slice.places.first, let last = slice.places.last else { return nil }
@@ -50,8 +52,9 @@ struct StoryTeller {
     nodes = Array(all.prefix(Self.mostNodes))
     omittedNodes = Array(all.dropFirst(Self.mostNodes))
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
-    let cutShort =
-      slice.idleEnd == nil ? [] : slice.roots.compactMap { record.recorder.events[$0].entry }
+    // A recovery that the story shows brings its fault along, whatever the blame table says.
+    let shown = slice.highlights + (slice.idleEnd == nil ? [] : slice.roots)
+    let cutShort = shown.compactMap { record.recorder.events[$0].entry }
     faults.choose(
       within: span, needed: self.ablation?.entriesToBlame.map { $0 + cutShort },
       inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses: losses,

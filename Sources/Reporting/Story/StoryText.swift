@@ -53,9 +53,9 @@ public struct StoryText {
     let rows = story.clients.map { seen in
       let end = seen.answered_ns.map { "  \(StoryWords.milliseconds($0)) ms" } ?? ""
       return [
-        "  " + seen.node, seen.text, "asked \(StoryWords.milliseconds(seen.asked_ns)) ms",
+        "  " + seen.node, seen.text, "invoked \(StoryWords.milliseconds(seen.asked_ns)) ms",
         seen.answered_ns == nil
-          ? "no answer" : "answered \(seen.answer)\(end)",
+          ? "no reply" : "returned \(seen.answer)\(end)",
         seen.is_impossible ? "<- impossible" : "",
       ]
     }
@@ -88,7 +88,7 @@ public struct StoryText {
     let drawing = DiagramText(story.diagram, width: width - 1).lines
     guard !drawing.isEmpty else { return [] }
     let legend = [
-      "o asks  ", "* happens  ", "T timer  ", "# leads or no longer leads  ", "X lost  ",
+      "o invocation  ", "* event  ", "T timer  ", "# leadership change  ", "X lost  ",
       "! violation",
     ]
     var lines = [heading("IN A PICTURE")] + plain(drawing) + [StyledLine(text: "")]

@@ -16,12 +16,16 @@ struct StoryVerdict {
     record.evidence?.explanation?.key.flatMap { $0 == .none ? nil : "\($0)" }
   }
 
+  /// The sentences in which the rule or the checker describes the violation.
+  private var detail: [String] {
+    (record.evidence?.detail.text ?? "").split(separator: ". ").map(String.init)
+  }
+
   /// What is wrong, in one sentence.
   var headline: String {
     guard let evidence = record.evidence, let finding = record.outcome.finding else { return "" }
     guard let explanation = evidence.explanation else {
-      let subject = evidence.essential == nil ? "" : "clients saw an anomaly: "
-      return StoryWords.sentence(subject + finding.kind)
+      return StoryWords.sentence(detail.first ?? finding.kind)
     }
     let culprit = operation(explanation.operation)
     let function = culprit.invocation.function
@@ -34,7 +38,7 @@ struct StoryVerdict {
       return "A \(function) returned nothing although something had been written."
     }
     if others.contains(where: { $0.invocation.input.mentions(value) }), others.count > 1 {
-      return "A \(function) returned an old value: \(answer) had been replaced before it began."
+      return "A \(function) returned a stale value: \(answer) had been overwritten before it began."
     }
     return "A \(function) returned \(answer), which no order of the operations allows."
   }
@@ -43,7 +47,10 @@ struct StoryVerdict {
   var reasons: [String] {
     guard let evidence = record.evidence else { return [] }
     guard let explanation = evidence.explanation else {
-      return [StoryWords.sentence(evidence.detail.text), evidence.rationale].compactMap(\.self)
+      // The headline is the first sentence, which is repeated only if nothing else can be said.
+      let rest =
+        detail.dropFirst().map(StoryWords.sentence) + [evidence.rationale].compactMap(\.self)
+      return rest.isEmpty ? [headline] : rest
     }
     guard let essential = evidence.essential else {
       return [StoryWords.sentence(evidence.detail.text)]
@@ -64,7 +71,7 @@ struct StoryVerdict {
     }
     let isTotal = facts.count == operations.count - 1
     return facts.map(StoryWords.sentence)
-      + (isTotal ? ["So they took effect in this order, if each did at one instant."] : [])
+      + (isTotal ? ["So every linearization has them in this order."] : [])
   }
 
   /// What the object could be, and that it cannot give this answer.
@@ -76,18 +83,17 @@ struct StoryVerdict {
     let list = Sentence.list(
       Array(states) + (more > 0 ? ["\(more) more"] : []), with: "or")
     let answer = culprit.completion.words(to: culprit.invocation)
-    let caveat = explanation.possibleStateCount > 1 ? ", counting what had no answer yet" : ""
+    let caveat = explanation.possibleStateCount > 1 ? ", counting pending operations" : ""
     return "When the \(culprit.invocation.function) took effect, \(object) could only be \(list)"
-      + "\(caveat); none of these lets it answer \(answer)."
+      + "\(caveat), so it cannot return \(answer)."
   }
 
   /// How sure that is.
   private func certainty(_ essential: EssentialOperations) -> String {
     let others = StoryWords.count(essential.forgotten, noun: "other operation")
     return essential.isSufficient
-      ? "The \(others) cannot save it: no order fits even if each of them happened at any time, "
-        + "or never."
-      : "The answers of \(others) before it play a part, too."
+      ? "No placement of the \(others) makes the history valid."
+      : "The verdict also rests on the results of \(others) before it."
   }
 
   private func operation(_ id: OperationID) -> Operation {

@@ -1,13 +1,21 @@
+import Checking
 import Determinism
 import Exploration
+import Histories
 import Simulation
 
-/// What a violation is about: the terms, entries and tokens in its sentence, but not the nodes.
+/// What a violation is about: the terms, entries and tokens in its sentence and the keys and values
+/// of its operations, but not the nodes.
 struct Topics {
-  private let subjects: [Subject]
+  let subjects: [Subject]
 
-  init(of evidence: Evidence?) {
-    subjects = (evidence?.detail.subjects ?? []).filter { $0.kind != "node" }
+  init(of record: RunRecord) {
+    let operations = (record.evidence?.essential?.operations ?? []).map {
+      record.history.operations[$0.position]
+    }
+    let all = (record.evidence?.detail.subjects ?? []) + operations.flatMap(\.subjects)
+    var seen: Set<Subject> = []
+    subjects = all.filter { $0.kind != "node" && seen.insert($0).inserted }
   }
 
   /// Whether a sentence speaks only of other things of the same kinds, such as other keys.
@@ -20,5 +28,26 @@ struct Topics {
   func occur(in note: TraceNote) -> Bool {
     guard case .told(let sentence) = note else { return false }
     return sentence.subjects.contains(where: subjects.contains)
+  }
+}
+
+extension Operation {
+  /// A result with more parts than this is a listing, and says nothing about any one of them.
+  private static let mostValues: Int = 3
+
+  /// Its key, and the values that it writes or returns.
+  fileprivate var subjects: [Subject] {
+    var values = [invocation.input]
+    if case .ok(let result) = completion { values.append(result) }
+    let parts = values.map(\.leaves).filter { $0.count <= Self.mostValues }.joined()
+    let key = invocation.key == .none ? [] : [Subject("key", name: "\(invocation.key)")]
+    return key + parts.map { Subject("value", name: "\($0)") }
+  }
+}
+
+extension Value {
+  fileprivate var leaves: [Value] {
+    if case .list(let parts) = self { return parts.flatMap(\.leaves) }
+    return self == .none ? [] : [self]
   }
 }

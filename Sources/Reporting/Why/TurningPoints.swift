@@ -158,6 +158,6 @@ extension TraceEvent {
 extension StoryTeller {
   /// What happened at an event of the past; of a client that asks for something, only that.
   fileprivate func words(_ event: TraceEvent) -> String {
-    event.asked.map { "\(event.node) asks: \($0.words())." } ?? sentence(event)
+    event.asked.map { "\(event.node) invokes \($0.words())." } ?? sentence(event)
   }
 }

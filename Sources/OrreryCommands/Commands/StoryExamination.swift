@@ -1,0 +1,43 @@
+import Exploration
+import Reporting
+import Scenarios
+import Simulation
+import Text
+
+/// Whether the story of a known bug's finding shows an event at which the planted line mattered.
+struct StoryExamination {
+  /// Whether it does.
+  let showsDefect: Bool
+  /// The result in a line.
+  let text: String
+
+  init(_ reference: String, context: CommandContext) throws(CommandFailure) {
+    let place = "\(Program.name) doctor stories"
+    let run: RunReference
+    do {
+      run = try RunReference(reference)
+    } catch {
+      throw CommandFailure("\(place): a run \(error.complaint)\n", code: .usage)
+    }
+    let file = try context.product.scenario(run.scenario)
+    guard !file.scenario.system.defects.isEmpty else {
+      throw CommandFailure(
+        badInput: "\(place): \(run.scenario) plants no defect\n"
+          + "  name a scenario with system.defects\n")
+    }
+    guard let study = file.experiment.study(seed: run.seed), let probe = DefectProbe(study),
+      let story = try StoryTelling(context).story(of: run.seed, in: file, isTested: false)
+    else { throw CommandFailure("\(place): \(run) violates nothing\n", code: .inconclusive) }
+    showsDefect = probe.matters(at: story.happened.map(\.event))
+    let verdict: String
+    if showsDefect {
+      verdict = "the defect acts in one of \(story.happened.count) steps"
+    } else if let event = probe.decidingEvent {
+      let words = study.events(event...event).flatMap { [$0.text] + $0.notes }
+      verdict = "the story omits event \(event): \(words.joined(separator: "; "))"
+    } else {
+      verdict = "the defect acts before the first event"
+    }
+    text = "\(run): \(verdict)"
+  }
+}
