@@ -23,6 +23,7 @@ extension Story {
 struct StoryTeller {
   let record: RunRecord
   let slice: CausalSlice
+  let topics: Topics
   let events: ChunkedLog<TraceEvent>
   let ablation: Ablation?
   /// The nodes with a lane, not in order yet.
@@ -38,6 +39,7 @@ struct StoryTeller {
   init?(_ record: RunRecord, ablation: (Instant) -> Ablation?) {
     self.record = record
     slice = CausalSlice(of: record)
+    topics = Topics(of: record)
     events = record.recorder.events
     faults = StoryFaults(record)
     guard let first = slice.places.first, let last = slice.places.last else { return nil }
@@ -50,8 +52,9 @@ struct StoryTeller {
     nodes = Array(all.prefix(Self.mostNodes))
     omittedNodes = Array(all.dropFirst(Self.mostNodes))
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
-    let cutShort =
-      slice.idleEnd == nil ? [] : slice.roots.compactMap { record.recorder.events[$0].entry }
+    // A recovery that the story shows brings its fault along, whatever the blame table says.
+    let shown = slice.highlights + (slice.idleEnd == nil ? [] : slice.roots)
+    let cutShort = shown.compactMap { record.recorder.events[$0].entry }
     faults.choose(
       within: span, needed: self.ablation?.entriesToBlame.map { $0 + cutShort },
       inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses: losses,
@@ -79,48 +82,6 @@ struct StoryTeller {
       name: member.name, text: "\(member.fault)",
       begins_ns: member.begins.nanosecondsSinceStart,
       ends_ns: member.ends.nanosecondsSinceStart, entry: member.entry)
-  }
-
-  private var needed: Story.Needed? {
-    ablation.map { report in
-      Story.Needed(
-        tries: Ablation.tries, alone: report.trials.map(describe),
-        together: report.together.map(describe), without_together: report.withoutTogether,
-        with_together: report.withTogether, untried: report.untried.count,
-        earlier_faults: report.earlierFaults, runs: report.runs)
-    }
-  }
-
-  private func describe(_ trial: Ablation.Trial) -> Story.Needed.Trial {
-    let instead: String? =
-      if case .other(let property, let kind) = trial.effect { "\(property): \(kind)" } else { nil }
-    return Story.Needed.Trial(
-      text: describe(trial.item), role: trial.role, with: trial.with, without: trial.without,
-      instead: instead)
-  }
-
-  private func describe(_ item: Ablation.Item) -> String {
-    switch item {
-    case .trouble(let trouble): return StoryWords.trouble(trouble)
-    case .fault(let entry):
-      let plan = record.plan.entries[entry]
-      let fault = faults.members.first { $0.entry == entry }?.fault ?? plan.fault
-      guard let name = faults.name(ofEntry: entry) else {
-        return "\(fault) at \(StoryWords.milliseconds(plan.begins)) ms"
-      }
-      return "\(name) \(fault)"
-    }
-  }
-}
-
-extension Ablation {
-  /// The entries of the fault plan without which the violation does not show, or shows less often.
-  fileprivate var entriesToBlame: [Int]? {
-    guard untried.isEmpty else { return nil }
-    return trials.compactMap { trial in
-      guard case .fault(let entry) = trial.item, trial.role != .needless else { return nil }
-      return entry
-    }
   }
 }
 
