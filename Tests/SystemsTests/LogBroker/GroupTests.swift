@@ -66,7 +66,7 @@ struct GroupTests {
   @Test func `the offsets of a consumer that was given up count only with the bug`() throws {
     #expect(
       try expect("commit-by-owner") { isPlanted in
-        var script = GroupScript { $0.takesStaleCommits = isPlanted }
+        var script = GroupScript { $0.defects = isPlanted ? .staleCommits : [] }
         try script.gather([anna])
         try script.wait(200)
         try script.gather([bert])
@@ -94,7 +94,7 @@ struct GroupTests {
   }
 
   @Test func `a member begins with a partition in which a transaction is open`() throws {
-    var script = GroupScript { $0.ignoresTransactions = true }
+    var script = GroupScript { $0.defects = .openTransaction }
     try script.gather([anna])
     try script.ask(anna, .add(script.generation, [offset(5)], to: stamp))
     try script.wait(200)

@@ -71,7 +71,7 @@ struct SchemaRegistryTests {
   @Test func `a registration behind an overtaken barrier has no effect`() {
     let (first, second) = (S.versions([S.schema()])[0], S.versions([S.schema(S.note)])[0])
     let late = Barrier(instance: NodeID(2), number: RequestID(1))
-    var store = SchemaStore(topicCount: 1, isFenced: true)
+    var store = SchemaStore(topicCount: 1, defects: [])
     store.apply(SchemaLogEntry(barrier: late))
     for entry in entries(for: first) { store.apply(entry) }
     store.apply(SchemaLogEntry(barrier: late, registration: second))

@@ -66,7 +66,6 @@ extension ConsumerOptions {
   /// Switches known bugs on.
   mutating func plant(_ defects: ConsumerDefects) {
     self.defects = defects
-    group.takesStaleCommits = defects.contains(.staleCommits)
-    group.ignoresTransactions = defects.contains(.openTransaction)
+    group.defects = defects
   }
 }

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 
 /// What a store serves: the rows, and the structure that it maintains incrementally beside them.
 struct Projection: Equatable, Sendable {
@@ -6,15 +7,14 @@ struct Projection: Equatable, Sendable {
   static let buckets: UInt64 = 3
 
   let kind: StoreKind
-  /// Whether an update leaves the key in the postings of its old term, as a known bug does.
-  private let keepsStalePostings: Bool
+  private let defects: DerivedDataDefects
   /// Deleted rows stay, so that their versions keep replayed events out.
   private(set) var rows: SortedMap<UInt64, RowVersion> = SortedMap()
   /// An index has the keys of each term, in order; an aggregate the count and the sum of each group.
   private var derived: [[Int64]]
 
   init(_ kind: StoreKind, defects: DerivedDataDefects, rows: [RowVersion] = []) {
-    (self.kind, keepsStalePostings) = (kind, defects.contains(.stalePosting))
+    (self.kind, self.defects) = (kind, defects)
     derived = Array(repeating: kind == .aggregate ? [0, 0] : [], count: Int(Self.buckets))
     for row in rows { set(row) }
   }
@@ -31,7 +31,9 @@ struct Projection: Equatable, Sendable {
     let key = Int64(row.key)
     switch kind {
     case .index:
-      if let old, !keepsStalePostings { derived[Self.bucket(UInt64(old))].removeAll { $0 == key } }
+      if let old, !defects.contains(.stalePosting) {
+        derived[Self.bucket(UInt64(old))].removeAll { $0 == key }
+      }
       guard let term = row.value.map({ Self.bucket(UInt64($0)) }), !derived[term].contains(key)
       else { return }
       derived[term].insert(key, at: derived[term].count { $0 < key })

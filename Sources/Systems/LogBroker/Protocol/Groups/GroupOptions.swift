@@ -42,10 +42,13 @@ struct GroupOptions: Hashable, Sendable {
   var firstDelay = Nanoseconds.milliseconds(20)
   /// How long the offsets of an empty group are kept (KIP-211).
   var offsetsRetention = Nanoseconds.seconds(60)
+  /// The known bugs that are switched on.
+  var defects: ConsumerDefects = []
+
   /// Whether anybody may commit, whatever the generation; a known bug.
-  var takesStaleCommits = false
+  var takesStaleCommits: Bool { defects.contains(.staleCommits) }
   /// Whether members begin with partitions in which a transaction is open; a known bug.
-  var ignoresTransactions = false
+  var ignoresTransactions: Bool { defects.contains(.openTransaction) }
 
   init() {}
 }

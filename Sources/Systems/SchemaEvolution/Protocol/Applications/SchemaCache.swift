@@ -5,7 +5,7 @@ import ProtocolKit
 struct SchemaCache: Sendable {
   private let instances: Membership
   private let timeout: Nanoseconds
-  private let isKeyedBySubject: Bool
+  private let defects: SchemaEvolutionDefects
   /// The version that the release is built against, in every subject.
   private let ownNumber: Int
   private var own: SortedMap<Topic, SchemaVersion> = SortedMap()
@@ -15,12 +15,14 @@ struct SchemaCache: Sendable {
 
   init(_ configuration: EvolutionConfiguration, release: Int) {
     (instances, timeout) = (configuration.instances, configuration.applications.lookupTimeout)
-    isKeyedBySubject = configuration.defects.contains(.cacheBySubject)
+    defects = configuration.defects
     ownNumber = min(release, configuration.workload.versions)
     writers = Array(repeating: SortedMap(), count: configuration.registry.topicCount)
   }
 
-  private func key(of id: SchemaID) -> SchemaID { isKeyedBySubject ? SchemaID(0) : id }
+  private func key(of id: SchemaID) -> SchemaID {
+    defects.contains(.cacheBySubject) ? SchemaID(0) : id
+  }
 
   /// The release's own schema for a topic; nil until the registry has answered.
   mutating func ownVersion(

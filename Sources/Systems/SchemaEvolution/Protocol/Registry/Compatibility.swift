@@ -1,3 +1,5 @@
+import ProtocolKit
+
 /// Which earlier versions of its subject a new schema is checked against, and in which direction.
 enum Compatibility: String, Hashable, Sendable, CaseIterable {
   case none

@@ -41,8 +41,7 @@ struct Registry: StateMachine {
     (self.id, self.configuration) = (id, configuration)
     let (log, defects) = (configuration.log, configuration.defects)
     check = CompatibilityCheck(mode: configuration.registry.compatibility, defects: defects)
-    store = SchemaStore(
-      topicCount: configuration.registry.topicCount, isFenced: !defects.contains(.unfencedWrite))
+    store = SchemaStore(topicCount: configuration.registry.topicCount, defects: defects)
     let source = LogReader.Configuration(of: log, partition: Topic.schemasPartition)
     reader = Embedded(LogReader(id: id, configuration: source, recovery: recovery))
     writer = Embedded(LogWriter(id: id, configuration: log, recovery: recovery))

@@ -40,14 +40,14 @@ extension SchemaLogEntry: BinaryCodable, Visitable {
 /// A registration takes effect only if none did since its barrier. So its check saw every earlier version, even
 /// if another instance, or an earlier life of the same one, was writing at the time.
 struct SchemaStore: Sendable {
-  private let isFenced: Bool
+  private let defects: SchemaEvolutionDefects
   private var subjects: [[SchemaVersion]]
   /// The latest barrier of each instance since the last registration.
   private var barriers: SortedMap<NodeID, RequestID> = SortedMap()
   private var lastID: SchemaID = SchemaID(0)
 
-  init(topicCount: Int, isFenced: Bool) {
-    self.isFenced = isFenced
+  init(topicCount: Int, defects: SchemaEvolutionDefects) {
+    self.defects = defects
     subjects = Array(repeating: [], count: topicCount)
   }
 
@@ -85,7 +85,7 @@ struct SchemaStore: Sendable {
       barriers[barrier.instance] = barrier.number
       return false
     }
-    guard isCurrent(barrier) || !isFenced else { return false }
+    guard isCurrent(barrier) || defects.contains(.unfencedWrite) else { return false }
     barriers.removeAll()
     subjects[version.topic.index].append(version)
     lastID = max(lastID, version.id)
