@@ -165,10 +165,8 @@ extension Replica {
   private func copies(of place: LogPlace) -> Sentence {
     let holders = configuration.electorate.filter { copied(by: $0) >= place.position }
     let names = holders.isEmpty ? "no server" : Sentence.list(holders.map(\.description))
-    return """
-      it knows it fsynced on \(names), and its write quorum is \
-      \(leadership?.rule.description ?? "none")
-      """
+    let quorum = leadership?.rule.description ?? "none"
+    return "known to be fsynced on \(names), write quorum \(quorum)"
   }
 
   /// Tells writers who have waited too long, or wait in vain, that the outcome is unknown.

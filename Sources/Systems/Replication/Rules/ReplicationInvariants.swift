@@ -170,8 +170,8 @@ extension ReplicationInvariants {
     throw ReplicationRule.survives.broken(
       "a new leader lacks a record that users were told of",
       detail: """
-        \(node) became leader of epoch \(epoch) without \(latest), which a client had seen or \
-        had been acknowledged
+        \(node) became leader of epoch \(epoch) without \(latest), which had been acknowledged \
+        or read
         """)
   }
 

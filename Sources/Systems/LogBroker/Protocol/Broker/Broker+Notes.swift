@@ -114,9 +114,18 @@ extension Broker {
     let isPlain = stable == replica.highWatermark && fetch.request.isolation == .uncommitted
     let isolation =
       isPlain ? "" : ", last stable offset \(stable), \(fetch.request.isolation.level)"
+    let aborted =
+      fetch.request.isolation == .committed
+      ? replica.log.transactions.aborted(from: fetch.request.offset) : []
+    let batches = replica.log.batches(from: offsets.lowerBound, to: offsets.upperBound)
+    let hidden: [Record] = batches.filter { batch in
+      guard batch.marker == nil, let stamp = batch.producer else { return false }
+      return aborted.contains { $0.id == stamp.id && $0.epoch == stamp.epoch }
+    }.flatMap(\.records)
+    let remark: Sentence = hidden.isEmpty ? "" : ", and flags \(hidden.inWords) as aborted"
     return """
       \(id) returns \(records) to \(fetch.reader) (high watermark \
-      \(replica.highWatermark)\(isolation))
+      \(replica.highWatermark)\(isolation))\(remark)
       """
   }
 }

@@ -38,6 +38,15 @@ extension Broker {
     guard let place = placeOfTransactions else { return }
     let markers =
       transactions?.look(at: effects.now, patience: configuration.transactionTimeout) ?? []
+    if effects.isNarrated {
+      for state in transactions?.records ?? [] {
+        effects.note(
+          """
+          \(state.producer.producer.transaction(in: state.last?.epoch ?? state.epoch)) times \
+          out at coordinator \(id)
+          """)
+      }
+    }
     carryOut(at: place, &effects)
     for marker in markers { tell(marker, at: place, &effects) }
   }
@@ -92,13 +101,15 @@ extension Broker {
     let question = TransactionRequest(
       id: requests.next(), producer: producer,
       body: .join(stamp.epoch, replicas[place].partition))
+    let isHeld = !defects.contains(.unverifiedTransaction)
     effects.note(
       """
       \(id) asks coordinator \(coordinator) to add \(replicas[place].partition) to \
-      \(stamp.id.transaction(in: stamp.epoch))
+      \(stamp.id.transaction(in: stamp.epoch)), and \(isHeld ? "waits" : "does not wait") \
+      for the answer
       """)
     effects.send(.transaction(question), to: coordinator)
-    if defects.contains(.unverifiedTransaction) { return true }
+    guard isHeld else { return true }
     replicas[place].leadership?.joining.removeAll {
       $0.client == client && $0.request.writeID == request.writeID
     }

@@ -86,5 +86,5 @@ extension [GroupOffset] {
 
 extension [NodeID] {
   /// `[n1, n2]`, as an ISR is written.
-  var asSet: String { "[\(map(\.description).joined(separator: ", "))]" }
+  var asSet: String { "[\(sorted().map(\.description).joined(separator: ", "))]" }
 }

@@ -44,6 +44,6 @@ extension CopyRule: BinaryCodable, Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    "\(copies) of \(Sentence.list(members.map(\.description)))"
+    "\(copies) of [\(members.map(\.description).joined(separator: ", "))]"
   }
 }
