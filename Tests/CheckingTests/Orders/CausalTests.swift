@@ -48,7 +48,9 @@ struct CausalTests {
     #expect(assessment.culprits == [[0, 1, 2, 3, 4, 5]])
     #expect(
       assessment.anomalies[0].text.hasPrefix(
-        "write 3 of key \"post\" happened before read 1 of key \"post\", which saw write 1 of key "
+        "read 1 of key \"post\" missed write 3 of key \"post\", which causally precedes it. "
+          + "The cycle: write 3 of key \"post\" happened before read 1 of key \"post\", "
+          + "which saw write 1 of key "
           + "\"post\" instead; process 0 made write 1 of key \"post\" before write 3"))
   }
 

@@ -13,18 +13,23 @@ extension CausalOrder {
     }
     guard let cycle = graph.shortCycle() else { return nil }
     var (operations, sentences) = describe(cycle)
+    var headline: Sentence = "reads contradict causality"
     for edge in cycle {
       guard case .hidden(let read) = edge.reason else { continue }
       let (path, causes) = history(from: Int(edge.source), to: read)
+      // Of the reads in the cycle, name one that returned an earlier write than it had to see.
+      if edge.source > edge.target {
+        headline = """
+          \(registers.sentence(read)) missed \(registers.sentence(Int(edge.source))), which \
+          causally precedes it
+          """
+      }
       operations += path
       sentences += causes
     }
     return Anomaly(
       "causal-cycle", operations: Set(operations).sorted().map { OperationID($0) },
-      saying: """
-        reads saw writes in an order that contradicts causality. The cycle: \
-        \(sentences.joined(separator: "; "))
-        """)
+      saying: "\(headline). The cycle: \(sentences.joined(separator: "; "))")
   }
 
   /// A read of an initial value although a write happened before it.

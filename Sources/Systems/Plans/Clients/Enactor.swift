@@ -172,10 +172,9 @@ extension Enactor {
 
   private mutating func ask(_ effects: inout Effects<Message>) {
     guard let body else { return }
-    if case .command(_, _, let command) = body, case .applying(let plan) = stage {
-      effects.note("\(id) asks the store to \(command)\(about: PlanStore.subject(plan))")
-    } else if case .command(_, _, let command) = body, case .cleaning(let plan) = stage {
-      effects.note("\(id) asks the store to \(command)\(about: PlanStore.subject(plan))")
+    if effects.isNarrated, case .command(_, _, let command) = body, command != .publish {
+      effects.note(
+        Sentence("\(id) asks the store to \(command)", about: PlanStore.subjects(of: command)))
     }
     let request = requests.next()
     self.request = request

@@ -34,19 +34,26 @@ extension PlanWorkload {
         place += 1
       }
       guard read.plan < newest.plan else { continue }
-      let isEmpty = read.plan == 0
-      let text =
-        isEmpty
-        ? "a read found the record empty, although plan \(newest.plan) had been applied"
-        : "a read returned the stale plan \(read.plan) after plan \(newest.plan) had been applied"
-      let anomaly = Anomaly(
-        isEmpty ? "empty-record" : "record-went-back", operations: [newest.id, read.id], text: text,
-        about: (isEmpty ? [newest.plan] : [newest.plan, read.plan]).map {
-          Subject("plan", name: $0)
-        })
+      let last = seen[place - 1].plan
+      let anomaly = Self.anomaly(
+        reading: read.plan, after: newest.plan, lastSeen: last, in: [newest.id, read.id])
       return Assessment(.invalid, anomalies: [anomaly])
     }
     return Assessment(.valid)
+  }
+
+  /// A read of an older plan than the newest that was applied, or of none.
+  private static func anomaly(
+    reading plan: Int64, after newest: Int64, lastSeen: Int64, in operations: [OperationID]
+  ) -> Anomaly {
+    let subjects = [newest, plan == 0 ? lastSeen : plan].map { Subject("plan", name: $0) }
+    guard plan == 0 else {
+      let text = "a read returned the stale plan \(plan) after plan \(newest) had been applied"
+      return Anomaly("record-went-back", operations: operations, text: text, about: subjects)
+    }
+    let older = lastSeen < newest ? ", and the older plan \(lastSeen) too" : ""
+    let text = "a read found the record empty after plan \(newest) had been applied\(older)"
+    return Anomaly("empty-record", operations: operations, text: text, about: subjects)
   }
 
   /// The first read of a plan that no enactor had asked to apply by then.

@@ -100,6 +100,14 @@ struct PlanStore: ReplicatedApplication {
     }
   }
 
+  /// The plan that a command applies, or below which it deletes.
+  static func subjects(of command: Command) -> [Subject] {
+    switch command {
+    case .publish: []
+    case .apply(let plan, _), .clean(let plan, _): [subject(plan)]
+    }
+  }
+
   /// A plan, as stories follow it.
   static func subject(_ plan: UInt64) -> Subject { Subject("plan", name: plan) }
 }

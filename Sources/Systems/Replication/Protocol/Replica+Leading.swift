@@ -211,9 +211,9 @@ extension Replica {
       configuration.failover == .coordinated && !defects.contains(.silentDegradation)
     effects.note(
       """
-      \(id) changes its write quorum from \(leadership.rule) to \(next), \
-      \(isRegistered ? "once the coordination service has registered that" : "locally and at once")\(Sentence("", about: log.subjects(after: committed)))
-      """)
+            \(id) changes its write quorum from \(leadership.rule) to \(next), \
+            \(isRegistered ? "once the coordination service has registered that" : "locally and at once")
+      """ + Sentence("", about: log.subjects(after: committed)))
     if isRegistered {
       self.leadership?.wanted = next
       look(&effects)

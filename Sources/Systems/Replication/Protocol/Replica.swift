@@ -195,7 +195,7 @@ extension Replica {
     }
     committed = target
     if log.isDue(at: committed, every: configuration.retained), !isHeldBySlot {
-      effects.note(noteOfCompaction)
+      if log.nextBase.position > log.base.position { effects.note(noteOfCompaction) }
       log.compact(with: snapshot)
       writeSnapshot(&effects)
     }

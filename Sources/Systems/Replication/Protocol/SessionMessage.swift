@@ -43,7 +43,7 @@ extension SessionMessage: Visitable, CustomStringConvertible {
         ? "select key \(keys.lowerBound)" : "select keys from \(keys.lowerBound)"
     case .rows(_, let rows, let offset):
       (rows.count == 1 ? "\(rows[0])" : "\(rows.count) rows")
-        + " at position \(offset.position)"
+        + " as of LSN \(offset.position)"
     }
   }
 }

@@ -92,12 +92,10 @@ extension Connector {
 
   /// Streams from the position of the latest query.
   private mutating func handOver(_ effects: inout Effects<Message>) {
-    let offset = session.inner.offset
+    let (offset, known) = (session.inner.offset, progress.offset?.position ?? confirmed)
     effects.note(
-      """
-      \(id) streams the changes after LSN \
-      \(offset.position)\(about: Subject.stream)\(changes(after: progress.offset?.position ?? confirmed, through: offset.position))
-      """)
+      "\(id) streams the changes after LSN \(offset.position)\(about: Subject.stream)"
+        + changes(after: known, through: offset.position))
     stream.act(&effects) { stream, _ in stream.seek(to: offset) }
     (phase, progress.offset) = (.streaming, offset)
   }

@@ -50,10 +50,11 @@ struct Projection: Equatable, Sendable {
     guard kind == .index else { return "" }
     let terms = derived.indices.filter { derived[$0].contains(Int64(old.key)) }
     let list = Sentence.list(terms.map(\.description))
+    let own = rows[old.key]?.value.map { "its value has term \(UInt64($0) % Self.buckets), and " }
     let left = old.value.map { [Subject.posting(of: old.key, under: UInt64($0) % Self.buckets)] }
     return Sentence(
       """
-      ; the key is now posted under \
+      ; \(own ?? "")the key is posted under \
       \(terms.isEmpty ? "no term" : terms.count == 1 ? "term \(list)" : "terms \(list)")
       """, about: left ?? [])
   }

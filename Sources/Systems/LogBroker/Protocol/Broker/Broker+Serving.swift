@@ -156,7 +156,10 @@ extension Broker {
       let last = batches.last
     {
       if replicas[place].leadership == nil { effects.mark("follower-read") }
-      effects.note(note(ofReturning: batches[0].base..<last.end, for: fetch, at: place))
+      // A system that embeds the log tells what its records mean when it reads them.
+      if effects.isNarrated, !last.isOpaque {
+        effects.note(note(ofReturning: batches[0].base..<last.end, for: fetch, at: place))
+      }
       effects.observe(.shown(partition, until: last.end, fetch.request.isolation))
     }
     let reply = FetchReply(

@@ -43,6 +43,11 @@ extension [Record] {
   }
 }
 
+extension RecordBatch {
+  /// Whether its records are in the encoding of a system that embeds the log.
+  var isOpaque: Bool { records.contains { if case .bytes? = $0.value { true } else { false } } }
+}
+
 extension PartitionLog {
   /// `records 7 and 8 at offsets 3 to 4 of events-0`.
   func words(from first: Offset, until end: Offset, of partition: PartitionID) -> Sentence {

@@ -90,7 +90,7 @@ struct Registry: StateMachine {
         effects.note(
           """
           \(id) \(isApplied ? "applies" : "ignores") \(version), ID \(version.id), written by \
-          \(entry.barrier.instance)\(isOvertaken ? "; another record has superseded the barrier at which it was checked" : "")
+          \(entry.barrier.instance)\(isOvertaken ? "; another write has overtaken its compatibility check" : "")
           """)
       }
       nextOffset = item.next.offset
