@@ -89,16 +89,7 @@ extension LogAnalysis {
     case .precommittedRead:
       return "a transaction polled its own record \(values[0]) before it had committed"
     case .internalPollSkip, .pollSkip, .internalSendSkip:
-      let passed = skipped(finding, most: 4).map { Subject("value", name: $0) }
-      let more = finding.slots.count - passed.count
-      let list = Sentence(
-        Sentence.list(passed.map(\.name) + (more > 0 ? ["\(more) more"] : [])), about: passed)
-      guard finding.kind == .internalSendSkip else {
-        return
-          "a consumer skipped \(list)\(ofKey: log): it polled \(values[1]) right after \(values[0])"
-      }
-      return
-        "the records \(values[0]) and \(values[1]) of one transaction have \(list) between them"
+      return text(ofSkip: finding, between: values, in: log)
     case .internalNonmonotonicPoll, .nonmonotonicPoll:
       return """
         a consumer went backwards: it polled record \(values[1])\(ofKey: log) after \
@@ -109,17 +100,32 @@ extension LogAnalysis {
         a producer's records were reordered: \(values[1])\(ofKey: log) was sent after \
         \(values[0]), but has no higher offset
         """
-    case .circularFlow:
-      return """
-        \(finding.operations.count) transactions form a dependency cycle: each read from or \
-        wrote after the one before\(circle(finding))
-        """
-    case .writeCycle:
-      return """
-        \(finding.operations.count) transactions form a write cycle: each wrote after the one \
-        before\(circle(finding))
-        """
+    case .circularFlow, .writeCycle: return text(ofCycle: finding)
     }
+  }
+
+  private func text(ofSkip finding: LogFinding, between values: [Subject], in log: Value)
+    -> Sentence
+  {
+    let passed = skipped(finding, most: 4).map { Subject("value", name: $0) }
+    let more = finding.slots.count - passed.count
+    let list = Sentence(
+      Sentence.list(passed.map(\.name) + (more > 0 ? ["\(more) more"] : [])), about: passed)
+    guard finding.kind == .internalSendSkip else {
+      return
+        "a consumer skipped \(list)\(ofKey: log): it polled \(values[1]) right after \(values[0])"
+    }
+    return "the records \(values[0]) and \(values[1]) of one transaction have \(list) between them"
+  }
+
+  private func text(ofCycle finding: LogFinding) -> Sentence {
+    let cycle =
+      finding.kind == .writeCycle
+      ? "write cycle: each wrote after" : "dependency cycle: each read from or wrote after"
+    return """
+      \(finding.operations.count) transactions form a \(cycle) the one \
+      before\(circle(finding))
+      """
   }
 
   private func isAcknowledged(_ message: Int) -> Bool {

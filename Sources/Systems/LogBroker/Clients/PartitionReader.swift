@@ -79,21 +79,7 @@ struct PartitionReader: Sendable {
     switch reply.content {
     case .batches(let batches):
       if let home, batches.isEmpty { leader = home }
-      if begin == nil {
-        effects.note(
-          "the consumer resets \(partition) to the latest offset, \(reply.highWatermark)")
-      }
-      let begin = begin ?? reply.highWatermark
-      self.begin = begin
-      let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
-      if let first = items.first, first.offset < begin {
-        effects.note(
-          """
-          the consumer skips \(items.filter { $0.offset < begin }.map(\.record).inWords) of \
-          \(partition), below the latest offset \(begin) to which it was reset
-          """)
-      }
-      return items.filter { $0.offset >= begin }
+      return take(batches, of: reply, &effects)
     case .diverging(let common):
       effects.mark("consumer-rewound")
       effects.note(
@@ -117,6 +103,26 @@ struct PartitionReader: Sendable {
       leader = hint ?? brokers.choose(effects.choose())
     }
     return []
+  }
+
+  /// Goes on behind the batches of an answer, and returns the records from where it begins.
+  private mutating func take(
+    _ batches: [RecordBatch], of reply: FetchReply, _ effects: inout Effects<LogMessage>
+  ) -> [Item] {
+    if begin == nil {
+      effects.note("the consumer resets \(partition) to the latest offset, \(reply.highWatermark)")
+    }
+    let begin = begin ?? reply.highWatermark
+    self.begin = begin
+    let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
+    if let first = items.first, first.offset < begin {
+      effects.note(
+        """
+        the consumer skips \(items.filter { $0.offset < begin }.map(\.record).inWords) of \
+        \(partition), below the latest offset \(begin) to which it was reset
+        """)
+    }
+    return items.filter { $0.offset >= begin }
   }
 
   /// Goes on behind a batch, and returns its records if they are for applications.

@@ -148,8 +148,8 @@ struct Producer: Sendable {
       effects.mark("client-retried")
       effects.note(
         """
-                the producer times out and retries \(deliveries[place].batch.records.inWords) for \
-                \(deliveries[place].partition.description)
+        the producer times out and retries \(deliveries[place].batch.records.inWords) for \
+        \(deliveries[place].partition.description)
         """)
       leaders[deliveries[place].partition] = brokers.choose(effects.choose())
       deliveries[place].stage = .waiting

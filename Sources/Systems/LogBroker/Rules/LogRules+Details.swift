@@ -4,7 +4,7 @@ import ProtocolKit
 /// The details of violations, which name the records at fault.
 extension LogRules {
   /// Requires a rule whose detail is told from the partition's ghost, which only a breach looks up.
-  mutating func require(
+  mutating func demand(
     _ rule: LogRule, that holds: Bool, otherwise kind: @autoclosure () -> String,
     in partition: PartitionID, detail: (PartitionGhost) -> Sentence
   ) throws(InvariantViolation) {

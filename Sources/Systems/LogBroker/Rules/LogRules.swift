@@ -47,7 +47,7 @@ struct LogRules: Invariants, RuleKeeper {
     case .counts(let partition, let end, _): try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, _):
       let committed = partitions[partition]?.committed ?? .zero
-      try require(
+      try demand(
         .acknowledged, that: end <= committed || isForfeited(partition),
         otherwise: "a producer was told of copies that there were not", in: partition
       ) { $0.detail(ofAcknowledging: end, of: partition, by: node) }
@@ -69,13 +69,13 @@ struct LogRules: Invariants, RuleKeeper {
     shown end: Offset, of partition: PartitionID, by node: NodeID, isolation: Isolation
   ) throws(InvariantViolation) {
     let committed = partitions[partition]?.committed ?? .zero
-    try require(
+    try demand(
       .shown, that: end <= committed || isForfeited(partition),
       otherwise: "a consumer saw records that did not count", in: partition
     ) { $0.detail(ofShowing: end, of: partition, by: node) }
     guard isolation == .committed else { return }
     let stable = partitions[partition]?.transactions.stableEnd(below: committed) ?? .zero
-    try require(
+    try demand(
       .decided, that: end <= stable || isForfeited(partition),
       otherwise: "a consumer of committed records saw others", in: partition
     ) { $0.detail(ofShowing: end, past: stable, of: partition, by: node) }
@@ -215,7 +215,7 @@ extension LogRules {
           """)
     }
     let isEqual = partitions[partition, default: .init()].append(batch, to: node)
-    try require(
+    try demand(
       .equalLogs, that: isEqual, otherwise: "two logs have different records at one place",
       in: partition
     ) { $0.detail(ofDiverging: batch, in: partition, on: node) }

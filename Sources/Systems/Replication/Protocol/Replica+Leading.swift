@@ -209,11 +209,11 @@ extension Replica {
     effects.mark("copies-changed")
     let isRegistered =
       configuration.failover == .coordinated && !defects.contains(.silentDegradation)
+    let how =
+      isRegistered ? "once the coordination service has registered that" : "locally and at once"
     effects.note(
-      """
-            \(id) changes its write quorum from \(leadership.rule) to \(next), \
-            \(isRegistered ? "once the coordination service has registered that" : "locally and at once")
-      """ + Sentence("", about: log.subjects(after: committed)))
+      "\(id) changes its write quorum from \(leadership.rule) to \(next), \(how)"
+        + Sentence("", about: log.subjects(after: committed)))
     if isRegistered {
       self.leadership?.wanted = next
       look(&effects)
