@@ -35,7 +35,7 @@ extension CommitMessage: Visitable, CustomStringConvertible {
     case .transaction(let transaction, let word): "\(transaction): \(word)"
     case .decisions(let message): "\(message)"
     case .storage(let message): "\(message)"
-    case .queue(.poll): "What is there to do?"
+    case .queue(.poll): "poll the queue"
     case .queue(.offer(let messages)):
       messages.isEmpty ? "nothing" : "\(Work(additions: messages))"
     }
@@ -84,20 +84,20 @@ extension CommitWord: CustomStringConvertible {
     switch self {
     case .work(let work): "\(work)"
     case .worked(_, let balances): balances.isEmpty ? "done" : "done, balances \(balances)"
-    case .wounded: "gave way to an older transaction"
-    case .idle: "Do you still need my locks?"
-    case .release: "nobody needs your locks"
-    case .prepare: "Can you commit?"
-    case .vote(.yes): "yes, I can commit"
-    case .vote(.no): "no, I cannot commit"
-    case .vote(.readOnly): "I only read"
-    case .commitAlone: "Commit if you can: nobody else takes part"
-    case .precommit: "everybody voted yes: be ready to commit"
-    case .ready: "I am ready"
-    case .decision(let decision): "\(decision)"
-    case .acknowledgement(let decision): "I have \(decision)"
-    case .inquiry: "What became of it?"
-    case .underWay: "it is not decided yet"
+    case .wounded: "wounded by an older transaction"
+    case .idle: "is the transaction still active?"
+    case .release: "release the locks"
+    case .prepare: "prepare"
+    case .vote(.yes): "vote yes"
+    case .vote(.no): "vote no"
+    case .vote(.readOnly): "vote read-only"
+    case .commitAlone: "one-phase commit"
+    case .precommit: "pre-commit"
+    case .ready: "pre-commit ack"
+    case .decision(let decision): decision.rawValue
+    case .acknowledgement(let decision): "\(decision.rawValue) ack"
+    case .inquiry: "what is the decision?"
+    case .underWay: "undecided"
     case .inDoubt(let standing): "\(standing)"
     }
   }
@@ -110,7 +110,6 @@ extension Standing: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    "I do not know either, and \(isReady ? "am ready to commit" : "have only voted")"
-      + (wasAway ? "; I was away" : "")
+    "in doubt, \(isReady ? "pre-committed" : "prepared")\(wasAway ? ", restarted since" : "")"
   }
 }

@@ -8,9 +8,16 @@ extension Coordinator {
     guard let voted = open[transaction] else { return }
     let silent = voted.missing.map(\.participant.description)
     effects.note(
-      "\(id) decides to commit \(transaction): everybody voted yes"
-        + (silent.isEmpty ? "" : ", and \(Sentence.list(silent)) must be dead, being silent"))
+      """
+      \(id) decides to commit \(transaction): every participant voted \
+      yes\(silent.isEmpty ? "" : ", and the pre-commit timed out at \(Sentence.list(silent))")
+      """)
+    let sent = effects.outboxPlaces.count
     commit(voted.commitment(as: transaction), &effects)
+    let isSent = effects.outboxPlaces.count > sent
+    effects.note(
+      "\(id) sends the decision\(about: transaction) \(isSent ? "before" : "once") its commit record is durable"
+    )
     tell(voted.asker, that: .done, &effects)
   }
 
@@ -85,6 +92,11 @@ extension Coordinator {
     }
     awaited[transaction]?.participants = others
     guard others.isEmpty || defects.contains(.forgottenEarly) else { return }
+    effects.note(
+      """
+      \(id) forgets \(transaction) after the ack from \
+      \(participant)\(others.isEmpty ? "" : ", with no ack from \(Sentence.list(others.map(\.description)))")
+      """)
     awaited[transaction] = nil
     effects.cancelTimer(Timer(transaction))
     write(.settled(transaction), &effects)
@@ -104,8 +116,10 @@ extension Coordinator {
     let recorded = log.state.decision(on: transaction)
     let decision = recorded ?? configuration.presumption
     effects.note(
-      "\(id) tells \(participant) that \(transaction) was \(decision)"
-        + (recorded == nil ? ": it has no record of it" : ""))
+      """
+      \(id) tells \(participant) that \(transaction) was \
+      \(decision)\(recorded == nil ? ": it has no record of it, and presumes \(decision.rawValue)" : "")
+      """)
     // A leader that was replaced knows of no later commitment. The group takes a record from no such one.
     if configuration.variant == .consensus, recorded == nil {
       write(.settled(transaction), &effects)

@@ -45,7 +45,9 @@ extension Coordinator {
         ? commit(transaction, &effects) : ask(about: transaction, &effects)
     }
     let missing = waiting.missing.map(\.participant.description)
-    abort(transaction, because: "\(Sentence.list(missing)) did not answer in time", &effects)
+    abort(
+      transaction,
+      because: "no reply from \(Sentence.list(missing)) within \(configuration.patience)", &effects)
   }
 
   mutating func hear(
@@ -67,7 +69,7 @@ extension Coordinator {
     case .wounded:
       // A lone participant says so when it is asked to commit.
       guard open[transaction]?.isLone == false else { return }
-      abort(transaction, because: "an older one needed its locks at \(sender)", &effects)
+      abort(transaction, because: "an older transaction wounded it at \(sender)", &effects)
     case .acknowledgement(let decision):
       strike(sender, off: transaction, having: decision, &effects)
     case .inquiry: answer(sender, about: transaction, &effects)
@@ -92,7 +94,7 @@ extension Coordinator {
     case .work: askForVotes(on: transaction, as: waiting, &effects)
     case .votes where waiting.isRead: finishReading(transaction, as: waiting, &effects)
     case .votes where configuration.variant == .threePhase:
-      effects.note("\(id) tells the participants of \(transaction) that everybody voted yes")
+      effects.note("\(id) has all yes votes for \(transaction), and sends pre-commit")
       open[transaction]?.begin(.readiness, at: effects.now)
       ask(about: transaction, &effects)
     case .votes, .readiness: commit(transaction, &effects)
@@ -109,7 +111,16 @@ extension Coordinator {
     {
       write(.collecting(waiting.commitment(as: transaction)), &effects)
     }
+    if !waiting.isRead, !waiting.isLone { effects.note(preparing(transaction, as: waiting)) }
     ask(about: transaction, &effects)
+  }
+
+  private func preparing(_ transaction: TransactionID, as waiting: OpenTransaction) -> Sentence {
+    let participants = Sentence.list(waiting.parts.map(\.participant.description))
+    let note: Sentence = "\(id) sends prepare for \(transaction) to \(participants)"
+    guard configuration.isCollecting else { return note }
+    return
+      "\(note), and logs \(log.state.collecting[transaction] == nil ? "no" : "a") collecting record"
   }
 
   private mutating func finishReading(

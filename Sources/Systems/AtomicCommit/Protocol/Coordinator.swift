@@ -45,6 +45,13 @@ struct Coordinator: StateMachine {
 
   /// Tells again what was decided in an earlier life, and sees to the end of what was not.
   mutating func start(_ effects: inout Effects<Message>) {
+    if effects.journalEnd > .start {
+      effects.note(
+        """
+        \(id) recovers its log: \(log.state.commitments.count) unacknowledged commits, \
+        \(log.state.collecting.count) undecided transactions
+        """)
+    }
     for commitment in log.state.commitments.values {
       announce(.commit, on: commitment.transaction, to: commitment.participants, &effects)
     }
@@ -102,6 +109,9 @@ extension Coordinator {
       if !isSoughtAfter(request) { begin(request, for: asker, &effects) }
       return
     }
+    effects.note(
+      "\(id) gets a retry of \(underWay.value.answer(false).operation) while \(underWay.key) is undecided"
+    )
     if defects.contains(.timeoutIsFailure), !request.action.isRead {
       effects.observe(.answered(underWay.value.answer(false), at: .start))
       return tell(asker, that: .failed, &effects)
@@ -129,7 +139,12 @@ extension Coordinator {
       request, for: asker, parts: parts,
       isLone: !request.action.isRead && parts.count == 1 && configuration.lone == .onePhase,
       since: effects.now)
-    effects.note("\(id) begins \(transaction): \(request.action)")
+    effects.note(
+      """
+      \(id) begins \(transaction) for \
+      \(Answer(user: request.user, sequence: request.sequence, isDone: false).operation): \
+      \(request.action)
+      """)
     ask(about: transaction, &effects)
   }
 
@@ -138,6 +153,7 @@ extension Coordinator {
     _ asker: OpenTransaction.Asker, that body: DatabaseReply<NoToken>.Body,
     _ effects: inout Effects<Message>
   ) {
+    if body == .failed { effects.note("\(id) reports failure to \(asker.client)") }
     promise(.reply(DatabaseReply(id: asker.request, body: body)), to: asker.client, &effects)
   }
 }

@@ -103,9 +103,9 @@ extension Decisions.Record: DurableRecord {
 extension Decisions.Record {
   var description: String {
     switch self {
-    case .collecting(let commitment): "\(commitment.transaction) is voted on"
-    case .committed(let commitment): "\(commitment.transaction) is committed"
-    case .settled(let transaction): "\(transaction) is settled"
+    case .collecting(let commitment): "collecting votes on \(commitment.transaction)"
+    case .committed(let commitment): "commit \(commitment.transaction)"
+    case .settled(let transaction): "forget \(transaction)"
     case .answered(let answer): "\(answer)"
     }
   }
@@ -126,9 +126,12 @@ extension Commitment: BinaryCodable, Visitable {
 }
 
 extension Answer: BinaryCodable, Visitable, CustomStringConvertible {
-  var description: String {
-    "operation \(sequence) of user \(user.number) " + (isDone ? "is done" : "failed")
+  /// The operation, the same for all transactions that attempt it.
+  var operation: Subject {
+    Subject("operation", name: "operation \(sequence) of user \(user.number)")
   }
+
+  var description: String { "\(operation) \(isDone ? "is done" : "failed")" }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(user)

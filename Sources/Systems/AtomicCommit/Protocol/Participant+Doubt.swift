@@ -30,8 +30,7 @@ extension Participant {
     // Told once: it asks again and again, and nothing has changed since.
     if inquiries[transaction]?.unanswered ?? 0 == 0 {
       effects.note(
-        "\(id) is in doubt about \(transaction), keeps \(prepared.accounts) locked, and asks "
-          + "\(prepared.coordinator)")
+        "\(id) is in doubt about \(transaction), and asks \(prepared.coordinator) for the decision")
     }
     var inquiry = inquiries[transaction] ?? Inquiry(since: effects.now)
     report(on: prepared, knowing: inquiry, &effects)
@@ -61,8 +60,10 @@ extension Participant {
     effects.mark("blocked")
     if span == .zero {
       effects.note(
-        "\(Sentence.list(waiting.map(\.description))) cannot go on at \(id) before "
-          + "\(prepared.transaction) has ended")
+        """
+        \(Sentence.list(waiting.map(\.description))) cannot get locks at \(id) while \
+        \(prepared.transaction) is in doubt
+        """)
     }
     // No protocol lets those go on alone who were away.
     guard !inquiry.wasAway else { return }
@@ -140,8 +141,11 @@ extension Participant {
     let transaction = prepared.transaction
     effects.mark("ended-without-coordinator")
     effects.note(
-      "\(id) decides without \(prepared.coordinator), which is silent: \(transaction) is \(decision), "
-        + (decision == .commit ? "everybody had voted yes" : "nobody knows that all voted yes"))
+      """
+      \(id) runs the termination protocol without \(prepared.coordinator), and decides to \
+      \(decision.rawValue) \(transaction): \
+      \(decision == .commit ? "every" : "no") participant that it counts is pre-committed
+      """)
     end(transaction, by: decision, &effects)
     for node in prepared.voters where node != id {
       log.promise(.transaction(transaction, .decision(decision)), to: node, &effects)
@@ -158,8 +162,8 @@ extension Participant {
     guard let heuristic = configuration.heuristic, span >= heuristic.after else { return false }
     effects.mark("heuristic-decision")
     effects.note(
-      "the operator of \(id) has waited long enough: \(transaction) is \(heuristic.decision) there, "
-        + "whatever the others do")
+      "\(id) makes a heuristic decision to \(heuristic.decision.rawValue) \(transaction) after \(span) in doubt"
+    )
     end(transaction, by: heuristic.decision, &effects)
     return true
   }
@@ -172,11 +176,12 @@ extension Participant {
       guessed != decision
     else { return }
     effects.mark("heuristic-damage")
-    effects.note("\(id) reports damage: \(transaction) was \(decision), and is \(guessed) there")
+    effects.note(
+      "\(id) reports heuristic damage: \(transaction) was \(decision), but it has \(guessed) it")
   }
 }
 
 extension Prepared {
-  /// The accounts that it keeps locked, in words.
+  /// The accounts that it changes, in words.
   var accounts: String { Sentence.list(changes.map { "k\($0.account)" }) }
 }

@@ -48,8 +48,19 @@ extension Participant {
       active[transaction]?.hasWaited = true
       return
     }
+    effects.note(granting(branch.work, to: transaction))
     active[transaction]?.isWorking = true
     if let branch = active[transaction] { report(branch, of: transaction, &effects) }
+  }
+
+  /// Locks that are about to be granted, and the transactions that have touched the same accounts.
+  private func granting(_ work: Work, to transaction: TransactionID) -> Sentence {
+    holders(of: work).reduce("\(id) grants \(transaction) its locks on \(work.accounts)") {
+      """
+      \($0); \($1) has touched the same account, and is \
+      \(log.state.inDoubt[$1] == nil ? "active" : "prepared")
+      """
+    }
   }
 
   /// Who has locked something that this work needs, those in doubt first.
@@ -74,7 +85,7 @@ extension Participant {
     guard let branch = active[younger] else { return }
     effects.mark("wounded")
     effects.observe(.gaveWay(younger, to: older))
-    effects.note("\(younger) gives way to \(older) at \(id), which is older")
+    effects.note("the older \(older) wounds \(younger) at \(id)")
     drop(younger, &effects)
     effects.send(.transaction(younger, .wounded), to: branch.coordinator)
   }
@@ -86,7 +97,7 @@ extension Participant {
     effects.mark("lock-awaited")
     let isInDoubt = log.state.inDoubt[holder] != nil
     effects.note(
-      "\(transaction) waits at \(id) for \(holder), which "
-        + (isInDoubt ? "has voted and cannot end before it hears the decision" : "is at work"))
+      "\(transaction) waits at \(id) for the locks of \(holder), which is \(isInDoubt ? "prepared" : "active")"
+    )
   }
 }

@@ -24,6 +24,9 @@ struct Participant: StateMachine {
 
   var defects: CommitDefects { configuration.defects }
 
+  /// The participant in a note.
+  var name: Sentence { log.state.queue == nil ? "\(id)" : "the message queue \(id)" }
+
   /// Creates a participant from what survived in its journal.
   init(
     id: NodeID, configuration: CommitConfiguration, recovery: Recovery
@@ -39,6 +42,9 @@ struct Participant: StateMachine {
   /// Asks at once what became of the transactions in doubt: their locks bar others meanwhile.
   mutating func start(_ effects: inout Effects<Message>) {
     for prepared in log.state.inDoubt.values {
+      effects.note(
+        "\(id) recovers \(prepared.transaction) from its log as prepared, with changes to \(prepared.accounts)"
+      )
       if defects.contains(.forgottenPrepare) {
         end(prepared.transaction, by: .abort, &effects)
       } else {
@@ -81,6 +87,11 @@ struct Participant: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     let transaction = timer.transaction
     if let prepared = log.state.inDoubt[transaction] {
+      if inquiries[transaction] == nil {
+        effects.note(
+          "\(id) times out after \(configuration.inquiry) without a decision on the prepared \(transaction)"
+        )
+      }
       if defects.contains(.unilateralAbort) {
         end(transaction, by: .abort, &effects)
       } else {
@@ -155,7 +166,10 @@ extension Participant {
     let vote = isPrepared ? .yes : prepare(transaction, with: branch, among: voters, &effects)
     if vote == .yes, !isPrepared {
       effects.note(
-        "\(id) votes yes on \(transaction), and keeps its accounts locked until it hears the end")
+        """
+        \(name) prepares \(transaction), which changes \
+        \(log.state.inDoubt[transaction]?.accounts ?? "nothing"), and votes yes
+        """)
       effects.setTimer(Timer(transaction), after: configuration.inquiry)
       if endsWithVote(transaction) { end(transaction, by: .commit, &effects) }
     }
@@ -184,8 +198,9 @@ extension Participant {
     }
     guard let changes = log.state.changes(by: branch.work.additions) else {
       let reason =
-        log.state.queue == nil ? "an account does not hold enough" : "the message is gone"
-      effects.note("\(self.id) cannot commit \(transaction): \(reason)")
+        log.state.queue == nil
+        ? "insufficient funds" : "the message is no longer at the head of the queue"
+      effects.note("\(self.id) votes no on \(transaction): \(reason)")
       return .no
     }
     let prepared = Prepared(
@@ -205,6 +220,11 @@ extension Participant {
     of coordinator: NodeID, _ effects: inout Effects<Message>
   ) {
     if log.state.ended[transaction] == nil {
+      effects.note(
+        """
+        \(id) gets a one-phase commit of \(transaction) for \(answer.operation), which its log \
+        shows as \(log.state.hasDone(answer) ? "already" : "not yet") executed
+        """)
       let isDone = log.state.hasDone(answer) && !defects.contains(.doneAgain)
       let vote =
         isDone
@@ -223,71 +243,5 @@ extension Participant {
     log.promise(
       .transaction(transaction, isCommitted ? .acknowledgement(.commit) : .vote(.no)),
       to: coordinator, &effects)
-  }
-}
-
-/// The second phase, and the third.
-extension Participant {
-  /// Writes down that everybody voted yes, so that no participant that hears of it aborts.
-  mutating func getReady(for prepared: Prepared, _ effects: inout Effects<Message>) {
-    let transaction = prepared.transaction
-    guard !prepared.isReady else { return }
-    log.write(.ready(transaction), &effects)
-    effects.mark("ready")
-    effects.note("\(id) learns that everybody voted yes on \(transaction)")
-    effects.setTimer(Timer(transaction), after: configuration.inquiry)
-  }
-
-  private mutating func obey(
-    _ decision: Decision, on transaction: TransactionID, from sender: NodeID,
-    _ effects: inout Effects<Message>
-  ) {
-    var coordinator = sender
-    if let prepared = log.state.inDoubt[transaction] {
-      if !configuration.coordinators.nodes.contains(sender) { coordinator = prepared.coordinator }
-      end(transaction, by: decision, &effects)
-    } else {
-      drop(transaction, &effects)
-      reportDamage(to: transaction, decided: decision, &effects)
-      // A leader that knows nothing of a commitment may have been replaced before its group voted on it.
-      if decision != configuration.presumption { proveLeadership(&effects) }
-    }
-    guard decision != configuration.presumption else { return }
-    log.promise(.transaction(transaction, .acknowledgement(decision)), to: coordinator, &effects)
-  }
-
-  /// Carries out a decision about a transaction in doubt, and releases its locks.
-  mutating func end(
-    _ transaction: TransactionID, by decision: Decision, _ effects: inout Effects<Message>
-  ) {
-    if log.state.inDoubt[transaction] != nil { effects.mark("ended") }
-    log.write(.ended(transaction, decision), &effects)
-    finish(transaction, by: decision, &effects)
-  }
-
-  /// Forgets what it waited for, now that it is written how a transaction ended.
-  private mutating func finish(
-    _ transaction: TransactionID, by decision: Decision, _ effects: inout Effects<Message>
-  ) {
-    inquiries[transaction] = nil
-    locksChanged = true
-    effects.cancelTimer(Timer(transaction))
-    effects.note("\(id) \(decision == .commit ? "commits" : "aborts") \(transaction)")
-  }
-
-  /// Lets what is promised next wait for the group, where there is one.
-  ///
-  /// A leader that was replaced shows old balances, and does not know on what the group has voted since. The group
-  /// takes a record from no such one.
-  mutating func proveLeadership(_ effects: inout Effects<Message>) {
-    if !configuration.groups.isEmpty { log.write(.life(log.state.life), &effects) }
-  }
-
-  /// Ends a branch that it has not voted on.
-  mutating func drop(_ transaction: TransactionID, _ effects: inout Effects<Message>) {
-    guard active[transaction] != nil else { return }
-    active[transaction] = nil
-    locksChanged = true
-    effects.cancelTimer(Timer(transaction))
   }
 }

@@ -25,8 +25,10 @@ extension Shared {
     speakers = SortedMap()
     effects.mark("journal-taken-up")
     effects.note(
-      "\(id) leads its group in term \(term), and takes up what was written down"
-        + (name == id ? "" : "; the group goes by the name of \(name)"))
+      """
+      \(id) leads its Raft group in term \(term), and recovers from the replicated \
+      log\(name == id ? "" : "; the group acts as \(name)")
+      """)
     try act(&effects) { (machine, effects) throws(InvariantViolation) in
       try machine.start(&effects)
     }

@@ -194,14 +194,14 @@ extension Store.Record {
 
   var description: String {
     switch self {
-    case .prepared(let prepared): "\(prepared.transaction) can commit"
-    case .ready(let transaction): "everybody can commit \(transaction)"
+    case .prepared(let prepared): "\(prepared.transaction) is prepared"
+    case .ready(let transaction): "\(transaction) is pre-committed"
     case .ended(let transaction, let decision): "\(transaction) is \(decision)"
     case .balance(let balance): "k\(balance.account) holds \(balance.amount)"
     case .done(let answer): "\(answer)"
-    case .alone(let prepared, _): "\(prepared.transaction) is committed alone"
-    case .life(let life): "coordinators are in life \(life + 1)"
-    case .messages(let messages): "\(messages.count) messages wait"
+    case .alone(let prepared, _): "\(prepared.transaction) is committed in one phase"
+    case .life(let life): "coordinator epoch \(life + 1)"
+    case .messages(let messages): "\(messages.count) queued messages"
     }
   }
 }

@@ -83,6 +83,13 @@ extension Work: Visitable, CustomStringConvertible {
     visitor.visit(additions)
   }
 
+  /// The accounts that it locks, in words.
+  var accounts: String {
+    let accounts = reads + additions.map(\.account)
+    return accounts.count > 3
+      ? "\(accounts.count) accounts" : Sentence.list(accounts.map { "k\($0)" })
+  }
+
   var description: String {
     let words =
       reads.map { "read k\($0)" } + additions.map { "add \($0.amount) to k\($0.account)" }

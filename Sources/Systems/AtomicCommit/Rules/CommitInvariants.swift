@@ -114,12 +114,12 @@ struct CommitInvariants: Invariants, RuleKeeper {
       }
       throw CommitRule.resolved.broken(
         "a transaction is under way since before the faults healed",
-        detail: "\(left) has not ended at \(node), and keeps its locks there")
+        detail: "\(left) is still unresolved at \(node) long after the heal, and holds its locks")
     }
     guard let owed = owedAtHeal.first(where: isOwed) else { return }
     throw CommitRule.resolved.broken(
       "a coordinator has not made sure that everybody knows of a commitment",
-      detail: "\(owed) was committed before the faults healed, and its coordinator cannot forget it"
+      detail: "\(owed) was committed before the heal, but its coordinator never collected all acks"
     )
   }
 }
@@ -138,12 +138,17 @@ extension CommitInvariants {
     if let earlier = operations[operation]?.committed, earlier.transaction != transaction {
       throw CommitRule.truthful.broken(
         "an operation took effect twice",
-        detail: "\(transaction) does what \(earlier.transaction) had done")
+        detail:
+          "\(commitment.answer.operation) was executed twice, by \(earlier.transaction) and by \(transaction)"
+      )
     }
     if operations[operation]?.told?.isDone == false {
       throw CommitRule.truthful.broken(
         "an operation took effect after its user was told that it failed",
-        detail: "\(transaction) commits, and its user was told that it failed")
+        detail: """
+          \(transaction) committed \(commitment.answer.operation) after the client had been told \
+          that it failed
+          """)
     }
     operations[operation, default: .init()].committed = (transaction, writing)
   }
@@ -156,7 +161,7 @@ extension CommitInvariants {
     guard let silent = ghost.changers.first(where: { ghost.prepared[$0] == nil }) else { return }
     throw CommitRule.unanimous.broken(
       "a transaction committed without the vote of a participant",
-      detail: "\(node) commits \(transaction), for which \(silent) never voted")
+      detail: "\(node) committed \(transaction) before participant \(silent) had voted")
   }
 
   private mutating func judge(
@@ -170,8 +175,10 @@ extension CommitInvariants {
         answer.isDone
           ? "a user was told of an effect that there is not"
           : "a user was told that something failed which was committed",
-        detail: "\(writing.node) answers operation \(answer.sequence) of user \(answer.user.number)"
-      )
+        detail: """
+          \(writing.node) reports that \(answer)\(about: answer.operation), but it is \
+          \(isCommitted ? "" : "not ")committed
+          """)
     }
     operations[operation, default: .init()].told = (answer.isDone, writing)
   }
@@ -184,7 +191,7 @@ extension CommitInvariants {
     if let earlier = transactions[transaction]?.ended[node], earlier.decision != decision {
       throw CommitRule.finalDecision.broken(
         "a participant decided otherwise than before",
-        detail: "\(node) had ended \(transaction) in another way")
+        detail: "\(node) \(decision) \(transaction) after it had \(earlier.decision) it")
     }
     transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
       decision: decision, position: position)
@@ -211,7 +218,7 @@ extension CommitInvariants {
     guard let aborted, let committed else { return }
     throw CommitRule.sameDecision.broken(
       "a transaction was committed by one node and aborted by another",
-      detail: "\(committed) committed \(transaction), \(aborted) aborted it")
+      detail: "\(committed) committed \(transaction), but \(aborted) aborted it")
   }
 }
 
@@ -224,7 +231,7 @@ extension CommitInvariants {
     guard transaction < other else { return }
     throw CommitRule.oldestFirst.broken(
       "a transaction gave way to a younger one",
-      detail: "\(transaction) lost its locks at \(node) to \(other)")
+      detail: "\(transaction) was wounded at \(node) by the younger \(other)")
   }
 
   private mutating func judge(
@@ -236,8 +243,10 @@ extension CommitInvariants {
     guard span > doubtBound else { return }
     throw CommitRule.bounded.broken(
       "transactions wait for one that is in doubt, longer than was promised",
-      detail: "\(Sentence.list(waiting.map(\.description))) cannot go on at \(node): "
-        + "\(transaction) is in doubt and keeps its locks")
+      detail: """
+        \(transaction) has been in doubt at \(node) for \(span), longer than the bound of \
+        \(doubtBound), and its locks block \(Sentence.list(waiting.map(\.description)))
+        """)
   }
 
   private mutating func judge(
@@ -253,7 +262,10 @@ extension CommitInvariants {
     throw CommitRule.durable.broken(
       written == nil
         ? "a node said what it has no record of" : "a node said what is not on its disk yet",
-      detail: "\(node) says of \(claim.transaction): \(claim.word)")
+      detail: """
+        \(node) sent \"\(claim.word)\" for \(claim.transaction) \
+        \(written == nil ? "with no record of that in its log" : "before its log record was durable")
+        """)
   }
 
   /// Where a node has written down what it says; nil if nowhere.
@@ -279,7 +291,9 @@ extension CommitInvariants {
       else { continue }
       throw CommitRule.locked.broken(
         "two transactions under way have touched the same account",
-        detail: "at \(node) \(holder.transaction) touches what \(other.transaction) has locked")
+        detail:
+          "\(holder.transaction) and \(other.transaction) both hold conflicting locks at \(node)"
+      )
     }
   }
 }

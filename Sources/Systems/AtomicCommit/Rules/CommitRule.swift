@@ -32,69 +32,85 @@ enum CommitRule: Int, RuleName {
     switch self {
     case .sameDecision:
       Rule(
-        "same-decision", "all who take part in a transaction come to the same decision",
+        "same-decision", "all participants of a transaction reach the same decision",
         because:
-          "A transfer that is committed at one participant and aborted at the other takes money from one "
-          + "account and gives it to nobody. This is what atomic commit is for.")
+          """
+          This is atomicity. A transfer that commits at one participant and aborts at the other \
+          creates or destroys money.
+          """)
     case .finalDecision:
       Rule(
-        "decisions-are-final", "a participant that has decided does not decide otherwise later",
-        because:
-          "With the decision locks are released and others build on what they see: there is no way back."
+        "decisions-are-final", "a participant never reverses its decision",
+        because: "The decision releases the locks, and other transactions build on the result."
       )
     case .unanimous:
       Rule(
         "commit-needs-every-vote",
-        "a transaction commits only if all who change something voted yes",
+        "a transaction commits only if every participant that writes has voted yes",
         because:
-          "A participant that did not promise may be unable to commit, and by then the others have done so."
+          "A participant that has not prepared may still have to abort, and by then the others have committed."
       )
     case .truthful:
       Rule(
         "users-hear-the-truth",
-        "an operation has its effect once if its user was told so, and never if not",
+        "an acknowledged operation takes effect once, and a failed one never",
         because:
-          "A user who hears of a failure does it again. If the first attempt counts after all, it is done "
-          + "twice.")
+          """
+          A client retries after a timeout or a reported failure. If both attempts commit, the \
+          operation is executed twice.
+          """)
     case .durable:
       Rule(
         "promises-are-durable",
-        "what a vote, a decision or an acknowledgement says is on its sender's disk",
+        "a vote, a decision or an ack is durable at its sender before it is sent",
         because:
-          "Everybody acts on what was promised. Who can forget a promise by losing power has promised nothing."
-      )
+          """
+          The recipient acts on the message. If the sender has no durable record, it can decide \
+          the opposite after a crash.
+          """)
     case .locked:
       Rule(
-        "locked-until-the-end", "what a transaction touched stays locked until it has ended",
+        "locked-until-the-end", "a transaction holds its locks until it commits or aborts",
         because:
-          "Before the decision nobody knows which balance counts: whoever computes with the old one overwrites "
-          + "the new one, and whoever shows it shows a state that never was.")
+          """
+          Until the decision it is unknown which balance counts. A transaction that uses the \
+          account meanwhile loses an update, or reads a state that never existed.
+          """)
     case .resolved:
       Rule(
-        "doubts-end", "with everyone up and connected, every transaction under way ends",
+        "doubts-end", "after the heal, every transaction in progress ends",
         because:
-          "Blocking is the price of two-phase commit only while somebody is away. Locks of a transaction that "
-          + "nobody will ever end are lost for good.")
+          """
+          Two-phase commit may block only while a node is unreachable. A transaction that is \
+          never resolved holds its locks for ever.
+          """)
     case .bounded:
       Rule(
         "bounded-doubt",
-        "nobody waits longer than `doubt_bound` for a transaction in doubt, where nobody was away",
+        "an in-doubt transaction blocks others for at most `doubt_bound`, at participants that stayed up",
         because:
-          "A participant that voted yes may neither commit nor abort before it hears the decision. Whoever "
-          + "needs its locks waits as long as the coordinator is away: two-phase commit blocks.")
+          """
+          A participant that voted yes can neither commit nor abort without the decision. Its \
+          locks block others for as long as the coordinator is down: two-phase commit is a \
+          blocking protocol.
+          """)
     case .inTurn:
       Rule(
         "messages-in-turn",
-        "a message can be taken once, when its order is committed, and the oldest for an account first",
+        "a message is consumed once, after its order has committed, oldest first for each account",
         because:
-          "Every message stands for money that one account has paid and another one has not got yet. Taken twice it "
-          + "is paid out twice; out of turn, a later order overtakes an earlier one.")
+          """
+          Each message is money that was debited and not yet credited. Consumed twice, it is paid \
+          twice; consumed out of order, a later order overtakes an earlier one.
+          """)
     case .oldestFirst:
       Rule(
-        "oldest-first", "a transaction gives way only to older ones",
+        "oldest-first", "a transaction is wounded only by an older one",
         because:
-          "Then the oldest always gets through, and everybody is the oldest at some time. If younger ones could take "
-          + "its locks, two transactions could take them from each other for ever.")
+          """
+          Under wound-wait the oldest transaction always proceeds. If younger ones could take its \
+          locks, two transactions could abort each other for ever.
+          """)
     }
   }
 }

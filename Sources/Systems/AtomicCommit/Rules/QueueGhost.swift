@@ -27,7 +27,10 @@ struct QueueGhost: Sendable {
       guard waiting[change.account]?.first == -change.amount else {
         throw CommitRule.inTurn.broken(
           "a message was taken that was not the next",
-          detail: "\(transaction) takes \(-change.amount) for k\(change.account)")
+          detail: """
+            \(transaction) consumed the message that credits \(-change.amount) to \
+            k\(change.account), which was not the oldest committed one
+            """)
       }
       waiting[change.account]?.removeFirst()
     }

@@ -103,7 +103,9 @@ struct ApplicationClient: StateMachine {
     let arguments = command.fields.numbers.map(Value.integer)
     history.invoke(
       command.function, key: .integer(operation.stored), input: .list(arguments), &effects)
-    effects.note("\(id) begins \(operation): \(command)")
+    effects.note(
+      "\(id) begins \(operation): \(command)\(call.key.map { ", with idempotency key \($0)" } ?? "")"
+    )
   }
 
   /// Gives up the connection and submits the same payment as a new request, as a user who presses the button again.
@@ -116,7 +118,7 @@ struct ApplicationClient: StateMachine {
     effects.mark("client-resubmitted")
     effects.note(
       "\(id) has no answer, and resubmits \(next.operation) as request \(next.hop) with "
-        + "\(next.key.map { "key \($0)" } ?? "no key")")
+        + "\(next.key.map { "idempotency key \($0)" } ?? "no idempotency key")")
   }
 
   private mutating func finish(_ completion: Completion, _ effects: inout Effects<Message>) {

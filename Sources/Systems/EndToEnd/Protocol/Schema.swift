@@ -31,6 +31,17 @@ enum Table: UInt64, Sendable {
   fileprivate static let stride: UInt64 = 10_000_000_000_000
 
   var keys: Range<UInt64> { rawValue * Self.stride..<(rawValue + 1) * Self.stride }
+
+  /// The table in a note.
+  var name: String {
+    switch self {
+    case .idempotencyKey: "idempotency key"
+    case .purgeHorizon: "purge horizon"
+    case .sold: "sold count"
+    case .pending, .account, .user, .reservation, .debit, .credit, .booking, .seat, .cabin:
+      "\(self)"
+    }
+  }
 }
 
 /// Where a row is.

@@ -188,12 +188,19 @@ extension Service {
       job.rows.learn(writes)
       job.plan.removeFirst()
       effects.mark("transaction-committed")
+      if let operation = job.work.operation {
+        effects.note(
+          """
+          \(id) has committed the \(Sentence.list(writes.compactMap(\.row.table?.name))) \
+          row\(writes.count == 1 ? "" : "s") of \(operation)
+          """)
+      }
     case (.conflict, nil, .commit(let expected, _)):
       job.rows.forget(expected)
       job.plan = [.replan]
       effects.mark("transaction-conflicted")
       if let operation = job.work.operation {
-        effects.note("\(id) learns that its transaction for \(operation) had a conflict")
+        effects.note("the transaction of \(id) for \(operation) fails with a conflict")
       }
     default: preconditionFailure("a result fits its statement")
     }

@@ -105,7 +105,10 @@ struct Subscription: Sendable {
       let position = processed.positions[partition]
       let side = feed.current ?? position == position ? "past" : "at"
       effects.note(
-        "\(id) stores offset \(position.offset) of partition \(partition), \(side) \(operation)")
+        """
+        \(id) commits offset \(position.offset) of partition \(partition), \(side) \
+        \(operation)\(feed.current == nil ? "" : ", which it is still processing")
+        """)
     }
     stored = processed
     effects.mark("offset-stored")

@@ -93,7 +93,8 @@ struct BookingGhost: ApplicationGhost, RuleKeeper {
     let (sold, total) = (flight.sold, flight.sold.reduce(0, +))
     try require(
       .bound, that: total <= bound, otherwise: "a flight was overbooked beyond the bound",
-      detail: "with booking \(booking), \(subject) has \(total) bookings and a bound of \(bound)")
+      detail:
+        "booking \(booking) brings \(subject) to \(total) bookings, above its bound of \(bound)")
     guard !isAccepted else { return }
     try require(
       .answerTrue,
@@ -129,9 +130,10 @@ struct BookingGhost: ApplicationGhost, RuleKeeper {
         && change.row.id == booking.node.denseIndex,
       otherwise: stage == .compensated
         ? "a passenger was compensated twice" : "a compensation was paid that was not due",
-      detail:
-        "a passenger's account goes from \(change.old.first ?? 0) to "
-        + "\(change.new.first ?? 0) for booking \(booking), which was \(stage.rawValue)")
+      detail: """
+        the compensation for booking \(booking), which was \(stage.rawValue), takes the \
+        passenger's account from \(change.old.first ?? 0) to \(change.new.first ?? 0)
+        """)
     stages[booking] = .compensated
   }
 
@@ -151,7 +153,10 @@ struct BookingGhost: ApplicationGhost, RuleKeeper {
       try require(
         .settled, that: stage == .seated || stage == .compensated,
         otherwise: "a passenger has neither a seat nor a compensation long after the heal",
-        detail: "booking \(booking) is \(stage.rawValue), and nothing more has come of it")
+        detail: """
+          booking \(booking) was \(stage.rawValue), but has neither a seat nor a compensation \
+          long after the heal
+          """)
     }
   }
 }

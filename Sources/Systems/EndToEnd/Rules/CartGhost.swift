@@ -83,7 +83,10 @@ struct CartGhost: ApplicationGhost, RuleKeeper {
     try require(
       .sound, that: item > 0 && allowed.contains(item),
       otherwise: "a replica output an item that is not in the result",
-      detail: "\(node) outputs item \(item) of cart \(cart): \(Command.cart(events: events))")
+      detail: """
+        \(node) output item \(item) of cart \(cart), which is not in the result of the cart's \
+        events. These are: \(Command.cart(events: events))
+        """)
     guard carts[cart]?.outputs[node]?.contains(item) != true else { return }
     carts[cart, default: Cart()].outputs[node, default: []].append(item)
   }

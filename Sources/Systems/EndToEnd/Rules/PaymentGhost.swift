@@ -135,9 +135,11 @@ struct PaymentGhost: ApplicationGhost, RuleKeeper {
     if design.doubleChargeWaiver == nil {
       try require(
         .chargedOnce, that: first == nil, otherwise: "a payment was decided twice",
-        detail:
-          "payment \(payment) commits under key \(key), and did before under key \(first ?? key)"
-          + (first == key ? "" : "; \(payment.node) asked for it once"))
+        detail: """
+          payment \(payment) was executed twice, \
+          \(first == key ? "both times" : "first under idempotency key \(first ?? key) and then") \
+          under idempotency key \(key)
+          """)
     }
     decided[payment] = first ?? key
     try require(
@@ -189,8 +191,10 @@ struct PaymentGhost: ApplicationGhost, RuleKeeper {
     let other = call.key.flatMap { keys[$0]?.payment }.flatMap { $0 == payment ? nil : $0 }
     try require(
       .answerTrue, that: isTrue, otherwise: "an answer is not what the database has committed",
-      detail:
-        "\(node) answers \(payment), \"\(call.command)\", with \(answer), which is not committed"
-        + (other.map { "; its key belongs to payment \($0)" } ?? ""))
+      detail: """
+        \(node) answered payment \(payment), \"\(call.command)\", with \(answer), but the \
+        database has not committed that
+        """
+          + (other.map { ". Its idempotency key belongs to payment \($0)" as Sentence } ?? ""))
   }
 }

@@ -97,8 +97,9 @@ struct RequestGhost: RuleKeeper, Sendable {
     let stuck = waiting.values.first
     try require(
       .answered, that: stuck == nil, otherwise: "a request has no answer long after the heal",
-      detail: stuck.map { "a client still waits for \($0): \(command($0)?.sentence ?? "")" } ?? ""
-    )
+      detail: stuck.map {
+        "request \($0), \"\(command($0)?.sentence ?? "")\", has no answer long after the heal"
+      } ?? "")
     let left = facts.rows.first { $0.key.table == .pending }?.key
     try require(
       .drained, that: left == nil, otherwise: "pending work is unfinished long after the heal",

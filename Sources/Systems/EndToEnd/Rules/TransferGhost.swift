@@ -90,7 +90,9 @@ struct TransferGhost: ApplicationGhost, RuleKeeper {
   private mutating func advance(_ transfer: Token, to next: Stage) throws(InvariantViolation) {
     let stage = stages[transfer]
     let detail = { () -> Sentence in
-      "transfer \(transfer) is \(next.rawValue), and was \(stage?.rawValue ?? "not logged") before"
+      stage == next
+        ? "transfer \(transfer) was \(next.rawValue) twice"
+        : "transfer \(transfer) was \(next.rawValue) when it was \(stage?.rawValue ?? "not logged")"
     }
     try require(
       .once, that: next == .credited ? stage != .credited : stage == nil || stage == .logged,
@@ -123,7 +125,10 @@ struct TransferGhost: ApplicationGhost, RuleKeeper {
         .completes, that: stage == .credited || stage == .declined,
         otherwise: stage == .debited
           ? "a debit has no credit long after the heal" : "a logged transfer was never decided",
-        detail: "transfer \(transfer) is \(stage.rawValue), and nothing more has come of it")
+        detail: """
+          transfer \(transfer) was \(stage.rawValue), but never \
+          \(stage == .debited ? "credited" : "debited or declined")
+          """)
     }
   }
 }

@@ -91,9 +91,10 @@ struct UsernameGhost: ApplicationGhost, RuleKeeper {
       ?? (design.uniquenessWaiver == nil ? name.users.first : nil)
     try require(
       .unique, that: rival == nil, otherwise: "two users got the same name",
-      detail:
-        "shard \(change.row.shard) gives \(subject) to user \(user), and user \(rival ?? user) has it"
-    )
+      detail: """
+        shard \(change.row.shard) gave \(subject) to user \(user), but user \(rival ?? user) \
+        already has that name
+        """)
     try require(
       .answerTrue, that: facts.calls[user]?.command == .register(name: change.row.id),
       otherwise: "a user got a name that it did not ask for", detail: "user \(user) gets \(subject)"
@@ -123,7 +124,8 @@ struct UsernameGhost: ApplicationGhost, RuleKeeper {
     let breach = breach(from: old, to: new, facts: facts)
     try require(
       .reservationStages, that: breach == nil, otherwise: breach ?? "",
-      detail: "\(Subject.name(change.row.id)) was \(words(old)), and is now \(words(new))")
+      detail:
+        "\(Subject.name(change.row.id)) was \(words(old)), and was overwritten as \(words(new))")
     if let new, new.isConfirmed {
       names[change.row.id, default: Holders()].confirmed.append(new.user)
     }

@@ -35,7 +35,8 @@ extension ShopGhost {
         try require(
           .auditVerdict, that: !isTampered(key, at: verdict.position),
           otherwise: "an audit passes a tampered record",
-          detail: "\(auditor) passes \(key.stored), which is not what was appended" + tamperers)
+          detail: "the audit of \(auditor) passed \(key.stored), which has been tampered with"
+            + tamperers)
       }
     }
     let audited = streams[verdict.stream].audited
@@ -53,7 +54,7 @@ extension ShopGhost {
       .auditCoverage, that: missing == nil, otherwise: "a record is not audited again",
       detail: missing.map {
         "no audit after the heal has covered \($0.stored)"
-          + (unseen == nil ? "" : ", which is tampered with and was never flagged")
+          + (unseen == nil ? "" : ", which was tampered with and never flagged")
       } ?? "")
   }
 }

@@ -45,14 +45,15 @@ extension ShopGhost {
     try require(
       .erasureAtRest, that: place.store.isEmpty,
       otherwise: "an erased customer is readable in \(place.store)",
-      detail: "\(Subject.customer(customer)) is erased, but \(place.spot) has their email or key")
+      detail:
+        "\(Subject.customer(customer)) is erased, but \(place.spot) still has their email or key")
   }
 
   private func words(for place: Place) -> (store: String, spot: String) {
     switch place {
     case .row(let key):
       let table = StoreTable.locate(key).map { "the \($0.table) table" } ?? "the database"
-      return (table, "row \(key) of \(table)")
+      return (table, "a row of \(table)")
     case .record(let offset, let partition):
       let log = partition < layout.eventPartitions ? "the topic" : "the dead-letter queue"
       return (log, "offset \(offset) of \(log) (partition \(partition))")

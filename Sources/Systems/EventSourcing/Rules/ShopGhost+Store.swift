@@ -59,8 +59,11 @@ extension ShopGhost {
     let handlers = layout.handlers
     try require(
       .appendOnly, that: old == nil, otherwise: "a committed event is overwritten",
-      detail: "\(key) was " + Self.words(for: old) + " and becomes " + Self.words(for: new?.event)
-        + Sentence("", about: handlers.map(\.subject)))
+      detail: """
+        the committed event \(key), \(Self.words(for: old)), was overwritten with \
+        \(Self.words(for: new?.event))
+        """
+          + Sentence("", about: handlers.map(\.subject)))
     let before = event(EventKey(stream: key.stream, version: key.version - 1))
     try require(
       .appendOnly,
@@ -87,7 +90,8 @@ extension ShopGhost {
     let sent = commands[event.command]
     try require(
       .commandOnce, that: sent?.event == nil, otherwise: "a command is appended twice",
-      detail: "\(event.command) is \(sent?.event ?? event.key) and now also \(event.key)")
+      detail:
+        "\(event.command) was executed twice, as \(sent?.event ?? event.key) and as \(event.key)")
     guard let command = sent?.command, command.stream == event.key.stream else {
       throw ShopRule.commandDecision.broken(
         "an event is not what its command yields",
@@ -100,9 +104,11 @@ extension ShopGhost {
     try require(
       .commandDecision, that: event == expected,
       otherwise: "an event is not what its command yields",
-      detail:
-        "\(event.key) is \"\(event)\", but \(event.command), \"\(command)\", yields \"\(expected)\""
-        + (command.action == .place ? " with \(model.stock) in stock" : ""))
+      detail: """
+        the event \(event.key) says \"\(event)\", but \(event.command), \"\(command)\", should \
+        yield \"\(expected)\"
+        """
+          + (command.action == .place ? " with \(model.stock) in stock" : ""))
     guard event.kind == .placed else { return }
     let email = keys[event.customer]?.open(event.sealed, of: event.key)
     try require(
@@ -135,13 +141,23 @@ extension ShopGhost {
         .init(command: $0.command, version: $0.key.version, kind: $0.kind)
       })
     let found = words.flatMap { Aggregate(words: $0) }
-    let summary = { (state: Aggregate) in
-      "\(state.stock) in stock, the open orders \(state.orders.map(\.version))"
-        + " and receipts for the versions \(state.receipts.map(\.version))"
-    }
     try require(
       .snapshotExact, that: found == expected, otherwise: "a snapshot differs from its stream",
-      detail: "the events up to \(key) give \(summary(expected)); the snapshot "
-        + (found.map { "has \(summary($0))" } ?? "is missing or unreadable"))
+      detail: """
+        the snapshot at \(key) \
+        \(found.map { Self.difference(of: $0, from: expected) } ?? "is missing or unreadable")
+        """)
+  }
+
+  /// The first field in which a snapshot differs from the fold of its stream.
+  private static func difference(of found: Aggregate, from expected: Aggregate) -> String {
+    let fields: [(Aggregate) -> String] = [
+      { "\($0.stock) in stock" }, { "the open orders \($0.orders.map(\.version))" },
+      { "its latest command at version \($0.receipts.last?.version ?? 0)" },
+    ]
+    guard let field = fields.first(where: { $0(found) != $0(expected) }) else {
+      return "is not the fold of the events up to there"
+    }
+    return "has \(field(found)), but the fold of the events has \(field(expected))"
   }
 }

@@ -25,7 +25,7 @@ extension ShopGhost {
     try require(
       .relayOrder, that: key <= next && record.partition == key.stream % layout.eventPartitions,
       otherwise: "the topic skips an event",
-      detail: found() + ", and that partition does not have \(next)")
+      detail: "the topic skips \(next): \(found()) without its predecessor")
     if key == next { streams[key.stream].published += 1 }
     // Later records may still be on their way to a projector at the end.
     if isFlipped, corrupt[key] == nil { corrupt[key] = due == nil }

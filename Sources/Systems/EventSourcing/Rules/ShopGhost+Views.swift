@@ -43,7 +43,7 @@ extension ShopGhost {
       try require(
         .viewPrefix, that: found == expected,
         otherwise: "a view differs from the fold of its events",
-        detail: "at \(key) the \(view) view of \(node) has "
+        detail: "the \(view) view of \(node), at \(key), has "
           + Self.difference(of: found, from: expected, at: key, after: before[stream]))
     }
     let emails = model.rows.compactMap(\.email)
@@ -76,8 +76,12 @@ extension ShopGhost {
     let passed = (min(previous, key.version)..<key.version).map {
       EventKey(stream: key.stream, version: $0 + 1).subject
     }
+    let words = { (rows: [ViewRow]) in
+      rows.count > 2
+        ? "\(rows.count) rows" : rows.isEmpty ? "no row" : Sentence.list(rows.map(\.description))
+    }
     return Sentence(
-      "\(surplus) where the events give \(lacking)", about: passed + rows)
+      "\(words(surplus)) where the events give \(words(lacking))", about: passed + rows)
   }
 
   mutating func query(_ id: RequestID, floor: StreamVersions, from client: NodeID, to node: NodeID)

@@ -95,15 +95,7 @@ extension DynamoServer {
     let behind = task.answers.filter { $0.value != task.cell }.map(\.key)
     for (node, cell) in task.answers where cell == task.cell { task.stored.insert(node) }
     tasks[number] = task
-    if !behind.isEmpty {
-      effects.mark("stale-replica")
-      effects.note(
-        """
-        \(id) reads k\(task.key)\(about: Subject("key", name: task.key)): \
-        \(Subject("value", name: task.cell)); \
-        \(Sentence.list(behind.map(\.description))) did not have it all
-        """)
-    }
+    if !behind.isEmpty { effects.mark("stale-replica") }
     let isBlocking =
       options.readRepair == .blocking && !options.defects.contains(.repairAfterAnswer)
     if isBlocking, !isStored(task), !task.cell.isEmpty {
@@ -187,14 +179,8 @@ extension DynamoServer {
     // What some replicas have taken in stays there and will spread: the coordinator cannot call it failed.
     let isUndone = task.stage == .asking || task.stage == .agreeing && task.proposed.isEmpty
     let isCertain = isUndone || options.defects.contains(.partialWriteFails)
-    if let version = task.version {
-      effects.mark("partial-write")
-      effects.note(
-        """
-        \(id) gives up: k\(task.key)\(about: Subject("key", name: task.key)) = \(Subject("value", name: version)) \
-        is on \(task.stored.inWords) only, \(isCertain ? "and called failed" : "and may still spread")
-        """)
-    }
+    if task.version != nil { effects.mark("partial-write") }
+    effects.note(timeout(of: task, isFailed: isCertain))
     effects.send(
       .reply(DatabaseReply(id: task.request.id, body: isCertain ? .failed : .unknown)),
       to: task.client)
@@ -206,6 +192,7 @@ extension DynamoServer {
     if let version = task.version {
       effects.observe(.acknowledged(key: task.key, version, copies: task.copies.told))
     }
+    effects.note(outcome(of: task))
     effects.send(
       .reply(
         DatabaseReply(

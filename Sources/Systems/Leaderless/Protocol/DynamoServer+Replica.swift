@@ -25,8 +25,8 @@ extension DynamoServer {
     holding.cell.merge(keyed.cell, by: options.rules)
     if let latest = keyed.cell.latest { clock.observe(latest) }
     prunePromises(about: keyed, &effects)
+    tellMerge(of: keyed, into: before, giving: holding.cell, &effects)
     guard holding.cell != before else { return }
-    tellOfConflict(before, keyed: keyed, after: holding.cell, &effects)
     let merge = ReplicaStore.Change.merge(keyed, as: holding.actor)
     hold(holding, under: keyed.key, writing: release < merge.release ? nil : merge, &effects)
   }
@@ -45,11 +45,7 @@ extension DynamoServer {
     let before = holding.cell
     holding.cell.put(version, seen: seen ?? blind, by: options.rules)
     effects.observe(.wrote(key: key, version, seen: seen ?? VersionVector()))
-    effects.note(
-      """
-      \(id) writes k\(key)\(about: Subject("key", name: key)) = \(Subject("value", name: version)) \
-      at \(time.wall.inWords)\(telling(before, after: holding.cell, version: version))
-      """)
+    effects.note(writing(version, of: key, over: before, giving: holding.cell, seen: seen))
     hold(holding, under: key, &effects)
     return (version, holding.cell)
   }
@@ -79,7 +75,7 @@ extension DynamoServer {
     guard hint != before else { return }
     keep(.hint(hintID, hint), &effects)
     effects.mark("stand-in")
-    effects.note("\(id) keeps \(keyed) for \(replica)\(about: Subject("key", name: keyed.key))")
+    effects.note("\(id) stores a hint for \(replica): \(keyed.words)")
     effects.observe(
       .standsIn(
         for: replica, KeyedCell(key: keyed.key, cell: hint.cell), until: effects.journalEnd))
@@ -99,6 +95,11 @@ extension DynamoServer {
   mutating func handOver(_ effects: inout Effects<Message>) {
     for (hintID, hint) in store.hints {
       if hint.end <= effects.now {
+        effects.note(
+          """
+          \(id) drops its expired hint for \(hintID.replica): \
+          \(KeyedCell(key: hintID.key, cell: hint.cell).words)
+          """)
         drop(hintID, &effects)
       } else {
         tell(.handoff(KeyedCell(key: hintID.key, cell: hint.cell)), to: hintID.replica, &effects)
@@ -111,31 +112,6 @@ extension DynamoServer {
   ) {
     keep(.hint(hintID, nil), &effects)
     effects.observe(.stoodDown(for: hintID.replica, key: hintID.key))
-  }
-}
-
-/// What is worth telling of conflicts.
-extension DynamoServer {
-  private func telling(_ before: Cell, after: Cell, version: Version) -> Sentence {
-    if !after.versions.contains(version) {
-      return "; it is lost at once, as \(Subject("value", name: after)) has a later time"
-    }
-    let others = after.versions.count - 1
-    return others == 0 || before.isEmpty
-      ? "" : ", beside \(others) that the user had not seen"
-  }
-
-  private func tellOfConflict(
-    _ before: Cell, keyed: KeyedCell, after: Cell, _ effects: inout Effects<Message>
-  ) {
-    guard options.rules.conflicts == .lastWriteWins, let old = before.versions.first else { return }
-    if after.versions.first != old {
-      effects.note(
-        """
-        \(id) replaces \(Subject("value", name: old)) of k\(keyed.key)\(about: Subject("key", name: keyed.key)) \
-        by \(Subject("value", name: after)), whose time is later
-        """)
-    }
   }
 }
 

@@ -26,7 +26,7 @@ extension DynamoServer {
     if stage > store.stage {
       keep(.enter(stage), &effects)
       effects.observe(.entered(stage))
-      effects.note("\(id) goes on to \(stage) in the change of the ring")
+      effects.note("\(id) enters stage \(stage) of the ring change")
       if stage == .handingOver { handOverKeys(&effects) }
       if stage == .new { releaseKeys(&effects) }
     }

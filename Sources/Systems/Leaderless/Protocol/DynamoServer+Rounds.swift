@@ -87,6 +87,7 @@ extension DynamoServer {
     // Who holds nothing may have forgotten the deletion already.
     if store.holdings[keyed.key] != nil { take(keyed, &effects) }
     guard store.holdings[keyed.key].map({ $0.cell == keyed.cell }) ?? true else { return }
+    tellHints(askedAbout: keyed, by: asker, &effects)
     guard !store.hasHint(of: keyed.key) || options.defects.contains(.forgetsBeforeHints) else {
       return
     }
@@ -108,6 +109,7 @@ extension DynamoServer {
   /// Goes on from the first look to the second, and from there to the end.
   private mutating func pass(_ key: UInt64, _ effects: inout Effects<Message>) {
     guard var farewell = farewells[key] else { return }
+    effects.note(progress(of: farewell, under: key))
     guard farewell.secondLook != nil else {
       farewell.secondLook = effects.now + options.grace
       farewell.clear = NodeSet()
@@ -124,8 +126,7 @@ extension DynamoServer {
     guard store.holdings[keyed.key]?.cell == keyed.cell else { return }
     keep(.forget(key: keyed.key), &effects)
     effects.mark("deletion-forgotten")
-    effects.note(
-      "\(id) forgets that k\(keyed.key)\(about: Subject("key", name: keyed.key)) was deleted")
+    effects.note("\(id) purges the tombstone of \(key: keyed.key)\(keyed.subjects)")
     effects.observe(.forgot(keyed))
   }
 }

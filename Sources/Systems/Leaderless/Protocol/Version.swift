@@ -33,12 +33,13 @@ extension Version: BinaryCodable, Visitable {
 }
 
 extension Version: CustomStringConvertible {
-  /// The contents, or that there are none any more.
+  /// The value; a large set is abbreviated.
   var description: String {
     switch contents.count {
-    case 0: "a deletion"
+    case 0: "tombstone"
     case 1: "\(contents[0])"
-    default: "\(contents)"
+    case 2...4: "\(contents)"
+    default: "[\(contents.count) elements, up to \(contents[contents.count - 1])]"
     }
   }
 }

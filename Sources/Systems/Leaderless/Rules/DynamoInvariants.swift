@@ -40,7 +40,10 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       if options.isSerial, others.contains(where: { $0.version.time == version.time }) {
         throw DynamoRule.agreedInOrder.broken(
           "two versions were proposed in one ballot",
-          detail: "\(node) proposes k\(key) = \(Subject("value", name: version)) in an old ballot")
+          detail: """
+            \(node) proposes \(key: key) = \(version.words(of: key)) in \(ballot: version.time), \
+            which already has a proposal
+            """)
       }
       current[key, default: []].removeAll { seen.contains($0.version.dot) }
       current[key, default: []].append(Current(version: version, seen: seen))
@@ -66,7 +69,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       if let last = ghosts[node].promised(about: key), remembered.map({ $0 < last }) ?? true {
         throw DynamoRule.promisesAreKept.broken(
           "a replica has forgotten a promise",
-          detail: "\(node) had promised a later ballot about k\(key) than it remembers")
+          detail: "\(node) has forgotten its promise of \(ballot: last) for \(key: key)")
       }
       if let ballot { ghosts[node].promise(ballot, about: key, until: until) }
     case .agreed(let key, let ballot, let from, let to):
@@ -86,9 +89,9 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       throw DynamoRule.acknowledgedIsKept.broken(
         "an acknowledged write is on the disks of too few replicas",
         detail: """
-          k\(key) = \(Subject("value", name: version)) is on \
-          \(holders.isEmpty ? "no disk" : Sentence.list(holders.map(\.description))), and not on \
-          \(copies)
+          the write \(key: key) = \(version.words(of: key)) was acknowledged with W = \(copies), \
+          but is durable on \
+          \(holders.isEmpty ? "no replica" : Sentence.list(holders.map(\.description)) + " only")
           """)
     }
   }
@@ -148,8 +151,9 @@ extension DynamoInvariants {
     throw DynamoRule.replacedBySuccessor.broken(
       "a replica dropped a version that nothing had replaced",
       detail: """
-        \(node) held k\(key) = \(Subject("value", name: lost)), which nobody had replaced, and now \
-        holds \(cell)
+        \(node) lost the write \(key: key) = \(options.words(for: [lost], of: key)), which no \
+        \(options.rules.conflicts == .siblings ? "writer had seen and replaced" : "newer write supersedes"). \
+        It now holds \(options.words(for: cell.versions, of: key))
         """)
   }
 
@@ -168,7 +172,8 @@ extension DynamoInvariants {
       throw DynamoRule.noResurrection.broken(
         "a deleted value came back after its deletion was forgotten",
         detail: """
-          \(node) holds k\(key) = \(Subject("value", name: revived)) again, whose deletion it had forgotten
+          the deleted value \(key: key) = \(revived.words(of: key)) reappeared on \(node) after \
+          it had purged the tombstone\(KeyedCell(key: key, cell: deletion).subjects)
           """)
     }
   }
@@ -184,8 +189,8 @@ extension DynamoInvariants {
       throw DynamoRule.siblingsAreConcurrent.broken(
         "a version stands beside the one that replaced it",
         detail: """
-          \(node) holds k\(keyed.key) = \(Subject("value", name: older)) beside \
-          \(Subject("value", name: newer.version)), whose writer had seen it
+          \(node) keeps \(key: keyed.key) = \(older.words(of: keyed.key)) as a sibling of \
+          \(newer.version.words(of: keyed.key)), whose writer had seen and replaced it
           """)
     }
   }
@@ -205,8 +210,9 @@ extension DynamoInvariants {
     throw DynamoRule.agreedInOrder.broken(
       "replicas agreed on something that does not follow what they had agreed on",
       detail: """
-        k\(key) was \(Subject("value", name: last.version?.description ?? "nothing")), and the next ballot \
-        went on from \(Subject("value", name: basis?.description ?? "nothing"))
+        \(key: key) = \(last.version?.words(of: key) ?? "nothing") was committed in \
+        \(ballot: last.ballot), but the later \(ballot: step.ballot) built on \
+        \(basis?.words(of: key) ?? "nothing") instead
         """)
   }
 
@@ -217,8 +223,10 @@ extension DynamoInvariants {
       for (id, hint) in ghosts[node].hints where hint.isOld {
         throw DynamoRule.hintsDrain.broken(
           "a stand-in still keeps what it should have given back",
-          detail:
-            "\(node) keeps k\(id.key) = \(Subject("value", name: hint.cell)) for \(id.replica)")
+          detail: """
+            \(node) never handed off its hint for \(id.replica): \
+            \(KeyedCell(key: id.key, cell: hint.cell).words)
+            """)
       }
     }
     guard options.antiEntropy > .zero else { return }
@@ -230,8 +238,9 @@ extension DynamoInvariants {
       throw DynamoRule.replicasAgree.broken(
         "replicas of a key differ in the end",
         detail: """
-          k\(key) is \(Sentence.list(cells[0].versions.map(\.description))) at \(cells[0].node), \
-          and \(Sentence.list(other.versions.map(\.description))) at \(other.node)
+          the replicas of \(key: key) never converged: \(cells[0].node) holds \
+          \(options.words(for: cells[0].versions, of: key)), and \(other.node) holds \
+          \(options.words(for: other.versions, of: key))
           """)
     }
   }

@@ -9,53 +9,69 @@ enum DynamoRule: Int, RuleName {
     switch self {
     case .acknowledgedIsKept:
       Rule(
-        "acknowledged-is-kept", "an acknowledged write is on as many disks as was asked for",
+        "acknowledged-is-kept", "an acknowledged write is durable on W replicas",
         because:
-          "A user who is told that a write is done may rely on W replicas to have it, or something newer, and "
-          + "on more or fewer if the write said so: only then must a read quorum meet it.")
+          """
+          A read quorum is sure to overlap a write only if W of the key's replicas have it, or \
+          something newer, on disk. Hints count only with a sloppy quorum.
+          """)
     case .replacedBySuccessor:
       Rule(
-        "replaced-by-successor", "a version makes room only for one that comes after it",
+        "replaced-by-successor", "a version is replaced only by one that supersedes it",
         because:
-          "What a replica holds may go when somebody who had seen it wrote something else, or where the "
-          + "last write wins, when something later came. Anything else is a lost write.")
+          """
+          A replica may drop a version when a writer who had read it replaces it, or, under \
+          last-write-wins, for a higher timestamp with a fixed tie-break. Anything else is a lost \
+          write.
+          """)
     case .siblingsAreConcurrent:
       Rule(
-        "siblings-are-concurrent", "no sibling was replaced by another one",
+        "siblings-are-concurrent", "siblings are concurrent writes",
         because:
-          "Siblings are versions whose writers did not know of each other. One that the other's writer had "
-          + "seen is no conflict: whoever reads both gets old things back, and such siblings pile up."
-      )
+          """
+          A version that the other's writer had seen is no conflict. Kept as a sibling, it \
+          returns old data to readers, and such siblings pile up.
+          """)
     case .noResurrection:
       Rule(
-        "no-resurrection", "what was deleted does not come back after the deletion is forgotten",
+        "no-resurrection", "a deleted value does not return after its tombstone is purged",
         because:
-          "A replica that has forgotten a deletion cannot tell what it had deleted from something new. So "
-          + "no copy may be left anywhere when the deletion is forgotten.")
+          """
+          Without the tombstone a replica cannot tell a deleted value from a new write. So no \
+          replica or hint may hold the value when the tombstone is purged.
+          """)
     case .replicasAgree:
       Rule(
-        "replicas-agree", "replicas hold the same in the end",
+        "replicas-agree", "replicas converge",
         because:
-          "Once nothing is written and everybody reaches everybody, comparing notes must make all "
-          + "replicas of a key equal: that is what eventual consistency means.")
+          """
+          Once writes stop and the network has healed, anti-entropy must make all replicas of a \
+          key equal: that is eventual consistency.
+          """)
     case .hintsDrain:
       Rule(
-        "hints-drain", "stand-ins give back what they keep",
+        "hints-drain", "hints are handed off after the heal",
         because:
-          "What a stand-in keeps for a replica is missing there. Once they reach each other it must go "
-          + "where it belongs.")
+          """
+          A hint is a write that its replica lacks. Hinted handoff must deliver it once the \
+          replica is reachable.
+          """)
     case .agreedInOrder:
       Rule(
-        "agreed-in-order", "what replicas agree on comes after all that was agreed on before",
+        "agreed-in-order", "each Paxos round builds on the value committed before it",
         because:
-          "Each ballot goes on from where the last one ended. Whoever goes on from anything else undoes what "
-          + "was done, or brings to light what users were told had not happened.")
+          """
+          A round that starts from any other value undoes a committed write, or revives one that \
+          clients saw as not applied.
+          """)
     case .promisesAreKept:
       Rule(
-        "promises-are-kept", "a replica remembers which ballots it promised",
+        "promises-are-kept", "an acceptor remembers the ballots that it promised",
         because:
-          "Whoever has forgotten a promise accepts what others have long passed over. Neither a restart, nor a "
-          + "snapshot, nor a commit is a reason to forget.")
+          """
+          An acceptor that forgets a promise accepts proposals from superseded ballots. Promises \
+          must survive restarts, snapshots and commits.
+          """)
     }
   }
 }

@@ -9,16 +9,17 @@ enum TokenRule: Int, RuleName {
     switch self {
     case .wasGranted:
       Rule(
-        "token-was-granted", "a storage lets in no token that the servers have not granted",
+        "token-was-granted", "a storage accepts only fencing tokens that were granted",
         because:
-          "A resource believes the highest token that it is shown: one that was never granted "
-          + "locks out every holder to come.")
+          """
+          A resource trusts the highest token that it is shown. One that was never granted fences \
+          out every future holder.
+          """)
     case .refusesTheLate:
       Rule(
-        "refusal-has-reason", "a storage refuses only who comes behind somebody else",
-        because:
-          "A lock is there so that its holder can work: a resource that refuses whoever is in time "
-          + "protects itself from everybody.")
+        "refusal-has-reason",
+        "a storage rejects only a token that is not above the highest that it has seen",
+        because: "A resource that rejects the current holder is safe, but lets no holder work.")
     }
   }
 }
@@ -56,8 +57,10 @@ where Client.Message == LocksMessage {
     guard request.point > mark else { return }
     throw TokenRule.refusesTheLate.broken(
       "a storage refused a holder although nobody had come later",
-      detail: "file/\(request.resource) on \(sender) refused token \(request.point) of "
-        + "\(recipient), though \(mark) was the highest it had seen")
+      detail: """
+        \(sender) rejected fencing token \(request.point) of \(recipient) for \
+        file/\(request.resource), though the highest that it had seen was \(mark)
+        """)
   }
 
   /// Judges what a storage has let in.
@@ -93,8 +96,9 @@ where Client.Message == LocksMessage {
     guard token > granted else { return }
     throw TokenRule.wasGranted.broken(
       "a storage let in a token that was never granted",
-      detail:
-        "file/\(lock) on \(node): token \(token) of \(request.grant.holder), though the highest "
-        + "that was granted is \(granted)")
+      detail: """
+        \(node) accepted fencing token \(token) from \(request.grant.holder) for file/\(lock), \
+        but the highest ever granted is \(granted)
+        """)
   }
 }

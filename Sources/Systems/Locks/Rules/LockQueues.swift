@@ -20,7 +20,9 @@ struct LockQueues: Sendable {
     guard let earlier = queue[..<place].first(where: left.contains) else { return }
     throw LocksRule.inTurn.broken(
       "a lock was granted out of turn",
-      detail: "lock/\(lock) went to session \(session) though session \(earlier) had waited longer")
+      detail:
+        "lock/\(lock) was granted to session \(session), though session \(earlier) had waited longer"
+    )
   }
 
   /// Takes note of who waits by now.

@@ -10,34 +10,39 @@ enum LocksRule: Int, RuleName {
     switch self {
     case .tokenOrder:
       Rule(
-        "fencing-token-order", "every grant has a token above all earlier ones of its lock",
+        "fencing-token-order",
+        "every grant of a lock has a higher fencing token than all earlier ones",
         because:
-          "Each grant of a lock has a higher token than the one before: a resource that keeps the "
-          + "highest can refuse whoever comes too late only then.")
+          """
+          A resource rejects stale holders by comparing tokens. Two grants with the same token \
+          cannot be told apart.
+          """)
     case .liveHolder:
       Rule(
-        "holder-has-session", "whoever holds a lock has a session",
+        "holder-has-session", "the holder of a lock has a live session",
         because:
-          "A lock ends with the session of its holder: one that is held by nobody alive is never "
-          + "free again.")
+          "A lock is freed when the session of its holder expires. Without a session it is never freed."
+      )
     case .liveOwner:
       Rule(
-        "ephemeral-entry-has-session", "an entry that goes with a session has one that lives",
+        "ephemeral-entry-has-session", "an ephemeral entry has a live session",
         because:
-          "Whoever takes a name for as long as it lives frees it by its end: an entry that outlives the "
-          + "session keeps the name from everybody for ever.")
+          """
+          An ephemeral entry is deleted when its session ends. One that outlives the session \
+          blocks its name for ever.
+          """)
     case .fullTime:
       Rule(
-        "session-has-its-time", "a session expires only after its time to live",
+        "session-has-its-time", "a session expires only after its TTL",
         because:
-          "A client counts on its session for as long as it was promised: one that ends before lets "
-          + "somebody else have what the client still believes to hold.")
+          """
+          A client relies on its session for the whole TTL. An earlier expiry hands its locks to \
+          others while it still uses them.
+          """)
     case .inTurn:
       Rule(
-        "lock-in-turn", "a lock goes to whoever has waited for it longest",
-        because:
-          "Whoever waits gets the lock in the end because nobody overtakes: a queue that does not keep "
-          + "its order lets somebody wait for ever.")
+        "lock-in-turn", "a lock is granted in FIFO order",
+        because: "FIFO order is what keeps a waiting client from starving.")
     }
   }
 }
@@ -153,7 +158,10 @@ extension LocksInvariants {
       guard token <= latest else { continue }
       throw LocksRule.tokenOrder.broken(
         "a grant has a token that is not above the one before",
-        detail: "lock/\(lock) was granted with token \(token) after \(latest)")
+        detail: """
+          lock/\(lock) was granted with fencing token \(token), but an earlier grant already had \
+          token \(latest)
+          """)
     }
   }
 
@@ -165,7 +173,7 @@ extension LocksInvariants {
       guard service.sessions[owner] == nil else { continue }
       throw LocksRule.liveOwner.broken(
         "an ephemeral entry outlived its session",
-        detail: "entry \(name.number) belongs to session \(owner), which has ended")
+        detail: "ephemeral entry \(name.number) outlived its session \(owner)")
     }
   }
 
@@ -177,7 +185,9 @@ extension LocksInvariants {
       guard service.sessions[holder] == nil else { continue }
       throw LocksRule.liveHolder.broken(
         "a lock is held by a session that has ended",
-        detail: "lock/\(name) with token \(lock.token) belongs to session \(holder)")
+        detail:
+          "lock/\(name) is held with fencing token \(lock.token) by session \(holder), which has ended"
+      )
     }
   }
 }

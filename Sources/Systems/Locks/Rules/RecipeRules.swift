@@ -20,10 +20,9 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   private static var exclusivity: Rule {
     Rule(
       "exclusive-belief",
-      "no two clients believe at one true instant to have what only one may have",
-      because:
-        "Whoever believes to lead, or to own a name, acts on it: two who do undo each other's "
-        + "work.")
+      "no two clients believe at the same instant that they lead, or own the same name",
+      because: "A client acts on what it believes it owns. Two such clients undo each other's work."
+    )
   }
 
   /// True: beliefs are about time.
@@ -76,7 +75,7 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
           guard lasts(belief, at: other, clocks: clocks) else { continue }
           throw Self.exclusivity.broken(
             "two clients believed at the same time to have what only one may have",
-            detail: "\(other) and \(node) both believe to have \(own.object)")
+            detail: "\(other) and \(node) both believe that they hold \(Sentence(key: own.object))")
         }
       }
     }

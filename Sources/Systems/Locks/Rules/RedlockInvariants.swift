@@ -9,10 +9,12 @@ enum RedlockRule: Int, RuleName {
     switch self {
     case .ownership:
       Rule(
-        "key-belongs-to-its-value", "a key stays until its time is over or its owner deletes it",
+        "key-belongs-to-its-value", "a key stays until its TTL ends or its owner deletes it",
         because:
-          "A key stays until its own time is over or its owner deletes it: given away before, a "
-          + "lock has two owners.")
+          """
+          The random value identifies the owner. If another client can delete the key, the lock \
+          can be acquired while its owner still uses it.
+          """)
     }
   }
 }
@@ -36,8 +38,10 @@ struct RedlockInvariants: Invariants, RuleKeeper {
     guard removal.by != removal.owner, removal.at < removal.end else { return }
     throw RedlockRule.ownership.broken(
       "a store gave a key away that was not expired",
-      detail: "\(node) removed the key of lock/\(removal.lock) "
-        + "\((removal.end - removal.at).inWords) before its time, for somebody else")
+      detail: """
+        \(node) deleted lock/\(removal.lock), which held \(removal.owner) and had \
+        \((removal.end - removal.at).inWords) left, for a client with the value \(removal.by)
+        """)
   }
 
   /// State shows nothing that a removal does not.

@@ -41,8 +41,9 @@ struct SessionTimes: Sendable {
       guard now - since < life.timeToLive else { continue }
       throw LocksRule.fullTime.broken(
         "a session expired before its time to live was over",
-        detail: "session \(id) expired \(now - since) after its last keep-alive, "
-          + "of the \(life.timeToLive) that it has")
+        detail:
+          "session \(id) expired \(now - since) after its last keep-alive, within its TTL of \(life.timeToLive)"
+      )
     }
     for id in renewed { lives[id]?.since = now }
     renewed.removeAll(keepingCapacity: true)

@@ -9,29 +9,33 @@ enum StorageRule: Int, RuleName {
     switch self {
     case .mutualExclusion:
       Rule(
-        "mutual-exclusion-at-resource", "no write of an earlier holder comes after a later holder",
+        "mutual-exclusion-at-resource",
+        "a resource applies no write of an earlier holder after it has served a later one",
         because:
-          "A lock protects what is written under it: a write of an earlier holder that comes after a "
-          + "later holder's undoes work that the later one was promised to have for itself.")
+          """
+          A holder that is paused or delayed can write after its lease has ended. Unless the \
+          resource fences it off, it overwrites the work of the next holder.
+          """)
     case .oneHolderPerToken:
       Rule(
-        "one-holder-per-token", "a token belongs to one grant",
-        because:
-          "A token belongs to one grant: two holders with the same one cannot be told apart, and "
-          + "fencing lets both in.")
+        "one-holder-per-token", "a fencing token belongs to one grant",
+        because: "Two holders with the same token cannot be told apart, and fencing admits both.")
     case .highWaterMark:
       Rule(
-        "fence-mark-monotone", "the highest token that a resource saw never goes back",
+        "fence-mark-monotone", "the highest fencing token of a resource never decreases",
         because:
-          "The highest token that was seen never goes back: forgotten, it lets in whoever was locked "
-          + "out.")
+          """
+          A resource that forgets its highest token, for example in a restart, admits the holders \
+          that it had fenced off.
+          """)
     case .writesOnce:
       Rule(
-        "writes-once-in-order",
-        "strict fencing lets each write of a holder happen once, and in order",
+        "writes-once-in-order", "strict fencing applies each write of a holder once, and in order",
         because:
-          "The network may deliver a write twice, the second time long after: let in again, it undoes "
-          + "what its own holder wrote since.")
+          """
+          The network can deliver a duplicate much later. Applied again, it undoes what the same \
+          holder has written since.
+          """)
     }
   }
 }
@@ -125,8 +129,11 @@ extension StorageInvariants {
       if isLate {
         throw StorageRule.mutualExclusion.broken(
           "a write of an earlier holder was accepted after a later holder came",
-          detail: "file/\(request.resource): \(request.grant.holder)\(words(token)) wrote after "
-            + "\(latest.holder)\(words(ghost.token)) had the lock")
+          detail: """
+            a stale write of \(request.grant.holder)\(words(token)) was applied to \
+            \(token == .none ? request.resource.file : Sentence(request.resource.file.text)) \
+            after the storage had served the later holder \(latest.holder)\(words(ghost.token))
+            """)
       }
       try judgeOrder(of: request, &ghost)
     }
@@ -138,8 +145,10 @@ extension StorageInvariants {
     if holder != request.grant {
       throw StorageRule.oneHolderPerToken.broken(
         "one token served two grants",
-        detail: "file/\(request.resource): token \(token) was shown by \(holder.holder) and by "
-          + "\(request.grant.holder)")
+        detail: """
+          \(holder.holder) and \(request.grant.holder) both used fencing token \(token) on \
+          file/\(request.resource), under different grants
+          """)
     }
   }
 
@@ -151,8 +160,10 @@ extension StorageInvariants {
     guard write.point <= ghost.written else { return ghost.written = write.point }
     throw StorageRule.writesOnce.broken(
       "a write was let in again, or behind a later one",
-      detail: "file/\(write.resource): \(write.grant.holder) wrote with token \(write.point) after "
-        + "\(ghost.written)")
+      detail: """
+        a write of \(write.grant.holder) with fencing token \(write.point) was applied to \
+        file/\(write.resource) after the write with token \(ghost.written)
+        """)
   }
 
   private mutating func judge(
@@ -163,10 +174,12 @@ extension StorageInvariants {
     guard mark.token < ghost.mark.token else { return }
     throw StorageRule.highWaterMark.broken(
       "a resource forgot the highest token",
-      detail: "file/\(resource) went from token \(ghost.mark) back to \(mark)")
+      detail:
+        "the storage forgot fencing token \(ghost.mark.token) of \(resource.file), and has \(mark.highest)"
+    )
   }
 
   private func words(_ token: FencingToken) -> Sentence {
-    token == .none ? "" : " with token \(token)"
+    token == .none ? "" : " with fencing token \(token)"
   }
 }

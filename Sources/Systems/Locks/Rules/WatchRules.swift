@@ -9,23 +9,26 @@ enum WatchRule: Int, RuleName {
     switch self {
     case .inOrder:
       Rule(
-        "watch-in-order", "a watcher never takes over a version that is not new",
+        "watch-in-order", "a watcher adopts versions in increasing order",
         because: "A watcher that goes back acts on a configuration that was replaced.")
     case .gapless:
       Rule(
-        "watch-gapless", "a watcher misses nothing that it watches for",
+        "watch-gapless", "a watch skips no event",
         because:
-          "A watcher builds its picture from every event: after a gap it acts on a state that never "
-          + "was.")
+          """
+          A watcher builds its state from every event. A watch must continue from the last \
+          revision that was read or seen, or the changes in between are lost.
+          """)
     case .agreement:
       Rule(
-        "watch-agreement", "a version has one value for all who see it",
-        because: "Watchers that disagree about a version act against each other, and none can tell."
+        "watch-agreement", "all watchers see the same value for a version",
+        because:
+          "Watchers that disagree about a version act against each other, and none can detect it."
       )
     case .delivers:
       Rule(
-        "watch-delivers", "what was acknowledged long enough ago has reached every watcher",
-        because: "A watcher that is never told acts on an old configuration for good.")
+        "watch-delivers", "an acknowledged version reaches every watcher within the bound",
+        because: "A watcher that is never notified acts on a stale configuration for good.")
     }
   }
 }
@@ -53,17 +56,21 @@ struct WatchRules: RuleKeeper {
     guard adoption.version >= last, adoption.isRead || adoption.version > last else {
       throw WatchRule.inOrder.broken(
         "a watcher saw a version that was not new",
-        detail:
-          "\(node) took over version \(Subject("version", name: adoption.version)) after \(last)")
+        detail: """
+          watcher \(node) adopted version \(Subject("version", name: adoption.version)) after \
+          version \(Subject("version", name: last))
+          """)
     }
     guard !adoption.isRead else { return }
     counts[.gapless] += 1
     guard adoption.version == last + 1 else {
       throw WatchRule.gapless.broken(
         "a watcher missed a version",
-        detail:
-          "\(node) took over version \(Subject("version", name: adoption.version)) right after \(last)"
-      )
+        detail: """
+          watcher \(node) went from version \(Subject("version", name: last)) straight to version \
+          \(Subject("version", name: adoption.version)), and never saw version \
+          \(Subject("version", name: adoption.version - 1))
+          """)
     }
     counts[.agreement] += 1
     let value = values[adoption.version] ?? adoption.value
@@ -71,9 +78,10 @@ struct WatchRules: RuleKeeper {
     guard value == adoption.value else {
       throw WatchRule.agreement.broken(
         "two watchers saw different values of one version",
-        detail:
-          "version \(Subject("version", name: adoption.version)) is \(value) for one and \(adoption.value) for \(node)"
-      )
+        detail: """
+          version \(Subject("version", name: adoption.version)) is \(adoption.value) for watcher \
+          \(node), but was \(value) for another
+          """)
     }
   }
 
@@ -94,9 +102,10 @@ struct WatchRules: RuleKeeper {
       guard version < owed.version else { continue }
       throw WatchRule.delivers.broken(
         "a watcher never heard of a version",
-        detail: "\(node) has version \(Subject("version", name: version)), but "
-          + "\(Subject("version", name: owed.version)) was written at \(owed.time)"
-      )
+        detail: """
+          watcher \(node) is still at version \(Subject("version", name: version)), though \
+          version \(Subject("version", name: owed.version)) was acknowledged at \(owed.time)
+          """)
     }
   }
 }

@@ -9,10 +9,12 @@ enum WorkerRule: Int, RuleName {
     switch self {
     case .exclusivity:
       Rule(
-        "lease-exclusivity", "no two holders believe in leases of one lock at one true instant",
+        "lease-exclusivity", "no two clients hold a lease on the same lock at the same instant",
         because:
-          "Whoever believes in a lease acts on it: two who do at one time both enter the section "
-          + "that the lock is there to keep for one.")
+          """
+          A client acts for as long as it believes that its lease is valid. If two leases overlap \
+          in real time, both clients enter the critical section.
+          """)
     case .gapless:
       WatchRule.gapless.rule
     }
@@ -53,8 +55,8 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
     try require(
       .gapless, that: first > last, otherwise: "a watcher missed an event",
       detail: first == last
-        ? "\(node) never saw the event of revision \(first), for which it watched"
-        : "\(node) never saw the events of revisions \(first) to \(last), for which it watched")
+        ? "the watch of \(node) skipped the event of revision \(first)"
+        : "the watch of \(node) skipped the events of revisions \(first) to \(last)")
   }
 
   /// Compares what a worker believes with what the others do.
@@ -67,20 +69,23 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
       guard isRunning(grant, at: other, clocks: clocks) else { continue }
       throw WorkerRule.exclusivity.broken(
         "two holders believed in their leases of one lock at the same time",
-        detail: "\(other) and \(node) both believe to hold lock/\(own.lock)"
-          + Self.titles([(other, grant), (node, own)]))
+        detail: """
+          \(other) and \(node) both believe that they hold lock/\(own.lock). \
+          \(belief(of: other, in: grant, clocks: clocks)); \
+          \(belief(of: node, in: own, clocks: clocks))
+          """)
     }
   }
 
-  /// By what rights two grants are held, for a reader who follows them back to where they came from.
-  private static func titles(_ grants: [(holder: NodeID, grant: LockGrant)]) -> Sentence {
-    let titles =
-      grants.compactMap { holder, grant in grant.title.map { "\(holder) \($0)" } }
-      as [Sentence]
-    guard let first = titles.first, let last = titles.last else {
-      return "\(about: grants[0].grant.lock.topic)"
-    }
-    return ": \(first), \(last)"
+  /// By what right a lock is held and for how long, for a reader who follows the grant back.
+  private func belief(of node: NodeID, in grant: LockGrant, clocks: some ClockReadings) -> Sentence
+  {
+    let now = grant.lease.clock == .monotonic ? clocks.monotonic(of: node) : clocks.wall(of: node)
+    return
+      """
+      \(node) holds it\(grant.title) for \((grant.lease.end - now).inWords) more by its \
+      \(grant.lease.clock) clock
+      """
   }
 
   /// Forgets the belief of a worker that is gone.

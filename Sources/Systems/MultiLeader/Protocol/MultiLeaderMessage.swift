@@ -96,9 +96,12 @@ extension MultiLeaderMessage: WireMessage {
     switch self {
     case .ask(let request): "request \(request.id.number): \(request.action)"
     case .reply(let reply): "reply \(reply.id.number): \(reply.body)"
-    case .changes(let changes): "changes \(changes.map(\.description).joined(separator: ", "))"
+    case .changes(let changes):
+      changes.count > 2
+        ? "replicate \(changes.count) changes"
+        : "replicate \(Sentence.list(changes.map(\.dot.description)))"
     case .delta(let delta): "delta from \(delta.since) to \(delta.known)"
-    case .known(let known): "I know \(known)"
+    case .known(let known): "anti-entropy: version vector \(known)"
     }
   }
 }

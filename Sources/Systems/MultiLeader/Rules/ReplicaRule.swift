@@ -9,63 +9,73 @@ enum ReplicaRule: Int, RuleName {
     switch self {
     case .uniqueNames:
       Rule(
-        "unique-names", "no two changes have one name",
+        "unique-names", "no two changes have the same ID",
         because:
-          "Replicas tell changes apart by their names: of two with the same one, each replica applies the "
-          + "one that comes first, and takes the other for a copy.")
+          """
+          Replicas identify a change by its dot, an actor and a counter. Of two changes with one \
+          dot, each replica applies the first to arrive and drops the other as a duplicate.
+          """)
     case .oncePerRequest:
       Rule(
-        "once-per-request",
-        "a leader makes one change of a request, however often it comes",
+        "once-per-request", "a leader executes a request once, however often it is retried",
         because:
-          "A client that gets no answer asks again: if both requests count, it has done twice what it "
-          + "wanted to do once.")
+          "A client that gets no reply retries. Without deduplication, one increment counts twice.")
     case .causalDelivery:
       Rule(
         "causal-delivery",
-        "a replica applies each change once, and after all that its maker knew",
+        "a replica applies each change exactly once, after its causal dependencies",
         because:
-          "A change means something where its causes are: an answer before its question, or a removal "
-          + "before what it removes, does something else there than it did where it was made.")
+          """
+          Operations are neither idempotent nor all commutative. Applied twice, or before a \
+          change that they depend on, they have another effect than at their origin.
+          """)
     case .causesAreEarlier:
       Rule(
-        "causes-are-earlier", "a change has a later time than all that its maker knew",
+        "causes-are-earlier",
+        "a change has a higher timestamp than every change that its leader had applied",
         because:
-          "The latest write survives: if what somebody writes after reading has an earlier time than what "
-          + "was read, it is thrown away, and its writer was told that all is well.")
+          """
+          Under last-write-wins, a write with a lower timestamp than the value that it overwrites \
+          is discarded, although its client got an acknowledgement.
+          """)
     case .equalContents:
       Rule(
         "strong-eventual-consistency",
-        "replicas that know the same changes of a key hold the same",
+        "replicas that applied the same changes to a key hold the same value",
         because:
-          "Nothing else ever brings replicas together: two that have seen all changes and differ will "
-          + "differ for ever.")
+          """
+          Replicas converge only by applying the same changes. Two that have applied them all and \
+          still differ will differ for ever.
+          """)
     case .concurrentSiblings:
       Rule(
-        "concurrent-siblings",
-        "no sibling was written by somebody who had seen another",
+        "concurrent-siblings", "siblings are concurrent writes",
         because:
-          "Siblings are there for somebody to decide between: one that replaced the other has decided "
-          + "already, and asking again brings back what was done away with.")
+          """
+          A write that had seen a sibling has already resolved that conflict. Keeping both brings \
+          back overwritten data.
+          """)
     case .lastingKnowledge:
       Rule(
-        "lasting-knowledge",
-        "a replica still knows after a restart what it told others",
+        "lasting-knowledge", "a change that a replica has sent or shown survives its restart",
         because:
-          "Others rely on what they were told: a leader that forgets a change gives its name to another "
-          + "one, and a client sees what it has read disappear.")
+          """
+          A leader that forgets a change reuses its ID for another, and a client sees data that \
+          it has read disappear.
+          """)
     case .allArrives:
       Rule(
-        "all-arrives",
-        "once the faults have ended, all replicas come to know the same changes",
-        because: "Replication is asynchronous, but it must end: what never arrives is lost.")
+        "all-arrives", "after the heal, every change reaches every replica",
+        because:
+          "Replication is asynchronous, but it must complete: a change that never arrives is lost.")
     case .definedContents:
       Rule(
-        "defined-contents",
-        "in the end each key holds what follows from the changes by definition",
+        "defined-contents", "in the end each key holds the value that its changes define",
         because:
-          "Replicas can agree and still be wrong together: a counter must be the sum of what was counted, a "
-          + "set must hold what nobody saw and removed.")
+          """
+          Replicas can converge on a wrong value. A counter must equal the sum of its increments, \
+          and a set must hold every add that no remove observed.
+          """)
     }
   }
 }

@@ -10,22 +10,28 @@ extension ReplicaRules {
     try require(
       ReplicaRule.oncePerRequest, that: request.sequence > last,
       otherwise: "a leader made a second change of one request",
-      detail: "\(node) was asked twice to \(request.action) and did it twice, \(change)")
+      detail:
+        "\(node) executed \(request.words) twice, the second time as change \(change.dot.words)")
     let earlier = origins[change.dot]
     try require(
       ReplicaRule.uniqueNames, that: earlier == nil,
       otherwise: "a leader gave a change the name of another one",
       detail: """
-        \(node) makes \(change), but \(earlier.map { "\($0.change)" } ?? "nothing") \
-        has that name already
+        \(node) reused the ID \(change.dot.words) for a change that \(change.summary). The \
+        earlier \(change.dot) \(earlier?.change.summary ?? "")
         """)
     if configuration.clock == .hybrid, let latest = ghosts[node].latest {
-      try require(
-        ReplicaRule.causesAreEarlier, that: change.stamp.time > latest,
-        otherwise: "a change has an earlier time than one that its maker had seen",
-        detail: """
-          \(node) makes \(change) at \(change.stamp.time), although it has seen something of \(latest)
-          """)
+      counts[.causesAreEarlier] += 1
+      guard change.stamp.time > latest else {
+        throw ReplicaRule.causesAreEarlier.broken(
+          "a change has an earlier time than one that its maker had seen",
+          detail: """
+            \(node) gave \(change.name) the timestamp \(change.stamp.time.inWords), earlier than \
+            the \(latest.inWords) of \
+            \(origins.values.first { $0.change.stamp.time == latest }?.change.name ?? "a change"), \
+            which it had already applied
+            """)
+      }
     }
     ghosts[node].served[request.session] = request.sequence
     origins[change.dot] = origin
@@ -37,11 +43,16 @@ extension ReplicaRules {
     try require(
       ReplicaRule.causalDelivery, that: !known.contains(change.dot),
       otherwise: "a replica applied a change twice",
-      detail: "\(node) applies \(change) once more, though it knows \(known)")
-    try require(
-      ReplicaRule.causalDelivery, that: known.covers(change.causes),
-      otherwise: "a replica applied a change before one that its maker had seen",
-      detail: "\(node) knows \(known) and applies \(change), whose maker knew \(change.causes)")
+      detail: "\(node) applied \(change.name) twice")
+    counts[.causalDelivery] += 1
+    guard known.covers(change.causes) else {
+      throw ReplicaRule.causalDelivery.broken(
+        "a replica applied a change before one that its maker had seen",
+        detail: """
+          \(node) applied \(change.name) before \(name(ofFirst: change.causes, missingIn: known)), \
+          on which it causally depends
+          """)
+    }
     ghosts[node].known.include(change.dot)
     learn(change.stamp.time, at: node)
   }
@@ -49,15 +60,25 @@ extension ReplicaRules {
   /// A delta that is merged: on top of what it is based on.
   mutating func judge(_ delta: Delta, at node: NodeID) throws(InvariantViolation) {
     let known = ghosts[node].known
-    try require(
-      ReplicaRule.causalDelivery, that: known.covers(delta.since),
-      otherwise: "a replica merged a delta without the one before it",
-      detail: """
-        \(node) knows \(known) and merges what has changed since \(delta.since): it will claim to know \
-        what it never got
-        """)
+    counts[.causalDelivery] += 1
+    guard known.covers(delta.since) else {
+      throw ReplicaRule.causalDelivery.broken(
+        "a replica merged a delta without the one before it",
+        detail: """
+          \(node) merged a delta without \(name(ofFirst: delta.since, missingIn: known)), on which \
+          the delta is based. Its version vector now covers a change that it never received
+          """)
+    }
     ghosts[node].known.merge(delta.known)
     learn(delta.time, at: node)
+  }
+
+  /// The first change of a version vector that a replica lacks.
+  private func name(ofFirst needed: VersionVector, missingIn known: VersionVector) -> Sentence {
+    guard let last = needed.dots.first(where: { !known.contains($0) }) else { return "a change" }
+    let dot = Dot(last.actor, counter: known[last.actor] + 1)
+    return (origins[dot]?.change.name ?? "change \(dot.words)")
+      + Sentence("", about: last.words.subjects)
   }
 
   private mutating func learn(_ time: HybridTime, at node: NodeID) {
@@ -71,10 +92,15 @@ extension ReplicaRules {
   mutating func judgeMemory(of replica: Replica) throws(InvariantViolation) {
     let (node, known) = (replica.id, replica.store.known)
     let told = ghosts[node].told
-    try require(
-      ReplicaRule.lastingKnowledge, that: known.covers(told),
-      otherwise: "a replica forgot what it had told others",
-      detail: "\(node) knows \(known) after its restart, but had told others of \(told)")
+    counts[.lastingKnowledge] += 1
+    guard known.covers(told) else {
+      throw ReplicaRule.lastingKnowledge.broken(
+        "a replica forgot what it had told others",
+        detail: """
+          \(node) restarted without \(name(ofFirst: told, missingIn: known)), which it had already \
+          sent to others
+          """)
+    }
     ghosts[node].isRestarted = false
     ghosts[node].known = known
     ghosts[node].latest =
@@ -107,11 +133,29 @@ extension ReplicaRules {
     of key: UInt64, at node: NodeID, after changes: VersionVector
   ) -> Sentence {
     let contents = ghosts[node].contents[key] ?? []
-    let other = (configuration.leaders.nodes + configuration.followers).first {
-      ghosts[$0].known.covers(changes) && ghosts[$0].contents[key] != contents
+    let unknown = origins.values.map(\.change).filter { change in
+      !changes.contains(change.dot) && change.updates.contains { $0.key == key }
     }
-    let rest = other.map { " and \($0) holds \(ghosts[$0].contents[key] ?? [])" } ?? ""
-    return "with the changes \(changes) of k\(key) \(node) holds \(contents)\(rest)"
+    // The replica that held something else may have applied further changes since.
+    let other = (configuration.leaders.nodes + configuration.followers).first { other in
+      let ghost = ghosts[other]
+      return ghost.known.covers(changes) && ghost.contents[key] != contents
+        && !unknown.contains { ghost.known.contains($0.dot) }
+    }
+    let latest = Sentence("", about: changes.dots.flatMap(\.words.subjects))
+    guard let other, let theirs = ghosts[other].contents[key] else {
+      return
+        """
+        k\(key) has diverged: \(node) holds \(Update.words(contents)), and another replica held \
+        something else after the same changes \(changes)\(latest)
+        """
+    }
+    let values = Sentence("", about: contents.subjects(differingFrom: theirs))
+    return
+      """
+      k\(key) has diverged: \(node) holds \(Update.words(contents)) and \(other) holds \
+      \(Update.words(theirs)) after the same changes \(changes)\(values)\(latest)
+      """
   }
 
   private mutating func judgeSiblings(
@@ -127,9 +171,10 @@ extension ReplicaRules {
       try require(
         ReplicaRule.concurrentSiblings, that: older == nil,
         otherwise: "a value stands beside the one that it replaced",
-        detail:
-          "under k\(key) at \(node) \(younger) stands beside \(older ?? younger), which its writer saw"
-      )
+        detail: """
+          \(node) keeps \((older ?? younger).words) as a sibling of \(younger.words) in k\(key), \
+          whose writer had seen and replaced it
+          """)
     }
   }
 }
@@ -144,7 +189,9 @@ extension ReplicaRules {
       try require(
         ReplicaRule.allArrives, that: known == first,
         otherwise: "a change never got to all replicas",
-        detail: "\(replicas[0]) knows \(first), \(node) knows \(known)")
+        detail:
+          "replication never completed: \(replicas[0]) ends at version vector \(first), and \(node) at \(known)"
+      )
     }
     // All know the same, so what a key should hold is worked out once.
     let known = ghosts[replicas[0]].known
@@ -159,8 +206,10 @@ extension ReplicaRules {
         try require(
           ReplicaRule.definedContents, that: contents.sorted() == defined,
           otherwise: "a key holds something else than its changes make",
-          detail: "k\(key) at \(node) holds \(contents), but by its changes it should be \(defined)"
-        )
+          detail: """
+            k\(key) ends as \(Update.words(contents)) on \(node), but its changes define \
+            \(Update.words(defined))\(Sentence("", about: contents.sorted().subjects(differingFrom: defined)))
+            """)
       }
     }
   }

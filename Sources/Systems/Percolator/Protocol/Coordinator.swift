@@ -58,6 +58,8 @@ struct Coordinator: StateMachine {
       return spread(timer.operation, at: time, &effects)
     }
     if mayGiveUp(transaction), effects.now - transaction.since > configuration.patience {
+      let age = effects.now - transaction.since
+      effects.note("\(id) times out after \(age) on \(transaction.progress), and rolls it back")
       rollBack(transaction, &effects)
       return finish(
         timer.operation, telling: transaction.request.action.isRead ? .failed : .unknown, &effects)
@@ -133,7 +135,8 @@ extension Coordinator {
     switch transaction.stage {
     case .starting:
       let action = transaction.request.action
-      effects.note("\(id) begins transaction \(time): \(action)")
+      effects.note(
+        "\(id) begins transaction \(time) (\(action))\(source(of: transaction))\(action.subjects)")
       let receipt = action.isRead ? [] : [Key.receipt(of: transaction.request.user)]
       open[operation]?.begin(at: time, reading: configuration.keysSeen(by: action) + receipt)
     case .dating where configuration.commit == .asynchronous:
@@ -143,7 +146,11 @@ extension Coordinator {
     case .dating:
       effects.mark("commit-begun")
       effects.note(
-        "\(id) commits transaction \(transaction.start) at \(time)" + basis(of: transaction))
+        """
+        \(id) takes \(time) as the commit timestamp of transaction \
+        \(transaction.start)\(source(of: transaction))
+        """
+          + basis(of: transaction))
       open[operation]?.commit(
         transaction.changes.prefix(1).map(\.key), in: .deciding(at: time))
     case .reading, .locking, .waiting, .deciding, .spreading: return  // it has had its answer
@@ -151,12 +158,17 @@ extension Coordinator {
     ask(operation, &effects)
   }
 
+  /// Which request to the oracle a timestamp answers, where there is an oracle.
+  private func source(of transaction: OpenTransaction) -> String {
+    configuration.clock == nil ? ", from timestamp request \(transaction.question.number)" : ""
+  }
+
   /// What a transaction relies on, in words.
   private func basis(of transaction: OpenTransaction) -> Sentence {
     let action = transaction.request.action
     let seen = configuration.contents(for: action, seeing: transaction.seen)
     let words = zip(configuration.keysSeen(by: action), seen).map { "\($0) = \($1)" }
-    return words.isEmpty ? "" : "; it saw \(Sentence.list(words))"
+    return words.isEmpty ? "" : "; it read \(Sentence.list(words))"
   }
 
   private mutating func hear(
@@ -198,10 +210,10 @@ extension Coordinator {
         return forget(operation, &effects)
       }
       open[operation]?.lock(configuration.changes(by: action, seeing: transaction.seen))
-      if configuration.commit == .asynchronous { date(operation) }
+      if configuration.commit == .asynchronous { date(operation, &effects) }
     case .locking:
       if let time = transaction.earliest { return spread(operation, at: time, &effects) }
-      date(operation)
+      date(operation, &effects)
     case .deciding(let time): return spread(operation, at: time, &effects)
     case .spreading: return forget(operation, &effects)
     }
@@ -218,12 +230,16 @@ extension Coordinator {
     {
       effects.mark("commit-waited")
       effects.note(
-        "\(id) keeps transaction \(transaction.start) to itself until \(time) has passed for sure")
+        """
+        \(id) starts the commit wait of transaction \(transaction.start): \(wait) until \(time) \
+        is certainly past
+        """)
       open[operation]?.commit([], in: .waiting(until: time))
       return effects.setTimer(Timer(rawValue: operation.number), after: wait)
     }
     effects.mark("committed")
-    effects.note("\(id) knows that transaction \(transaction.start) is committed at \(time)")
+    let wallClock = effects.wallClock
+    effects.note(reporting(transaction, at: time, on: wallClock))
     tell(transaction.outcome, to: operation, &effects)
     let isPrimaryDone = if case .deciding = transaction.stage { true } else { false }
     let keys = transaction.changes.map(\.key).dropFirst(isPrimaryDone ? 1 : 0)
@@ -232,15 +248,36 @@ extension Coordinator {
     ask(operation, &effects)
   }
 
+  private func reporting(
+    _ transaction: OpenTransaction, at time: Timestamp, on wallClock: LocalTime
+  ) -> Sentence {
+    let note: Sentence =
+      """
+      \(id) reports transaction \(transaction.start) to its client as committed at \
+      \(time)\(transaction.request.action.subjects)
+      """
+    guard let earliest = configuration.clock?.earliest(at: wallClock) else { return note }
+    return "\(note); by its clock, time up to \(earliest.description) is certainly past"
+  }
+
   /// Asks for the timestamp from which on others see the transaction.
-  private mutating func date(_ operation: RequestID) {
+  private mutating func date(_ operation: RequestID, _ effects: inout Effects<Message>) {
     open[operation]?.stage = .dating
     if !defects.contains(.earlyDate) { open[operation]?.question = numbers.next() }
+    guard effects.isNarrated, configuration.commit == .twoPhase, let transaction = open[operation]
+    else { return }
+    effects.note(
+      """
+      \(id) has prewritten all keys of transaction \(transaction.start), and asks for a commit \
+      timestamp in timestamp request \(transaction.question.number)
+      """)
   }
 
   /// Begins anew after a pause: somebody else was faster.
   private mutating func tryAgain(_ operation: RequestID, _ effects: inout Effects<Message>) {
     guard let transaction = open[operation] else { return }
+    effects.note(
+      "\(id) rolls back transaction \(transaction.start), and will retry with a new timestamp")
     rollBack(transaction, &effects)
     open[operation]?.stage = .starting
     open[operation]?.question = numbers.next()

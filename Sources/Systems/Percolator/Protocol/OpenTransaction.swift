@@ -102,3 +102,26 @@ struct OpenTransaction: Sendable {
     return awaited.isEmpty
   }
 }
+
+extension OpenTransaction {
+  /// The transaction and what it waits for, in a note.
+  var progress: Sentence {
+    let keys = Sentence.list(awaited.map(\.description))
+    return switch stage {
+    case .starting: "\(request.action), which has no start timestamp"
+    case .reading: "transaction \(start), with no reply to its read of \(keys)"
+    case .locking: "transaction \(start), with no reply to its prewrite of \(keys)"
+    case .dating: "transaction \(start), which has no commit timestamp"
+    case .waiting, .deciding, .spreading: "transaction \(start), which is committing"
+    }
+  }
+}
+
+extension DatabaseAction {
+  /// No words, with the key and the value by which histories know the action as subjects.
+  var subjects: Sentence {
+    var subjects = key.map { [Key($0).subject] } ?? []
+    if case .write(_, let value) = self { subjects.append(Subject("value", name: value)) }
+    return Sentence("", about: subjects)
+  }
+}

@@ -83,11 +83,11 @@ extension PercolatorMessage: Visitable, CustomStringConvertible {
     switch self {
     case .request(let request): "request \(request.id.number): \(request)"
     case .reply(let reply): "reply \(reply.id.number): \(reply)"
-    case .question: "What time is it?"
-    case .time(_, let time): "It is \(time)"
-    case .close(let time): "end what began before \(time)"
-    case .closed(let time): "nothing is left from before \(time)"
-    case .collect(let time): "forget what nobody sees at \(time)"
+    case .question(let question): "timestamp request \(question.number)"
+    case .time(let question, let time): "timestamp \(time) for request \(question.number)"
+    case .close(let time): "resolve locks below safe point \(time)"
+    case .closed(let time): "no locks below safe point \(time)"
+    case .collect(let time): "garbage-collect below safe point \(time)"
     case .transaction(let start, let key, let word): "\(start), \(key): \(word)"
     }
   }
@@ -117,14 +117,16 @@ extension PercolatorMessage.Word: Visitable, CustomStringConvertible {
   var description: String {
     switch self {
     case .read: "read"
-    case .found(let version): version.map { "\($0.value.text) since \($0.time)" } ?? "nothing yet"
-    case .prewrite(let lock): "lock it to become \(lock.value.text), primary is \(lock.primary)"
+    case .found(let version):
+      version.map { "\($0.value.text), committed at \($0.time)" } ?? "no version"
+    case .prewrite(let lock): "prewrite \(lock.value.text)"
     case .locked: "locked"
-    case .check: "Is it locked?"
-    case .end(let fate): "is \(fate)"
-    case .ended(let fate): "\(fate) here"
-    case .tooOld: "too old to be remembered"
-    case .inquiry(let inquiry): "What became of it? It has locked \(inquiry.key)"
+    case .check: "check the secondary lock"
+    case .end(.committed(let time)): "commit at \(time)"
+    case .end(.rolledBack): "roll back"
+    case .ended(let fate): "\(fate)"
+    case .tooOld: "below the GC safe point"
+    case .inquiry(let inquiry): "check the status for the lock on \(inquiry.key)"
     }
   }
 }

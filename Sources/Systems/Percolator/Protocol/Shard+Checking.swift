@@ -20,7 +20,11 @@ extension Shard {
     _ lock: Lock, at primary: Key, _ effects: inout Effects<Message>
   ) -> Fate? {
     effects.mark("locks-checked")
-    effects.note("\(id) looks whether transaction \(lock.start) has locked all its keys")
+    effects.note(
+      """
+      \(id) finds the primary lock of async-commit transaction \(lock.start) expired, and checks \
+      its secondary locks
+      """)
     for key in lock.others where checked[lock.start]?[key] == nil {
       let owner = configuration.owner(of: key)
       if owner == id {

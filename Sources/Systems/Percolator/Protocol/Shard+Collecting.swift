@@ -23,7 +23,10 @@ extension Shard {
   mutating func close(
     before time: Timestamp, for oracle: NodeID, _ effects: inout Effects<Message>
   ) {
-    if time > columns.horizon { write(.closed(time), &effects) }
+    if time > columns.horizon {
+      write(.closed(time), &effects)
+      effects.note("\(id) advances its GC safe point to \(time.description)")
+    }
     for (key, lock) in columns.locks where lock.start < time { resolve(key, &effects) }
     guard columns.locks.values.allSatisfy({ $0.start >= time }) else { return }
     gate.promise(.closed(time), to: oracle, &effects)

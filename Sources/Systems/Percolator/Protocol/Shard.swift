@@ -56,6 +56,13 @@ struct Shard: StateMachine {
     for key in columns.locks.keys { heard[key] = effects.now }
     effects.setTimer(Timer.look, after: configuration.lockLife)
     askForReads(&effects)
+    if effects.journalEnd > .start {
+      effects.note(
+        """
+        \(id) restarts with \(columns.locks.count) \
+        locks\(configuration.commit == .asynchronous ? " and max read timestamp \(lastRead.description)" : "")
+        """)
+    }
     finishStep(&effects)
   }
 
@@ -148,9 +155,11 @@ extension Shard {
     // Who holds the lock may be committed before this time, or be about to.
     if let lock = columns.locks[key], lock.bars(time), !defects.contains(.readsPastLocks) {
       effects.mark("lock-met")
-      effects.note("\(id) cannot show \(key) to \(time): transaction \(lock.start) has locked it")
+      effects.note(
+        "\(id) blocks the read of \(key) at \(time) on the lock of transaction \(lock.start)")
       return resolve(key, &effects)
     }
+    effects.note(reading(key, at: time))
     say(.found(columns.version(of: key, at: time)), of: time, at: key, to: reader, &effects)
   }
 
@@ -163,6 +172,11 @@ extension Shard {
       resolve(key, &effects)
       guard columns.locks[key] == nil, !hasConflict(lock.start, at: key) else {
         effects.mark("write-conflict")
+        effects.note(
+          """
+          \(id) refuses the prewrite of \(key) by transaction \(lock.start): \
+          \(columns.locks[key].map { "transaction \($0.start) holds the lock" } ?? "a newer version is committed")
+          """)
         return end(lock.start, at: key, by: .rolledBack, &effects)
       }
       var lock = lock
@@ -171,7 +185,7 @@ extension Shard {
       }
       write(.locked(key, lock), &effects)
       effects.mark("prewritten")
-      effects.note("\(id) locks \(key) for transaction \(lock.start)")
+      effects.note(prewriting(key, with: lock))
     }
     heard[key] = effects.now
     return nil
@@ -191,7 +205,7 @@ extension Shard {
     let fate = columns.locks[key]?.start == transaction ? decision : .rolledBack
     write(.ended(key, transaction, fate), &effects)
     checked[transaction] = nil
-    effects.note("\(id): transaction \(transaction) is \(fate) at \(key)")
+    effects.note(ending(transaction, at: key, by: fate))
     return fate
   }
 
@@ -212,6 +226,13 @@ extension Shard {
     guard let lock = columns.locks[key] else { return }
     let isAbandoned = isAbandoned(key, at: effects.now)
     let owner = configuration.owner(of: lock.primary)
+    if isAbandoned, key != lock.primary {
+      effects.note(
+        """
+        \(id) finds the secondary lock of transaction \(lock.start) on \(key) expired; the \
+        primary is \(lock.primary.description) on \(owner)
+        """)
+    }
     if isAbandoned, defects.contains(.secondaryFirst) {
       _ = end(lock.start, at: key, by: .rolledBack, &effects)
     } else if owner != id {
@@ -243,7 +264,12 @@ extension Shard {
       return fateOfAll(lock, at: primary, &effects)
     }
     effects.mark("lock-expired")
-    effects.note("\(id) hears nothing of transaction \(transaction) any more, and rolls it back")
+    effects.note(
+      """
+      \(id) finds the primary lock of \
+      \(configuration.commit == .asynchronous ? "async-commit " : "")transaction \(transaction) \
+      \(isLocked ? "expired" : "missing")
+      """)
     return end(transaction, at: primary, by: .rolledBack, &effects)
   }
 }

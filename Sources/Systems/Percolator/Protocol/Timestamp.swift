@@ -32,8 +32,11 @@ struct Key: WrappedNumber {
   var user: UserID? { number < Self.receipts ? nil : UserID(number - Self.receipts) }
 }
 
-extension Key: CustomStringConvertible {
-  var description: String { user.map { "the receipt of user \($0.number)" } ?? "k\(number)" }
+extension Key: SentenceSubject {
+  var description: String { user.map { "user \($0.number)'s idempotency key" } ?? "k\(number)" }
+
+  /// The key as histories print it.
+  var subject: Subject { Subject("key", name: number) }
 }
 
 /// What became of the last change of a user.

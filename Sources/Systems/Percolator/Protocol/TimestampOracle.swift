@@ -45,6 +45,13 @@ struct TimestampOracle: StateMachine {
   var isLeading: Bool { true }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    if end.number > 0 {
+      effects.note(
+        """
+        the timestamp oracle restarts with timestamps up to \(end.description) reserved on disk, \
+        and continues at \(Timestamp(last.number + 1))
+        """)
+    }
     reserve(&effects)
     effects.setTimer(Timer.collect, after: configuration.retention)
   }
@@ -56,6 +63,7 @@ struct TimestampOracle: StateMachine {
     case .question(let question):
       if last == end { reserve(&effects) }
       last = Timestamp(last.number + 1)
+      effects.note("the timestamp oracle issues \(last) to \(sender)")
       gate.promise(.time(question, last), to: sender, &effects)
     case .closed(let time) where time == horizon && unsettled.contains(sender):
       unsettled.removeAll { $0 == sender }

@@ -19,57 +19,73 @@ enum PercolatorRule: Int, RuleName {
     switch self {
     case .timestampsGrow:
       Rule(
-        "timestamps-grow", "every timestamp is higher than all that were given out before",
+        "timestamps-grow", "the oracle's timestamps strictly increase",
         because:
-          "A transaction sees what has a lower timestamp. If they go back, it does not see what was "
-          + "committed before it began, and writes over it.")
+          """
+          A snapshot includes the commits with lower timestamps. If timestamps go back, a \
+          transaction misses commits that preceded it, and overwrites them.
+          """)
     case .oneFate:
       Rule(
-        "one-fate", "a transaction ends in the same way at all its keys, and for good",
+        "one-fate", "a transaction commits or rolls back on all its keys, and for good",
         because:
-          "A transfer that is committed at one account and rolled back at the other takes money from "
-          + "one and gives it to nobody.")
+          """
+          This is atomicity. A transfer that commits on one account and rolls back on the other \
+          creates or destroys money.
+          """)
     case .allLocked:
       Rule(
-        "locked-before-commit", "a transaction is committed only when all its keys are locked",
+        "locked-before-commit", "a transaction commits only after all its keys are prewritten",
         because:
-          "At a key that is not locked somebody else may be faster, and half of it is missing.")
+          """
+          On a key that is not locked, another transaction can commit first, and this one is left \
+          partly applied.
+          """)
     case .firstCommitter:
       Rule(
-        "first-committer-wins", "nobody overwrites what was committed since it began",
+        "first-committer-wins",
+        "no transaction overwrites a version committed after its start timestamp",
         because:
-          "It has not seen that version: what it writes is computed from an older one, and the other "
-          + "change is lost.")
+          "Its write was computed from an older snapshot, so the other transaction's update is lost."
+      )
     case .commitsAfterReads:
       Rule(
-        "commits-after-reads", "a commit timestamp is later than every read that did not see it",
+        "commits-after-reads",
+        "a commit timestamp is higher than that of every read that missed the write",
         because:
-          "A reader was shown the key as of a time. Something that is committed before that time changes "
-          + "the past: who reads again, or reads another key of the transaction, sees two states at once."
-      )
+          """
+          A commit below a read that was already served changes that reader's snapshot: it can \
+          see one key before the transaction and another after it.
+          """)
     case .snapshots:
       Rule(
-        "reads-see-their-snapshot", "a read shows the newest version as of its timestamp",
-        because: "An older one is half of a state that was gone when the reader began.")
+        "reads-see-their-snapshot", "a read returns the newest version at or below its timestamp",
+        because: "Any other version is not part of the reader's snapshot.")
     case .truthful:
       Rule(
         "users-hear-the-truth",
-        "an operation has its effect once if its user was told so, and never if not",
+        "an acknowledged operation takes effect once, and a failed one never",
         because:
-          "A user who hears of a failure does it again. If the first attempt counts after all, it is "
-          + "done twice.")
+          """
+          A client retries what was reported as failed. If the first attempt commits after all, \
+          the operation is executed twice.
+          """)
     case .durable:
       Rule(
-        "promises-are-durable", "what a shard says of a transaction is on its disk",
+        "promises-are-durable", "a shard reports a lock or an outcome only once it is durable",
         because:
-          "Coordinators and other shards act on it. Who can forget it by losing power has promised "
-          + "nothing.")
+          """
+          Coordinators and other shards act on the reply. A record that is not fsynced can be \
+          lost in a power failure.
+          """)
     case .locksEnd:
       Rule(
-        "locks-end", "with everyone up and connected, every lock goes",
+        "locks-end", "after the heal, every lock is resolved",
         because:
-          "The coordinator of a lock may be gone for ever. If nobody ends its transaction, the key is "
-          + "lost for everybody.")
+          """
+          The coordinator of a lock may never return. Unless another node resolves the lock, its \
+          key stays blocked.
+          """)
     }
   }
 }

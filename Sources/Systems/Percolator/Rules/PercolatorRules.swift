@@ -55,7 +55,7 @@ struct PercolatorRules: Invariants, RuleKeeper {
       lastTime = time
       try require(
         .timestampsGrow, that: time > last, otherwise: "the oracle went back",
-        detail: "\(sender) gives out \(time) after \(last)")
+        detail: "the timestamp oracle \(sender) issued \(time) after it had issued \(last)")
     case .transaction(let start, let key, let word):
       if case .prewrite = word, !(transactions[start]?.wanted.contains(key) ?? false) {
         transactions[start, default: Transaction()].wanted.append(key)
@@ -79,7 +79,10 @@ struct PercolatorRules: Invariants, RuleKeeper {
         otherwise: told.isDone
           ? "a user was told of an effect that there is not"
           : "a user was told that something failed which was committed",
-        detail: "\(node) answers operation \(told.sequence) of user \(user.number)")
+        detail: """
+          \(node) reports operation \(told.sequence) of user \(user.number) as \
+          \(told.isDone ? "done" : "failed"), which no committed transaction records
+          """)
     }
   }
 
@@ -111,7 +114,9 @@ struct PercolatorRules: Invariants, RuleKeeper {
       try require(
         .locksEnd, that: locks[key] != transaction,
         otherwise: "a key is locked since before the faults healed",
-        detail: "transaction \(transaction) still has its lock on \(key)")
+        detail:
+          "transaction \(transaction) still holds its lock on \(key.description) long after the heal"
+      )
     }
   }
 }
@@ -137,9 +142,10 @@ extension PercolatorRules {
       try require(
         .oneFate, that: end == nil || end?.fate == fate,
         otherwise: "a transaction ended in two ways",
-        detail:
-          "transaction \(transaction) is \(fate) at \(key), and \(end.map { "\($0.fate) at \($0.key)" } ?? "")"
-      )
+        detail: """
+          transaction \(transaction) is \(fate.words(on: key)), but was \
+          \(end.map { $0.fate.words(on: $0.key) } ?? "")
+          """)
       guard case .committed(let time) = fate else {
         transactions[transaction, default: Transaction()].end = (fate, key)
         return
@@ -171,14 +177,15 @@ extension PercolatorRules {
       .allLocked, that: missing == nil,
       otherwise: "a transaction was committed without all of its locks",
       detail:
-        "transaction \(start) is committed, and \(missing.map { "\($0)" } ?? "") was never locked for it"
+        "transaction \(start) committed without ever having locked \(missing?.description ?? "")"
     )
     transactions[start]?.end = (.committed(at: time), key)
     guard let (user, receipt) = transaction.receipt else { return }
     try require(
       .truthful, that: (receipts[user]?.sequence ?? 0) < receipt.sequence,
       otherwise: "an operation took effect twice",
-      detail: "transaction \(start) does operation \(receipt.sequence) of user \(user.number) again"
+      detail:
+        "transaction \(start) executes operation \(receipt.sequence) of user \(user.number) a second time"
     )
     receipts[user] = receipt
   }
@@ -190,12 +197,18 @@ extension PercolatorRules {
     try require(
       .firstCommitter, that: newest <= start,
       otherwise: "a transaction overwrote what it had not seen",
-      detail: "transaction \(start) changes \(key), which was changed at \(newest)")
+      detail: """
+        lost update: transaction \(start) overwrote the version of \(key.description) committed \
+        at \(newest), which its snapshot does not include
+        """)
     let read = lastRead[key] ?? Timestamp(0)
     try require(
       .commitsAfterReads, that: read < time,
       otherwise: "something was committed before a read that did not see it",
-      detail: "transaction \(start) changes \(key) as of \(time), which was read as of \(read)")
+      detail: """
+        transaction \(start) committed \(key.description) at \(time), but a read at \(read) had \
+        already been served without that write
+        """)
     versions[key, default: []].append(time)
   }
 }
@@ -210,9 +223,11 @@ extension PercolatorRules {
       try require(
         .snapshots, that: version?.time == newest,
         otherwise: "a read did not show the newest version",
-        detail:
-          "\(node) shows \(start) the version of \(key) of \(version.map { "\($0.time)" } ?? "the beginning"), "
-          + "and the newest is of \(newest.map { "\($0)" } ?? "the beginning")")
+        detail: """
+          \(node) served the read of \(key.description) at \(start) from \
+          \(version.map { "version \($0.time)" } ?? "no version"), but its snapshot has \
+          \(newest.map { "version \($0)" } ?? "no version")
+          """)
       lastRead[key] = max(lastRead[key] ?? start, start)
     case .locked:
       try judge(claim, of: node, isOnDisk: transactions[start]?.locked.contains(key) ?? false)
@@ -232,6 +247,9 @@ extension PercolatorRules {
   ) throws(InvariantViolation) {
     try require(
       .durable, that: isOnDisk, otherwise: "a shard said what is not on its disk",
-      detail: "\(node) says of transaction \(claim.transaction) at \(claim.key): \(claim.word)")
+      detail: """
+        \(node) sent \"\(claim.word)\" for \(claim.key.description) in transaction \
+        \(claim.transaction) without a durable record of it
+        """)
   }
 }

@@ -57,7 +57,7 @@ struct Consumer: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     switch message {
-    case .deliveries(let list): subscription.hear(list)
+    case .deliveries(let list): subscription.hear(list, &effects)
     case .reply(let reply):
       guard let response = subscription.hear(reply, &effects) else { return }
       hear(response, to: reply.id, &effects)
@@ -115,6 +115,8 @@ extension Consumer {
     if effects.now < workload.changesEnd, effects.choose().below(1000) < workload.stallsOf1000 {
       effects.mark("consumer-stalled")
       time = workload.stall
+      effects.note(
+        "\(subscription.consumer) stalls for \(time) on message \(task.delivery.message)")
     }
     effects.setTimer(Timer.work, after: time)
   }
@@ -123,7 +125,7 @@ extension Consumer {
     stage = .idle
     let outcome = outcome(&effects)
     if outcome == .accepted {
-      effects.note("what message \(task.delivery.message) says is done")
+      effects.note("\(subscription.consumer) has processed message \(task.delivery.message)")
       complete(.ok(task.delivery.message.asValue), &effects)
     }
     guard workload.acknowledgement == .afterProcessing else { return }

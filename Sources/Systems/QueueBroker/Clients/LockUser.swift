@@ -41,7 +41,7 @@ struct LockUser: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     switch message {
-    case .deliveries(let list): subscription.hear(list)
+    case .deliveries(let list): subscription.hear(list, &effects)
     case .reply(let reply):
       guard case .settled(let tag, let channel, let message)? = subscription.hear(reply, &effects),
         let held, held.delivery.tag == tag, held.channel == channel
@@ -58,7 +58,8 @@ struct LockUser: StateMachine {
     case .ask: ask(&effects)
     case .unlock:
       guard let held else { return }
-      effects.note("the lock is not needed any more")
+      effects.note(
+        "\(subscription.consumer) releases the lock by requeueing message \(held.delivery.message)")
       client.invoke("release", key: .none, &effects)
       subscription.settle(held.delivery, of: held.channel, as: .released, &effects)
     }
@@ -75,7 +76,9 @@ struct LockUser: StateMachine {
     if !client.isBusy { client.invoke("acquire", key: .none, &effects) }
     guard let next = subscription.next() else { return }
     held = next
-    effects.note("whoever has the message has the lock")
+    effects.note(
+      "\(subscription.consumer) takes the delivery of message \(next.delivery.message) as holding the lock"
+    )
     client.complete(.ok(.boolean(true)), &effects)
     effects.setTimer(
       Timer.unlock, after: effects.choose().between(workload.workShortest, workload.workLongest))

@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// A consumer's side of a channel: messages come, and it says what became of them.
 struct Subscription: Sendable {
-  private let consumer: NodeID
+  let consumer: NodeID
   private let life: UInt64
   private let prefetch: Int
   private var line: BrokerLine
@@ -44,11 +44,20 @@ struct Subscription: Sendable {
   }
 
   /// Hears what is on the channel; what was on an earlier one and is not begun belongs to others.
-  mutating func hear(_ list: DeliveryList) {
+  mutating func hear(_ list: DeliveryList, _ effects: inout Effects<BrokerMessage>) {
     isAnswered = true
     guard list.changedAt > heardUntil else { return }
     heardUntil = list.changedAt
     if list.channel != channel { (channel, lastTag, arrived) = (list.channel, .none, []) }
+    if effects.isNarrated {
+      for delivery in list.deliveries where delivery.tag > lastTag {
+        effects.note(
+          """
+          \(consumer) receives message \(delivery.message) as \
+          \(delivery.tag.words(on: channel))\(delivery.returns == 0 ? "" : ", with delivery count \(delivery.returns)")
+          """)
+      }
+    }
     arrived += list.deliveries.filter { $0.tag > lastTag }
     lastTag = max(lastTag, list.deliveries.last?.tag ?? .none)
   }
@@ -83,6 +92,9 @@ struct Subscription: Sendable {
     let settlement = Settlement(
       consumer: consumer, channel: channel, tag: delivery.tag, outcome: outcome)
     unanswered.append(settlement)
+    effects.note(
+      "\(consumer) sends \(outcome.words) for message \(delivery.message), \(delivery.tag.words(on: channel))"
+    )
     line.send(.settle(settlement), &effects)
   }
 }

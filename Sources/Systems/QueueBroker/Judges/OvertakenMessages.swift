@@ -61,7 +61,9 @@ struct OvertakenMessages {
       let spans = [last.published, last.done, message.published, message.done]
       return Anomaly(
         "overtaken", operations: spans.map(\.operation).sorted(),
-        text: "\(message.number) was done before \(last.number), which had been published earlier")
+        text:
+          "message \(message.number) was processed before message \(last.number), which was published earlier",
+        about: [message, last].map { Subject("value", name: $0.number) })
     }
     return nil
   }

@@ -4,18 +4,36 @@ import ProtocolKit
 /// What brokers tell the rules.
 enum QueueObservation: Sendable {
   /// A broker has carried out so many commands, and its queue looks like this.
-  case carriedOut(UInt64, Digest)
+  case carriedOut(UInt64, QueueFingerprint)
   /// A broker begins to serve consumers, with these messages.
   case serves([MessageID])
 }
 
+/// Counters of a queue that tell copies apart: O(1), so not every difference shows at once.
+struct QueueFingerprint: Equatable, Sendable, CustomStringConvertible {
+  var enqueued: UInt64 = 0
+  var deliveries: UInt64 = 0
+  var ready: Int = 0
+  var deadLetters: UInt64 = 0
+  /// The newest dead letter that is still in the queue; it is reported, and not compared.
+  var lastDeadLetter: MessageID?
+
+  static func == (left: Self, right: Self) -> Bool {
+    (left.enqueued, left.deliveries, left.ready, left.deadLetters)
+      == (right.enqueued, right.deliveries, right.ready, right.deadLetters)
+  }
+
+  var description: String {
+    "\(enqueued) enqueued, \(deliveries) delivered, \(ready) ready, \(deadLetters) dead-lettered"
+  }
+}
+
 extension QueueContent {
   /// Tells queues apart that have not carried out the same: O(1), so not every difference at once.
-  var fingerprint: Digest {
-    var digest = Digest()
-    digest.absorb(lastPlace.number, turns)
-    digest.absorb(UInt64(ready.count), movedCount + UInt64(deadLetters.count))
-    return digest
+  var fingerprint: QueueFingerprint {
+    QueueFingerprint(
+      enqueued: lastPlace.number, deliveries: turns, ready: ready.count,
+      deadLetters: movedCount + UInt64(deadLetters.count), lastDeadLetter: deadLetters.last)
   }
 
   /// Every message that is not done.

@@ -18,7 +18,7 @@ struct QueueGhost: Sendable {
   /// Whether the message at each place has been at a consumer.
   private var areKnown: ContiguousArray<Bool> = []
   /// What the queue looked like after each number of commands.
-  private var fingerprints: ContiguousArray<Digest?> = []
+  private var fingerprints: ContiguousArray<(broker: NodeID, queue: QueueFingerprint)?> = []
 
   /// The message that a delivery of a channel was.
   func message(_ tag: DeliveryTag, of channel: ChannelID) -> MessageID? {
@@ -47,12 +47,14 @@ struct QueueGhost: Sendable {
     (server, served) = (broker, messages.sorted())
   }
 
-  /// Whether everybody who carried out so many commands has the same queue.
-  mutating func agrees(_ fingerprint: Digest, after count: UInt64) -> Bool {
+  /// The first broker that applied so many commands, and its queue.
+  mutating func first(after count: UInt64, or own: (broker: NodeID, queue: QueueFingerprint)) -> (
+    broker: NodeID, queue: QueueFingerprint
+  ) {
     while fingerprints.count <= count { fingerprints.append(nil) }
-    let known = fingerprints[Int(count)] ?? fingerprint
+    let known = fingerprints[Int(count)] ?? own
     fingerprints[Int(count)] = known
-    return known == fingerprint
+    return known
   }
 }
 

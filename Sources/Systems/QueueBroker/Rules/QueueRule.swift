@@ -8,47 +8,55 @@ enum QueueRule: Int, RuleName {
     switch self {
     case .survives:
       Rule(
-        "confirmed-survives", "whoever serves a queue has every confirmed message that is not done",
+        "confirmed-survives",
+        "the broker that serves a queue has every confirmed, unacknowledged message",
         because:
-          "A publisher forgets what the queue has confirmed. If the next broker does not have it, nobody "
-          + "does.")
+          """
+          A publisher discards a message once it is confirmed. If the next master or leader lacks \
+          it, it is lost.
+          """)
     case .ownDelivery:
       Rule(
-        "settles-own-delivery", "an acknowledgement ends the delivery that it is about",
+        "settles-own-delivery", "an acknowledgement settles the delivery that it refers to",
         because:
-          "A message that leaves the queue by the acknowledgement of another one is gone though nobody has "
-          + "done what it says.")
+          """
+          Delivery tags restart on every channel. An ack that settles another delivery removes a \
+          message that no consumer has processed.
+          """)
     case .equalCopies:
       Rule(
-        "equal-queues", "brokers that carried out the same commands have the same queue",
+        "equal-queues", "brokers that applied the same number of commands have the same queue",
         because:
-          "Any of them may serve the queue next. One that has another idea of who has what gives messages "
-          + "to two consumers, or to none.")
+          """
+          Any replica may serve the queue next. One whose state has diverged delivers messages \
+          twice, or never.
+          """)
     case .publishedOnce:
       Rule(
-        "queued-once", "a queue that recognises messages has each of them once",
+        "queued-once", "with deduplication, a message is enqueued once",
         because:
-          "Publishers publish again what nobody has confirmed. If the queue takes it for a new message, it "
-          + "is done twice.")
+          """
+          Publishers retry unconfirmed messages. If the queue takes a retry for a new message, it \
+          is processed twice.
+          """)
     case .inOrder:
       Rule(
-        "first-deliveries-in-order",
-        "a consumer gets messages in the order of publication, but for those that came back",
+        "first-deliveries-in-order", "first deliveries to a consumer are in publication order",
         because:
-          "It is all that a queue promises about order: without failures, what was published first is "
-          + "begun first.")
+          """
+          This is the only order that a queue promises: redeliveries aside, what was published \
+          first is delivered first.
+          """)
     case .prefetch:
       Rule(
-        "prefetch-is-kept", "no consumer has more messages at a time than it wants",
+        "prefetch-is-kept", "no consumer has more unacknowledged messages than its prefetch",
         because:
-          "What a slow consumer has cannot be done by others. It says how much it takes so that they get "
-          + "the rest.")
+          "Messages held by a slow consumer are unavailable to the others. The prefetch bounds how many."
+      )
     case .limit:
       Rule(
-        "delivery-limit-is-kept", "a message that came back too often is not delivered again",
-        because:
-          "A message that kills its consumers kills all of them, one after the other, unless somebody "
-          + "counts.")
+        "delivery-limit-is-kept", "a message over the delivery limit is not redelivered",
+        because: "Without the limit, a poison message crashes one consumer after another.")
     }
   }
 }

@@ -69,10 +69,15 @@ struct QueueRules: Invariants, RuleKeeper {
     switch deed {
     case .carriedOut(let count, let fingerprint):
       try judgeConfirmations(by: node)
+      let first = ghosts[place].first(after: count, or: (node, fingerprint))
       try require(
-        .equalCopies, that: ghosts[place].agrees(fingerprint, after: count),
+        .equalCopies, that: first.queue == fingerprint,
         otherwise: "two brokers made different queues of the same commands",
-        detail: "after \(count) commands the queue of \(node) is not what another broker has")
+        detail: """
+          the queues of \(node) and \(first.broker) differ after command \
+          \(Subject("command", name: count))\(Self.deadLetter(between: fingerprint, and: first.queue)). \
+          \(node) has \(fingerprint); \(first.broker) had \(first.queue)
+          """)
     case .serves(let messages):
       ghosts[place].serve(messages, by: node)
       for (message, fate) in fates where fate.confirmedBy == place && !fate.isDone {
@@ -83,6 +88,16 @@ struct QueueRules: Invariants, RuleKeeper {
 }
 
 extension QueueRules {
+  /// The message that only one of two queues has dead-lettered, if it is still there.
+  private static func deadLetter(between one: QueueFingerprint, and other: QueueFingerprint)
+    -> Sentence
+  {
+    let ahead = one.deadLetters > other.deadLetters ? one : other
+    guard one.deadLetters != other.deadLetters, let message = ahead.lastDeadLetter else {
+      return ""
+    }
+    return ": only one has dead-lettered message \(message)"
+  }
   /// Judges what a broker has just confirmed: one that was replaced may only say what its successor has as well.
   private mutating func judgeConfirmations(by broker: NodeID) throws(InvariantViolation) {
     let place = configuration.place(of: broker)
@@ -100,9 +115,10 @@ extension QueueRules {
     let isThere = ghosts[place].served.contains(sorted: message)
     try require(
       .survives, that: isThere, otherwise: "a confirmed message is gone",
-      detail:
-        "\(server) serves the queue without message \(message), which was confirmed and is not done"
-    )
+      detail: """
+        message \(message) was confirmed to its publisher and never acknowledged, but \(server) \
+        serves the queue without it
+        """)
   }
 
   private mutating func judge(
@@ -120,8 +136,10 @@ extension QueueRules {
       try require(
         .ownDelivery, that: own == message,
         otherwise: "an acknowledgement took another message away",
-        detail:
-          "delivery \(tag.number) was message \(own ?? message), and message \(message) is gone")
+        detail: """
+          the acknowledgement of message \(own ?? message), \(tag.words(on: channel)), settled \
+          message \(message) instead
+          """)
     case .settled(_, _, nil), .holds, .done: break
     }
   }
@@ -133,7 +151,9 @@ extension QueueRules {
     try require(
       .prefetch, that: list.deliveries.count <= most,
       otherwise: "a consumer has more than it wants",
-      detail: "\(consumer) has \(list.deliveries.count) messages at a time, and wants \(most)")
+      detail:
+        "\(consumer) has \(list.deliveries.count) unacknowledged messages, above its prefetch of \(most)"
+    )
     // Dead letters stay where they are.
     let limit = place == 0 ? configuration.deliveryLimit ?? .max : .max
     for delivery in list.deliveries {
@@ -142,17 +162,22 @@ extension QueueRules {
       try require(
         .limit, that: delivery.returns <= limit,
         otherwise: "a message is delivered again that came back too often",
-        detail: "message \(delivery.message) came back \(Int(delivery.returns)) times")
+        detail: """
+          message \(delivery.message) is redelivered with delivery count \
+          \(Int(delivery.returns)), above the limit of \(limit)
+          """)
       guard case .first(let isInTurn) = news else { continue }
       try require(
         .inOrder, that: isInTurn, otherwise: "a message overtook another one",
-        detail: "\(consumer) gets message \(delivery.message) after one that was published later")
+        detail:
+          "\(consumer) first receives message \(delivery.message) after one that was published later"
+      )
       let isKnown = fates[delivery.message]?.deliveredBy == place
       fates[delivery.message, default: .init()].deliveredBy = place
       try require(
         .publishedOnce, that: !isKnown || configuration.deduplication == .off,
         otherwise: "a message is in the queue twice",
-        detail: "message \(delivery.message) is in the queue twice")
+        detail: "message \(delivery.message) was enqueued twice despite deduplication")
     }
   }
 }

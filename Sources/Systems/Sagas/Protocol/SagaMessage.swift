@@ -107,7 +107,7 @@ extension SagaMessage: WireMessage {
     case .answer(let saga, let answer): "trip \(saga): \(answer)"
     case .order(let order): "\(order.task), \(order.trip)"
     case .outcome(let task, let outcome): "\(task): \(outcome)"
-    case .look(_, let day): "who flies on day \(day)?"
+    case .look(_, let day): "list the passengers of day \(day)"
     case .passengers(_, let sagas):
       "passengers: \(sagas.isEmpty ? "none" : Sentence.list(sagas.map(\.description)))"
     }

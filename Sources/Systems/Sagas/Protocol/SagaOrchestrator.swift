@@ -61,10 +61,14 @@ struct SagaOrchestrator: StateMachine {
     for (id, saga) in sagas where saga.phase != .ended {
       effects.mark("saga-taken-up")
       if case .performing(let step) = saga.phase, step < .pivot, options.recovery == .backward {
-        effects.note("\(node) finds saga \(id) unfinished in its log, and goes back")
+        effects.note(
+          """
+          \(node) recovers saga \(id) from its log at the \(step) \
+          step\(about: SagaTask(id, step: step)), and rolls it back
+          """)
         goBack(id, from: step, because: .unavailable, &effects)
       } else {
-        effects.note("\(node) finds saga \(id) unfinished in its log, and goes on with it")
+        effects.note("\(node) recovers saga \(id) from its log, and resumes it")
         order(id, &effects)
       }
     }
@@ -111,7 +115,7 @@ extension SagaOrchestrator {
     }
     // A customer asks for one trip at a time: an earlier one that is not known any more has ended.
     guard !sagas.keys.contains(where: { $0.customer == id.customer && $0 > id }) else { return }
-    effects.note("\(id.customer) asks for a trip: saga \(id) begins")
+    effects.note("\(node) starts saga \(id) for \(id.customer)")
     enter(id, saga: Saga(trip: trip, phase: .performing(.charge)), &effects)
   }
 
@@ -129,7 +133,7 @@ extension SagaOrchestrator {
     case (.done, .performing(let step)):
       if step == .pivot {
         effects.mark("pivot-passed")
-        effects.note("saga \(id) has passed its pivot: from here on it only goes forward")
+        effects.note("saga \(id) has passed its pivot step, the \(step)")
         saga.answer = .booked
       }
       saga.phase = step.next.map { .performing($0) } ?? .ended
@@ -168,10 +172,13 @@ extension SagaOrchestrator {
     _ id: SagaID, saga: Saga, _ effects: inout Effects<Message>
   ) -> Bool {
     let defects = options.defects
+    if saga.waited == max(options.patience, 1), let task = saga.task(of: id) {
+      effects.note("\(node) times out on \(task.words)")
+    }
     switch saga.phase {
     case .performing(let step) where step < .pivot || defects.contains(.ignoresPivot):
       effects.mark("step-given-up")
-      effects.note("\(node) gives up waiting for the \(step) of saga \(id), and goes back")
+      effects.note("\(node) gives up on saga \(id), and rolls it back")
       let isSkipped = defects.contains(.skipsUnanswered)
       goBack(id, from: isSkipped ? step.previous : step, because: .unavailable, &effects)
     case .compensating(let step) where defects.contains(.givesUpCompensating):
@@ -193,7 +200,8 @@ extension SagaOrchestrator {
       gate.promise(.answer(id, answer), to: id.customer, &effects)
     }
     if saga.phase == .ended {
-      effects.note("saga \(id) has ended: \(saga.answer == .booked ? "complete" : "compensated")")
+      effects.note(
+        "\(node) ends saga \(id) as \(saga.answer == .booked ? "complete" : "rolled back")")
       forgetEnded()
     } else {
       order(id, &effects)
@@ -208,11 +216,20 @@ extension SagaOrchestrator {
     let oldest = sagas.first { $0.key.customer == id.customer && $0.value.phase != .ended }
     let order = SagaOrder(task: task, trip: saga.trip, settled: oldest?.key.number ?? id.number)
     let service = configuration.node(of: task.step.service)
+    let (sent, isDurable) = (effects.outboxPlaces.count, gate.synced >= effects.journalEnd)
     if options.defects.contains(.asksBeforeLogged) {
       effects.send(.order(order), to: service)
     } else {
       gate.promise(.order(order), to: service, &effects)
     }
+    let isSent = effects.outboxPlaces.count > sent
+    effects.note(
+      saga.waited > 0
+        ? "\(node) has no reply, and retries \(task.words)"
+        : """
+        \(node) requests \
+        \(task.words)\(isDurable ? "" : isSent ? " before its log is fsynced" : " once its log is fsynced")
+        """)
   }
 
   /// Keeps of every customer's ended sagas only the last, in case it is asked for again.

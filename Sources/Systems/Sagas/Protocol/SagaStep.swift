@@ -108,3 +108,13 @@ extension SagaTask: Visitable, CustomStringConvertible {
     "\(isCompensation ? "compensate " : "")\(step) of saga \(saga)"
   }
 }
+
+extension SagaTask: SentenceSubject {
+  /// The step, whether it is performed or compensated.
+  var subject: Subject { Subject("step", name: "\(step) of \(saga)") }
+
+  /// The task in a note or a violation, with its saga and its step as subjects.
+  var words: Sentence {
+    "the \(isCompensation ? "compensation of the " : "")\(step) step of saga \(saga)\(about: self)"
+  }
+}

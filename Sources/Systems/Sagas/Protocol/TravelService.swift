@@ -109,7 +109,7 @@ extension TravelService {
     case (_, .compensated):
       effects.mark("late-step-refused")
       effects.note(
-        "the \(kind) service refuses \(order.task), which was compensated before it came")
+        "the \(kind) service refuses \(order.task.words), which it has on record as compensated")
       return .refused
     case (_, .refused): return .refused
     }
@@ -122,13 +122,14 @@ extension TravelService {
     let free = ledger.free(stock)
     if free < amount, options.isolation == .semanticLocks, free + ledger.pending(stock) >= amount {
       effects.mark("reservation-awaited")
-      effects.note("\(order.task) has to wait: what is left may be given back")
+      effects.note(
+        "\(order.task.words) waits: pending sagas have reserved the remaining \(kind.goods)")
       return .busy
     }
     let already = ledger.reservations[order.task.saga]?.taken ?? 0
     guard free >= amount else {
       effects.mark("sold-out")
-      effects.note("the \(kind) service has no \(kind.goods) left for saga \(order.task.saga)")
+      effects.note("the \(kind) service refuses \(order.task.words): no \(kind.goods) left")
       change(order, to: .refused, taken: already, &effects)
       return .refused
     }
@@ -152,7 +153,9 @@ extension TravelService {
       change(order, to: .compensated, taken: (known?.taken ?? 0) - amount, &effects)
     case nil:
       effects.mark("compensated-before-step")
-      effects.note("\(order.task) finds nothing: the step has not come, and will be refused")
+      effects.note(
+        "the \(kind) service has nothing to undo for \(order.task.words), and records the step as compensated"
+      )
       change(order, to: .compensated, taken: 0, isEffective: false, &effects)
     case .compensated, .refused: break
     }
@@ -165,13 +168,20 @@ extension TravelService {
     _ effects: inout Effects<Message>
   ) {
     let (stock, _) = kind.goods(for: order)
+    if isEffective, state != .refused {
+      effects.note(
+        """
+        the \(kind) service executes \(order.task.words); the saga's reservation goes from \
+        \(ledger.reservations[order.task.saga].map { "\($0.state) (\($0.taken))" } ?? "none") to \
+        \(state) (\(taken))
+        """)
+    }
     let record = ServiceRecord.reservation(
       order.task.saga, Reservation(stock: stock, taken: taken, state: state))
     ledger.apply(record)
     effects.append(record)
     effects.syncJournal()
     guard state != .refused else { return }
-    if isEffective { effects.note("\(order.task) takes effect at the \(kind) service") }
     effects.observe(
       SagaDeed(
         task: order.task, kind: isEffective ? .tookEffect : .closed, until: effects.journalEnd))

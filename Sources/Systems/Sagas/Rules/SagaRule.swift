@@ -11,57 +11,75 @@ enum SagaRule: Int, RuleName {
       Rule(
         "step-takes-effect-once", "no step of a saga takes effect twice",
         because:
-          "An order is repeated when its answer is late: a service that carries out both copies takes "
-          + "the customer's money twice.")
+          """
+          A request is retried when its reply is late, so steps must be idempotent: a service \
+          that executes both copies charges the customer twice.
+          """)
     case .compensationOnce:
       Rule(
         "compensation-takes-effect-once", "no compensation of a step takes effect twice",
         because:
-          "Compensations are repeated until they are answered: one that counts twice gives away money or "
-          + "seats that belong to others.")
+          """
+          Compensations are retried until acknowledged, so they must be idempotent: a second \
+          refund gives away money or seats that belong to others.
+          """)
     case .hasStep:
       Rule(
-        "compensation-has-its-step", "nothing is compensated that was not done",
+        "compensation-has-its-step", "only a step that was executed is undone",
         because:
-          "An orchestrator compensates steps of which it does not know whether they were done: giving "
-          + "back what was never taken makes money out of nothing.")
+          """
+          An orchestrator also compensates steps whose outcome it does not know. Refunding what \
+          was never charged creates money.
+          """)
     case .staysCompensated:
       Rule(
         "compensation-is-final", "no step takes effect after its compensation",
         because:
-          "An order can be slower than its own compensation: carried out afterwards, nobody ever "
-          + "undoes it, because the saga has ended.")
+          """
+          A delayed request can arrive after its own compensation. If it is executed then, \
+          nothing ever undoes it, because the saga has ended.
+          """)
     case .inReverse:
       Rule(
         "compensated-in-reverse", "a step is compensated only after all later ones",
         because:
-          "Later steps build on earlier ones: to undo an earlier one first takes away what a later one "
-          + "still stands on.")
+          """
+          Later steps depend on earlier ones, so compensations run in reverse order and skip no \
+          step that may have been executed.
+          """)
     case .pivotDecides:
       Rule(
         "pivot-decides", "nothing is compensated once the pivot is done, nor confirmed before",
         because:
-          "The pivot is the step that cannot be undone: whoever goes back behind it leaves a trip of "
-          + "which half took place.")
+          """
+          The pivot is the step that cannot be undone. A saga that rolls back after it leaves \
+          half a trip booked.
+          """)
     case .answerStands:
       Rule(
-        "answer-stands", "what a customer was told of a trip stays true",
-        because: "A customer who was told that the trip is booked will stand at the gate.")
+        "answer-stands", "the outcome reported to a customer stays true",
+        because:
+          """
+          Customers act on the outcome: a trip reported as booked must take place, and one \
+          reported as failed must not.
+          """)
     case .notOversold:
       Rule(
-        "never-oversold", "nobody has more than there is",
+        "never-oversold", "no stock is oversold",
         because: "A seat that was sold twice leaves one of two passengers behind.")
     case .addsUp:
       Rule(
-        "goods-add-up", "what is left and what sagas have taken is what there was",
-        because: "Money that is neither with the customer nor with a trip has vanished.")
+        "goods-add-up", "free and reserved stock add up to the capacity",
+        because: "Money that is neither in the customer's account nor held by a saga has vanished.")
     case .endsWhole:
       Rule(
         "saga-ends-whole",
-        "every saga ends with all steps done, or with none that is not compensated",
+        "every saga ends with all steps executed, or with every executed step compensated",
         because:
-          "That a saga takes place wholly or not at all is its whole purpose: half of one is a customer "
-          + "who paid for a seat that nobody booked, or a seat that nobody pays for.")
+          """
+          A saga promises all or nothing. Half of one is a customer who paid for a seat that was \
+          never booked, or a seat that nobody pays for.
+          """)
     }
   }
 }

@@ -65,9 +65,11 @@ struct SagaRules: Invariants, RuleKeeper {
     try require(
       .answerStands, that: told == answer && (answer == .booked) == isDecided,
       otherwise: "a customer was told something that is not so",
-      detail:
-        "\(saga.customer) is told that saga \(saga) is \(answer), first that it is \(told), and its "
-        + "pivot is \(isDecided ? "done" : "not done")")
+      detail: """
+        \(saga.customer) is told that saga \(saga) is \
+        \(answer)\(told == answer ? "" : ", after it was told \(told)"), and the pivot step is \
+        \(isDecided ? "done" : "not done")
+        """)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
@@ -80,9 +82,10 @@ struct SagaRules: Invariants, RuleKeeper {
       let missing = SagaStep.allCases.filter { !done.contains($0) }
       try require(
         .endsWhole, that: done.isEmpty || missing.isEmpty, otherwise: "a saga ended half done",
-        detail:
-          "of saga \(saga) \(Sentence.list(done.map { "\($0)" })) is done and stays so, but not "
-          + "\(Sentence.list(missing.map { "\($0)" }))")
+        detail: """
+          saga \(saga) ended half done: \(Sentence.list(done.map { "\($0)" })) executed and never \
+          compensated, \(Sentence.list(missing.map { "\($0)" })) not in effect
+          """)
     }
   }
 }
@@ -99,37 +102,43 @@ extension SagaRules {
     }
     try require(
       .stepOnce, that: fates[step] != .done, otherwise: "a step took effect twice",
-      detail: "the \(step) of saga \(saga) took effect again")
+      detail: "\(deed.task.words) was executed twice")
     try require(
       .staysCompensated, that: fates[step] == nil,
       otherwise: "a step took effect after its compensation",
-      detail: "the \(step) of saga \(saga) took effect after it had been compensated")
+      detail: "\(deed.task.words) was executed after its compensation")
     try require(
       .pivotDecides, that: step <= .pivot || fates[.pivot] == .done,
       otherwise: "something was confirmed before the pivot",
-      detail: "the \(step) of saga \(saga) came too early")
+      detail: "\(deed.task.words) was executed before the pivot step")
     ghosts[saga, default: Ghost()].fates[step] = .done
   }
 
   private mutating func judgeCompensation(
     of step: SagaStep, in saga: SagaID, fates: SortedMap<SagaStep, Fate>
   ) throws(InvariantViolation) {
+    let task = SagaTask(saga, step: step)
     try require(
       .pivotDecides, that: fates[.pivot] != .done, otherwise: "a saga went back behind its pivot",
-      detail: "the \(step) of saga \(saga) was compensated, though its pivot is done")
+      detail: """
+        \(task.words) was compensated after the saga had passed its pivot \
+        step\(about: SagaTask(saga, step: .pivot))
+        """)
     try require(
       .compensationOnce, that: fates[step] != .compensated,
       otherwise: "a compensation took effect twice",
-      detail: "the \(step) of saga \(saga) was compensated again")
+      detail: "\(task.words) was compensated twice")
     try require(
       .hasStep, that: fates[step] == .done,
       otherwise: "something was compensated that was not done",
-      detail: "the \(step) of saga \(saga) was compensated, but had not been done")
+      detail: "\(task.words) was compensated without ever having been executed")
     let later = fates.first { $0.key > step && $0.value == .done }
     try require(
       .inReverse, that: later == nil, otherwise: "a step was compensated before a later one",
-      detail:
-        "the \(step) of saga \(saga) was compensated before its \(later.map { "\($0.key)" } ?? "")")
+      detail: """
+        \(task.words) was compensated while the later \(later?.key ?? step) step was still in \
+        effect\(about: SagaTask(saga, step: later?.key ?? step))
+        """)
   }
 
   /// Judges what a service has by adding it up anew.
@@ -142,11 +151,16 @@ extension SagaRules {
       let free = service.ledger.free(stock)
       try require(
         .notOversold, that: free >= 0, otherwise: "more was taken than there is",
-        detail: "\(amount) \(service.kind.goods) of \(stock.number) are taken")
+        detail:
+          "the \(service.kind) service oversold stock \(stock.number): \(amount) taken of \(amount + free)"
+      )
       try require(
         .addsUp, that: free + amount == options.capacity(of: service.kind),
         otherwise: "goods appeared or vanished",
-        detail: "\(free) \(service.kind.goods) of \(stock.number) are left and \(amount) taken")
+        detail: """
+          stock \(stock.number) of the \(service.kind) service does not add up: \(free) free and \
+          \(amount) taken
+          """)
     }
   }
 }

@@ -39,13 +39,19 @@ struct CartReplica: Sendable {
     apply(event, to: &cart, &effects)
     let isRepeat = if case .item = event { cart.arrived == before } else { false }
     effects.note(
-      "\(id) reads \(event) of cart \(token) from partition \(partition)\(isRepeat ? " again" : "")"
-    )
+      """
+      \(id) reads \(event) of cart \(token) from partition \
+      \(partition)\(isRepeat ? " again" : ""); its count is \(cart.count)
+      """)
     cart.isClosed =
       cart.manifest.map { cart.count >= $0 || design.defects.contains(.sealWithoutManifest) }
       ?? false
     if cart.isClosed {
-      effects.note("\(id) has counted \(cart.count) events, and closes cart \(token)")
+      effects.note(
+        """
+        \(id) closes cart \(token), having counted \(cart.count) of the \(cart.manifest ?? 0) \
+        events in its seal
+        """)
     }
     if cart.isClosed || design.coordination != .seal { derive(&cart, as: token, &effects) }
     if cart.isClosed { report(cart, as: token, &effects) }

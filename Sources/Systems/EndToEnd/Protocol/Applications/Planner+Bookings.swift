@@ -19,10 +19,13 @@ extension Planner {
       writes.append((soldRow, [sold + 1]))
       writes.append((RowAddress(.pending, booking, shard: shard), [Int64(flight)]))
     }
-    effects.note(
-      "\(id) has read that shard \(shard) sold \(sold) of its \(quota) on \(Subject.flight(flight)), "
-        + "and \(hasRoom ? "accepts" : "refuses") booking \(booking)")
     let expected = [bookingRow] + (defects.contains(.quotaLostUpdate) ? [] : [soldRow])
+    effects.note(
+      """
+      \(id) has read that shard \(shard) sold \(sold) of its quota of \(quota) on \
+      \(Subject.flight(flight)), and \(hasRoom ? "accepts" : "refuses") booking \
+      \(booking)\(checking(expected))
+      """)
     return [
       .commit(expecting: expected, writes: writes), .reply(to: call, Answer(isAccepted: hasRoom)),
     ]
@@ -57,17 +60,21 @@ extension Planner {
     let account = Account(try rows.read(accountRow), opening: 0)
     let paid = (row: accountRow, values: account.adding(design.compensation, for: booking).values)
     effects.mark("passenger-compensated")
-    if defects.contains(.compensationAfterClose) {
-      effects.note("\(id) deletes the pending row of bumped booking \(booking), and will pay next")
-      return [
+    let expected = [accountRow] + (defects.contains(.compensationUnguarded) ? [] : [pendingRow])
+    let plan: [Action] =
+      defects.contains(.compensationAfterClose)
+      ? [
         .commit(expecting: [pendingRow], writes: [done]),
         .commit(expecting: [accountRow], writes: [paid]),
       ]
-    }
+      : [.commit(expecting: expected, writes: [done, paid])]
     effects.note(
-      "\(id) has found bumped booking \(booking) pending, and pays \(design.compensation)")
-    let expected = [accountRow] + (defects.contains(.compensationUnguarded) ? [] : [pendingRow])
-    return [.commit(expecting: expected, writes: [done, paid])]
+      """
+      \(id) finds bumped booking \(booking) pending; it deletes the pending row and pays \
+      \(design.compensation) \
+      \(plan.count == 1 ? "in one transaction\(checking(expected))" : "in a second transaction")
+      """)
+    return plan
   }
 
   /// The shard that is near a booking's customer.

@@ -10,7 +10,9 @@ extension Planner {
     let keyRow = RowAddress(.idempotencyKey, key, shard: accountRow.shard)
     if let stored = try rows.read(keyRow).first {
       effects.mark("response-replayed")
-      effects.note("\(id) finds key \(key), and returns its stored response for payment \(payment)")
+      effects.note(
+        "\(id) finds idempotency key \(key), and returns its stored response for payment \(payment)"
+      )
       return [.reply(to: call, Answer(isAccepted: stored == 1))]
     }
     // Up to the horizon, a missing key does not mean that the request is new.
@@ -29,8 +31,12 @@ extension Planner {
     if isCovered { writes.append((accountRow, account.adding(-amount, for: payment).values)) }
     let expected = [accountRow, horizonRow] + (defects.contains(.keyCheckThenAct) ? [] : [keyRow])
     effects.note(
-      "\(id) has found no key \(key) and a balance of \(account.balance), and "
-        + "tries to \(isCovered ? "commit" : "decline") payment \(payment)")
+      """
+      \(id) finds no idempotency key \
+      \(key)\(key.stored > horizon ? "" : ", a purge horizon of \(Token(stored: horizon))") and a \
+      balance of \(account.balance), and \(isCovered ? "charges" : "declines") payment \
+      \(payment)\(checking(expected))
+      """)
     return [
       .commit(expecting: expected, writes: writes), .reply(to: call, Answer(isAccepted: isCovered)),
     ]
@@ -54,9 +60,9 @@ extension Planner {
     guard !expired.isEmpty else { return [] }
     effects.mark("key-purged")
     effects.note(
-      expired.reduce("\(id) purges keys older than \(design.keyRetention):") {
-        $0 + " \($1.row.token)\(about: $1.payment)"
-      })
+      Sentence(
+        "\(id) purges \(expired.count) idempotency keys older than \(design.keyRetention)",
+        about: expired.flatMap { [$0.row.token.subject, $0.payment.subject] }))
     let deletes = expired.map { (row: $0.row, values: [Int64]()) }
     return [
       .commit(

@@ -43,11 +43,17 @@ extension Planner {
     let accountRow = row(ofAccount: payee)
     let creditRow = RowAddress(.credit, transfer, shard: accountRow.shard)
     guard try rows.read(creditRow).isEmpty || defects.contains(.creditNotDeduplicated) else {
+      effects.note("\(id) finds transfer \(transfer) credited already, and skips it")
       effects.mark("credit-deduplicated")
       return []
     }
     let account = Account(try rows.read(accountRow), opening: design.balance)
-    effects.note("\(id) credits \(amount) to account \(payee) for transfer \(transfer)")
+    let isRepeat = try !rows.read(creditRow).isEmpty
+    effects.note(
+      """
+      \(id) credits \(amount) to account \(payee) for transfer \
+      \(transfer)\(isRepeat ? ", whose credit row exists" : "")
+      """)
     let writes: [RowWrite] = [
       (creditRow, [1]), (accountRow, account.adding(amount, for: transfer).values),
     ]

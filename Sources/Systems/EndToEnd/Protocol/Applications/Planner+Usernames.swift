@@ -9,6 +9,11 @@ extension Planner {
     case .reservation: return try reserve(name, for: call.operation, call: call, &effects)
     case .log:
       let key = defects.contains(.claimPartitionedByUser) ? call.operation.spread : name
+      effects.note(
+        """
+        \(id) appends the claim of \(Subject.name(name)) by user \(call.operation) to partition \
+        \(key % design.partitions)
+        """)
       return [.publish([LogEvent.request(call).record(in: key % design.partitions)])]
     }
   }
@@ -73,8 +78,9 @@ extension Planner {
       return [.commit(expecting: [], writes: [(pendingRow, [Int64(name)])]), .replan]
     }
     own.isConfirmed = true
-    effects.note("\(id) confirms the reservation of \(subject) for user \(user)")
     let expected = defects.contains(.confirmUnchecked) ? [] : [row]
+    effects.note(
+      "\(id) confirms the reservation of \(subject) for user \(user)\(checking(expected))")
     return [.commit(expecting: expected, writes: [(row, own.values)]), .replan]
   }
 
@@ -94,13 +100,19 @@ extension Planner {
       }
       guard hasExpired, !defects.contains(.neverExpires) else {
         effects.note(
-          "\(id) finds \(subject) reserved for user \(held.user) \(now - held.since) ms ago, "
-            + "and leaves user \(user) without an answer")
+          """
+          \(id) finds \(subject) reserved for user \(held.user) \(now - held.since) ms ago \
+          (expiry \(design.reservationExpiry)), and does not answer user \(user)
+          """)
         return []
       }
       effects.mark("reservation-expired")
       effects.note(
-        "\(id) finds that user \(held.user) reserved \(subject) \(now - held.since) ms ago")
+        """
+        \(id) finds the \(held.isConfirmed ? "confirmed" : "unconfirmed") reservation of \
+        \(subject) for user \(held.user) \(now - held.since) ms old (expiry \
+        \(design.reservationExpiry))
+        """)
     }
     effects.note("\(id) reserves \(subject) for user \(user) on shard \(row.shard)")
     let values = Reservation(user: user, since: now).values

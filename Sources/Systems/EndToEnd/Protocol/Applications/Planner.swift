@@ -63,4 +63,12 @@ struct Planner {
   func row(ofAccount account: Int) -> RowAddress {
     RowAddress(.account, account, shard: account % design.shards)
   }
+
+  /// Which rows a transaction validates against what was read, as the end of a note.
+  func checking(_ expected: [RowAddress]) -> String {
+    guard !expected.isEmpty else { return "; the commit is unconditional" }
+    let tables = expected.compactMap(\.table?.name)
+    return
+      "; the commit requires the \(Sentence.list(tables)) row\(tables.count == 1 ? "" : "s") unchanged"
+  }
 }

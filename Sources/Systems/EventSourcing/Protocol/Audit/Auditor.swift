@@ -30,7 +30,18 @@ struct Auditor: StateMachine {
     if !settings.defects.contains(.auditOnlyNew) {
       verified = StreamVersions(streams: settings.streams)
     }
+    effects.note(beginning)
     store.select(StoreTable.heads.all, &effects)
+  }
+
+  /// Where a pass begins, with the events that it leaves out as subjects.
+  private var beginning: Sentence {
+    let skipped = verified.values.enumerated().flatMap { stream, last in
+      (0..<last).map { EventKey(stream: stream, version: $0 + 1).stored }
+    }
+    return Sentence(
+      "\(id) begins an audit pass \(skipped.isEmpty ? "at the start of every stream" : "after \(verified)")",
+      about: skipped)
   }
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
@@ -43,7 +54,7 @@ struct Auditor: StateMachine {
       let verdict = AuditVerdict(
         stream: stream, versions: versions, suspects: suspects, position: position)
       verified.include(EventKey(stream: stream, version: versions.upperBound))
-      report(verdict, &effects)
+      report(verdict, checksLinks: verifier.checksLinks, &effects)
     } else {
       heads = StreamHead.all(settings.streams, in: rows)
     }
@@ -61,14 +72,20 @@ struct Auditor: StateMachine {
     store.select(StoreTable.events.range(of: stream, versions: first...last + 1), &effects)
   }
 
-  private func report(_ verdict: AuditVerdict, _ effects: inout Effects<Message>) {
+  private func report(_ verdict: AuditVerdict, checksLinks: Bool, _ effects: inout Effects<Message>)
+  {
     effects.observe(.audited(verdict))
     if !verdict.suspects.isEmpty { effects.mark("tampering-detected") }
     let (stream, versions) = (verdict.stream, verdict.versions)
+    var suspects: String { Sentence.list(verdict.suspects.map(\.description)) }
     effects.note(
       Sentence(
-        "\(id) audits \(Subject.stream(stream)) from version \(versions.lowerBound) to \(versions.upperBound): "
-          + (verdict.suspects.isEmpty ? "intact" : "the chain is broken at \(verdict.suspects)"),
+        """
+        \(id) audits \(Subject.stream(stream)) from version \(versions.lowerBound) to \
+        \(versions.upperBound), checking \
+        \(checksLinks ? "hashes and links" : "each record's own hash"): \
+        \(suspects.isEmpty ? "no mismatch" : "mismatch at version \(suspects)")
+        """,
         about: versions.map { EventKey(stream: stream, version: $0).stored }))
   }
 }

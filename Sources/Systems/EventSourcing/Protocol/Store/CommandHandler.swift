@@ -80,6 +80,9 @@ struct CommandHandler: StateMachine {
       effects.mark("command-corrupt")
       return effects.note("\(id) drops a command of \(client) with a wrong checksum")
     }
+    effects.note(
+      "\(id) receives \(command.key), \"\(command)\"\(frame.isIntact ? "" : ", whose checksum does not match")"
+    )
     if queue.contains(where: { $0.key.client == client && $0.key >= command.key }) { return }
     queue = queue.prefix(1) + queue.dropFirst().filter { $0.key.client != client } + [command]
     if case .idle = stage { begin(&effects) }
@@ -111,18 +114,31 @@ struct CommandHandler: StateMachine {
       !defects.contains(.noDeduplication)
     {
       effects.mark("command-deduplicated")
+      effects.note(
+        "\(id) finds \(receipt.command) in the stream already, and does not execute \(command.key)")
       return finish(with: receipt.command == command.key ? receipt : nil, &effects)
     }
     var kind = aggregate.decide(command, isErased: key == .destroyed)
     if defects.contains(.staleDecision) { kind = lostDecision ?? kind }
     let newKey = key(after: kind, of: command, &effects)
     let event = aggregate.event(kind, for: command, key: newKey)
-    effects.note(
-      "\(id) decides \(command.key), \"\(command)\", at version \(aggregate.head.version)"
-        + (command.action == .place ? " with \(aggregate.stock) in stock" : "")
-        + " and appends \(event.key): \(event)"
-        + (command.customer == 0 ? "" : "\(about: Subject.customer(command.customer))"))
+    effects.note(deciding(command, on: aggregate, as: event))
     append(event, to: aggregate, key: newKey, &effects)
+  }
+
+  private func deciding(_ command: ShopCommand, on aggregate: Aggregate, as event: ShopEvent)
+    -> Sentence
+  {
+    let stock = command.action == .place ? " with \(aggregate.stock) in stock" : ""
+    var note: Sentence =
+      """
+      \(id) decides \(command.key) at stream version \(aggregate.head.version)\(stock), and \
+      appends \(event.key): \(event)
+      """
+    if let receipt = aggregate.receipt(of: command.key.client), receipt.command == command.key {
+      note = "\(note); the stream has this command at version \(receipt.version)"
+    }
+    return command.customer == 0 ? note : "\(note)\(about: Subject.customer(command.customer))"
   }
 
   /// The customer's key row once an event is appended.
@@ -132,7 +148,9 @@ struct CommandHandler: StateMachine {
     let customer = Subject.customer(command.customer)
     if kind == .erased {
       let row: CustomerKey = defects.contains(.noKeyTombstone) ? .absent : .destroyed
-      effects.note("\(id) \(row == .absent ? "deletes" : "overwrites") the key row of \(customer)")
+      effects.note(
+        "\(id) \(row == .absent ? "deletes the key row" : "writes a tombstone over the key row") of \(customer)"
+      )
       return row
     }
     guard kind == .placed, key == .absent else { return key }
@@ -151,6 +169,11 @@ struct CommandHandler: StateMachine {
     let chained = ChainedEvent(event, after: aggregate.head.hash)
     var expected = [DatabaseRow(head, values: aggregate.head.words)]
     if defects.contains(.anyVersion) { expected = [] }
+    effects.note(
+      """
+      the append\(about: event.key) expects \
+      \(expected.isEmpty ? "any version" : "version \(aggregate.head.version)") of the stream
+      """)
     var writes = [
       DatabaseRow(StoreTable.events.key(event.key), values: chained.words),
       DatabaseRow(head, values: result.head.words),
@@ -184,6 +207,11 @@ struct CommandHandler: StateMachine {
   private func answer(_ receipt: Aggregate.Receipt?, _ effects: inout Effects<Message>) {
     guard let receipt else { return }
     let event = EventKey(stream: queue[0].stream, version: receipt.version)
+    effects.note(
+      """
+      \(id) answers \(receipt.command) with \"\(receipt.kind)\" as \
+      \(event)\(store.isBusy ? ", while its append is in flight" : "")
+      """)
     effects.send(
       .answer(sequence: receipt.command.sequence, event, receipt.kind), to: receipt.command.client)
   }

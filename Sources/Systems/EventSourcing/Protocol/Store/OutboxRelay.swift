@@ -36,7 +36,11 @@ struct OutboxRelay: StateMachine {
     }
     guard !batch.isEmpty, !writer.inner.isBusy || settings.defects.contains(.deleteBeforeAck)
     else { return }
-    effects.note(batch.reduce("\(id) deletes from the outbox:" as Sentence) { $0 + " \($1)" })
+    effects.note(
+      """
+      \(id) deletes \(batchInWords) from the outbox \(writer.inner.isBusy ? "before" : "after") \
+      the brokers have acknowledged the write
+      """)
     let deletes = batch.map { DatabaseRow(StoreTable.outbox.key($0), values: []) }
     store.commit(DatabaseTransaction(writes: deletes), &effects)
     batch = []
@@ -54,17 +58,28 @@ struct OutboxRelay: StateMachine {
     store.select(StoreTable.outbox.all, limit: settings.relayBatch, &effects)
   }
 
+  /// The batch in a note; all its events are subjects.
+  private var batchInWords: Sentence {
+    let names = batch.map(\.description)
+    let text = names.count > 3 ? "\(names.count) events from \(names[0]) on" : Sentence.list(names)
+    return Sentence(text, about: batch.map(\.subject))
+  }
+
   private mutating func publish(_ rows: [DatabaseRow], _ effects: inout Effects<Message>) {
     guard !rows.isEmpty else { return }
     batch = rows.map { EventKey(number: $0.key - StoreTable.outbox.all.lowerBound) }
     effects.mark("events-published")
-    effects.note(batch.reduce("\(id) sends to the brokers:" as Sentence) { $0 + " \($1)" })
+    effects.note("\(id) publishes \(batchInWords) to the brokers")
     let records = zip(batch, rows).map { key, row in
       var frame = Checksummed(words: row.values)
       let isHit = damage(&frame, of: key, &effects)
-      if settings.defects.contains(.checksumRecomputed) {
-        frame = Checksummed(frame.payload)
-        if isHit { effects.note("\(id) computes a new checksum for \(key)") }
+      if settings.defects.contains(.checksumRecomputed) { frame = Checksummed(frame.payload) }
+      if isHit {
+        effects.note(
+          """
+          \(id) sends \(key) with \
+          \(frame.isIntact ? "a checksum computed from its memory" : "the checksum from the outbox")
+          """)
       }
       return TopicRecord(
         partition: key.stream % settings.eventPartitions, key: key.number, value: frame.bytes)

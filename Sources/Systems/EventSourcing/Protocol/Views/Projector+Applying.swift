@@ -15,7 +15,13 @@ extension Projector {
       let isRepeat = state.model.versions.contains(key) && !defects.contains(.notIdempotent)
       switch stage {
       case .unchecked: check(item, &effects)
-      case .deadLettered where isRepeat || defects.contains(.deadLetterSkipped): finish(item)
+      case .deadLettered where isRepeat || defects.contains(.deadLetterSkipped):
+        effects.note(
+          """
+          \(id) moves past the dead-lettered \(key); the \(view) view has that stream up to \
+          version \(state.model.versions[key.stream])
+          """)
+        finish(item)
       case .deadLettered:
         let versions = key.version...key.version
         store.select(StoreTable.events.range(of: key.stream, versions: versions), &effects)
@@ -41,7 +47,10 @@ extension Projector {
       effects.mark("event-repaired")
       effects.note("\(id) reads \(stored.event.key) from the event store")
       stage = .verified(stored.event)
-    case .verified(let event): cache(CustomerKey(words: row), of: event.customer)
+    case .verified(let event):
+      cache(CustomerKey(words: row), of: event.customer)
+      effects.note(
+        "\(id) reads the key row of \(Subject.customer(event.customer)) into its key cache")
     }
   }
 
@@ -57,12 +66,15 @@ extension Projector {
     if frame?.isIntact == true, let event, event.key == key { return stage = .verified(event) }
     var value = item.record.value
     effects.mark("event-dead-lettered")
-    effects.note("\(id) finds the record of \(key) corrupt and sends it to the dead-letter queue")
     if defects.contains(.plaintextDeadLetter), let event,
       let email = keyCache[event.customer]?.open(event.sealed, of: event.orderKey)
     {
       value += Checksummed([email]).bytes
-      effects.note("\(id) attaches the decrypted email of \(Subject.customer(event.customer))")
+    }
+    effects.note("\(id) finds the record of \(key) corrupt and sends it to the dead-letter queue")
+    if let event, value.count > item.record.value.count {
+      effects.note(
+        "the dead letter includes the decrypted email of \(Subject.customer(event.customer))")
     }
     let record = TopicRecord(partition: settings.deadLetterPartition, key: key.number, value: value)
     deadLetters.act(&effects) { _ = $0.write([record], &$1) }
@@ -86,10 +98,12 @@ extension Projector {
     let count = isSkipped ? 0 : state.model.purge(event.customer)
     if !defects.contains(.keyCacheKept) { cache(.destroyed, of: event.customer) }
     effects.mark("customer-purged")
-    let rows = isSkipped ? "leaves the rows as they are" : "removes the email from \(count) rows"
-    let key =
-      keyCache[event.customer] == .destroyed ? "evicts the key" : "leaves its key cache as it is"
-    effects.note("for \(customer), \(id) \(rows) and \(key)")
+    effects.note(
+      """
+      \(id) removes the email of \(customer) from \(count) rows of the \(view) view; its key \
+      cache \
+      \(keyCache[event.customer].map { $0 == .destroyed ? "has a tombstone" : "keeps the key row" } ?? "has no entry")
+      """)
   }
 
   private mutating func finish(_ item: LogReader.Item) {

@@ -114,7 +114,7 @@ struct Projector: StateMachine {
   }
 
   private var progress: Sentence {
-    "\(state.model.versions), offsets \(state.positions.map(\.offset))"
+    "\(state.model.versions), with log offsets \(state.positions.map(\.offset))"
   }
 
   private mutating func fetch(_ effects: inout Effects<Message>) {
@@ -151,8 +151,10 @@ struct Projector: StateMachine {
     effects.observe(.rebuilding)
     effects.note(
       Sentence(
-        "\(id) rebuilds the \(view) view from offset 0, starting with the rows \(state.model.rows)"
-          + " and \(keyCache.count) cached keys",
-        about: keyCache.keys.map(Subject.customer)))
+        """
+        \(id) rebuilds the \(view) view from offset 0, starting with \(state.model.rows.count) \
+        rows and \(keyCache.count) cached keys
+        """,
+        about: keyCache.keys.map(Subject.customer) + state.model.rows.map(\.key.subject)))
   }
 }

@@ -90,8 +90,8 @@ extension BallotQuestion: Visitable, CustomStringConvertible {
 
   /// The question in words; ballots go by their time.
   var description: String {
-    guard let proposal else { return "ballot \(ballot.wall.inWords) about k\(key)" }
-    return "ballot \(ballot.wall.inWords): k\(key) = \(proposal.cell)"
+    guard let proposal else { return "prepare k\(key), ballot \(ballot.inWords)" }
+    return "propose k\(key) = \(proposal.cell), ballot \(ballot.inWords)"
   }
 }
 
@@ -116,10 +116,9 @@ extension BallotAnswer: Visitable, CustomStringConvertible {
   var description: String {
     switch body {
     case .promised(let accepted, let cell):
-      "promises ballot \(ballot.wall.inWords); accepted \(accepted?.cell ?? Cell()), holds \(cell)"
-    case .accepted: "accepts ballot \(ballot.wall.inWords)"
-    case .refused(let later):
-      "refuses ballot \(ballot.wall.inWords) for \(later.wall.inWords)"
+      "promise: accepted \(accepted?.cell ?? Cell()), committed \(cell)"
+    case .accepted: "accepted ballot \(ballot.inWords)"
+    case .refused(let later): "rejected: promised ballot \(later.inWords)"
     }
   }
 }

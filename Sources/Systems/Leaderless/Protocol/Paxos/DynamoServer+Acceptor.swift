@@ -27,11 +27,14 @@ extension DynamoServer {
     let held = store.holdings[question.key]?.cell ?? Cell()
     let promise = answer(
       question.proposal == nil ? .promised(accepted: acceptor.accepted, held) : .accepted)
+    let sent = effects.outboxPlaces.count
     if options.defects.contains(.promisesBeforeDisk), proposer != id {
       effects.send(promise, to: proposer)
     } else {
       tell(promise, to: proposer, &effects)
     }
+    let isSent = effects.outboxPlaces.count > sent
+    effects.note(vote(on: question, as: acceptor, having: remembered, isSent: isSent))
   }
 
   /// A known bug: what was promised about a key is forgotten once the key holds what was accepted.

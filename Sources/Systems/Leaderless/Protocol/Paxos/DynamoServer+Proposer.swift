@@ -94,16 +94,12 @@ extension DynamoServer {
       task.proposed.append(version)
       next.put(version, seen: VersionVector(), by: options.rules)
       effects.observe(.wrote(key: task.key, version, seen: VersionVector()))
-      effects.note(
-        """
-        \(id) proposes k\(task.key)\(about: Subject("key", name: task.key)) = \
-        \(Subject("value", name: version)) after \(Subject("value", name: present))
-        """)
     }
     effects.mark("proposed")
     round.step = (from: present, to: next)
     task.round = round
     tasks[number] = task
+    effects.note(proposal(in: round, of: task.key, from: present, to: next))
     if next == present, options.defects.contains(.answersUnproposed) {
       return commit(number, &effects)
     }
@@ -137,9 +133,8 @@ extension DynamoServer {
     guard var task = tasks[number], let round = task.round, let step = round.step else { return }
     effects.note(
       """
-      \(id) hears from a majority: k\(task.key)\(about: Subject("key", name: task.key)) \
-      \(step.to == step.from ? "is still" : "is") \(Subject("value", name: step.to))\
-      \(step.to == step.from ? "" : " after \(Subject("value", name: step.from))")
+      \(id) commits \(KeyedCell(key: task.key, cell: step.to).words) in \(ballot: round.ballot), \
+      accepted by \(round.accepted.count) of \(options.replicas) replicas
       """)
     effects.observe(
       .agreed(

@@ -44,7 +44,9 @@ struct LostUpdateChecker {
     for (one, other) in zip(sorted, sorted.dropFirst()) where one.result == other.result {
       return Anomaly(
         "lost-update", key: key, operations: [one.id, other.id],
-        text: "two increments of \(key) were acknowledged with \(one.result): one is lost")
+        text:
+          "two increments of \(key) were both acknowledged with the result \(one.result): one update is lost"
+      )
     }
     return nil
   }

@@ -29,8 +29,11 @@ struct StuckLockChecker {
       else { continue }
       return Anomaly(
         "stuck-lock", key: operation.invocation.key, operations: [id],
-        text: "process \(operation.invocation.process.number) has waited for "
-          + "\(operation.invocation.key) since \(begun), and nothing happened to it after \(since)")
+        text: """
+          process \(operation.invocation.process.number) has waited for \
+          \(operation.invocation.key) since \(begun), and the lock has not been granted, used or \
+          released since \(since)
+          """)
     }
     return nil
   }

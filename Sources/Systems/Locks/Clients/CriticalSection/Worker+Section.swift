@@ -103,9 +103,10 @@ extension Worker {
     guard case .computing(let value) = stage else {
       preconditionFailure("what is written was computed before")
     }
-    if let left = holder.grant?.lease.remaining(effects), left < .zero {
+    if let grant = holder.grant, case let left = grant.lease.remaining(effects), left < .zero {
       effects.mark("lease-overrun")
-      effects.note("\(id) does not notice that its lease ended \((.zero - left).inWords) ago")
+      effects.note(
+        "\(id) sends its write\(grant.withToken); by its own clock, its lease \(left.asLease)")
     }
     stage = .writing(value + 1)
     ask(.write(value + 1), &effects)
@@ -137,8 +138,11 @@ extension Worker {
   private func isStillOurs(_ effects: inout Effects<Message>) -> Bool {
     guard let grant = holder.grant else { return false }
     let left = grant.lease.remaining(effects)
-    effects.note("\(id) looks at its lease: \(left.inWords) left")
-    return holder.mayAct(effects)
+    let mayAct = holder.mayAct(effects)
+    effects.note(
+      "\(id) checks its lease\(grant.withToken), which \(left.asLease), and \(mayAct ? "proceeds" : "stops")"
+    )
+    return mayAct
   }
 
   private mutating func ask(

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Histories
 
 /// Whether all members had come to a door of a double barrier before any went through it.
@@ -54,12 +55,20 @@ struct BarrierChecker {
       guard let passage = door.passage,
         let late = door.arrivals.firstIndex(where: { $0 ?? .max > passage.time })
       else { continue }
-      let verb = number % 2 == 0 ? "enter" : "leave"
+      let barrier = Subject(door: Int64(number + 1))
       return Anomaly(
         "barrier-passed-early", operations: [passage.id],
-        text: "member \(passage.place) could \(verb) round \(number / 2 + 1) "
-          + "before member \(late) had come to \(verb) it")
+        text: "member \(passage.place) passed the \(barrier) before member \(late) had reached it",
+        about: [barrier])
     }
     return nil
+  }
+}
+
+extension Subject {
+  /// One of the two barriers of each round, numbered from one.
+  init(door: Int64) {
+    self.init(
+      "barrier", name: "\(door % 2 == 1 ? "entry" : "exit") barrier of round \((door + 1) / 2)")
   }
 }

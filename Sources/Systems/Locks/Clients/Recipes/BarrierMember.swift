@@ -45,6 +45,9 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
     case (.news(.lost), .reaching):
       attempts += 1
       effects.mark("barrier-retried")
+      effects.note(
+        "\(context.id) does not know whether it has registered at the \(Subject(door: door)), and retries"
+      )
       writeEntry(&context, &effects)
     case (.news(.changed(let entries)), _):
       learn(entries)
@@ -91,6 +94,11 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
     let isNew = context.workload.defects.contains(.countsRetries)
     let number = UInt64(context.place) + (isNew ? attempts * UInt64(context.workload.clients) : 0)
     let name = EntryName(Self.entries.lowerBound.number + number)
+    effects.note(
+      """
+      \(context.id), member \(context.place), registers at the \(Subject(door: door)) by writing \
+      entry \(name.number)
+      """)
     context.holder.write(EntryWrite(name: name, value: door), &effects)
   }
 
@@ -100,7 +108,12 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
     guard stage == .waiting, isOpen(door, context: context) else { return }
     context.complete(.ok(.integer((door + 1) / 2)), &effects)
     effects.mark(door % 2 == 1 ? "barrier-entered" : "barrier-left")
-    effects.note("\(context.id) passes door \(door)")
+    effects.note(
+      """
+      \(context.id), member \(context.place), passes the \(Subject(door: door)): it counts the \
+      entries \(Sentence.list(reached.filter { $0.value >= door }.map { "\($0.key.number)" })) \
+      for \(context.workload.clients) members
+      """)
     door += 1
     stage = .resting
     context.think(&effects)

@@ -38,7 +38,7 @@ struct Candidate<Holder: Coordinator>: Sendable {
   /// The office, for as long as its lease lasts.
   func beliefs(_ context: RecipeContext<Holder>) -> [Belief] {
     guard stage == .leading, let grant = context.holder.grant else { return [] }
-    return [Belief(object: "the office", lease: grant.lease)]
+    return [Belief(object: "the leadership", lease: grant.lease)]
   }
 
   mutating func take(
@@ -77,7 +77,7 @@ struct Candidate<Holder: Coordinator>: Sendable {
       let epoch = context.holder.grant?.token ?? .none
       context.complete(.ok(.integer(Int64(epoch.number))), &effects)
       effects.mark("leader-takes-office")
-      effects.note("\(context.id) leads epoch \(Subject("epoch", name: epoch))")
+      effects.note("\(context.id) becomes the leader, with fencing token \(epoch) as its epoch")
       elections += 1
       office = Office(epoch: epoch)
       stage = .leading
@@ -120,14 +120,12 @@ struct Candidate<Holder: Coordinator>: Sendable {
     guard var office else { return }
     guard let storage = context.storage else { preconditionFailure("a leader acts on a storage") }
     isPreparing = false
-    if let left = context.holder.grant?.lease.remaining(effects), left > .zero {
-      effects.note(
-        "\(context.id) acts as the leader of epoch \(Subject("epoch", name: office.epoch))")
-    } else {
-      effects.note(
-        "\(context.id) acts as the leader of epoch \(Subject("epoch", name: office.epoch)), which may be over"
-      )
-    }
+    let left = context.holder.grant?.lease.remaining(effects)
+    effects.note(
+      """
+      \(context.id) writes as the leader of epoch \(office.epoch); \
+      \(left.map { "its lease \($0.asLease)" } ?? "it holds no lock")
+      """)
     office.sequence += 1
     self.office = office
     let request = requests.next()

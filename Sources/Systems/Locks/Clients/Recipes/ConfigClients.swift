@@ -48,13 +48,15 @@ struct ConfigWatcher<Holder: Coordinator>: Sendable {
     case .news(.entries(let entries)):
       let version = entries.first?.version ?? 0
       context.complete(.ok(.integer(Int64(version))), &effects)
+      effects.note(
+        "\(context.id) reads version \(Subject("version", name: version)) of the configuration")
       effects.observe(
         .adopted(Adoption(version: version, value: entries.first?.value ?? 0, isRead: true)))
     case .news(.changed(let entries)):
       for entry in entries where entry.name == configuration {
         effects.mark("config-changed")
         effects.note(
-          "\(context.id) takes over version \(Subject("version", name: entry.version)) of the configuration"
+          "\(context.id) adopts version \(Subject("version", name: entry.version)) of the configuration"
         )
         effects.observe(
           .adopted(Adoption(version: entry.version, value: entry.value, isRead: false)))

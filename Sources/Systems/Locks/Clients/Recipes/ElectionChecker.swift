@@ -44,7 +44,7 @@ struct ElectionChecker {
         "two-leaders-in-one-epoch", operations: [one.id, other.id],
         text:
           "clients \(one.leader) and \(other.leader) both acted as leaders of epoch \(one.epoch)",
-        about: [Subject("epoch", name: one.epoch)])
+        about: [Subject("token", name: one.epoch)])
     }
     return nil
   }
@@ -63,7 +63,7 @@ struct ElectionChecker {
         "deposed-leader-acted", operations: [latest.id, action.id],
         text: "client \(action.leader) acted as the leader of epoch \(action.epoch) after client "
           + "\(latest.leader) had acted as that of epoch \(latest.epoch)",
-        about: [Subject("epoch", name: action.epoch), Subject("epoch", name: latest.epoch)])
+        about: [Subject("token", name: action.epoch), Subject("token", name: latest.epoch)])
     }
     return nil
   }
@@ -82,7 +82,9 @@ struct ElectionChecker {
   private func vacancy(_ start: Instant, to end: Instant, longest: Nanoseconds) -> Anomaly {
     Anomaly(
       "office-empty-for-too-long", operations: [],
-      text: "no leader acted between \(start) and \(end), although nothing was broken; "
-        + "\(longest.count / 1_000_000) ms should be enough")
+      text: """
+        no leader acted between \(start) and \(end), after the heal; the bound is \
+        \(longest.count / 1_000_000) ms
+        """)
   }
 }

@@ -105,10 +105,15 @@ struct NameUser<Holder: Coordinator>: Sendable {
     }
     stage = .claiming(isReserving: isReserving)
     let isBlind = context.workload.defects.contains(.checkThenClaim)
-    context.holder.write(
-      EntryWrite(
-        name: entry, value: user(context), expected: isBlind ? nil : found?.version ?? 0,
-        isEphemeral: isReserving), &effects)
+    let write = EntryWrite(
+      name: entry, value: user(context), expected: isBlind ? nil : found?.version ?? 0,
+      isEphemeral: isReserving)
+    effects.note(
+      """
+      \(context.id) finds \(Sentence(key: key)) free, and claims it with \
+      \(write.expected.map { "a compare-and-set on version \($0)" } ?? "an unconditional write")
+      """)
+    context.holder.write(write, &effects)
   }
 
   private mutating func own(
@@ -118,7 +123,7 @@ struct NameUser<Holder: Coordinator>: Sendable {
     owned[name] = Ownership(
       version: version, session: isReserving ? context.holder.sessionNumber : nil)
     effects.mark("name-claimed")
-    effects.note("\(context.id) has name/\(LockName(name)) now")
+    effects.note("\(context.id) now owns \(Sentence(key: key)), at version \(version)")
     finish(
       .ok(.list([.integer(user(context)), .integer(Int64(version))])), &context, &effects)
   }
@@ -129,6 +134,7 @@ struct NameUser<Holder: Coordinator>: Sendable {
     let version = owned[name]?.version ?? 0
     owned[name] = nil
     stage = .releasing
+    effects.note("\(context.id) releases \(Sentence(key: key))")
     context.invoke(
       "release", key: key, input: .list([.integer(user(context)), .integer(Int64(version))]),
       &effects)

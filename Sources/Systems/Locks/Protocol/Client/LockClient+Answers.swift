@@ -32,6 +32,11 @@ extension LockClient {
       extendLease(to: beat.sentAt, &effects)
     case .response(.sessionExpired):
       self.beat = nil
+      effects.note(
+        """
+        \(id) has its keep-alive refused: \
+        \(session.map { "session \($0.id)" as Sentence } ?? "its session") has expired
+        """)
       let isDeaf = configuration.defects.contains(.grantAfterExpiry) && watch != nil
       if !isDeaf { return loseSession(&effects) }
     case .notLeader(let hint):
@@ -85,8 +90,11 @@ extension LockClient {
     let left = session.lease.remaining(effects)
     effects.mark("lock-granted")
     // Of the session only its beginning and its end matter, not each of its locks.
-    effects.note("\(id) takes lock/\(lock) with token \(token) in session \(session.id.number)")
-    effects.note("\(id) believes that its lease holds for another \(left.inWords)")
+    effects.note(
+      """
+      \(id) acquires \(lock.words) with fencing token \(token) in session \(session.id.number); \
+      by its \(session.lease.clock) clock, its lease \(left.asLease)
+      """)
     return .granted
   }
 
@@ -113,16 +121,25 @@ extension LockClient {
     let countsFromReply = configuration.defects.contains(.expiryFromReply)
     let anchored = countsFromReply ? leaseFromNow(effects) : lease
     self.session?.lease = anchored.end > session.lease.end ? anchored : session.lease
-    guard countsFromReply else { return }
-    let age = (anchored.end - lease.end).inWords
+    // Only slow renewals are told: there are several a second.
+    guard effects.isNarrated, let renewed = self.session?.lease else { return }
+    let (delay, left) = (leaseFromNow(effects).end - lease.end, renewed.remaining(effects))
+    guard delay > configuration.timeToLive / 25 else { return }
     effects.note(
-      "\(id) counts its lease of session \(session.id) from this answer, \(age) after it asked")
+      """
+      \(id) gets the renewal of session \(session.id) \(delay.inWords) after it asked; by its \
+      \(renewed.clock) clock, its lease now \(left.asLease)
+      """)
   }
 
   private mutating func loseSession(_ effects: inout Effects<Message>) -> LockNews? {
     guard let lost = session else { return nil }
     effects.mark("session-lost")
-    effects.note("\(id) learns that its session \(lost.id) has expired")
+    effects.note(
+      """
+      \(id) learns that its session \(lost.id) has \
+      expired\(held.map { ", and with it fencing token \($0.token)" as Sentence } ?? "")
+      """)
     session = nil
     call = nil
     beat = nil

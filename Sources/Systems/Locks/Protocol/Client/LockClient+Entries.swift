@@ -31,6 +31,8 @@ extension LockClient {
     if watches {
       watchesEntries = true
       seen = configuration.defects.contains(.readThenWatch) ? nil : revision
+      effects.note(
+        "\(id) has read at revision \(revision), and starts its watch \(Self.words(after: seen))")
       startWatch(isResumed: false, &effects)
     }
     return .entries(entries)

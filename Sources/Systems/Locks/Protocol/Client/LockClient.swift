@@ -227,16 +227,20 @@ extension LockClient {
     effects.setTimer(inner: Timer.watch, after: configuration.timeout * 2)
     let forgets = isResumed && configuration.defects.contains(.watchFromPresent)
     let after = forgets ? nil : seen
-    if isResumed { effects.note(resuming(at: watched, isDeaf: forgets)) }
+    if isResumed { effects.note(resuming(after: after)) }
     effects.send(.watch(request, after: after), to: watched)
   }
 
-  private func resuming(at server: NodeID, isDeaf: Bool) -> Sentence {
-    guard let seen else { return "\(id) asks \(server) for what comes from now on" }
-    return isDeaf
-      ? "\(id), which saw revision \(seen) last, asks \(server) for what comes from now on"
-        + "\(about: seen.next)"
-      : "\(id) asks \(server) for what came after revision \(seen)\(about: seen.next)"
+  private func resuming(after start: Revision?) -> Sentence {
+    let note: Sentence = "\(id) resumes its watch at \(watched) \(Self.words(after: start))"
+    guard let seen else { return note }
+    return
+      "\(note)\(start == seen ? "" : "; the last revision that it saw is \(seen)")\(about: seen.next)"
+  }
+
+  /// Where a watch starts.
+  static func words(after revision: Revision?) -> String {
+    revision.map { "after revision \($0)" } ?? "from the current revision"
   }
 
   /// The lease that an answer to a question asked now would give.

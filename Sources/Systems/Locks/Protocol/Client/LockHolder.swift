@@ -1,4 +1,5 @@
 import Determinism
+import Histories
 import ProtocolKit
 
 /// The name of a lock, and of the resource that it protects.
@@ -13,8 +14,16 @@ struct LockName: WrappedNumber {
 }
 
 extension LockName {
-  /// The lock as what sentences are about where nothing tells one grant of it from another.
-  var topic: Subject { Subject("lock", name: self) }
+  /// The lock in a note or a violation.
+  var words: Sentence { Sentence(key: "lock/\(self)") }
+
+  /// The resource that it protects.
+  var file: Sentence { Sentence(key: "file/\(self)") }
+}
+
+extension Sentence {
+  /// The name of a lock, a file or a unique name, with the key that histories print as its subject.
+  init(key: String) { self.init(key, about: [Subject("key", name: Value.text(key))]) }
 }
 
 extension LockName: CustomStringConvertible {
@@ -86,22 +95,31 @@ struct LockGrant: Hashable, Sendable {
   let token: FencingToken
   /// The session that holds it, where locks belong to sessions.
   let session: LockSessionID?
+  /// The random value of the attempt that won it, where a lock has no tokens.
+  let value: LockValue?
   /// Until when it may be used.
   let lease: Lease
 
   /// Creates a grant.
   init(
-    lock: LockName, token: FencingToken, session: LockSessionID? = nil, lease: Lease
+    lock: LockName, token: FencingToken, session: LockSessionID? = nil, value: LockValue? = nil,
+    lease: Lease
   ) {
     self.lock = lock
     self.token = token
     self.session = session
+    self.value = value
     self.lease = lease
   }
 
-  /// By what right it is held, in words; nil where nothing tells one grant from another.
-  var title: Sentence? {
-    session.map { "with token \(token) of session \($0)" }
+  /// By what right it is held, in words.
+  var title: Sentence {
+    session.map { "\(withToken) in session \($0)" } ?? withToken
+  }
+
+  /// The token in a note; without one, the attempt as a silent subject.
+  var withToken: Sentence {
+    value.map { "\(about: $0)" } ?? " with fencing token \(token)"
   }
 }
 
@@ -159,10 +177,15 @@ protocol LockHolder: Sendable {
 }
 
 extension Nanoseconds {
-  /// The span in seconds and tenths, for stories: `2.1 s`.
+  /// The span for stories: `231 ms`, or `2.1 s`.
   var inWords: String {
-    let tenths = count.magnitude / 100_000_000
-    guard tenths > 0 else { return "\(count < 0 ? "-" : "")\(count.magnitude / 1_000_000) ms" }
-    return "\(count < 0 ? "-" : "")\(tenths / 10).\(tenths % 10) s"
+    let (sign, tenths) = (count < 0 ? "-" : "", count.magnitude / 100_000_000)
+    guard tenths >= 10 else { return "\(sign)\(count.magnitude / 1_000_000) ms" }
+    return "\(sign)\(tenths / 10).\(tenths % 10) s"
+  }
+
+  /// What remains of a lease, as the end of a sentence.
+  var asLease: String {
+    self < .zero ? "ended \((.zero - self).inWords) ago" : "has \(inWords) left"
   }
 }

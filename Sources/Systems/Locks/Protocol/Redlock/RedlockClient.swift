@@ -172,16 +172,26 @@ extension RedlockClient {
     effects.cancelTimer(inner: Timer.attempt)
     stage = .holding(
       LockGrant(
-        lock: lock, token: .none, lease: Lease(end: effects.now + validity, clock: .monotonic)))
+        lock: lock, token: .none, value: value,
+        lease: Lease(end: effects.now + validity, clock: .monotonic)))
     effects.mark("lock-granted")
-    effects.note("\(id) takes lock/\(lock)\(about: lock.topic): \(agreed.inWords) agree")
-    effects.note("\(id) believes that its lock is valid for another \(validity.inWords)")
+    effects.note(
+      """
+      \(id) acquires \(lock.words)\(about: value) from \(agreed.count) of \
+      \(configuration.stores.count) stores (\(agreed.inWords)) after \(elapsed.inWords), and \
+      takes it to be valid for \(validity.inWords) more (TTL \(timeToLive.inWords))
+      """)
     return .granted
   }
 
   /// Gives back what it got, and waits a random time so that rivals do not collide for ever.
   private mutating func abandon(_ lock: LockName, _ effects: inout Effects<Message>) {
     effects.mark("attempt-abandoned")
+    effects.note(
+      """
+      \(id) abandons its attempt\(about: value) on \(lock.words) with \(agreed.count) of \
+      \(configuration.stores.count) stores, and deletes the key on all
+      """)
     ask(.delete, lock: lock, &effects)
     stage = .waiting(lock)
     effects.cancelTimer(inner: Timer.attempt)

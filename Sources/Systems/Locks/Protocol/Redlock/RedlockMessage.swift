@@ -12,6 +12,13 @@ struct LockValue: WrappedNumber {
   }
 }
 
+extension LockValue: SentenceSubject {
+  /// The last 16 bits, which tell the attempts of one story apart.
+  var description: String { "0x\(String(number & 0xFFFF, radix: 16))" }
+
+  var subject: Subject { Subject("lock value", name: number) }
+}
+
 /// What a client asks of one store.
 struct StoreRequest: Hashable, Sendable {
   /// The two commands that Redlock needs.
@@ -124,8 +131,12 @@ extension RedlockMessage: Visitable, CustomStringConvertible {
     case .store(let request):
       switch request.action {
       case .set(let span):
-        "request \(request.id.number): SET lock/\(request.lock) NX PX \(span.inWords)"
-      case .delete: "request \(request.id.number): DEL lock/\(request.lock) if mine"
+        """
+        request \(request.id.number): SET lock/\(request.lock) \(request.value) NX PX \
+        \(span.count / 1_000_000)
+        """
+      case .delete:
+        "request \(request.id.number): DEL lock/\(request.lock) if it is \(request.value)"
       }
     case .stored(let id, let isDone): "reply \(id.number): \(isDone ? "OK" : "nil")"
     case .storage(let request): "storage request \(request.id.number): \(request)"

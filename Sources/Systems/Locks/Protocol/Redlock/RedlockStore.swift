@@ -65,13 +65,15 @@ struct RedlockStore: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
     guard isRestarted, configuration.persistence == .none else { return }
-    guard !configuration.defects.contains(.restartWithoutDelay) else {
-      return effects.note("\(id) has forgotten all keys, and serves at once")
+    if !configuration.defects.contains(.restartWithoutDelay) {
+      silentUntil = effects.now + configuration.restartDelay
+      effects.mark("delayed-restart")
     }
-    silentUntil = effects.now + configuration.restartDelay
-    effects.mark("delayed-restart")
     effects.note(
-      "\(id) has forgotten all keys, and is silent for \(configuration.restartDelay.inWords)")
+      """
+      \(id) restarts with no keys, and \
+      \(silentUntil == nil ? "serves requests at once" : "ignores requests for \(configuration.restartDelay.inWords)")
+      """)
   }
 
   /// Serves a client.
@@ -79,12 +81,13 @@ struct RedlockStore: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .store(let request) = message, !isSilent(effects) else { return }
+    let earlier = effects.isNarrated ? keys[request.lock] : nil
     let isDone =
       switch request.action {
       case .set(let timeToLive): set(request, timeToLive: timeToLive, &effects)
       case .delete: delete(request, &effects)
       }
-    if isDone { effects.note(serving(request, of: sender)) }
+    if isDone { effects.note(serving(request, of: sender, replacing: earlier)) }
     gate.promise(.stored(request.id, isDone: isDone), to: sender, &effects)
   }
 
@@ -101,12 +104,15 @@ extension RedlockStore {
     silentUntil.map { effects.now < $0 } ?? false
   }
 
-  private func serving(_ request: StoreRequest, of client: NodeID) -> Sentence {
+  private func serving(_ request: StoreRequest, of client: NodeID, replacing key: Key?) -> Sentence
+  {
     switch request.action {
-    case .set:
-      "\(id) gives the key of lock/\(request.lock)\(about: request.lock.topic) to \(client)"
+    case .set: "\(id) sets \(request.lock.words) to \(request.value) for \(client)"
     case .delete:
-      "\(id) deletes the key of lock/\(request.lock)\(about: request.lock.topic) for \(client)"
+      """
+      \(id) deletes \(request.lock.words), which holds \(key?.value ?? request.value), for \
+      \(client) with value \(request.value)
+      """
     }
   }
 
@@ -117,7 +123,7 @@ extension RedlockStore {
       if key.value == request.value { return true }
       guard key.end <= effects.wallClock else { return false }
       remove(key, request: request, &effects)
-      effects.note("at \(id) the key of lock/\(request.lock) has expired by its own clock")
+      effects.note("\(id) expires \(request.lock.words) = \(key.value) by its wall clock")
     }
     keep(
       Key(value: request.value, end: effects.wallClock + timeToLive), lock: request.lock, &effects)

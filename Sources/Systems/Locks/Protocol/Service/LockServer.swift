@@ -109,6 +109,7 @@ struct LockServer: EmbeddingHost {
       watchers.removeAll { $0.client == sender }
       watchers.append(
         Watcher(client: sender, request: request, after: after ?? service.revision))
+      if after == nil { effects.note(watching(for: sender)) }
       tellWatchers(&effects)
     case .watched, .storage, .storageReply: break
     }
@@ -174,6 +175,7 @@ extension LockServer {
         epoch: session.epoch, end: effects.now + time.lengthened(by: configuration.driftBound),
         since: effects.now, isFromElection: isNew)
     }
+    if isNew, effects.isNarrated { tellDeadlines(&effects) }
     setTimer(&effects)
   }
 
@@ -216,9 +218,37 @@ extension LockServer {
     _ id: LockSessionID, deadline: Deadline, by leader: NodeID, at now: LocalTime
   ) -> Sentence {
     let silence = (now - deadline.since).inWords
-    return deadline.isFromElection
-      ? "\(leader) gives session \(id) up: nobody kept it alive in the \(silence) of its own lead"
-      : "\(leader) gives session \(id) up: nobody kept it alive for \(silence)"
+    return
+      """
+      \(leader) proposes to expire session \(id): no keep-alive in the \(silence) since \
+      \(deadline.isFromElection ? "its election" : "the last one")
+      """
+  }
+
+  /// Tells how much time a new leader gives each session.
+  private func tellDeadlines(_ effects: inout Effects<Message>) {
+    let now = effects.now
+    for (session, state) in service.sessions {
+      let held = service.locks.reduce("" as Sentence) {
+        $1.value.holder == session ? "\($0), the holder of \($1.key.words)" : $0
+      }
+      let timer = deadlines[session].map { "an expiry timer of \(($0.end - now).inWords)" }
+      effects.note(
+        """
+        the new leader \(id) sets \(timer ?? "no expiry timer") for session \(session) (TTL \
+        \(state.timeToLive.inWords))\(held)
+        """)
+    }
+  }
+
+  /// A watch that names no revision, and the versions that it will not report.
+  private func watching(for client: NodeID) -> Sentence {
+    let versions = service.entries.values.map { Subject("version", name: $0.version) }
+    return
+      """
+      \(id) starts the watch of \(client) after its current revision \
+      \(service.revision)\(Sentence("", about: versions))
+      """
   }
 
   /// Tells people who read along what happened to locks and sessions; the leader speaks for all.
@@ -226,7 +256,9 @@ extension LockServer {
     while told < service.revision {
       let event = service.events[Int(told.number)]
       told = told.next
-      if raft.isLeading { effects.note("revision \(told): \(event.sentence)") }
+      if raft.isLeading {
+        effects.note("revision \(told): \(event.sentence)\(service.remark(on: event))")
+      }
     }
   }
 

@@ -152,8 +152,8 @@ extension LockService.Command: Visitable, CustomStringConvertible {
   var description: String {
     let name = "session \(session)"
     return switch body {
-    case .open(let span): "open a session of \(span.inWords)"
-    case .keepAlive: "keep \(name) alive"
+    case .open(let span): "open a session with TTL \(span.inWords)"
+    case .keepAlive: "keep-alive for \(name)"
     case .expire: "expire \(name)"
     case .close: "close \(name)"
     case .acquire(let lock): "acquire lock/\(lock) for \(name)"
@@ -240,17 +240,17 @@ extension LockService.Response: Visitable, CustomStringConvertible {
   var description: String {
     switch self {
     case .opened(let session): "session \(session) is open"
-    case .alive: "the session lives"
+    case .alive: "the session is renewed"
     case .closed: "the session is closed"
     case .sessionExpired: "the session has expired"
-    case .granted(let lock, let token): "lock/\(lock) is yours with token \(token)"
+    case .granted(let lock, let token): "lock/\(lock) granted with fencing token \(token)"
     case .queued(let revision): "queued, watch from revision \(revision)"
-    case .released(let isDone): isDone ? "released" : "not yours to release"
-    case .free: "nobody"
+    case .released(let isDone): isDone ? "released" : "release refused"
+    case .free: "no holder"
     case .entry(let value, let version): "\(value), version \(version)"
     case .entries(let entries, _): "\(entries.count) entries"
     case .absent: "no such entry"
-    case .mismatch(let version): "version \(version) and not the expected one"
+    case .mismatch(let version): "version mismatch: it is \(version)"
     }
   }
 }
@@ -284,12 +284,12 @@ extension LockService.Event: Visitable, CustomStringConvertible {
     switch self {
     case .granted(let lock, let session, let token):
       // Known by its token: of the session only its beginning and its end matter.
-      "lock/\(lock) went to session \(session.number) with token \(token)"
-    case .released(let lock): "lock/\(lock) was released"
-    case .expired(let session): "session \(session) expired"
+      "\(lock.words) is granted to session \(session.number) with fencing token \(token)"
+    case .released(let lock): "\(lock.words) is released"
+    case .expired(let session): "session \(session) expires"
     case .written(let entry):
-      "entry \(entry.name.number) is \(entry.value), version \(entry.version)"
-    case .deleted(let name): "entry \(name.number) is gone"
+      "entry \(entry.name.number) is set to \(entry.value), version \(Subject("version", name: entry.version))"
+    case .deleted(let name): "ephemeral entry \(name.number) is deleted"
     }
   }
 

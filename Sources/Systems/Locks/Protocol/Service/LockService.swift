@@ -133,16 +133,43 @@ struct LockService: ReplicatedApplication {
     switch (command.body, response) {
     case (.keepAlive, .alive):
       earlier.sessions[command.session] == nil
-        ? "session \(command.session) is back although it had expired" : nil
+        ? "the keep-alive recreates session \(command.session), which had expired" : nil
     case (.keepAlive, .sessionExpired):
-      "session \(command.session) has expired: nothing keeps it alive any more"
+      "the keep-alive of session \(command.session) is refused: it has expired"
     case (.expire(let epoch), .sessionExpired):
       earlier.sessions[command.session].flatMap { session in
         session.epoch == epoch
-          ? nil : "session \(command.session) expires although it was kept alive meanwhile"
+          ? nil
+          : """
+          the expiry of session \(command.session) was proposed after \(epoch) keep-alives, and \
+          is applied after \(session.epoch)
+          """
       }
-    case (.expire, .alive): "session \(command.session) lives on: it was kept alive meanwhile"
+    case (.expire, .alive):
+      "the expiry of session \(command.session) is cancelled by a later keep-alive"
+    case (.release(let name, let token), .released(true)) where revision > earlier.revision:
+      earlier.locks[name].flatMap { lock in
+        lock.token == token
+          ? "session \(command.session.number) releases fencing token \(token)"
+          : """
+          session \(command.session.number) releases \(name.words) with fencing token \(token), \
+          while session \(lock.holder?.number ?? 0) holds it with token \(lock.token)
+          """
+      }
     default: nil
+    }
+  }
+
+  /// What an event leaves of an expired session in the state of locks.
+  func remark(on event: Event) -> Sentence {
+    switch event {
+    case .granted(_, let session, _) where sessions[session] == nil:
+      "; session \(session) has expired"
+    case .expired(let session):
+      locks.first { $0.value.queue.contains(session) }.map {
+        "; it stays in the queue of \($0.key.words)"
+      } ?? ""
+    case .granted, .released, .written, .deleted: ""
     }
   }
 }

@@ -99,9 +99,11 @@ extension LocksMessage: Visitable, CustomStringConvertible {
     switch self {
     case .raft(let message): message.description
     case .watch(let id, let after):
-      "watch \(id.number) from \(after.map { "revision \($0.number)" } ?? "now") on"
-    case .watched(let id, let events, _):
-      "watch \(id.number): \(events.map(\.description).joined(separator: ", "))"
+      "watch \(id.number) \(after.map { "after revision \($0.number)" } ?? "from the current revision")"
+    case .watched(let id, let events, let revision):
+      events.count > 2
+        ? "watch \(id.number): \(events.count) events up to revision \(revision)"
+        : "watch \(id.number): \(events.map(\.description).joined(separator: ", "))"
     case .storage(let request): "storage request \(request.id.number): \(request)"
     case .storageReply(let reply): "storage reply \(reply.id.number): \(reply)"
     }

@@ -55,6 +55,9 @@ struct Storage<Message: StorageMessage>: StateMachine {
   /// Brings to the disk what an earlier life wrote; nothing is answered on its strength before.
   mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
+    for (name, resource) in resources {
+      effects.note("the storage recovers \(name.file) from disk with \(resource.mark.highest)")
+    }
   }
 
   /// Serves a request.
@@ -90,9 +93,18 @@ extension Storage {
     }
     guard isLetIn(request, by: resource.mark) else {
       effects.mark("write-fenced")
-      effects.note("storage refuses token \(request.point) because \(resource.mark) came before")
+      effects.note(
+        "the storage rejects fencing token \(request.point) of \(client): it has seen token \(resource.mark)"
+      )
       answer(.fenced(by: resource.mark), to: request, for: client, &effects)
       return
+    }
+    if request.action != .read, isChecked(request) {
+      effects.note(
+        """
+        the write of \(client) with fencing token \(request.point.token) passes the check against \
+        \(resource.mark.highest)
+        """)
     }
     if configuration.defects.contains(.checkNotAtomic), case .write = request.action {
       checked.append((request, client))
@@ -120,9 +132,6 @@ extension Storage {
     _ request: StorageRequest, for client: NodeID, _ effects: inout Effects<Message>
   ) {
     var resource = resources[request.resource, default: StoredResource()]
-    if request.point.token != .none, request.point < resource.mark, case .write = request.action {
-      effects.note("storage accepts token \(request.point) after \(resource.mark)")
-    }
     var answer = StorageReply.Body.written
     switch request.action {
     case .read: answer = .value(resource.value)
@@ -135,6 +144,7 @@ extension Storage {
     }
     resource.last = (request.grant, answer)
     resources[request.resource] = resource
+    effects.note(serving(request, for: client, leaving: resource))
     let isKept = !configuration.defects.contains(.tokenNotPersisted)
     if isKept || request.action != .read {
       effects.append(
@@ -144,6 +154,21 @@ extension Storage {
     }
     effects.observe(.served(ServedRequest(request: request, until: effects.journalEnd)))
     self.answer(answer, to: request, for: client, &effects)
+  }
+
+  private func serving(
+    _ request: StorageRequest, for client: NodeID, leaving resource: StoredResource
+  ) -> Sentence {
+    let verb = request.action == .read ? "serves the read" : "applies the write"
+    let note: Sentence =
+      "the storage \(verb) \(request.resource.file) = \(resource.value) for \(client)"
+    let token = request.point.token
+    guard token != .none else { return note }
+    return
+      """
+      \(note) with fencing token \
+      \(token)\(resource.mark.token == token ? "" : "; it has \(resource.mark.highest)" as Sentence)
+      """
   }
 
   private mutating func answer(

@@ -62,7 +62,10 @@ extension FencePoint: SentenceSubject {
 
 extension FencePoint: CustomStringConvertible {
   /// Token and sequence.
-  var description: String { "\(token).\(sequence)" }
+  var description: String { "\(token) (operation \(sequence))" }
+
+  /// The place as the high-water mark of a resource, in a note.
+  var highest: Sentence { token == .none ? "no token on record" : "highest token \(token)" }
 }
 
 /// What a holder asks of the storage that keeps a resource.
@@ -180,7 +183,7 @@ extension StorageRequest: Visitable, CustomStringConvertible {
 
   /// The request in words.
   var description: String {
-    let token = point.token == .none ? "" : " with token \(point)"
+    let token = point.token == .none ? "" : " with fencing token \(point)"
     switch action {
     case .read: return "read file/\(resource)\(token)"
     case .write(let value): return "write file/\(resource) = \(value)\(token)"
@@ -208,7 +211,7 @@ extension StorageReply: Visitable, CustomStringConvertible {
     switch body {
     case .value(let value): "the value is \(value)"
     case .written: "written"
-    case .fenced(let point): "refused, token \(point) came before"
+    case .fenced(let point): "rejected, already saw fencing token \(point)"
     }
   }
 }

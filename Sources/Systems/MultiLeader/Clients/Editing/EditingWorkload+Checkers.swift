@@ -19,7 +19,7 @@ extension EditingWorkload {
       guard let (one, other) = mixture(in: parts(words)) else { continue }
       let anomaly = Anomaly(
         "mixed-words", operations: [OperationID(position)],
-        text: "the words \(one) and \(other) were read mixed letter by letter",
+        text: "a read shows the words \(one) and \(other) interleaved letter by letter",
         about: [one, other].map { Subject("word", name: $0) })
       return Assessment(.invalid, anomalies: [anomaly])
     }
@@ -56,7 +56,7 @@ extension EditingWorkload {
       if let first = bookings[room] {
         let anomaly = Anomaly(
           "double-booking", operations: [first, OperationID(position)],
-          text: "room \(room) was booked twice, and both were told that it is theirs")
+          text: "room \(room) was booked twice, and both bookings were acknowledged")
         return Assessment(.invalid, anomalies: [anomaly])
       }
       bookings[room] = OperationID(position)

@@ -18,7 +18,10 @@ extension Replica {
     guard store.known.covers(request.seen) else {
       effects.mark("request-waits")
       effects.note(
-        "\(id) knows \(store.known), its client has seen \(request.seen): the request waits")
+        """
+        \(id) defers \(request.words): the client has seen \(request.seen), and its own version \
+        vector is \(store.known)
+        """)
       if waiting.count == configuration.maxWaiting { waiting.removeFirst() }
       return waiting.append(WaitingRequest(request: request, sender: sender))
     }
@@ -46,6 +49,7 @@ extension Replica {
       if let last = served[request.session], last.sequence >= request.sequence,
         !defects.contains(.countsRetries)
       {
+        effects.note("\(id) recognises \(request.words) as a retry, and repeats its answer")
         return last.isDone ? .done : .refused
       }
       return carryOut(request, &effects) ? .done : .refused
@@ -63,17 +67,23 @@ extension Replica {
       return Change(
         stamp: Stamp(dot, at: nextTime(effects.wallClock)), causes: store.known, updates: updates)
     }
+    let isRetry = effects.isNarrated && served[request.session]?.sequence == request.sequence
     let last = Served(sequence: request.sequence, isDone: change != nil)
     served[request.session] = last
     write(.served(request.session, last, change), &effects)
     guard let change else {
       effects.mark("request-refused")
-      effects.note("\(id) refuses to \(request.action), given what it knows")
+      effects.note("\(id) refuses \(request.words), given its local state")
       return false
     }
-    effects.note("\(id) makes \(change) and tells others later")
+    let wallClock = effects.wallClock
+    effects.note(
+      """
+      \(id) turns \(isRetry ? "a retry of " : "")\(request.name) into \
+      \(change.words)\(timing(of: change, at: wallClock))
+      """)
     effects.observe(.made(change, of: request, at: effects.journalEnd))
-    apply(change, &effects)
+    apply(change, isOwn: true, &effects)
     return true
   }
 

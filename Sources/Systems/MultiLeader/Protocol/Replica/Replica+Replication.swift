@@ -55,13 +55,14 @@ extension Replica {
       let isNew = !store.known.contains(change.dot)
       guard isNew || defects.contains(.loopEcho) else { continue }
       heard.append(change)
-      effects.note("\(id) hears of \(change)\(isNew ? "" : " again, and applies it again")")
       apply(change, &effects)
     }
     for record in ReplicaRecord.records(of: heard, in: release) { write(record, &effects) }
     guard let next = early.values.first else { return }
     effects.mark("change-early")
-    effects.note("\(id) lets \(next) wait for what its maker knew, \(next.causes)")
+    effects.note(
+      "\(id) buffers \(next.words), which depends on \(next.causes); its own version vector is \(store.known)"
+    )
     // What is dropped here will be asked for again.
     while early.count > configuration.maxWaiting { early[early.keys[early.count - 1]] = nil }
   }
@@ -81,11 +82,18 @@ extension Replica {
     guard store.known.covers(delta.since) || defects.contains(.deltaGap) else {
       effects.mark("delta-refused")
       effects.note(
-        "\(id) knows \(store.known), not all of \(delta.since): it asks \(sender) for the rest")
+        """
+        \(id), at version vector \(store.known), rejects a delta based on \(delta.since), and \
+        asks \(sender) for the gap
+        """)
       return effects.send(.known(store.known), to: sender)
     }
     write(.merged(delta), &effects)
-    effects.note("\(id) merges a delta from \(delta.since) to \(delta.known)")
+    effects.note(
+      """
+      \(id), at version vector \(store.known), merges a delta from \(delta.since) to \
+      \(delta.known)\(delta.subjects)
+      """)
     merge(delta)
     effects.observe(.merged(delta))
     receive([], &effects)
@@ -95,16 +103,17 @@ extension Replica {
 /// What changes do to a replica.
 extension Replica {
   /// Carries out a change, and tells what was lost by it.
-  mutating func apply(_ change: Change, _ effects: inout Effects<Message>) {
+  mutating func apply(_ change: Change, isOwn: Bool = false, _ effects: inout Effects<Message>) {
+    let before = effects.isNarrated ? store : nil
     let losses = apply(change)
     effects.observe(.applied(change))
     for loss in losses {
       let hadSeen = loss.loser == change.dot && change.causes.contains(loss.winner)
       effects.mark(hadSeen ? "later-write-lost" : "concurrent-write-lost")
-      effects.note(
-        "under k\(loss.key) at \(id) the write \(loss.loser) is lost: \(loss.winner) has the later "
-          + "time\(hadSeen ? ", though it came before" : "")")
     }
+    guard let before else { return }
+    if !isOwn { effects.note(applying(change, to: before)) }
+    tellResult(of: change, on: before, losses: losses, &effects)
   }
 
   /// Carries out a change, be it new or from the journal.

@@ -99,6 +99,13 @@ struct Replica: StateMachine {
 
   /// Begins to work, and asks for what was missed.
   mutating func start(_ effects: inout Effects<Message>) {
+    if recordCount == 0, isLeading {
+      effects.note(
+        """
+        \(id) starts with an empty disk as actor a\(actor.number); its first change will be \
+        \(Dot(actor, counter: 1).words)
+        """)
+    }
     if recordCount == 0 { writeSnapshot(&effects) }
     askSources(&effects)
     finishStep(&effects)

@@ -101,7 +101,7 @@ extension Edit: Visitable, CustomStringConvertible {
     case .insert(let element, let side, let neighbour?):
       "type \(element) \(side == .left ? "before" : "after") \(neighbour) in"
     case .insert(let element, _, nil): "append \(element) to"
-    case .increment(let amount): "add \(amount) to the number"
+    case .increment(let amount): "add \(amount) to counter"
     }
   }
 }

@@ -101,10 +101,7 @@ extension Change: BinaryCodable, Visitable {
 /// Changes in words.
 extension Change: CustomStringConvertible {
   /// The name, and what it does to which key.
-  var description: String {
-    let parts = updates.map { "\($0.update) k\($0.key)" }
-    return "\(dot) (\(parts.joined(separator: ", ")))"
-  }
+  var description: String { "\(dot) (\(summary))" }
 }
 
 extension Update: CustomStringConvertible {
@@ -112,20 +109,32 @@ extension Update: CustomStringConvertible {
   var description: String {
     switch self {
     case .write(let contents): "writes \(Self.words(contents)) to"
-    case .replace(_, nil): "takes what it saw from"
+    case .replace(let seen, nil): "removes \(Self.words(tags: seen)) from"
     case .replace(let seen, let contents?):
-      "puts \(Self.words(contents)) \(seen.isEmpty ? "into" : "in the place of what it saw in")"
+      "puts \(Self.words(contents))\(seen.isEmpty ? "" : ", replacing \(Self.words(tags: seen)),") into"
     case .count(let amount): "adds \(amount) to"
-    case .insert(let element, _): "types \(element) into"
+    case .insert(let element, let place):
+      """
+      inserts \(element) as \(place.side) child of \
+      \(place.parent == SharedText.start ? "the root" : "\(place.parent)") in
+      """
     case .erase(let dot): "erases letter \(dot) of"
     }
   }
 
-  private static func words(_ contents: [Int64]) -> String {
+  /// The tags of siblings or set elements.
+  static func words(tags: [Dot]) -> String {
+    "tag\(tags.count == 1 ? "" : "s") \(Sentence.list(tags.map(\.description)))"
+  }
+
+  /// Contents; a long list is abbreviated to its end.
+  static func words(_ contents: [Int64]) -> String {
     switch contents.count {
     case 0: "nothing"
     case 1: "\(contents[0])"
-    default: "\(contents)"
+    case 2...6: "\(contents)"
+    default:
+      "[\(contents.count - 4) more, \(contents.suffix(4).map(\.description).joined(separator: ", "))]"
     }
   }
 }

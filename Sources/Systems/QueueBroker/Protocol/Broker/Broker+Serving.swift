@@ -67,7 +67,11 @@ extension Broker {
       }
       guard effects.now - work.since > configuration.visibility else { continue }
       effects.mark("channel-closed")
-      effects.note("\(id) takes back message \(delivery.message) and all else that \(consumer) has")
+      effects.note(
+        """
+        \(id) closes channel \(channel.id.number) of \(consumer), which has not acknowledged \
+        message \(delivery.message) within \(configuration.visibility)
+        """)
       propose(.close(consumer, channel.id), &effects)
     }
   }
@@ -90,7 +94,7 @@ extension Broker {
     else { return }
     let publication = Publication(message: letter, publisher: .queue, sequence: number)
     guard let request = service?.route?.line.send(.publish(publication), &effects) else { return }
-    effects.note("\(id) sends the dead letter \(letter) to where it belongs")
+    effects.note("\(id) publishes message \(letter) to the dead-letter queue")
     service?.route?.open = (request, number, effects.now)
     if configuration.defects.contains(.unconfirmedDeadLetters) { finishLetter(&effects) }
   }
@@ -112,6 +116,7 @@ extension Broker {
     service?.route?.arrived = number
     service?.route?.open = nil
     effects.mark("dead-letter-moved")
+    effects.note("\(id) removes dead letter \(content.deadLetter(number)) from the source queue")
     propose(.moved(number), &effects)
   }
 

@@ -54,20 +54,24 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     effects.setTimer(Timer.own(.tick), after: configuration.heartbeat)
     try embedded.start(&effects)
     finishStep(&effects)
+    if incarnation > 0 { tellRecovery(&effects) }
   }
 
   mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
+    let before = effects.isNarrated ? content : nil
     if try !embedded.offer(message, from: sender, &effects), case .reply(let reply) = message {
       hear(reply, &effects)
     }
+    if let before { tellChanges(since: before, &effects) }
     finishStep(&effects)
   }
 
   mutating func timerFired(
     _ timer: Timer, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
+    let before = effects.isNarrated ? content : nil
     switch timer {
     case .own(.tick):
       effects.setTimer(Timer.own(.tick), after: configuration.heartbeat)
@@ -76,13 +80,16 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
       lookAfterDeadLetters(&effects)
     case .inner(let timer): try embedded.timerFired(.inner(timer), &effects)
     }
+    if let before { tellChanges(since: before, &effects) }
     finishStep(&effects)
   }
 
   mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
+    let before = effects.isNarrated ? content : nil
     try embedded.journalSynced(position, &effects)
+    if let before { tellChanges(since: before, &effects) }
     finishStep(&effects)
   }
 
@@ -112,7 +119,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
       DeadLetterRoute(line: BrokerLine(to: $0, of: id, incarnation: incarnation))
     }
     service = QueueService(leadership: leadership, route: route)
-    effects.note("\(id) serves the queue, with \(content.count) messages")
+    effects.note("\(id) starts serving the queue, with \(content.count) messages")
     effects.observe(.serves(content.messages))
   }
 }

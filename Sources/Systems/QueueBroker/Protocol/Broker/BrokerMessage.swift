@@ -75,9 +75,8 @@ extension DeliveryList: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    guard !deliveries.isEmpty else { return "you have no message" }
-    return "you have "
-      + Sentence.list(
-        deliveries.map { "message \($0.message)" + ($0.returns > 0 ? " (again)" : "") })
+    guard !deliveries.isEmpty else { return "no deliveries on channel \(channel.number)" }
+    return
+      "deliver \(Sentence.list(deliveries.map(\.message.description))) on channel \(channel.number)"
   }
 }

@@ -39,7 +39,10 @@ extension Mirror {
     if givesWay(to: sign, of: sender, at: effects.now) {
       effects.mark("copy-discarded")
       effects.note(
-        "\(id) gives way, and drops the \(application.content.count) messages that it has")
+        """
+        \(id) steps down as master of epoch \(reign.number) on hearing from \(sender) in epoch \
+        \(sign.reign.number); \(pending.count) of its commands are uncommitted
+        """)
       follow(nil, &effects)
     } else {
       if sign.master == nil { tell(sender, sign: sign, &effects) }
@@ -63,7 +66,7 @@ extension Mirror {
     let live = live(at: effects.now)
     if let master {
       guard !live.contains(where: { $0.node == master }) else { return }
-      effects.note("\(id) has not heard from \(master) for too long")
+      effects.note("\(id) has had no heartbeat from master \(master) for \(configuration.silence)")
       return follow(nil, &effects)
     }
     guard effects.now - masterlessSince > configuration.silence, !isPaused(at: effects.now),
@@ -71,7 +74,11 @@ extension Mirror {
     else { return }
     let latest = live.map(\.sign.reign.number).max() ?? 0
     effects.mark("master-changed")
-    effects.note("\(id) is the master from now on, with \(end) commands")
+    effects.note(
+      """
+      \(id) promotes itself to master with \(end) commands; \
+      \(live.isEmpty ? "it hears no other mirror" : Sentence.list(live.map { "\($0.node) has \($0.sign.end)" }))
+      """)
     follow(id, in: Reign(number: max(latest, reign.number) + 1, master: id), &effects)
     tellFollowers(&effects)
   }
@@ -110,12 +117,25 @@ extension Mirror {
     if counted >= foundation.end, followers == others.count { foundation.isLaid = true }
   }
 
+  /// The brokers that have reported the last committed command as fsynced, itself included.
+  private var copies: [NodeID] {
+    let mirrors = peers.filter { follows($0.value.sign) && $0.value.sign.durable >= counted }
+    return mirrors.map(\.key) + (durable >= counted ? [id] : [])
+  }
+
   /// Carries out commands that count from now on, and answers any client that waits for them.
   mutating func letCount(upTo number: UInt64, _ effects: inout Effects<Message>) {
     while counted < number {
       let response = carryOutNext()
       guard let client = waiting.first, client.number == counted else { continue }
       waiting.removeFirst()
+      if case .published(let message) = response {
+        effects.note(
+          """
+          \(id) confirms message \(message) to \(client.client); it knows of fsynced copies on \
+          \(copies.count) of \(members.count) brokers
+          """)
+      }
       effects.send(
         .reply(ServiceReply(id: client.request, body: .response(response))), to: client.client)
     }
@@ -151,7 +171,11 @@ extension Mirror {
     let isCurrent = configuration.policy != .pauseMinority || update.reign >= reign
     if master == nil, isCurrent, let content = update.content {
       effects.mark("mirror-joined")
-      effects.note("\(id) takes over what \(sender) has, and follows it")
+      effects.note(
+        """
+        \(id) replaces its copy of the queue (\(end) commands) with that of master \(sender) \
+        (\(Int(content.clock) + update.pending.count) commands)
+        """)
       replace(by: content, pending: update.pending)
       follow(sender, in: update.reign, &effects)
     } else if master == sender, update.reign == reign {

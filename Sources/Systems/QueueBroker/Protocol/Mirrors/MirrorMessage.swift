@@ -107,8 +107,7 @@ extension MirrorSign: Visitable, CustomStringConvertible {
   }
 
   var description: String {
-    "I have \(end) commands, \(durable) of them on disk, and "
-      + (master.map { "\($0) is the master" } ?? "look for a master")
+    "heartbeat: \(end) commands, \(durable) fsynced, master \(master?.description ?? "unknown")"
   }
 }
 
@@ -122,7 +121,8 @@ extension MirrorUpdate: Visitable, CustomStringConvertible {
 
   var description: String {
     let start =
-      content.map { "the queue holds \($0.count) messages" } ?? "\(counted) commands count"
+      content.map { "full copy of \($0.count) messages" } ?? "committed up to command \(counted)"
+    guard pending.count <= 2 else { return "\(start), then \(pending.count) commands" }
     return pending.isEmpty
       ? start : "\(start), then \(Sentence.list(pending.map(\.description)))"
   }

@@ -51,13 +51,13 @@ extension QueueCommand: BinaryCodable, Visitable, CustomStringConvertible {
   var description: String {
     switch self {
     case .publish(let publication): "publish message \(publication.message)"
-    case .open(let consumer, _, let prefetch): "\(consumer) takes up to \(prefetch) messages"
+    case .open(let consumer, _, let prefetch): "subscribe \(consumer) with prefetch \(prefetch)"
     case .settle(let settlement):
-      "\(settlement.consumer) has \(settlement.outcome) delivery \(settlement.tag.number)"
-    case .close(let consumer, _): "take back what \(consumer) has"
-    case .moved(let number): "dead letter \(number) has arrived elsewhere"
+      "\(settlement.outcome.name) \(settlement.tag.words(on: settlement.channel))"
+    case .close(let consumer, let channel): "close channel \(channel.number) of \(consumer)"
+    case .moved(let number): "remove dead letter number \(number)"
     case .runs(let broker, let release): "\(broker) runs release \(release)"
-    case .restore(let content): "hold \(content.count) messages"
+    case .restore(let content): "restore a snapshot of \(content.count) messages"
     }
   }
 }
@@ -115,10 +115,10 @@ extension QueueResponse: Visitable, CustomStringConvertible {
 
   var description: String {
     switch self {
-    case .published(let message): "message \(message) is in the queue"
+    case .published(let message): "confirm message \(message)"
     case .settled(let tag, _, let message?):
-      "delivery \(tag.number), of message \(message), has ended"
-    case .settled(let tag, _, nil): "delivery \(tag.number) had ended before"
+      "delivery tag \(tag.number) settled, message \(message)"
+    case .settled(let tag, _, nil): "unknown delivery tag \(tag.number)"
     case .holds(let count): "\(count) messages"
     case .done: "done"
     }
@@ -128,5 +128,5 @@ extension QueueResponse: Visitable, CustomStringConvertible {
 extension QueueSize: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {}
 
-  var description: String { "how many messages" }
+  var description: String { "get the queue length" }
 }

@@ -37,6 +37,20 @@ enum DeliveryOutcome: UInt64, Sendable {
   case rejected
 }
 
+extension DeliveryOutcome {
+  /// The name of the frame that carries it.
+  var name: String {
+    switch self {
+    case .accepted: "ack"
+    case .released: "requeue"
+    case .rejected: "reject"
+    }
+  }
+
+  /// The name with its article.
+  var words: String { "\(self == .accepted ? "an" : "a") \(name)" }
+}
+
 /// How a delivery ends, as its consumer wants.
 struct Settlement: Hashable, Sendable {
   let consumer: NodeID

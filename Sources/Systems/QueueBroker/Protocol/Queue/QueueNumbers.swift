@@ -9,7 +9,8 @@ struct MessageID: WrappedNumber, SentenceSubject {
     self.number = number
   }
 
-  var subject: Subject { Subject("message", name: self) }
+  /// Histories know a message as the value of an enqueue or a dequeue.
+  var subject: Subject { Subject("value", name: self) }
   var description: String { "\(number)" }
 }
 
@@ -56,4 +57,9 @@ struct DeliveryTag: WrappedNumber {
   static let none = DeliveryTag(0)
 
   var next: DeliveryTag { DeliveryTag(number + 1) }
+
+  /// The delivery in a note or a violation; tags start again on every channel.
+  func words(on channel: ChannelID) -> Sentence {
+    "delivery tag \(number) on channel \(channel.number)"
+  }
 }
