@@ -35,7 +35,7 @@ struct OvertakenMessagesTests {
   @Test func `a message is done before one that was published earlier`() {
     #expect(
       overtaken("+1 1 +2 2 - -2 - -1")
-        == "2 was done before 1, which had been published earlier")
+        == "message 2 was processed before message 1, which was published earlier")
   }
 
   @Test func `what is published at the same time has no order`() {
