@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Workloads
 
 /// Story notes of a coordinator.
 extension DynamoServer {
