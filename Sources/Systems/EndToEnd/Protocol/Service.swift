@@ -114,6 +114,7 @@ struct Service: StateMachine {
           continue
         }
         if design.defects.contains(.offsetBeforeEffect) { subscription?.acknowledge(partition) }
+        subscription?.tellOfStart(in: partition, &effects)
         begin(.event(event, partition: partition), &effects)
       }
     }

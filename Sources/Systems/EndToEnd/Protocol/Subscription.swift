@@ -86,6 +86,19 @@ struct Subscription: Sendable {
     return event
   }
 
+  /// Tells which record is being processed, and where the offset to commit stands.
+  func tellOfStart(in partition: Int, _ effects: inout Effects<ApplicationMessage>) {
+    guard effects.isNarrated, let feed = feeds[partition], let operation = feed.operation else {
+      return
+    }
+    let side = processed.positions[partition] == feed.current ? "past" : "at"
+    effects.note(
+      """
+      \(id) starts on a record of \(operation) in partition \(partition); its offset to commit is \
+      \(side) that record
+      """)
+  }
+
   /// Lets the offset pass the record that is being processed.
   mutating func acknowledge(_ partition: Int) {
     guard let position = feeds[partition]?.current else { return }

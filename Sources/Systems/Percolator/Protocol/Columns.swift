@@ -54,10 +54,10 @@ struct Columns: Sendable {
   private(set) var horizon = Timestamp(0)
   /// From when on it is remembered how transactions ended.
   private(set) var memory = Timestamp(0)
-  /// Whether nothing remains of what was rolled back: a known bug.
-  let forgetsRollbacks: Bool
+  /// Known bugs that are switched on.
+  let defects: PercolatorDefects
 
-  init(forgetsRollbacks: Bool) { self.forgetsRollbacks = forgetsRollbacks }
+  init(defects: PercolatorDefects) { self.defects = defects }
 
   /// What readers see of a key at a time; nil if nothing was ever written before.
   func version(of key: Key, at time: Timestamp) -> Version? {
@@ -98,7 +98,7 @@ struct Columns: Sendable {
     case .collected(let time): collect(before: time)
     case .version(let key, let version): versions[key, default: []].append(version)
     case .rewritten(let records):
-      self = Columns(forgetsRollbacks: forgetsRollbacks)
+      self = Columns(defects: defects)
       for record in records { apply(record) }
     case .locked(let key, let lock): locks[key] = lock
     case .ended(let key, let transaction, let fate):
@@ -108,7 +108,7 @@ struct Columns: Sendable {
         }
         locks[key] = nil
       }
-      if fate == .rolledBack, forgetsRollbacks { return }
+      if fate == .rolledBack, defects.contains(.noRollbackRecord) { return }
       fates[key, default: SortedMap()][transaction] = fate
     }
   }

@@ -41,7 +41,7 @@ struct Shard: StateMachine {
     self.id = id
     self.configuration = configuration
     let defects = configuration.defects
-    var columns = Columns(forgetsRollbacks: defects.contains(.noRollbackRecord))
+    var columns = Columns(defects: defects)
     try recovery.replay(Columns.Record.self) { record, _ in
       columns.apply(record)
       return nil

@@ -78,6 +78,7 @@ struct Projector: StateMachine {
       guard let last = items.last else { continue }
       backlog += items
       if defects.contains(.offsetAhead) { state.positions[partition] = last.next }
+      effects.note(fetching(items, from: partition))
       let isCaughtUp = last.next.offset >= readers[partition].inner.highWatermark ?? 0
       nextFetch = effects.now + (isCaughtUp ? settings.lag : .zero)
     }
@@ -111,6 +112,15 @@ struct Projector: StateMachine {
 
   mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Message>) {
     file.synced(position, &effects)
+  }
+
+  private func fetching(_ items: [LogReader.Item], from partition: Int) -> Sentence {
+    Sentence(
+      """
+      \(id) fetches \(items.count) records of partition \(partition) from offset \
+      \(items[0].offset) on; its offset to checkpoint is \(state.positions[partition].offset)
+      """,
+      about: items.map { EventKey(number: $0.record.key).subject })
   }
 
   private var progress: Sentence {

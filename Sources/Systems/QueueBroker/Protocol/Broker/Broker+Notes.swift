@@ -12,8 +12,24 @@ extension Broker {
       """)
   }
 
+  /// Tells what one step did to the queue and its snapshot.
+  func tellChanges(
+    since before: (content: QueueContent, snapshotIndex: Int), _ effects: inout Effects<Message>
+  ) {
+    tellCommands(since: before.content, &effects)
+    guard copies.snapshotIndex != before.snapshotIndex,
+      case .restore(let stored)? = copies.application.summary?.first
+    else { return }
+    effects.note(
+      """
+      \(id) has a new snapshot of the queue as of command \(stored.clock): \(stored.count) \
+      messages, and \(stored.returns.count) of its \(content.returns.count) delivery \
+      counts\(stored.subjects)
+      """)
+  }
+
   /// Tells what the commands of one step did, and which of them were answered.
-  func tellChanges(since before: QueueContent, _ effects: inout Effects<Message>) {
+  private func tellCommands(since before: QueueContent, _ effects: inout Effects<Message>) {
     guard content.clock > before.clock else { return }
     let commands = (before.clock + 1...content.clock).map { Subject("command", name: $0) }
     let broker: Sentence =

@@ -43,7 +43,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     configuration.place(of: node)
   }
 
-  private var copies: Copies { _read { yield embedded.inner } }
+  var copies: Copies { _read { yield embedded.inner } }
 
   var isLeading: Bool { copies.isLeading }
 
@@ -60,7 +60,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
   mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    let before = effects.isNarrated ? content : nil
+    let before = effects.isNarrated ? (content, copies.snapshotIndex) : nil
     if try !embedded.offer(message, from: sender, &effects), case .reply(let reply) = message {
       hear(reply, &effects)
     }
@@ -71,7 +71,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
   mutating func timerFired(
     _ timer: Timer, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    let before = effects.isNarrated ? content : nil
+    let before = effects.isNarrated ? (content, copies.snapshotIndex) : nil
     switch timer {
     case .own(.tick):
       effects.setTimer(Timer.own(.tick), after: configuration.heartbeat)
@@ -87,7 +87,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
   mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    let before = effects.isNarrated ? content : nil
+    let before = effects.isNarrated ? (content, copies.snapshotIndex) : nil
     try embedded.journalSynced(position, &effects)
     if let before { tellChanges(since: before, &effects) }
     finishStep(&effects)

@@ -21,6 +21,9 @@ where Message: ServiceMessage, Message.Application == Queue, Message.Observation
   /// The queue, as far as it counts.
   var application: Queue { get }
 
+  /// The last log entry that a snapshot covers; zero where there is no log.
+  var snapshotIndex: Int { get }
+
   /// The number of the time in which it decides; nil until it knows all that counted before.
   var leadership: UInt64? { get }
 
@@ -68,6 +71,8 @@ extension Raft: QueueCopies where Application == Queue {
       id: broker, configuration: raft, recovery: recovery,
       from: configuration.queue(of: broker, release: recovery.version))
   }
+
+  var snapshotIndex: Int { Int(log.start.number) }
 
   var leadership: UInt64? {
     isLeading && log.term(at: appliedIndex) == term ? term.number : nil

@@ -200,6 +200,8 @@ extension Mirror: QueueCopies {
     try self.init(id: broker, configuration: configuration, recovery: recovery)
   }
 
+  var snapshotIndex: Int { 0 }
+
   var leadership: UInt64? { isLeading && foundation.isLaid ? reign.number : nil }
 
   mutating func propose(_ command: QueueCommand, _ effects: inout Effects<Message>) {
