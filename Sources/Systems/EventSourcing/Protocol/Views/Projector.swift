@@ -78,6 +78,7 @@ struct Projector: StateMachine {
       guard let last = items.last else { continue }
       backlog += items
       if defects.contains(.offsetAhead) { state.positions[partition] = last.next }
+      effects.note(fetching(items, from: partition))
       let isCaughtUp = last.next.offset >= readers[partition].inner.highWatermark ?? 0
       nextFetch = effects.now + (isCaughtUp ? settings.lag : .zero)
     }
@@ -113,8 +114,17 @@ struct Projector: StateMachine {
     file.synced(position, &effects)
   }
 
+  private func fetching(_ items: [LogReader.Item], from partition: Int) -> Sentence {
+    Sentence(
+      """
+      \(id) fetches \(items.count) records of partition \(partition) from offset \
+      \(items[0].offset) on; its offset to checkpoint is \(state.positions[partition].offset)
+      """,
+      about: items.map { EventKey(number: $0.record.key).subject })
+  }
+
   private var progress: Sentence {
-    "\(state.model.versions), offsets \(state.positions.map(\.offset))"
+    "\(state.model.versions), with log offsets \(state.positions.map(\.offset))"
   }
 
   private mutating func fetch(_ effects: inout Effects<Message>) {
@@ -151,8 +161,10 @@ struct Projector: StateMachine {
     effects.observe(.rebuilding)
     effects.note(
       Sentence(
-        "\(id) rebuilds the \(view) view from offset 0, starting with the rows \(state.model.rows)"
-          + " and \(keyCache.count) cached keys",
-        about: keyCache.keys.map(Subject.customer)))
+        """
+        \(id) rebuilds the \(view) view from offset 0, starting with \(state.model.rows.count) \
+        rows and \(keyCache.count) cached keys
+        """,
+        about: keyCache.keys.map(Subject.customer) + state.model.rows.map(\.key.subject)))
   }
 }
