@@ -87,19 +87,19 @@ import Testing
   @Test(arguments: [[], [0], [9], [3, 4], [0, 5, 9], [1, 2, 3, 6, 8]])
   func `exactly the needed faults are found`(faults: [Int]) {
     let ablation = ablation(Rule(faults: faults, troubles: faults.isEmpty ? [] : [.loss]))
-    let expected = faults.map(Ablation.Item.fault) + (faults.isEmpty ? [] : [.trouble(.loss)])
-    #expect(
-      ablation.items(.needed) == expected.reversed() && ablation.trials.count == expected.count)
-    #expect(ablation.untried.isEmpty && ablation.runs <= 200)
-    #expect(ablation.trials.count + ablation.together.count == 12)
+    let expected =
+      faults.reversed().map(Ablation.Item.fault) + (faults.isEmpty ? [] : [.trouble(.loss)])
+    #expect(ablation.items(.needed) == expected && ablation.items(.likelier).isEmpty)
+    #expect(ablation.untried.isEmpty && ablation.trials.count + ablation.together.count == 12)
     #expect(ablation.withTogether == 6 && ablation.withoutTogether == 6)
-    #expect(ablation.trials.allSatisfy { $0.with == 6 && $0.without == 0 })
+    let needed = ablation.trials.filter { $0.role == .needed }
+    #expect(needed.allSatisfy { $0.with == 16 && $0.tries == 16 && $0.without == 0 })
   }
 
   @Test func `what only shifts the course of this run is not needed`() {
     let ablation = ablation(Rule(faults: [7], shifts: [2]))
     #expect(ablation.items(.needed) == [.fault(7)])
-    #expect(ablation.items(.needless) == [.fault(2)], "all neighbours fail without it")
+    #expect(ablation.items(.needless).contains(.fault(2)), "all neighbours fail without it")
     #expect(ablation.trials.first { $0.item == .fault(2) }?.effect == Ablation.Effect.none)
   }
 
@@ -111,15 +111,19 @@ import Testing
   }
 
   @Test func `where neighbours pass with everything, nothing is called needed`() {
-    let ablation = ablation(Rule(faults: [7], unluckyNeighbours: 4))
-    #expect(ablation.trials.map(\.with) == [2])
-    #expect(ablation.items(.unclear) == [.fault(7)] && ablation.items(.needed).isEmpty)
+    let ablation = ablation(Rule(faults: [7], unluckyNeighbours: .max))
+    #expect(ablation.trials.allSatisfy { $0.with == 0 && $0.tries > 6 })
+    #expect(ablation.items(.unclear).contains(.fault(7)) && ablation.items(.needed).isEmpty)
   }
 
-  @Test func `faults that ended before the story without a trace are left as they were`() {
+  @Test func `sampling goes on until a rare violation is decided`() {
+    let trial = ablation(Rule(faults: [7], unluckyNeighbours: 30)).trials.first
+    #expect(trial?.item == .fault(7) && trial?.role == .needed && trial?.tries == 46)
+  }
+
+  @Test func `faults that ended before the story are tested too`() {
     let ablation = ablation(Rule(faults: [0, 7]), since: .start + .milliseconds(52))
-    #expect(ablation.earlierFaults == 4, "the step of a clock leaves a trace")
-    #expect(ablation.items(.needed) == [.fault(7)] && ablation.together.contains(.fault(1)))
+    #expect(ablation.items(.needed) == [.fault(7), .fault(0)] && ablation.earlierFaults == 0)
   }
 
   @Test func `faults that begin after the violation are not even tried`() {
@@ -128,13 +132,13 @@ import Testing
       Self.record(Self.finding(), at: .start)
     }
     let early = Ablation(of: Self.finding(), in: record, of: experiment, since: .start)
-    #expect(early.together.count == 5 + 2)
+    #expect(early.together == (0..<5).map { .fault($0) })
   }
 
   @Test func `a violation that comes much later is another one`() {
-    #expect(ablation(Rule(delay: .milliseconds(10))).trials.isEmpty)
+    #expect(ablation(Rule(delay: .milliseconds(10))).together.count == 10)
     let late = ablation(Rule(delay: .milliseconds(60)))
-    #expect(late.items(.needed).count == 10, "every fault keeps it from coming in time")
+    #expect(late.together.isEmpty, "every fault keeps it from coming in time")
   }
 
   @Test func `the limits end the search, and it says so`() {

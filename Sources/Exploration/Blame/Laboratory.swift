@@ -2,65 +2,122 @@ import Checking
 import Determinism
 import Simulation
 
-/// A violation, and the means to ask whether it comes about when something is left out.
+/// Reruns a finding's seed with things left out, within limits, and never makes a run twice.
 struct Laboratory {
-  /// The faults and troubles that may be to blame, faults in the order of the plan first.
-  let candidates: [Ablation.Item]
-  /// From when on links lack what is left out.
-  let branch: Instant
-  /// How many candidates began before the story does.
-  let begunBefore: Int
+  /// One side of a comparison: what its runs lack, where they fork and how far they go.
+  struct Arm: Hashable {
+    /// The entries of the plan that do not happen.
+    var faults: [Int] = []
+    /// The conditions that do not hold from the fork on; those of clocks never do.
+    var troubles: [Trouble] = []
+    /// From when on neighbours draw fresh randomness.
+    var fork: Instant = .start
+    /// A later violation is not the one in question; nil for the end of the run.
+    var horizon: Instant?
+  }
 
-  private let plan: FaultPlan
+  /// The limits are reached; what is known so far stays.
+  struct Exhausted: Error {}
+
+  /// What a run shows, and what it cost in events.
+  typealias Result = (effect: Ablation.Effect, cost: UInt64)
+
+  /// The neighbours of an arm that have been run, from number one on.
+  private struct Series {
+    let arm: Arm
+    let source: Source
+    var results: [Result] = []
+  }
+
+  private typealias Source = (sharedEvents: UInt64, run: (_ neighbour: UInt64) -> RunRecord)
+
+  /// Copying and judging a shared prefix costs about one in so many of its events.
+  private static let sharedEventsPerCost: UInt64 = 4
+
   private let finding: Finding
   private let evidence: Evidence?
   private let experiment: Experiment
-  /// What comes later than this is not the violation in question.
-  private let horizon: Instant
+  /// The world behind the experiment, if it has one: only that can be forked.
+  private let simulation: SimulationExperiment?
+  private var series: [Series] = []
+  let limits: Ablation.Limits
+  private(set) var runs: Int = 0
+  private(set) var events: UInt64 = 0
 
-  init(_ finding: Finding, record: RunRecord, experiment: Experiment, since: Instant) {
-    self.finding = finding
-    plan = record.plan
-    self.experiment = experiment
-    evidence = record.evidence
-    let end = record.evidence?.instant ?? record.world.endsAt
-    let entries = record.plan.entries
-    let faults = record.plan.happening.filter { _, entry in
-      let isActive = entry.begins + entry.lasts >= since
-      return entry.begins <= end && (isActive || entry.fault.leavesTraces)
-    }.map(\.number)
-    candidates =
-      faults.map(Ablation.Item.fault)
-      + Trouble.allCases.filter { $0.isIn(record.world) }.map(Ablation.Item.trouble)
-    // A fault that is active when the story begins is left out from its own beginning.
-    let active = faults.filter { entries[$0].begins + entries[$0].lasts >= since }
-    branch = active.map { entries[$0].begins }.reduce(since, min)
-    begunBefore = faults.count { entries[$0].begins < since }
-    horizon = end + (end - branch) / 2
+  init(_ finding: Finding, evidence: Evidence?, experiment: Experiment, limits: Ablation.Limits) {
+    (self.finding, self.evidence, self.experiment) = (finding, evidence, experiment)
+    self.limits = limits
+    simulation = experiment.study(seed: finding.seed)?.experiment
   }
 
-  /// When a trouble begins: before that, it makes no difference.
-  func beginning(of item: Ablation.Item) -> Instant {
-    if case .fault(let number) = item { plan.entries[number].begins } else { branch }
+  /// What the finding's own run shows: `same` only for the same nodes and objects.
+  mutating func ownRun(_ arm: Arm) throws(Exhausted) -> Ablation.Effect {
+    try checkLimits()
+    let record = source(of: arm, in: simulation).run(0)
+    runs += 1
+    events += record.outcome.events
+    let effect = effect(of: record, until: arm.horizon)
+    let isElsewhere = effect == .same && record.evidence?.subjects != evidence?.subjects
+    return isElsewhere ? .other(property: finding.property, kind: finding.kind) : effect
   }
 
-  /// What a run without some items shows, and how many events it had.
-  ///
-  /// Neighbour zero is the run itself. Of a neighbour only the property and the way of its violation
-  /// must be the same: which term, entry or node it is about is drawn anew as well.
-  func run(
-    without items: [Ablation.Item], neighbour: UInt64, from instant: Instant
-  ) -> (Ablation.Effect, UInt64) {
-    var omissions = Omissions(items, since: branch)
-    omissions.neighbour = neighbour
-    omissions.drawsAnewFrom = instant
-    let again = experiment.run(seed: finding.seed, without: omissions)
-    let events = again.outcome.events
-    guard let other = again.outcome.finding, again.evidence?.instant.map({ $0 <= horizon }) ?? true
-    else { return (.none, events) }
-    let isAlike = other.shows(finding.property, by: finding.kind)
-    let isSame = isAlike && (neighbour > 0 || again.evidence?.subjects == evidence?.subjects)
-    return (isSame ? .same : .other(property: other.property, kind: other.kind), events)
+  /// What a neighbour shows: `same` for the same property and kind, since its terms and keys differ.
+  mutating func neighbour(_ number: Int, of arm: Arm) throws(Exhausted) -> Result {
+    let place = try placeOfSeries(of: arm)
+    while series[place].results.count < number {
+      try checkLimits()
+      let source = series[place].source
+      let record = source.run(UInt64(series[place].results.count + 1))
+      let cost =
+        record.outcome.events - source.sharedEvents + source.sharedEvents / Self.sharedEventsPerCost
+      runs += 1
+      events += cost
+      series[place].results.append((effect(of: record, until: arm.horizon), cost))
+    }
+    return series[place].results[number - 1]
+  }
+
+  /// Whether an effect is the finding's violation, whatever nodes and objects it is about.
+  func isAlike(_ effect: Ablation.Effect) -> Bool {
+    effect == .same || effect == .other(property: finding.property, kind: finding.kind)
+  }
+
+  private func checkLimits() throws(Exhausted) {
+    guard runs < limits.runs, events < limits.events else { throw Exhausted() }
+  }
+
+  private mutating func placeOfSeries(of arm: Arm) throws(Exhausted) -> Int {
+    if let known = series.firstIndex(where: { $0.arm == arm }) { return known }
+    try checkLimits()
+    // Checkers of other properties cost time, and their findings would hide this one.
+    var focused = simulation
+    focused?.judges.histories.removeAll { $0.property != finding.property }
+    if finding.property != ScenarioJudges.lossProperty { focused?.judges.unasked = [] }
+    let source = source(of: arm, in: focused)
+    events += source.sharedEvents
+    series.append(Series(arm: arm, source: source))
+    return series.count - 1
+  }
+
+  private func source(of arm: Arm, in simulation: SimulationExperiment?) -> Source {
+    var omissions = Omissions(faults: arm.faults.sorted(), troubles: arm.troubles, since: arm.fork)
+    omissions.drawsAnewFrom = arm.fork
+    if let simulation {
+      return simulation.neighbours(seed: finding.seed, without: omissions, until: arm.horizon)
+    }
+    let rerun = { [omissions, experiment, finding] (neighbour: UInt64) -> RunRecord in
+      var omissions = omissions
+      omissions.neighbour = neighbour
+      return experiment.run(seed: finding.seed, without: omissions)
+    }
+    return (0, rerun)
+  }
+
+  private func effect(of record: RunRecord, until horizon: Instant?) -> Ablation.Effect {
+    guard let other = record.outcome.finding else { return .none }
+    if let horizon, let instant = record.evidence?.instant, instant > horizon { return .none }
+    return other.shows(finding.property, by: finding.kind)
+      ? .same : .other(property: other.property, kind: other.kind)
   }
 }
 
@@ -69,19 +126,5 @@ extension Evidence {
   fileprivate var subjects: [String] {
     let key = explanation?.key.map { Subject("key", name: "\($0)") }
     return (detail.subjects + [key].compactMap(\.self)).map { "\($0.kind) \($0.name)" }.sorted()
-  }
-}
-
-extension Omissions {
-  /// The omission of some items.
-  fileprivate init(_ items: [Ablation.Item], since: Instant) {
-    self.init(since: since)
-    for item in items {
-      switch item {
-      case .fault(let number): faults.append(number)
-      case .trouble(let trouble): troubles.append(trouble)
-      }
-    }
-    faults.sort()
   }
 }

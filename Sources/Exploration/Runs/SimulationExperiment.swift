@@ -15,7 +15,7 @@ public struct SimulationExperiment: Sendable {
   /// What is done by hand in every run.
   var interventions: [Intervention]
   /// What is judged besides the machine's own rules.
-  public let judges: ScenarioJudges
+  public internal(set) var judges: ScenarioJudges
 
   /// Creates the experiment.
   public init(
@@ -87,6 +87,29 @@ public struct SimulationExperiment: Sendable {
       if turn.isSkipped { world.skipEvent() }
       return complete(&world, seed: seed, until: turn.horizon)
     }
+  }
+
+  /// Runs a seed once up to where its neighbours draw anew, and forks each of them from a copy.
+  ///
+  /// Up to the horizon, neighbour `n` is the run that `run` makes with that number in the omissions.
+  func neighbours(
+    seed: UInt64, without omissions: Omissions, until horizon: Instant?
+  ) -> (sharedEvents: UInt64, run: (_ neighbour: UInt64) -> RunRecord) {
+    precondition(omissions.neighbour == 0 && omissions.since <= omissions.drawsAnewFrom)
+    var past = world(seed: seed, recording: .none, without: omissions)
+    do throws(InvariantViolation) {
+      try turn(&past, by: omissions)
+      try past.run(until: omissions.drawsAnewFrom)
+    } catch {
+      let record = judge(past, seed: seed, violation: error, isWhole: true)
+      return (past.eventCount, { _ in record })
+    }
+    let fork = { [past] (neighbour: UInt64) -> RunRecord in
+      var world = past
+      if neighbour > 0 { world.drawAnew(neighbour) }
+      return complete(&world, seed: seed, until: horizon)
+    }
+    return (past.eventCount, fork)
   }
 
   /// The run of a seed before its first event, to be studied.

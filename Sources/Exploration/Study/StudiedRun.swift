@@ -7,7 +7,7 @@ public import Simulation
 /// It is a value: a copy is another branch of the same past. Worlds are kept on the way, and what lies
 /// between them is computed again whenever it is wanted.
 public struct StudiedRun: Sendable {
-  private let experiment: SimulationExperiment
+  let experiment: SimulationExperiment
   private let seed: UInt64
   private var snapshots: Snapshots
   private var present: Simulator

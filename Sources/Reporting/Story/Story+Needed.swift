@@ -1,11 +1,11 @@
 public import Exploration
 
 extension Story {
-  /// Which troubles made the difference, tested by running the seed and its neighbours without them.
+  /// Which faults the violation depends on, tested by rerunning the seed with and without them.
   public struct Needed: Codable, Hashable, Sendable {
-    /// What came of leaving out one trouble alone.
+    /// What came of comparing reruns with and without a fault, a kind of fault or a condition.
     public struct Trial: Codable, Hashable, Sendable {
-      /// The trouble.
+      /// What was removed.
       public var text: String
       /// What it does for the violation.
       public var role: Ablation.Role
@@ -15,31 +15,86 @@ extension Story {
       public var without: Int
       /// What this seed shows in place of the violation, if it shows something.
       public var instead: String?
+      /// How many tries both counts are out of; null in older results, where `Needed.tries` says it.
+      public var tries: Int?
+      /// In how many tries without it another violation ends the run; null in older results.
+      public var masked: Int?
+      /// True if all other faults were removed on both sides: it is sufficient, and has substitutes.
+      public var is_only_fault: Bool?
+
+      /// The role in a word or two.
+      public var verdict: String {
+        switch role {
+        case .needed, .likelier:
+          is_only_fault == true ? "sufficient" : role == .needed ? "needed" : "contributes"
+        case .needless: "not needed"
+        case .unclear: "undecided"
+        }
+      }
     }
 
-    /// How many tries each count is out of: the seed itself and its neighbours.
+    /// The largest number of tries that a count is out of; each trial has its own.
     public var tries: Int
-    /// What was left out alone.
+    /// The faults and conditions that were removed one at a time, decided or not.
     public var alone: [Trial]
-    /// What was left out all at once, and the violation shows.
+    /// The faults that were removed all at once, and this run still fails in the same way.
     public var together: [String]
-    /// In how many of the tries it shows without all of these.
+    /// In how many of `together_tries` it shows without these and all that is not needed alone.
     public var without_together: Int
-    /// In how many it shows with them.
+    /// In how many it shows with them; zero if that was not measured.
     public var with_together: Int
-    /// How many troubles were not tried for want of time.
+    /// How many faults and conditions the limits left untested.
     public var untried: Int
-    /// How many earlier faults were left as they were.
+    /// How many faults had ended before the story and were not tested singly.
     public var earlier_faults: Int
     /// How many runs were made.
     public var runs: Int
+    /// How many tries `with_together` and `without_together` are out of; null if `tries` says it.
+    public var together_tries: Int?
+    // Older results lack these three.
+    var storedDecided: [Trial]?
+    var storedSummary: String?
+    var storedNamesCause: Bool?
+
+    private enum CodingKeys: String, CodingKey {
+      case tries, alone, together, without_together, with_together, untried, earlier_faults, runs
+      case together_tries
+      case storedDecided = "decided"
+      case storedSummary = "summary"
+      case storedNamesCause = "names_cause"
+    }
   }
 }
 
 extension Story.Needed {
+  /// The rows to print: what the violation was shown to depend on, the most specific first.
+  public var decided: [Trial] {
+    storedDecided ?? [.needed, .likelier].flatMap { role in alone.filter { $0.role == role } }
+  }
+
+  /// All the rest in one line, beginning with "No fault is needed" if that was shown; may be empty.
+  public var summary: String { storedSummary ?? "" }
+
+  /// Whether a fault or a kind of fault is blamed, or some run without any fault shows the violation.
+  ///
+  /// Latency jitter is no fault, and "some fault is needed" names none.
+  public var namesCause: Bool { storedNamesCause ?? !decided.isEmpty }
+
+  /// The counts of a trial in words.
+  public func evidence(of trial: Trial) -> String {
+    let tries = trial.tries ?? tries
+    let counts = "reproduced in \(trial.with) of \(tries) reruns with it, \(trial.without) without"
+    guard let masked = trial.masked, masked > 0, masked * 4 >= tries else { return counts }
+    return "\(counts) (\(masked) of those hit another violation)"
+  }
+
   /// The trials as records for other programs.
   var records: [[String]] {
-    alone.map { [$0.role.rawValue, "\($0.without)/\(tries) \($0.with)/\(tries)", $0.text] }
-      + together.map { ["together", "", $0] }
+    let rows = (alone + decided.filter { !alone.contains($0) }).map { trial in
+      let tries = trial.tries ?? tries
+      return [trial.role.rawValue, "\(trial.without)/\(tries) \(trial.with)/\(tries)", trial.text]
+    }
+    return rows + together.map { ["together", "", $0] }
+      + (summary.isEmpty ? [] : [["needed-summary", "", summary]])
   }
 }

@@ -4,45 +4,190 @@ import Simulation
 
 extension StoryTeller {
   var needed: Story.Needed? {
-    ablation.map { report in
-      Story.Needed(
-        tries: Ablation.tries, alone: report.trials.map(describe),
-        together: report.together.map(describe), without_together: report.withoutTogether,
-        with_together: report.withTogether, untried: report.untried.count,
-        earlier_faults: report.earlierFaults, runs: report.runs)
+    ablation.map { StoryBlame(ablation: $0, plan: record.plan, name: name(ofFault:)).needed }
+  }
+
+  private func name(ofFault entry: Int) -> String {
+    let plan = record.plan.entries[entry]
+    let fault = faults.members.first { $0.entry == entry }?.fault ?? plan.fault
+    guard let name = faults.name(ofEntry: entry) else {
+      return "\(fault) at \(StoryWords.milliseconds(plan.begins)) ms"
+    }
+    return "\(name) \(fault)"
+  }
+}
+
+/// Picks the rows of the blame table from an ablation, and sums up the rest.
+struct StoryBlame {
+  typealias Row = Story.Needed.Trial
+
+  let ablation: Ablation
+  let plan: FaultPlan
+  /// What the story calls an entry of the plan.
+  let name: (Int) -> String
+
+  var needed: Story.Needed {
+    let alone = ablation.trials.map(row)
+    let causes = self.causes
+    let jitter = ablation.trials.filter { $0.item == .trouble(.varyingDelay) && $0.role.isBlamed }
+    let decided = causes.map(\.row) + jitter.map(row)
+    return Story.Needed(
+      tries: (alone + decided).compactMap(\.tries).reduce(Ablation.tries, max), alone: alone,
+      together: ablation.together.map(text), without_together: ablation.withoutTogether,
+      with_together: ablation.withTogether, untried: ablation.untried.count,
+      earlier_faults: ablation.earlierFaults, runs: ablation.runs, together_tries: Ablation.tries,
+      storedDecided: decided, storedSummary: summary(besides: causes.map(\.group)),
+      storedNamesCause: !causes.isEmpty || noFaultSentence != nil)
+  }
+
+  /// The blamed rows. A kind or a condition is named once, by its strongest and most specific row.
+  private var causes: [(group: Ablation.Group, row: Row)] {
+    var found: [(group: Ablation.Group, row: Row)] = []
+    let contrasts = (ablation.contrasts ?? []).compactMap(cause)
+    for role in [Ablation.Role.needed, .likelier] {
+      for trial in ablation.trials where trial.role == role {
+        let group = group(of: trial.item)
+        let isNew = trial.item.isFault || !found.contains { $0.group == group }
+        if isNew, group != .trouble(.varyingDelay) { found.append((group, row(trial))) }
+      }
+      for new in contrasts where new.row.role == role && new.row.is_only_fault == nil {
+        if !found.contains(where: { $0.group == new.group }) { found.append(new) }
+      }
+    }
+    // What else could have caused it matters only while it is open what did.
+    guard !found.contains(where: { $0.row.role == .needed }) else { return found }
+    return found
+      + contrasts.filter { new in
+        new.row.is_only_fault == true && new.row.role.isBlamed
+          && !found.contains { $0.group == new.group }
+      }
+  }
+
+  private func cause(_ contrast: Ablation.Contrast) -> (group: Ablation.Group, row: Row)? {
+    let tally = contrast.tally
+    var row = Row(
+      text: "", role: tally.role, with: tally.with, without: tally.without,
+      instead: contrast.effect.instead, tries: tally.tries, masked: tally.masked)
+    switch contrast.scope {
+    case .kind(let kind):
+      row.text = "any \(kind) fault"
+      return (.kind(kind), row)
+    case .late(let trouble, let since):
+      row.text = "\(StoryWords.trouble(trouble)) after \(StoryWords.milliseconds(since)) ms"
+      return (.trouble(trouble), row)
+    case .only(let group):
+      switch group {
+      case .kind(let kind): row.text = "\(kind) as the only kind of fault"
+      case .trouble(let trouble): row.text = "\(StoryWords.trouble(trouble)) as the only fault"
+      }
+      row.is_only_fault = true
+      return (group, row)
+    case .everything: return nil
     }
   }
 
-  private func describe(_ trial: Ablation.Trial) -> Story.Needed.Trial {
-    let instead: String? =
-      if case .other(let property, let kind) = trial.effect { "\(property): \(kind)" } else { nil }
-    return Story.Needed.Trial(
-      text: describe(trial.item), role: trial.role, with: trial.with, without: trial.without,
-      instead: instead)
+  private func row(_ trial: Ablation.Trial) -> Row {
+    Row(
+      text: text(trial.item), role: trial.role, with: trial.with, without: trial.without,
+      instead: trial.effect.instead, tries: trial.tries, masked: trial.tally?.masked)
   }
 
-  private func describe(_ item: Ablation.Item) -> String {
+  private func text(_ item: Ablation.Item) -> String {
     switch item {
-    case .trouble(let trouble): return StoryWords.trouble(trouble)
-    case .fault(let entry):
-      let plan = record.plan.entries[entry]
-      let fault = faults.members.first { $0.entry == entry }?.fault ?? plan.fault
-      guard let name = faults.name(ofEntry: entry) else {
-        return "\(fault) at \(StoryWords.milliseconds(plan.begins)) ms"
-      }
-      return "\(name) \(fault)"
+    case .trouble(let trouble): StoryWords.trouble(trouble)
+    case .fault(let entry): name(entry)
+    }
+  }
+
+  private func group(of item: Ablation.Item) -> Ablation.Group {
+    switch item {
+    case .trouble(let trouble): .trouble(trouble)
+    case .fault(let entry): .kind(plan.entries[entry].fault.kind.rawValue)
     }
   }
 }
 
+/// The line below the rows.
+extension StoryBlame {
+  private var everything: Ablation.Contrast? {
+    ablation.contrasts?.first { $0.scope == .everything }
+  }
+
+  /// Says that no fault is needed, if a run without any shows the violation.
+  private var noFaultSentence: String? {
+    guard let everything else { return nil }
+    let tally = everything.tally
+    if tally.without > 0 {
+      return "No fault is needed: reproduced in \(tally.without) of "
+        + "\(StoryWords.count(tally.tries, noun: "rerun")) without any."
+    }
+    return tally.hasCounterexample ? "No fault is needed: this seed also fails without any." : nil
+  }
+
+  private func summary(besides blamed: [Ablation.Group]) -> String {
+    // Whatever is not blamed is then not needed either.
+    if let noFaultSentence { return noFaultSentence }
+    let rest = ablation.trials.filter {
+      !$0.role.isBlamed && ($0.item.isFault || !blamed.contains(group(of: $0.item)))
+    }
+    // One failing run without it shows that it is not needed, though not that it has no effect.
+    let cleared = ablation.together + rest.filter(\.showsWithout).map(\.item)
+    let noun = blamed.isEmpty ? "fault" : "other fault"
+    let lists = [
+      ("Not needed individually", list(cleared, noun: noun)),
+      ("Undecided", list(rest.filter { !$0.showsWithout }.map(\.item), noun: noun)),
+      ("Not tested individually", list(ablation.untried, plus: ablation.earlierFaults, noun: noun)),
+    ]
+    let sentences = lists.filter { !$0.1.isEmpty }.map { "\($0): \($1)." }
+    return ((blamed.isEmpty ? [noCauseSentence] : []) + sentences).joined(separator: " ")
+  }
+
+  private var noCauseSentence: String {
+    guard let tally = everything?.tally, tally.tries > 0 else { return "No cause was established." }
+    let count = "\(tally.with) of \(StoryWords.count(tally.tries, noun: "full rerun"))"
+    return tally.with == 0
+      ? "No cause was established: the violation recurred in \(count)."
+      : "No cause was established: reproduced in \(count) with all faults, 0 without any."
+  }
+
+  /// Conditions by name, and faults by their number unless there is only one. Jitter is no fault.
+  private func list(_ items: [Ablation.Item], plus more: Int = 0, noun: String) -> String {
+    let faults = items.filter(\.isFault)
+    let conditions = items.filter { !$0.isFault && $0 != .trouble(.varyingDelay) }
+    let isCounted = faults.count > 1 || more > 0
+    let names = isCounted ? [StoryWords.count(faults.count + more, noun: noun)] : faults.map(text)
+    return (names + conditions.map(text)).joined(separator: ", ")
+  }
+}
+
 extension Ablation {
-  /// The entries of the fault plan without which the violation does not show, or shows less often.
+  /// The entries of the fault plan that the violation may depend on; nil if some were not tested.
+  ///
+  /// Faults that are not needed singly stay among them if only groups of faults are blamed.
   var entriesToBlame: [Int]? {
     guard untried.isEmpty else { return nil }
-    return trials.compactMap { trial in
-      guard case .fault(let entry) = trial.item, trial.role != .needless else { return nil }
-      return entry
+    let hasSubstitutes = (contrasts ?? []).contains { contrast in
+      if case .late = contrast.scope { false } else { contrast.tally.role.isBlamed }
     }
+    let isPinned = trials.contains { $0.item.isFault && $0.role == .needed }
+    return trials.compactMap { trial in
+      guard case .fault(let entry) = trial.item else { return nil }
+      return trial.role != .needless || hasSubstitutes && !isPinned ? entry : nil
+    }
+  }
+}
+
+extension Ablation.Item {
+  fileprivate var isFault: Bool { if case .fault = self { true } else { false } }
+}
+
+extension Ablation.Trial {
+  fileprivate var showsWithout: Bool { without > 0 || tally?.hasCounterexample == true }
+}
+
+extension Ablation.Effect {
+  fileprivate var instead: String? {
+    if case .other(let property, let kind) = self { "\(property): \(kind)" } else { nil }
   }
 }
 
@@ -50,13 +195,13 @@ extension StoryWords {
   /// A condition of links or clocks.
   static func trouble(_ trouble: Trouble) -> String {
     switch trouble {
-    case .loss: "messages that are lost by chance"
-    case .duplication: "messages that arrive twice"
-    case .reordering: "messages that are held back and overtaken"
-    case .corruption: "messages that are damaged"
-    case .varyingDelay: "messages that take different times"
-    case .clockDrift: "clocks that run fast or slow"
-    case .wallOffset: "wall clocks that are off"
+    case .loss: "message loss"
+    case .duplication: "message duplication"
+    case .reordering: "message reordering"
+    case .corruption: "message corruption"
+    case .varyingDelay: "latency jitter"
+    case .clockDrift: "clock drift"
+    case .wallOffset: "clock skew"
     }
   }
 }

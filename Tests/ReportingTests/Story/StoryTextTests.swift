@@ -69,26 +69,25 @@ import Testing
     #expect(lines.contains("  n4  read     asked 3.0 ms  no answer            <- impossible"))
   }
 
-  @Test func `many troubles are counted, and alike ones told once`() {
+  @Test func `causes are told in whole words, the needed first`() {
+    var story = story
     let lines = StoryText(story, width: 80).lines.map(\.text)
-    let text = lines.joined(separator: "\n")
-    #expect(lines.contains("    5 of 6   0 of 6   needed             F3 fault 3"))
-    #expect(lines.contains("    5 of 6   2 of 6   makes it likelier  F0 fault 0"))
-    #expect(text.contains("Without F3 fault 3, this run ends with another violation: durability"))
-    #expect(text.contains("    12 more"))
-    #expect(text.contains("crash n1 (2 times)"))
-    #expect(text.contains("2 earlier faults had ended before and stayed as they were."))
+    let first = lines.firstIndex { $0.hasPrefix("NEEDED") }.map { Array(lines[$0...].prefix(3)) }
+    #expect(
+      first?.dropFirst() == [
+        "  needed       F3 fault 3: reproduced in 5 of 6 reruns with it, 0 without",
+        "  contributes  F0 fault 0: reproduced in 5 of 6 reruns with it, 2 without",
+      ])
+    story.needed?.alone[3].text = "F3 " + String(repeating: "very ", count: 30) + "long"
+    let words = StoryText(story, width: 60).lines.flatMap { $0.text.split(separator: " ") }
+    #expect(words.count { $0 == "very" } == 30 && words.contains("long:"))
   }
 
-  @Test func `what was not tested to the end is not claimed`() {
+  @Test func `what was not tested is not claimed`() {
     var story = story
-    story.needed?.untried = 7
-    let unsure = StoryText(story, width: 80).lines.map(\.text)
-    #expect(unsure.contains { $0.contains("7 more were not tried one by one") })
-    story.needed?.untried = 0
     story.needed?.alone = []
     let none = StoryText(story, width: 80).lines.map(\.text)
-    #expect(none.contains { $0.contains("it comes about without any of these") })
+    #expect(none.contains("  No cause was established."))
     story.needed = nil
     #expect(!StoryText(story, width: 80).lines.contains { $0.text.hasPrefix("NEEDED") })
   }

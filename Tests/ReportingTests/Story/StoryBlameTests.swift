@@ -1,0 +1,81 @@
+import Determinism
+import Exploration
+import Foundation
+import ProtocolKit
+import Simulation
+import Testing
+
+@testable import Reporting
+
+/// Which rows the blame table has, and what it says of the rest.
+@Suite struct StoryBlameTests {
+  private func tally(_ with: Int, _ without: Int, of tries: Int = 40) -> Ablation.Tally {
+    (0..<tries).reduce(into: Ablation.Tally()) { tally, number in
+      tally.add(with: number < with ? .same : .none, without: number < without ? .same : .none)
+    }
+  }
+
+  private func needed(
+    _ trials: [(Ablation.Item, Ablation.Tally)],
+    contrasts: [(Ablation.Contrast.Scope, Ablation.Tally)] = [], together: [Ablation.Item] = []
+  ) -> Story.Needed {
+    var ablation = Ablation(
+      trials: trials.map { Ablation.Trial(item: $0.0, effect: .none, tally: $0.1) },
+      together: together)
+    ablation.contrasts = contrasts.map { Ablation.Contrast($0.0, effect: .none, tally: $0.1) }
+    let crash = FaultPlan.Entry(
+      begins: .start, lasts: .zero, fault: .crash(CrashFault(node: NodeID(0))))
+    return StoryBlame(ablation: ablation, plan: FaultPlan([crash, crash, crash])) { "crash \($0)" }
+      .needed
+  }
+
+  @Test func `a single fault stands for its kind, and the rest is summed up`() {
+    let needed = needed(
+      [
+        (.fault(0), tally(16, 0)), (.trouble(.loss), tally(5, 1)),
+        (.trouble(.wallOffset), tally(2, 0)),
+      ],
+      contrasts: [(.kind("crash"), tally(16, 0))], together: [.fault(1), .fault(2)])
+    #expect(needed.decided.map(\.text) == ["crash 0"] && needed.decided[0].tries == 40)
+    #expect(
+      needed.summary
+        == "Not needed individually: 2 other faults, message loss. Undecided: clock skew.")
+    #expect(needed.namesCause && needed.tries == 40)
+  }
+
+  @Test func `faults that substitute for one another are named as a kind, or as sufficient`() {
+    let single = [(Ablation.Item.fault(0), tally(5, 5))]
+    let kind = needed(single, contrasts: [(.kind("crash"), tally(16, 0))])
+    #expect(kind.decided.map { "\($0.verdict): \($0.text)" } == ["needed: any crash fault"])
+    let only = needed(
+      single, contrasts: [(.kind("crash"), tally(5, 5)), (.only(.trouble(.loss)), tally(16, 0))])
+    #expect(
+      only.decided.map { "\($0.verdict): \($0.text)" } == [
+        "sufficient: message loss as the only fault"
+      ])
+  }
+
+  @Test func `no fault is needed only if a run without any fails`() {
+    let shown = needed([], contrasts: [(.everything, tally(9, 7))])
+    #expect(shown.namesCause)
+    #expect(shown.summary == "No fault is needed: reproduced in 7 of 40 reruns without any.")
+    let open = needed([], contrasts: [(.everything, tally(16, 0))], together: [.fault(0)])
+    #expect(!open.namesCause && open.summary.hasPrefix("No cause was established"))
+  }
+
+  @Test func `latency jitter is a row but no cause`() {
+    let needed = needed([(.trouble(.varyingDelay), tally(16, 0))])
+    #expect(needed.decided.map(\.text) == ["latency jitter"] && !needed.namesCause)
+  }
+
+  @Test func `new results survive a round trip, and released ones decode`() throws {
+    let new = needed([(.fault(0), tally(16, 0))], together: [.fault(1)])
+    #expect(try JSONDecoder().decode(Story.Needed.self, from: JSONEncoder().encode(new)) == new)
+    let text = """
+      {"tries":6,"alone":[{"text":"F1 crash n1","role":"needed","with":6,"without":0}],"together":[],
+       "without_together":0,"with_together":0,"untried":0,"earlier_faults":0,"runs":12}
+      """
+    let old = try JSONDecoder().decode(Story.Needed.self, from: Data(text.utf8))
+    #expect(old.decided.map(old.evidence) == ["reproduced in 6 of 6 reruns with it, 0 without"])
+  }
+}
