@@ -28,11 +28,15 @@ struct StoryExamination {
     guard let study = file.experiment.study(seed: run.seed), let probe = DefectProbe(study),
       let story = try StoryTelling(context).story(of: run.seed, in: file, isTested: false)
     else { throw CommandFailure("\(place): \(run) violates nothing\n", code: .inconclusive) }
-    showsDefect = probe.matters(at: story.happened.map(\.event))
+    let steps = story.happened.map(\.event)
+    let matters = probe.matters(at: steps)
+    // A defect that is held back at one event may act at the next, and the violation stays the same.
+    let deciding = matters ? nil : probe.decidingEvent
+    showsDefect = matters || deciding.map(steps.contains) == true
     let verdict: String
     if showsDefect {
       verdict = "the defect acts in one of \(story.happened.count) steps"
-    } else if let event = probe.decidingEvent {
+    } else if let event = deciding {
       let words = study.events(event...event).flatMap { [$0.text] + $0.notes }
       verdict = "the story omits event \(event): \(words.joined(separator: "; "))"
     } else {

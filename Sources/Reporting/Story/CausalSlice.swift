@@ -63,7 +63,7 @@ struct CausalSlice {
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)
     let nodes = places.map { events[$0].actor }
-    let rare = ranking.rare(at: nodes, since: places.first ?? last, besides: places)
+    let rare = ranking.rare(at: nodes, since: lead(to: last), besides: places)
     highlights += rare
     places = (places + rare).sorted()
   }
@@ -97,6 +97,14 @@ struct CausalSlice {
       }
     }
     places = isTaken.indices.filter { isTaken[$0] && isVisible($0) }
+  }
+
+  /// The place from which rare events count: a little before the story begins.
+  private func lead(to last: Int) -> Int {
+    let first = places.first ?? last
+    let begin = events[first].instant
+    let margin = max((events[last].instant - begin) / 4, .milliseconds(50))
+    return (0..<first).reversed().prefix { begin - events[$0].instant <= margin }.last ?? first
   }
 
   /// How many causes of the roots are taken, however many highlights there are.

@@ -149,10 +149,11 @@ extension StoryTeller {
     record.evidence?.essential?.operations.contains(operation) ?? false
   }
 
-  /// When a message was sent, if something of the story happened meanwhile.
+  /// When a message was sent, if it took long and something of the story happened meanwhile.
   func delay(of event: TraceEvent) -> String {
     guard event.kind == .deliver, event.cause != .genesis else { return "" }
     let sent = events[event.cause.place]
+    guard event.instant - sent.instant >= .milliseconds(5) else { return "" }
     let isOvertaken = slice.places.contains { sent.id < events[$0].id && events[$0].id < event.id }
     return isOvertaken ? " (sent at \(StoryWords.milliseconds(sent.instant)) ms)" : ""
   }

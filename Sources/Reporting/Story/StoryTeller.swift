@@ -71,7 +71,7 @@ struct StoryTeller {
   func story(of finding: Finding) -> Story {
     let verdict = StoryVerdict(record)
     return Story(
-      headline: verdict.headline, property: finding.property, key: verdict.key,
+      headline: namingClients(verdict.headline), property: finding.property, key: verdict.key,
       clients: observations, happened: steps,
       why: verdict.reasons.map(namingClients), needed: needed,
       faults: faults.named.map(faultLine), diagram: diagram, is_cut: slice.isCut)
