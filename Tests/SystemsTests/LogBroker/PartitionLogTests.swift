@@ -19,11 +19,11 @@ struct PartitionLogTests {
 
   @Test func `a range of records is told inclusively and briefly, and is about each of them`() {
     let partition = PartitionID(.events, place: 0)
-    let words = log([(1, 2), (1, 8)]).words(from: Offset(2), until: Offset(10), of: partition)
-    #expect(words.text == "records 0, 1, 2, 3 and 4 more at offsets 2 to 9 of events-0")
+    let words = log([(1, 2), (1, 9)]).words(from: Offset(2), until: Offset(11), of: partition)
+    #expect(words.text == "records 0, 1, 2, 3 and 5 more at offsets 2 to 10 of events-0")
     #expect(words.subjects.contains(Subject("value", name: 7)))
-    #expect(words.subjects.contains(partition.subject(at: Offset(9))))
-    #expect(!words.subjects.contains(partition.subject(at: Offset(10))))
+    #expect(words.subjects.contains(partition.subject(at: Offset(10))))
+    #expect(!words.subjects.contains(partition.subject(at: Offset(11))))
   }
 
   @Test func `batches are found from any offset on, and end before a bound`() {

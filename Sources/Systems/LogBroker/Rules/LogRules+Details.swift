@@ -64,7 +64,7 @@ extension PartitionGhost {
 extension RecordBatch {
   /// Its records and where they stand.
   func words(in partition: PartitionID) -> Sentence {
-    "\(records.inWords) at \(partition.words(from: base, until: end))"
+    "\(records.inWords) at \(partition.words(from: base, until: end))\(about: partition)"
   }
 
   /// Why a committed batch of an idempotent producer is out of turn.
@@ -72,7 +72,7 @@ extension RecordBatch {
     for verdict: ProducerTable.Verdict, of stamp: ProducerStamp, in partition: PartitionID
   ) -> Sentence {
     let sequence = "sequence \(stamp.sequence) of \(stamp.id)"
-    let place = partition.words(from: base, until: end)
+    let place: Sentence = "\(partition.words(from: base, until: end))\(about: partition)"
     guard case .repeated(let first) = verdict else {
       return "\(sequence) was committed out of order: \(records.inWords) at \(place)"
     }

@@ -61,7 +61,8 @@ struct PartitionGhost: Sendable {
 
   /// The record that a leader epoch wrote at an offset, in words.
   func words(at offset: Offset, in epoch: LeaderEpoch, of partition: PartitionID) -> Sentence {
-    let place = partition.words(from: offset, until: offset.advanced(by: 1))
+    let place: Sentence =
+      "\(partition.words(from: offset, until: offset.advanced(by: 1)))\(about: partition)"
     let items = batches.values.first {
       $0.content.epoch == epoch && $0.content.base <= offset && offset < $0.content.end
     }?.content.items

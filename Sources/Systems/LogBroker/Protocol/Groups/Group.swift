@@ -159,7 +159,8 @@ extension Group {
         offset.next < known.next
       {
         outbox.mark(
-          "offset-rewound", "the committed offset goes back from \(known.next) to \(offset.inWords)"
+          "offset-rewound",
+          "the committed offset goes back from offset \(known.next) to \(offset.inWords)"
         )
       }
       let isPending = outbox.transaction != nil

@@ -9,11 +9,13 @@ extension PartitionID {
   func subject(at offset: Offset) -> Subject { Subject("offset", name: "\(self)@\(offset)") }
 
   /// `offsets 78 to 81 of events-0`, inclusive, with each offset as a subject.
+  ///
+  /// The partition is none: most notes of a run would share it with a violation.
   func words(from first: Offset, until end: Offset) -> Sentence {
     let count = Int(end.number - min(first, end).number)
     let offsets = (0..<min(count, mostSubjects)).map { subject(at: first.advanced(by: $0)) }
     let range = count > 1 ? "offsets \(first) to \(end.number - 1)" : "offset \(first)"
-    return Sentence("\(range) of \(self)", about: [subject] + offsets)
+    return Sentence("\(range) of \(description)", about: offsets)
   }
 }
 
@@ -34,7 +36,7 @@ extension [Record] {
     let subjects = compactMap(\.subject)
     let names = subjects.filter { $0.kind == "value" }.map(\.name)
     let noun = count == 1 ? "record" : "records"
-    let shown = names.count > 5 ? names.prefix(4) + ["\(names.count - 4) more"] : names[...]
+    let shown = names.count > 8 ? names.prefix(4) + ["\(names.count - 4) more"] : names[...]
     let text =
       names.isEmpty || names.count < subjects.count
       ? "\(count) \(noun)"
