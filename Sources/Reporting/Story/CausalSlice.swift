@@ -39,6 +39,8 @@ struct CausalSlice {
   private(set) var isCut = false
   /// Which events are notable.
   let notable: NotableEvents
+  /// What is left out of them.
+  let relevance: Relevance
   /// Where the search began.
   let roots: [Int]
   /// The events that are shown for what they say, however far back they lie.
@@ -58,14 +60,21 @@ struct CausalSlice {
     (roots, idleEnd) = (start.places, start.isEndIdle ? start.places.last : nil)
     // A story about clients begins when the first of their operations that matter does.
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
+    let ranking = Highlights(of: record, through: roots.last ?? 0)
+    relevance = Relevance(topics: Topics(of: record), ranking: ranking)
     guard let last = roots.last else { return }
-    let ranking = Highlights(of: record, through: last)
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)
     let nodes = places.map { events[$0].actor }
     let rare = ranking.rare(at: nodes, since: lead(to: last), besides: places)
     highlights += rare
     places = (places + rare).sorted()
+  }
+
+  /// Whether an event is among these only as a link between others.
+  func isAside(_ place: Int) -> Bool {
+    !roots.contains(place) && !highlights.contains(place)
+      && relevance.isAside(events[place], before: places.filter { $0 > place }.map { events[$0] })
   }
 
   /// Takes the nearest events first (Dijkstra 1959), the later one of two that are equally near.

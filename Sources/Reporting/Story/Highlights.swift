@@ -52,11 +52,11 @@ struct Highlights {
 
   /// The places of the events that say most about the violation's subjects.
   var onTopic: [Int] {
+    // What happened to a hot key before the value in question existed is another story.
+    let first = notes.first { mentions(of: $0).contains { $0 <= Self.mostMentions } }?.place ?? 0
     let scored = notes.compactMap { note -> (note: Note, score: Int)? in
-      let counts = topics.subjects.filter(note.sentence.subjects.contains).compactMap {
-        subjectCounts[$0]
-      }
-      guard let least = counts.min(),
+      let counts = mentions(of: note)
+      guard note.place >= first, let least = counts.min(),
         least <= Self.mostMentions || counts.count > 1 || isRare(note)
       else { return nil }
       return (note, counts.map(weight).reduce(0, +) + weight(count(of: note)))
@@ -71,6 +71,19 @@ struct Highlights {
         && isRare(note) && !topics.isAboutOthers(note.sentence)
     }
     return Self.varied(found.map { ($0, 0) }, atMost: Self.mostRare)
+  }
+
+  /// Whether any note speaks of the violation's subjects.
+  var hasTopic: Bool { !subjectCounts.isEmpty }
+
+  /// Whether few notes of the run are of this kind.
+  func isRare(_ sentence: Sentence) -> Bool {
+    (templateCounts[Self.template(of: sentence.text)] ?? 0) * Self.rarity <= notes.count
+  }
+
+  /// In how many notes each subject is that this note shares with the violation.
+  private func mentions(of note: Note) -> [Int] {
+    topics.subjects.filter(note.sentence.subjects.contains).compactMap { subjectCounts[$0] }
   }
 
   private func count(of note: Note) -> Int { templateCounts[note.template] ?? 1 }

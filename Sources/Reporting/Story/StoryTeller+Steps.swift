@@ -49,7 +49,7 @@ extension StoryTeller {
     var told = slice.places.filter {
       tellsAll || slice.notable.isNotable($0) || $0 == slice.places.last
         || events[$0].kind == .faultEnds && !notes(of: events[$0]).isEmpty
-    }.filter { $0 != slice.idleEnd }.map { events[$0] }.filter {
+    }.filter { $0 != slice.idleEnd && !slice.isAside($0) }.map { events[$0] }.filter {
       $0.entry.map { faults.name(ofEntry: $0) != nil } ?? true
     }
     let begun = faults.named.compactMap { member in
@@ -116,18 +116,17 @@ extension StoryTeller {
 
   /// What the protocol and its clients tell about an event.
   func notes(of event: TraceEvent) -> [String] {
-    let isOnTopic = event.details.contains(where: topics.occur)
     let told: [String] = event.details.compactMap { detail in
       switch detail {
       case .told(let sentence):
-        return isOnTopic && topics.isAboutOthers(sentence) ? nil : sentence.text
+        return slice.relevance.isOutshone(sentence, in: event) ? nil : sentence.text
       case .stops(let node, let mark): return "\(node) pauses right after \(mark)"
       case .asks(let operation, let invocation) where isEssential(operation):
         return "\(event.node) invokes \(invocation.words(namesKey: !isAboutOneKey))"
       case .learns(let operation, let invocation, let completion) where isEssential(operation):
         let request = invocation.words(namesKey: !isAboutOneKey)
         let source = event.sender.map { " (reply from \($0))" } ?? ""
-        let answer = completion.words(to: invocation)
+        let answer = StoryWords.abridged(completion.words(to: invocation))
         return "\(event.node) completes \(request) -> \(answer)\(source)"
       case .isLost(let reason): return "The message is \(reason.words(to: event.node))"
       case .other(let text) where event.kind != .clockSync: return text

@@ -23,7 +23,6 @@ extension Story {
 struct StoryTeller {
   let record: RunRecord
   let slice: CausalSlice
-  let topics: Topics
   let events: ChunkedLog<TraceEvent>
   let ablation: Ablation?
   /// The nodes with a lane, not in order yet.
@@ -39,7 +38,6 @@ struct StoryTeller {
   init?(_ record: RunRecord, ablation: (Instant) -> Ablation?) {
     self.record = record
     slice = CausalSlice(of: record)
-    topics = Topics(of: record)
     events = record.recorder.events
     faults = StoryFaults(record)
     guard let first = slice.places.first, let last = slice.places.last else { return nil }

@@ -55,7 +55,7 @@ public struct StoryText {
       return [
         "  " + seen.node, seen.text, "invoked \(StoryWords.milliseconds(seen.asked_ns)) ms",
         seen.answered_ns == nil
-          ? "no reply" : "returned \(seen.answer)\(end)",
+          ? "no reply" : "returned \(StoryWords.abridged(seen.answer))\(end)",
         seen.is_impossible ? "<- impossible" : "",
       ]
     }

@@ -47,10 +47,13 @@ struct StoryVerdict {
   var reasons: [String] {
     guard let evidence = record.evidence else { return [] }
     guard let explanation = evidence.explanation else {
-      // The headline is the first sentence, which is repeated only if nothing else can be said.
+      // The first sentence is the headline.
       let rest =
         detail.dropFirst().map(StoryWords.sentence) + [evidence.rationale].compactMap(\.self)
-      return rest.isEmpty ? [headline] : rest
+      guard rest.isEmpty, let finding = record.outcome.finding else { return rest }
+      return evidence.essential == nil
+        ? [StoryWords.sentence(finding.kind)]
+        : ["These operations show the anomaly \"\(finding.kind)\", which the property rules out."]
     }
     guard let essential = evidence.essential else {
       return [StoryWords.sentence(evidence.detail.text)]

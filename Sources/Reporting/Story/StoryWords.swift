@@ -30,6 +30,14 @@ enum StoryWords {
     return head.allSatisfy { $0 == " " } ? message : String(head).trimmingBlanks
   }
 
+  /// A result; of a long list only its ends and its length.
+  static func abridged(_ result: String) -> String {
+    let parts = result.split(separator: " ")
+    guard parts.count > 12, result.hasPrefix("[") else { return result }
+    let ends = (parts.prefix(3) + ["..."] + parts.suffix(4)).joined(separator: " ")
+    return result.dropFirst().contains("[") ? ends : "\(ends) (\(parts.count) elements)"
+  }
+
   /// A text as a sentence: with a capital letter, unless it begins with a name, and a full stop.
   static func sentence(_ text: String) -> String {
     let first = text.prefix { $0 != " " }

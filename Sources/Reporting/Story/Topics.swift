@@ -20,9 +20,20 @@ struct Topics {
 
   /// Whether a sentence speaks only of other things of the same kinds, such as other keys.
   func isAboutOthers(_ sentence: Sentence) -> Bool {
-    !sentence.subjects.contains(where: subjects.contains)
-      && sentence.subjects.contains { other in subjects.contains { $0.kind == other.kind } }
+    matches(sentence) == 0 && sentence.subjects.contains(where: hasKind)
   }
+
+  /// Whether, of some kind, a sentence speaks only of other things: of this key, but another value.
+  func strays(_ sentence: Sentence) -> Bool {
+    let shared = sentence.subjects.filter(subjects.contains).map(\.kind)
+    return sentence.subjects.contains { hasKind($0) && !shared.contains($0.kind) }
+  }
+
+  /// How many of the subjects a sentence speaks of.
+  func matches(_ sentence: Sentence) -> Int { subjects.count(where: sentence.subjects.contains) }
+
+  /// Whether the violation is about anything of the same kind.
+  func hasKind(_ other: Subject) -> Bool { subjects.contains { $0.kind == other.kind } }
 
   /// Whether a note of the protocol speaks of the same.
   func occur(in note: TraceNote) -> Bool {

@@ -1,0 +1,51 @@
+import Determinism
+import Exploration
+import Simulation
+
+/// What a story leaves out of the events that led to a violation: other keys, and routine.
+struct Relevance {
+  private let topics: Topics
+  private let ranking: Highlights
+
+  init(topics: Topics, ranking: Highlights) {
+    (self.topics, self.ranking) = (topics, ranking)
+  }
+
+  /// Whether an event only links others: it is routine or about other things, and no message that
+  /// arrives in a later event on the topic names those things.
+  ///
+  /// A vote in another term stays, since its reply names that term. A saga that only shared an
+  /// fsync with the one in question goes.
+  func isAside(_ event: TraceEvent, before later: [TraceEvent]) -> Bool {
+    let sentences = event.sentences
+    guard ranking.hasTopic, !sentences.isEmpty, !event.kind.isOfWorld,
+      !event.details.contains(where: \.isAboutRole),
+      sentences.allSatisfy({ topics.isAboutOthers($0) || isBackground($0) })
+    else { return false }
+    let names = sentences.flatMap(\.subjects).filter(topics.hasKind).map(\.name)
+    return !later.contains { other in
+      guard case .message(let text, _) = other.content, other.details.contains(where: topics.occur)
+      else { return false }
+      return text.split { $0 == " " || $0 == "," || $0 == ":" }.contains { names.contains("\($0)") }
+    }
+  }
+
+  /// Whether a note is left out of its event because another one there says more about the topic.
+  func isOutshone(_ sentence: Sentence, in event: TraceEvent) -> Bool {
+    let best = event.sentences.map(topics.matches).max() ?? 0
+    return topics.matches(sentence) < best && (topics.strays(sentence) || isBackground(sentence))
+  }
+
+  /// Whether a note is common, and about things that the violation is not about.
+  private func isBackground(_ sentence: Sentence) -> Bool {
+    topics.matches(sentence) == 0 && sentence.subjects.contains { $0.kind != "node" }
+      && !ranking.isRare(sentence)
+  }
+}
+
+extension TraceEvent {
+  /// What the protocol tells about it.
+  var sentences: [Sentence] {
+    details.compactMap { if case .told(let sentence) = $0 { sentence } else { nil } }
+  }
+}
