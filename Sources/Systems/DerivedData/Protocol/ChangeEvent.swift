@@ -45,6 +45,10 @@ extension Subject {
     Subject("posting", name: "\(key)/\(term)")
   }
 
+  static func subscription(of client: some CustomStringConvertible) -> Subject {
+    Subject("subscription", name: client)
+  }
+
   static func outboxRow(_ key: UInt64) -> Subject {
     Subject("outbox row", name: key - Tables.outbox.lowerBound)
   }

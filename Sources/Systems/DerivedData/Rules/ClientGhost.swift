@@ -100,8 +100,11 @@ struct ClientGhost: Sendable {
       try promises.check(
         .subscription, that: value == source.current(key),
         otherwise: "a subscriber has missed the last change",
-        detail: "\(client) last heard \(RowVersion.words(key, value: value)), and the database has "
-          + "\(RowVersion.words(key, value: source.current(key)))")
+        detail: """
+          subscriber \(client) was last notified of \(RowVersion.words(key, value: value)), but \
+          the database has \
+          \(RowVersion.words(key, value: source.current(key)))\(about: Subject.subscription(of: client))
+          """)
     }
   }
 }

@@ -60,7 +60,7 @@ enum PipelineRule: Int, RuleName {
       Rule(
         "view-converges", "after the heal every view equals the database",
         because:
-          "No change is on its way any more, so the two differ until the row is written again.")
+          "The pipeline has drained, so the view stays wrong until the row is written again.")
     case .cacheMonotonic:
       Rule(
         "cache-monotonic", "no entry of a cache-aside cache goes back to an earlier version",

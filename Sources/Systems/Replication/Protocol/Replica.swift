@@ -184,7 +184,9 @@ extension Replica {
     guard target > committed else { return }
     for position in ReplicationLog.positions(after: committed, through: target) {
       let own = ownValues(for: shown, at: log.place(at: position), &effects)
-      if effects.isNarrated, case .statement(let statement) = log[position].deed?.content {
+      if effects.isNarrated, case .statement(let statement) = log[position].deed?.content,
+        case .register = statement
+      {
         effects.note(
           """
           \(id) executes the statement at \(log.place(at: position)): \

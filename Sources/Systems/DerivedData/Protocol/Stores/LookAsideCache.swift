@@ -66,7 +66,7 @@ struct LookAsideCache: StateMachine {
       effects.mark("cache-hit")
       effects.note(
         """
-        the cache \(id) answers with \(entry.words), read at LSN \
+        the cache \(id) answers with \(entry.words.text), read at LSN \
         \(entry.version)\(token.position == 0 ? "" : "; the reader's last write is at LSN \(token.position)")
         """)
       return .answer(request, entry, derived: [])

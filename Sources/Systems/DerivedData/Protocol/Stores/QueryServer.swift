@@ -30,7 +30,7 @@ struct QueryServer: Sendable {
     for (client, query) in queries where row(query.key).version >= query.version {
       queries[client] = nil
       let (found, derived) = (row(query.key), projection.result(for: query.key))
-      effects.note("\(id) answers \(client) with \(found.words) (version \(found.version))")
+      effects.note("\(id) answers \(client) with \(found.words.text) (version \(found.version))")
       effects.send(.store(.answer(query.id, found, derived: derived)), to: client)
     }
     for (client, subscription) in subscriptions {
@@ -38,11 +38,14 @@ struct QueryServer: Sendable {
       guard current.version >= subscription.from ?? .max else {
         guard subscription.from == nil else { continue }
         subscriptions[client]?.from = current.version + 1
-        effects.note("\(id) has \(current.words), and subscribes \(client) to later changes only")
+        effects.note(
+          "\(id) has \(current.words), and subscribes \(client) to later changes only"
+            + "\(about: Subject.subscription(of: client))")
         continue
       }
       subscriptions[client]?.from = current.version + 1
-      effects.note("\(id) notifies \(client) of \(current.words)")
+      effects.note(
+        "\(id) notifies \(client) of \(current.words)\(about: Subject.subscription(of: client))")
       effects.send(.store(.notify(current)), to: client)
     }
   }

@@ -51,9 +51,7 @@ extension Broker {
     let (log, partition) = (replicas[place].log, replicas[place].partition)
     let offsets = partition.words(from: batch.base, until: batch.end)
     if let end = batch.marker, let producer = batch.producer?.id {
-      let first = log.transactions.firstOffset(of: producer) ?? log.end
-      let records = log.batches(from: first, to: log.end).filter { $0.producer?.id == producer }
-        .flatMap(\.records)
+      let records = log.openRecords(of: producer)
       return """
         \(id) writes the \(end.outcome.markerName) marker of \
         \(producer.transaction(in: end.epoch)) at \(offsets); it covers \(records.inWords)
@@ -73,6 +71,14 @@ extension Broker {
       \(appends), \(source), sequence \
       \(stamp.sequence)\(surprise(in: stamp, for: log.producers))
       """
+  }
+
+  /// A transaction that the coordinator aborts, about its records as far as this broker has them.
+  func note(ofTimeoutIn state: TransactionState) -> Sentence {
+    let producer = state.producer.producer
+    let records: [Record] = replicas.flatMap { $0.log.openRecords(of: producer) }
+    let name = producer.transaction(in: state.last?.epoch ?? state.epoch)
+    return "\(name) times out at coordinator \(id)" + Sentence("", about: records.inWords.subjects)
   }
 
   private func state(in record: Record) -> Sentence {

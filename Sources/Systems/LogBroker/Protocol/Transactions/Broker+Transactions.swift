@@ -39,13 +39,7 @@ extension Broker {
     let markers =
       transactions?.look(at: effects.now, patience: configuration.transactionTimeout) ?? []
     if effects.isNarrated {
-      for state in transactions?.records ?? [] {
-        effects.note(
-          """
-          \(state.producer.producer.transaction(in: state.last?.epoch ?? state.epoch)) times \
-          out at coordinator \(id)
-          """)
-      }
+      for state in transactions?.records ?? [] { effects.note(note(ofTimeoutIn: state)) }
     }
     carryOut(at: place, &effects)
     for marker in markers { tell(marker, at: place, &effects) }

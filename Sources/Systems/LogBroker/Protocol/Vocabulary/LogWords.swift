@@ -51,6 +51,12 @@ extension RecordBatch {
 }
 
 extension PartitionLog {
+  /// The records of a producer's open transaction.
+  func openRecords(of producer: ProducerID) -> [Record] {
+    guard let first = transactions.firstOffset(of: producer) else { return [] }
+    return batches(from: first, to: end).filter { $0.producer?.id == producer }.flatMap(\.records)
+  }
+
   /// `records 7 and 8 at offsets 3 to 4 of events-0`.
   func words(from first: Offset, until end: Offset, of partition: PartitionID) -> Sentence {
     let records = batches(from: first, to: end).flatMap(\.records)
