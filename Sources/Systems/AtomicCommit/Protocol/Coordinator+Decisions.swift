@@ -38,7 +38,7 @@ extension Coordinator {
     // The participants may presume it; the user may ask again and must hear the same.
     if !waiting.isRead { write(.answered(waiting.answer(false)), &effects) }
     announce(.abort, on: transaction, to: waiting.parts.map(\.participant), &effects)
-    tell(waiting.asker, that: .failed, &effects)
+    fail(waiting.asker, of: transaction, &effects)
   }
 
   /// Tells participants of a decision, again and again if they would presume the opposite.

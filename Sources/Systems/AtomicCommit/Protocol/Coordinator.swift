@@ -114,7 +114,7 @@ extension Coordinator {
     )
     if defects.contains(.timeoutIsFailure), !request.action.isRead {
       effects.observe(.answered(underWay.value.answer(false), at: .start))
-      return tell(asker, that: .failed, &effects)
+      return fail(asker, of: underWay.key, &effects)
     }
     open[underWay.key]?.asker = asker
   }
@@ -148,12 +148,19 @@ extension Coordinator {
     ask(about: transaction, &effects)
   }
 
+  /// Tells a user that the operation of a transaction has failed.
+  mutating func fail(
+    _ asker: OpenTransaction.Asker, of transaction: TransactionID, _ effects: inout Effects<Message>
+  ) {
+    effects.note("\(id) reports to \(asker.client) that the operation of \(transaction) has failed")
+    tell(asker, that: .failed, &effects)
+  }
+
   /// Answers a user once everything is on the disk that the answer promises.
   mutating func tell(
     _ asker: OpenTransaction.Asker, that body: DatabaseReply<NoToken>.Body,
     _ effects: inout Effects<Message>
   ) {
-    if body == .failed { effects.note("\(id) reports failure to \(asker.client)") }
     promise(.reply(DatabaseReply(id: asker.request, body: body)), to: asker.client, &effects)
   }
 }

@@ -131,8 +131,9 @@ struct BookingGhost: ApplicationGhost, RuleKeeper {
       otherwise: stage == .compensated
         ? "a passenger was compensated twice" : "a compensation was paid that was not due",
       detail: """
-        the compensation for booking \(booking), which was \(stage.rawValue), takes the \
-        passenger's account from \(change.old.first ?? 0) to \(change.new.first ?? 0)
+        booking \(booking) was paid a compensation when it was \
+        \(stage == .compensated ? "already compensated" : stage.rawValue): the account goes from \
+        \(change.old.first ?? 0) to \(change.new.first ?? 0)
         """)
     stages[booking] = .compensated
   }

@@ -125,11 +125,10 @@ extension DynamoServer {
     guard var task = tasks[number], task.stage != .asking else { return }
     task.stored.insert(sender)
     let isEnough = isStored(task)
-    if isEnough, task.stage == .storing {
-      task.stage = .answered
-      answer(number, &effects)
-    }
+    let isDue = isEnough && task.stage == .storing
+    if isDue { task.stage = .answered }
     tasks[number] = task
+    if isDue { answer(number, &effects) }
     // Who missed a write is taken care of; what a read has found is written elsewhere, too.
     let isEverywhere = replicas(of: task).allSatisfy { task.stored.contains($0) }
     if isEverywhere || task.request.action.isRead && isEnough { finish(number, &effects) }

@@ -8,15 +8,10 @@ extension DynamoServer {
   func outcome(of task: Task) -> Sentence {
     let keyed = KeyedCell(key: task.key, cell: task.cell)
     if let version = task.version {
-      let replicas = ring.replicas(of: task.key, at: task.ring)
-      let others = options.servers.nodes.filter {
-        task.stored.contains($0) && !replicas.contains($0)
-      }
       return
         """
         \(id) acknowledges \(key: task.key) = \(version.words(of: task.key)) to \(task.client) \
-        with acks from \(task.stored.inWords) (W = \
-        \(task.copies.told))\(others.isEmpty ? "" : "; \(Sentence.list(others.map(\.description))) stored only a hint")
+        with \(acks(of: task))
         """
     }
     let stale = task.answers.filter { $0.value != task.cell }.map { node, cell -> Sentence in
@@ -32,6 +27,15 @@ extension DynamoServer {
       """
   }
 
+  /// The servers that have acknowledged a write, and those of them that are no replicas of its key.
+  private func acks(of task: Task) -> String {
+    let replicas = ring.replicas(of: task.key, at: task.ring)
+    let others = options.servers.nodes.filter { task.stored.contains($0) && !replicas.contains($0) }
+    let acks = task.stored.count == 0 ? "no acks" : "acks from \(task.stored.inWords)"
+    let hints = others.isEmpty ? "" : "; only a hint on \(Sentence.list(others.map(\.description)))"
+    return "\(acks) (W = \(task.copies.told)\(hints))"
+  }
+
   /// How far a request had come when the coordinator gave up.
   func timeout(of task: Task, isFailed: Bool) -> Sentence {
     let result = isFailed ? "failure" : "an unknown outcome"
@@ -45,7 +49,7 @@ extension DynamoServer {
     return
       """
       \(id) times out on \(key: task.key) = \(version.words(of: task.key)) with \
-      \(task.stored.count) of \(task.copies.told) acks, and reports \(result) to \(task.client)
+      \(acks(of: task)), and reports \(result) to \(task.client)
       """
   }
 }

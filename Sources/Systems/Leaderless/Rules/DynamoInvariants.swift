@@ -36,15 +36,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   mutating func observe(_ deed: ReplicaDeed, by node: NodeID) throws(InvariantViolation) {
     switch deed {
     case .wrote(let key, let version, let seen):
-      let others = current[key] ?? []
-      if options.isSerial, others.contains(where: { $0.version.time == version.time }) {
-        throw DynamoRule.agreedInOrder.broken(
-          "two versions were proposed in one ballot",
-          detail: """
-            \(node) proposes \(key: key) = \(version.words(of: key)) in \(ballot: version.time), \
-            which already has a proposal
-            """)
-      }
+      if options.isSerial { try judgeProposal(version, of: key, by: node) }
       current[key, default: []].removeAll { seen.contains($0.version.dot) }
       current[key, default: []].append(Current(version: version, seen: seen))
     case .kept(let keyed, let until):
@@ -89,7 +81,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       throw DynamoRule.acknowledgedIsKept.broken(
         "an acknowledged write is on the disks of too few replicas",
         detail: """
-          the write \(key: key) = \(version.words(of: key)) was acknowledged with W = \(copies), \
+          the write k\(key) = \(version.words(of: key)) was acknowledged with W = \(copies), \
           but is durable on \
           \(holders.isEmpty ? "no replica" : Sentence.list(holders.map(\.description)) + " only")
           """)
@@ -126,6 +118,19 @@ extension DynamoInvariants {
     }
   }
 
+  /// A ballot has one proposal.
+  private func judgeProposal(_ version: Version, of key: UInt64, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    guard (current[key] ?? []).contains(where: { $0.version.time == version.time }) else { return }
+    throw DynamoRule.agreedInOrder.broken(
+      "two versions were proposed in one ballot",
+      detail: """
+        \(node) proposes k\(key) = \(version.words(of: key)) in \(ballot: version.time), which \
+        already has a proposal
+        """)
+  }
+
   /// Whether a cell may lack a version because of what it has.
   private func isSuperseded(_ version: Version, of key: UInt64, by cell: Cell) -> Bool {
     switch options.rules.conflicts {
@@ -151,7 +156,7 @@ extension DynamoInvariants {
     throw DynamoRule.replacedBySuccessor.broken(
       "a replica dropped a version that nothing had replaced",
       detail: """
-        \(node) lost the write \(key: key) = \(options.words(for: [lost], of: key)), which no \
+        \(node) lost the write k\(key) = \(options.words(for: [lost], of: key)), which no \
         \(options.rules.conflicts == .siblings ? "writer had seen and replaced" : "newer write supersedes"). \
         It now holds \(options.words(for: cell.versions, of: key))
         """)
@@ -172,7 +177,7 @@ extension DynamoInvariants {
       throw DynamoRule.noResurrection.broken(
         "a deleted value came back after its deletion was forgotten",
         detail: """
-          the deleted value \(key: key) = \(revived.words(of: key)) reappeared on \(node) after \
+          the deleted value k\(key) = \(revived.words(of: key)) reappeared on \(node) after \
           it had purged the tombstone\(KeyedCell(key: key, cell: deletion).subjects)
           """)
     }
@@ -189,7 +194,7 @@ extension DynamoInvariants {
       throw DynamoRule.siblingsAreConcurrent.broken(
         "a version stands beside the one that replaced it",
         detail: """
-          \(node) keeps \(key: keyed.key) = \(older.words(of: keyed.key)) as a sibling of \
+          \(node) keeps k\(keyed.key) = \(older.words(of: keyed.key)) as a sibling of \
           \(newer.version.words(of: keyed.key)), whose writer had seen and replaced it
           """)
     }
@@ -210,7 +215,7 @@ extension DynamoInvariants {
     throw DynamoRule.agreedInOrder.broken(
       "replicas agreed on something that does not follow what they had agreed on",
       detail: """
-        \(key: key) = \(last.version?.words(of: key) ?? "nothing") was committed in \
+        k\(key) = \(last.version?.words(of: key) ?? "nothing") was committed in \
         \(ballot: last.ballot), but the later \(ballot: step.ballot) built on \
         \(basis?.words(of: key) ?? "nothing") instead
         """)

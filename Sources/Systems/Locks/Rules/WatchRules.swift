@@ -68,8 +68,8 @@ struct WatchRules: RuleKeeper {
         "a watcher missed a version",
         detail: """
           watcher \(node) went from version \(Subject("version", name: last)) straight to version \
-          \(Subject("version", name: adoption.version)), and never saw version \
-          \(Subject("version", name: adoption.version - 1))
+          \(Subject("version", name: adoption.version)), and never saw what came \
+          between\(about: Subject("version", name: adoption.version - 1))
           """)
     }
     counts[.agreement] += 1

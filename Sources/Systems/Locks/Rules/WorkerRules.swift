@@ -70,7 +70,7 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
       throw WorkerRule.exclusivity.broken(
         "two holders believed in their leases of one lock at the same time",
         detail: """
-          \(other) and \(node) both believe that they hold lock/\(own.lock). \
+          \(other) and \(node) both believe that they hold lock/\(own.lock) at the same instant. \
           \(belief(of: other, in: grant, clocks: clocks)); \
           \(belief(of: node, in: own, clocks: clocks))
           """)

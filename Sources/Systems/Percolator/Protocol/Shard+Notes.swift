@@ -6,7 +6,7 @@ extension Shard {
   /// A read that is served, and the lock that is on its key.
   func reading(_ key: Key, at time: Timestamp) -> Sentence {
     let value = columns.version(of: key, at: time)?.value
-    let result: Sentence = value.map { "\(Subject("value", name: $0))" } ?? "no value"
+    let result: Sentence = value.map { "\(Subject("value", name: $0))" } ?? "no version"
     let note: Sentence = "\(id) serves the read of \(key) at \(time): \(result)"
     guard let lock = columns.locks[key] else { return note }
     return "\(note); transaction \(lock.start) holds a lock on the key"

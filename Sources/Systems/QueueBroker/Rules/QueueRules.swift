@@ -74,7 +74,8 @@ struct QueueRules: Invariants, RuleKeeper {
         .equalCopies, that: first.queue == fingerprint,
         otherwise: "two brokers made different queues of the same commands",
         detail: """
-          the queues of \(node) and \(first.broker) differ after command \
+          the queue of \(node) differs from \
+        \(first.broker == node ? "its own earlier one" : "that of \(first.broker)") after command \
           \(Subject("command", name: count))\(Self.deadLetter(between: fingerprint, and: first.queue)). \
           \(node) has \(fingerprint); \(first.broker) had \(first.queue)
           """)

@@ -80,10 +80,10 @@ struct CommandHandler: StateMachine {
       effects.mark("command-corrupt")
       return effects.note("\(id) drops a command of \(client) with a wrong checksum")
     }
-    effects.note(
-      "\(id) receives \(command.key), \"\(command)\"\(frame.isIntact ? "" : ", whose checksum does not match")"
-    )
     if queue.contains(where: { $0.key.client == client && $0.key >= command.key }) { return }
+    effects.note(
+      "\(id) accepts \(command.key), \"\(command)\"\(frame.isIntact ? "" : ", whose checksum does not match")"
+    )
     queue = queue.prefix(1) + queue.dropFirst().filter { $0.key.client != client } + [command]
     if case .idle = stage { begin(&effects) }
   }

@@ -128,7 +128,7 @@ extension LockClient {
     effects.note(
       """
       \(id) gets the renewal of session \(session.id) \(delay.inWords) after it asked; by its \
-      \(renewed.clock) clock, its lease now \(left.asLease)
+      \(renewed.clock) clock, its lease \(left.asLease)
       """)
   }
 

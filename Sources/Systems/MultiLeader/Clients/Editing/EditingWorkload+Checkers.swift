@@ -19,7 +19,10 @@ extension EditingWorkload {
       guard let (one, other) = mixture(in: parts(words)) else { continue }
       let anomaly = Anomaly(
         "mixed-words", operations: [OperationID(position)],
-        text: "a read shows the words \(one) and \(other) interleaved letter by letter",
+        text: """
+          a read shows two words interleaved letter by letter: the one that starts with letter \
+          \(one * 16) and the one that starts with letter \(other * 16)
+          """,
         about: [one, other].map { Subject("word", name: $0) })
       return Assessment(.invalid, anomalies: [anomaly])
     }

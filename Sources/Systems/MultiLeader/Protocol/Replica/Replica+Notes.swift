@@ -16,6 +16,12 @@ extension Replica {
   func applying(_ change: Change, to before: Store) -> Sentence {
     let again = before.known.contains(change.dot) ? " again" : ""
     var note: Sentence = "\(id) applies \(change.words)\(again)"
+    for item in change.updates {
+      guard case .replace(let seen, nil) = item.update, case .tagged(let tagged)? = before[item.key]
+      else { continue }
+      let removed: [Int64] = seen.flatMap { tagged.entries[$0] ?? [] }
+      note = note + Sentence("", about: removed.map { Subject("value", name: $0) })
+    }
     if !before.known.covers(change.causes) {
       note = "\(note), which depends on \(change.causes), at version vector \(before.known)"
     }

@@ -60,9 +60,11 @@ extension Replica {
     for record in ReplicaRecord.records(of: heard, in: release) { write(record, &effects) }
     guard let next = early.values.first else { return }
     effects.mark("change-early")
-    effects.note(
-      "\(id) buffers \(next.words), which depends on \(next.causes); its own version vector is \(store.known)"
-    )
+    if effects.isNarrated, changes.contains(where: { $0.dot == next.dot }) {
+      effects.note(
+        "\(id) buffers \(next.words), which depends on \(next.causes); its own version vector is \(store.known)"
+      )
+    }
     // What is dropped here will be asked for again.
     while early.count > configuration.maxWaiting { early[early.keys[early.count - 1]] = nil }
   }

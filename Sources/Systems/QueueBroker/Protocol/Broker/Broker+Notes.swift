@@ -24,7 +24,7 @@ extension Broker {
       """
       \(id) has a new snapshot of the queue as of command \(stored.clock): \(stored.count) \
       messages, and \(stored.returns.count) of its \(content.returns.count) delivery \
-      counts\(stored.subjects)
+      counts\(content.returned)
       """)
   }
 
@@ -38,8 +38,8 @@ extension Broker {
     for delivery in previous where content.hasReturned(delivery) {
       effects.note(
         """
-        \(broker) requeues message \(delivery.message); its delivery count goes from \
-        \(before.returns[delivery.place] ?? 0) to \(content.returns[delivery.place] ?? 0)
+        \(broker) has requeued message \(delivery.message), with delivery count \
+        \(content.returns[delivery.place] ?? 0) (before: \(before.returns[delivery.place] ?? 0))
         """)
     }
     let dead = Int(content.fingerprint.deadLetters) - Int(before.fingerprint.deadLetters)
@@ -79,6 +79,14 @@ extension QueueContent {
 
   /// No words, with every message as a subject.
   fileprivate var subjects: Sentence { Sentence("", about: messages.map(\.subject)) }
+
+  /// No words, with the messages that have a delivery count as subjects.
+  fileprivate var returned: Sentence {
+    let counted: [MessageID] = returns.keys.compactMap { place in
+      ready[place] ?? deliveries.first(where: { $0.place == place })?.message
+    }
+    return Sentence("", about: counted.map(\.subject))
+  }
 
   /// Whether an earlier delivery has ended with its message still in the queue.
   fileprivate func hasReturned(_ delivery: Delivery) -> Bool {
