@@ -7,7 +7,7 @@ import Testing
 @testable import Exploration
 @testable import Simulation
 
-/// n1 sends a numbered message to n2 every millisecond; n3 is a bystander. The bug decides what n2 minds.
+/// n1 sends a numbered message to n2 every millisecond; n3 is a bystander.
 private struct Toy: StateMachine {
   enum Bug: Sendable {
     /// A restart of n2 fails, one time in five.

@@ -47,8 +47,9 @@ struct Suspects {
   /// The finding's own run without some faults, which has to fail at about the same time.
   func ownArm(without faults: [Int]) -> Arm { arm(without: faults, from: min(since, end)) }
 
-  /// One fault of the reduced run. The arms fork where it begins: later, only the control would keep
-  /// the luck of the finding's run.
+  /// One fault of the reduced run.
+  ///
+  /// The arms fork where it begins: later, only the control would keep the luck of the finding's run.
   func comparison(ofFault number: Int, besides removed: [Int]) -> Comparison {
     let fork = plan.entries[number].begins
     return Comparison(
@@ -99,7 +100,7 @@ struct Suspects {
     return Comparison(.contrast(.only(group)), with: control, without: faultFree)
   }
 
-  /// The run without any fault. Latency jitter stays: every network has it.
+  /// The run without any fault; latency jitter stays, since every network has it.
   var faultFree: Arm {
     Arm(faults: Array(plan.entries.indices), troubles: troubles.filter { $0 != .varyingDelay })
   }

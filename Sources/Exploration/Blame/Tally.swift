@@ -15,7 +15,7 @@ extension Ablation {
     /// So many clear it in any case.
     private static let hitsToClear: Int = 12
 
-    /// The number of pairs. The finding's own run is not among them: it was chosen because it fails.
+    /// The number of pairs; the finding's own run is not among them, as it was chosen for failing.
     public private(set) var tries: Int = 0
     /// In how many the violation shows with the fault.
     public private(set) var with: Int = 0

@@ -40,7 +40,7 @@ struct StoryBlame {
       storedNamesCause: !causes.isEmpty || noFaultSentence != nil)
   }
 
-  /// The blamed rows. A kind or a condition is named once, by its strongest and most specific row.
+  /// The blamed rows; a kind or a condition is named once, by its strongest and most specific row.
   private var causes: [(group: Ablation.Group, row: Row)] {
     var found: [(group: Ablation.Group, row: Row)] = []
     let contrasts = (ablation.contrasts ?? []).compactMap(cause)
@@ -150,7 +150,7 @@ extension StoryBlame {
       : "No cause was established: reproduced in \(count) with all faults, 0 without any."
   }
 
-  /// Conditions by name, and faults by their number unless there is only one. Jitter is no fault.
+  /// Conditions by name, and faults by their number unless there is only one; jitter is no fault.
   private func list(_ items: [Ablation.Item], plus more: Int = 0, noun: String) -> String {
     let faults = items.filter(\.isFault)
     let conditions = items.filter { !$0.isFault && $0 != .trouble(.varyingDelay) }
