@@ -10,6 +10,9 @@ extension Ablation {
     of finding: Finding, in record: RunRecord, of experiment: Experiment, since: Instant,
     limits: Limits = Limits()
   ) {
+    var limits = limits
+    limits.events = min(
+      limits.events, max(Search.leastEvents, record.outcome.events * Search.eventsPerEvent))
     var search = Search(
       suspects: Suspects(record, since: since),
       laboratory: Laboratory(
@@ -27,6 +30,9 @@ extension Ablation {
 private struct Search {
   typealias Exhausted = Laboratory.Exhausted
 
+  /// The budget grows with the finding's run, so that a short one is explained soon in a debug build too.
+  static let eventsPerEvent: UInt64 = 1_000
+  static let leastEvents: UInt64 = 200_000
   /// How many faults are tested singly at the most, and how many runs delta debugging may take.
   private static let mostSingles: Int = 10
   private static let mostRemovals: Int = 60

@@ -128,6 +128,7 @@ public struct Ablation: Codable, Hashable, Sendable {
     /// The number of events of all runs together; the run that exceeds it is the last.
     ///
     /// A forked run counts its own events and, for copying and judging, a part of the shared ones.
+    /// A finding of fewer than 1,200 events gets less, in proportion.
     public var events: UInt64 = 1_200_000
 
     /// Creates the usual limits.
