@@ -48,7 +48,8 @@ struct Product: Sendable {
 
   /// The paths of all scenarios below the folder, in alphabetical order.
   func allScenarios() -> [String] {
-    let paths = FileManager.default.subpaths(atPath: folder) ?? []
+    // With the dot, a folder that is a symbolic link is followed.
+    let paths = FileManager.default.subpaths(atPath: folder + "/.") ?? []
     return paths.filter { $0.hasSuffix(".json5") }.sorted().map { "\(folder)/\($0)" }
   }
 
@@ -70,6 +71,14 @@ struct Product: Sendable {
 
   /// The names of the same scenarios.
   func runnableScenarioNames() -> [String] { runnableScenarios().map(name) }
+
+  /// The protocol of each readable scenario in a subfolder.
+  func protocols(inFolder name: String) -> [String] {
+    allScenarios().filter { $0.hasPrefix("\(folder)/\(name)/") }.compactMap { path in
+      try? Scenario(SourceText(bytes: ScenarioFile.read(path), file: path)).system.protocolValue
+        .string()
+    }
+  }
 
   private func name(ofScenario path: String) -> String {
     String(path.dropFirst(folder.count + 1).dropLast(".json5".count))

@@ -73,7 +73,7 @@ enum FaultSection {
       guard begins < chaos else {
         throw atValue.failure("faults must begin before the chaos phase ends at \(chaos)")
       }
-      let lasts = try section.required("for").duration()
+      let lasts = try section.required("for", example: #""500ms""#).duration()
       let kind = try faultKind(&section, disk: disk)
       func entries(_ aimed: (String, NodeID)?) throws(ScenarioError) -> [FaultPlan.Entry] {
         let script = FaultScript(
@@ -121,6 +121,7 @@ enum FaultSection {
   ) throws(ScenarioError) -> FaultProfile.Entry {
     let values = try section.values(of: kind.drawn, in: cluster)
     let rhythm = try rhythm(&section)
+    let victims = try section.optional("victims")?.nodes(cluster) ?? victims
     do throws(FaultComplaint) {
       try kind.validate(
         FaultDraft(
@@ -131,7 +132,7 @@ enum FaultSection {
     }
     return FaultProfile.Entry(
       parameters: FaultParameters(kind, values: values), rhythm: rhythm,
-      victims: try section.optional("victims")?.nodes(cluster) ?? victims)
+      victims: victims)
   }
 
   /// Refuses a fault that the disks of this world cannot have.
@@ -147,10 +148,10 @@ enum FaultSection {
   private static func rhythm(
     _ section: inout StrictObject
   ) throws(ScenarioError) -> FaultProfile.Rhythm {
-    let everyValue = try section.required("every")
+    let everyValue = try section.required("every", example: #""1s""#)
     let every = try everyValue.duration()
-    guard every > .zero else { throw everyValue.failure("every must be longer than nothing") }
-    let lasts = try section.required("lasts").durationRange()
+    guard every > .zero else { throw everyValue.failure("every must be greater than zero") }
+    let lasts = try section.required("lasts", example: #"["100ms", "500ms"]"#).durationRange()
     return FaultProfile.Rhythm(
       every: every, shortest: lasts.lowerBound, longest: lasts.upperBound)
   }

@@ -8,7 +8,8 @@ public struct Scenario: Sendable {
   public enum Expectation: Hashable, Sendable {
     /// No run breaks anything.
     case clean
-    /// A campaign finds a violation of one of these properties within a number of runs.
+    /// A campaign finds a violation of one of these properties; `within` estimates the runs that it needs,
+    /// and nothing enforces it.
     case finding([String], within: Int)
   }
 
@@ -155,12 +156,15 @@ extension Scenario {
     file: inout StrictObject, document: JSON5Value, source: SourceText
   ) throws(ScenarioError) {
     (self.document, self.source) = (document, source)
-    let _: Int = try file.required(ScenarioFormat.key).integer(in: 1...ScenarioFormat.version)
-    name = try file.required("name").scenarioName()
-    summary = try file.required("summary").string()
-    let system = try file.required("system").object(System.init)
+    let _: Int = try file.required(ScenarioFormat.key, example: "1").integer(
+      in: 1...ScenarioFormat.version)
+    name = try file.required("name", example: #""my-scenario""#).scenarioName()
+    summary = try file.required("summary", example: #""What it shows, in a sentence.""#).string()
+    let system = try file.required(
+      "system", example: #"{ protocol: "raft", roles: { server: 3 } }"#
+    ).object(System.init)
     self.system = system
-    clients = try file.required("clients")
+    clients = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
     let nodes = try system.cluster(with: clients)
     cluster = nodes
     let world = try World(file: &file, in: nodes)
@@ -195,7 +199,7 @@ extension Scenario.System {
   /// Who is there, with the clients that their section counts; the rest of it belongs to the workload.
   fileprivate func cluster(with clients: StrictValue) throws(ScenarioError) -> ClusterShape {
     var section = try clients.peek()
-    let count: Int = try section.required("count").integer(in: 1...32)
+    let count: Int = try section.required("count", example: "2").integer(in: 1...32)
     let idle: Int = try section.optional("idle")?.integer(in: 0...16) ?? 0
     return ClusterShape(
       roles.map { ($0.name, $0.groups) } + [(ClusterShape.clientRole, [count + idle])])
@@ -203,7 +207,7 @@ extension Scenario.System {
 
   fileprivate init(section: inout StrictObject) throws(ScenarioError) {
     protocolValue = try section.required("protocol")
-    rolesValue = try section.required("roles")
+    rolesValue = try section.required("roles", example: "{ server: 3 }")
     roles = try rolesValue.roles()
     options = section.optional("options")
     defects =

@@ -16,7 +16,10 @@ extension Scenario.World {
       } ?? (.lan, [])
     (journalSync, disk) =
       try file.optional("disk")?.object { (section) throws(ScenarioError) in
-        (try DelayDistribution(section.required("sync")), try DiskModel(section: &section))
+        (
+          try DelayDistribution(section.required("sync", example: #""1ms""#)),
+          try DiskModel(section: &section)
+        )
       } ?? (.exponential(shortest: .microseconds(50), mean: .microseconds(200)), .records)
     (wallOffsetMost, driftMost, driftExtremes, clockSync) =
       try file.optional("clocks")?.object { (section) throws(ScenarioError) in
@@ -27,9 +30,7 @@ extension Scenario.World {
         }
         return (offset, drift, try section.optional("extremes")?.ratio() ?? .zero, sync)
       } ?? (.zero, 0, .zero, nil)
-    (chaos, quiet) = try file.required("phases").object { (section) throws(ScenarioError) in
-      (try section.required("chaos").duration(), try section.required("quiet").duration())
-    }
+    (chaos, quiet) = try Self.phases(of: &file)
     (eventLimit, inboxBound) =
       try file.optional("limits")?.object { (section) throws(ScenarioError) in
         let events: UInt64? = try section.optional("events")?.integer(in: 1...1_000_000_000)
@@ -37,13 +38,23 @@ extension Scenario.World {
         return (events ?? 1_000_000, inbox ?? 1_000)
       } ?? (1_000_000, 1_000)
   }
+
+  private static func phases(
+    of file: inout StrictObject
+  ) throws(ScenarioError) -> (Nanoseconds, Nanoseconds) {
+    let phases = try file.required("phases", example: #"{ chaos: "2s", quiet: "2s" }"#)
+    return try phases.object { (section) throws(ScenarioError) in
+      let chaos = try section.required("chaos", example: #""2s""#).duration()
+      return (chaos, try section.required("quiet", example: #""2s""#).duration())
+    }
+  }
 }
 
 extension ClockSync {
   fileprivate init(section: inout StrictObject) throws(ScenarioError) {
     let everyValue = try section.required("every")
     let every = try everyValue.duration()
-    guard every > .zero else { throw everyValue.failure("every must be longer than nothing") }
+    guard every > .zero else { throw everyValue.failure("every must be greater than zero") }
     self.init(every: every, error: try section.required("error").duration())
   }
 }

@@ -11,6 +11,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
   public let name: String
   /// Reads the value into a configuration.
   public let read: @Sendable (StrictValue, inout Configuration) throws(ScenarioError) -> Void
+  /// The value that a configuration has, as a scenario would write it; nil if it is unset or unknown.
+  let written: @Sendable (Configuration) -> JSON5Value?
 
   /// Creates an option that is read in its own way.
   public init(
@@ -19,6 +21,37 @@ public struct ConfigurationOption<Configuration>: Sendable {
   ) {
     self.name = name
     self.read = read
+    written = { _ in nil }
+  }
+
+  /// The same, with the inverse of `read`, by which `list protocols` shows the default.
+  public init(
+    _ name: String,
+    read: @escaping @Sendable (StrictValue, inout Configuration) throws(ScenarioError) -> Void,
+    written: @escaping @Sendable (Configuration) -> JSON5Value?
+  ) {
+    self.name = name
+    self.read = read
+    self.written = written
+  }
+
+  /// The value of a configuration; nil for one that no scenario can write, such as zero for "off".
+  fileprivate func writableValue(in configuration: Configuration) -> JSON5Value? {
+    guard let value = written(configuration) else { return nil }
+    var copy = configuration
+    let source = SourceText("", file: "a default")
+    return (try? read(StrictValue(value, label: name, in: source), &copy)) == nil ? nil : value
+  }
+
+  /// True or false.
+  public static func flag(
+    _ name: String, _ path: any WritableKeyPath<Configuration, Bool> & Sendable
+  ) -> Self {
+    Self(name) { (value, configuration) throws(ScenarioError) in
+      configuration[keyPath: path] = try value.boolean()
+    } written: {
+      .flag($0[keyPath: path])
+    }
   }
 
   /// A span of time, such as `"50ms"`, of at least `least`.
@@ -32,6 +65,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
         throw value.failure("\(name) must be at least \(DurationText.format(least))")
       }
       configuration[keyPath: path] = span
+    } written: {
+      .duration($0[keyPath: path])
     }
   }
 
@@ -45,6 +80,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
       let span = try value.durationRange()
       configuration[keyPath: shortest] = span.lowerBound
       configuration[keyPath: longest] = span.upperBound
+    } written: {
+      .list([.duration($0[keyPath: shortest]), .duration($0[keyPath: longest])])
     }
   }
 
@@ -55,6 +92,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
   ) -> Self {
     Self(name) { (value, configuration) throws(ScenarioError) in
       configuration[keyPath: path] = try value.integer(in: range)
+    } written: {
+      .integer($0[keyPath: path])
     }
   }
 
@@ -64,6 +103,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
   ) -> Self {
     Self(name) { (value, configuration) throws(ScenarioError) in
       configuration[keyPath: path] = try value.choice(of: name)
+    } written: {
+      .text($0[keyPath: path].rawValue)
     }
   }
 }
@@ -92,6 +133,9 @@ extension StrictObject {
   ) throws(ScenarioError) {
     var given: [(name: String, value: StrictValue)] = []
     for option in options {
+      if isProbed, let value = option.writableValue(in: configuration) {
+        declareDefault(value, of: option.name)
+      }
       guard let value = optional(option.name) else { continue }
       try option.read(value, &configuration)
       given.append((option.name, value))

@@ -8,7 +8,7 @@ extension Scenario.System {
     for role in declared where role.size.lowerBound > 0 {
       guard roles.contains(where: { $0.name == role.name }) else {
         throw rolesValue.failure(
-          "nobody plays the role \"\(role.name)\"",
+          "missing role \"\(role.name)\"",
           hint: "add \(role.name): \(role.size.lowerBound)")
       }
     }

@@ -40,6 +40,15 @@ public struct System: Sendable {
     }
   }
 
+  /// What a scenario can set for one workload of a system.
+  package struct WorkloadReference: Sendable {
+    package let name: String
+    /// The section `clients`; nil if no small cluster gets as far as reading it.
+    package let clients: ValueForm?
+    /// `system.options`, likewise; `anything` if the system does not read them.
+    package let options: ValueForm?
+  }
+
   /// The name that scenarios use.
   public let name: String
   /// What it is, in one sentence.

@@ -30,7 +30,7 @@ import Text
     ("\"leader-elected\"", "\"leader-electd\"", "did you mean \"leader-elected\"?"),
     ("protocol: \"raft\"", "protocol: \"raf\"", "did you mean \"raft\"?"),
     ("max_entries_per_append", "max_entries_per_apend", "did you mean"),
-    ("heartbeat: \"50ms\"", "heartbeat: \"150ms\"", "a third of it is usual"),
+    ("heartbeat: \"50ms\"", "heartbeat: \"150ms\"", "use about a third of it"),
   ])
   func `a name that the system does not know is refused`(
     from: String, to: String, hint: String

@@ -15,7 +15,7 @@ import Text
       "raft", "{ server: [3, 3] }",
       "the role \"server\" has 2 groups; its number of groups must be 1"
     ),
-    ("locks", "{ server: 3 }", "nobody plays the role \"storage\"; add storage: 1"),
+    ("locks", "{ server: 3 }", "missing role \"storage\"; add storage: 1"),
     ("locks", "{ server: 3, storage: 9 }", "storage must be 1 to 8, not 9"),
     (
       "ledgers", "{ bookie: 1, metadata: 1 }",

@@ -99,7 +99,7 @@ struct ArgumentParserTests {
     ("fuzz kv --runs 0", "--runs must be at least 1"),
     ("fuzz kv --jobs 1000", "--jobs must lie between 1 and 256"),
     ("replay @3", "RUN must be scenario@seed, not \"@3\""),
-    ("list fautls", "KIND cannot be \"fautls\"; did you mean \"faults\"?"),
+    ("completions zhs", "SHELL cannot be \"zhs\"; did you mean \"zsh\"?"),
     ("list --color=blue", "--color cannot be \"blue\"; one of auto, always, never"),
     ("check h --model=", "--model must not be empty"),
     ("list --json --plain", "--json and --plain exclude each other"),

@@ -27,35 +27,34 @@ struct HelpTextTests {
   @Test func `a verb's page shows usage, arguments, options and an example`() {
     #expect(
       HelpText().page(about: .replay) == """
-        orrery replay: Repeat one run exactly and compare
+        orrery replay: Replay a run and verify that it is deterministic
 
         USAGE
           orrery replay RUN... [--log] [--record] [--expect-digest HEX] [--no-story]
                  [--no-diagram] [--width N]
 
         ARGUMENTS
-          RUN  SCENARIO@SEED or F-... as orrery prints them, or capsules: files, or a
-               folder of some.
+          RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
 
         OPTIONS
           --log                Print every event of the run.
-          --record             Keep this run in traces/ as the golden one.
+          --record             Save this run in traces/ as the golden trace.
           --expect-digest HEX  Fail with exit code 3 on any other digest.
-          --no-story           Do not tell how a violation came about.
-          --no-diagram         Tell it without a picture.
-          --width N            Lay the story out for N columns.
+          --no-story           Omit the story of a violation.
+          --no-diagram         Omit the space-time diagram.
+          --width N            Format the story for N columns.
 
         GLOBAL OPTIONS
-          -q, --quiet                    Print results only, no progress and no hints.
+          -q, --quiet                    Print results only, without progress or hints.
               --json                     Print results as JSON, one document or one
                                          record per line.
-              --plain                    Print one record per line, separated by tabs.
-              --color auto|always|never  Colour the output (default: auto, that is on a
+              --plain                    Print tab-separated records, one per line.
+              --color auto|always|never  Colour the output (default: auto, only on a
                                          terminal).
               --ascii                    Draw with ASCII characters only.
-          -C, --directory DIR            Work as if started in another folder.
-              --scenarios DIR            Look scenarios up by name below this folder.
-          -h, --help                     Explain a verb, or orrery as a whole.
+          -C, --directory DIR            Change to this directory first.
+              --scenarios DIR            Look up scenario names in this directory.
+          -h, --help                     Show help for a verb, or an overview.
               --version                  Print the version.
 
         EXAMPLE
@@ -76,7 +75,8 @@ struct HelpTextTests {
     for command in CommandTable.orrery.commands {
       let names = (command.options + GlobalOptions.specifications).map(\.name)
       for (index, name) in names.enumerated() { #expect(!names[..<index].contains(name)) }
-      #expect(command.positionals.dropLast().allSatisfy { $0.isRequired && !$0.isRepeated })
+      #expect(command.positionals.dropLast().allSatisfy { !$0.isRepeated })
+      #expect(command.positionals.drop(while: \.isRequired).allSatisfy { !$0.isRequired })
     }
   }
 

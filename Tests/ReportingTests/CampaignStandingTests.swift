@@ -65,7 +65,7 @@ struct CampaignStandingTests {
       #expect(review.headline == "no failures in 4 runs, acknowledged data lost in 2")
       #expect(review.losses.map(\.replay) == ["a@0x1"])
       #expect(review.losses.allSatisfy { $0.text.hasSuffix("record 1 is gone") })
-      #expect(review.longestOutage?.text == "longest time without service: 90.000 ms")
+      #expect(review.longestOutage?.text == "longest outage: 90.000 ms")
       #expect(review.longestOutage?.replay == "a@0x1")
     }
   }

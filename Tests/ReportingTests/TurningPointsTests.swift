@@ -53,7 +53,7 @@ import Testing
     #expect(roles.suffix(3) == [.needless, .needed, .needless])
     #expect(points.inevitable?.event == 10)
     let text = TurningPointsText(points, width: 80).lines
-    #expect(text.contains("needed") && text.contains("made no difference"))
+    #expect(text.contains("needed") && text.contains("no effect"))
     #expect(text.contains { $0.contains("From 20.0 ms on no future escapes it") })
     #expect(text.allSatisfy { $0.count <= 80 })
     #expect(TurningPointsText(points, width: 80).chart.svg.contains("<polyline"))

@@ -146,7 +146,7 @@ struct WorldTextTests {
   }
 
   @Test(arguments: [
-    ("shape: \"swizzle\", group: [\"n1\"]", "swizzle can only be drawn"),
+    ("shape: \"swizzle\", group: [\"n1\"]", "swizzle cannot be scripted"),
     ("shape: \"flapping\", group: [\"n1\"]", "missing key \"period\""),
     ("shape: \"bridge\", group: [\"n1\"]", "missing key \"others\""),
     (

@@ -124,7 +124,7 @@ struct StrictObjectTests {
     ("-1", "v must lie between 0 and 1"), ("2", "v must lie between 0 and 1"),
     ("1e-19", "v must be a number of at most 18 decimal places"),
     ("NaN", "v must be a number of at most 18 decimal places"),
-    ("true", "v must be a number between 0 and 1, not a yes or no"),
+    ("true", "v must be a number between 0 and 1, not a boolean"),
   ])
   func `a probability outside its range is refused`(text: String, message: String) {
     #expect(refusal(text) { v throws(ScenarioError) in try v.probability() } == message)

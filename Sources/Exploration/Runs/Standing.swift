@@ -31,7 +31,7 @@ extension Outcome.PropertyResult {
 extension Outcome {
   /// The verdict of a run without a finding, as a clause that claims no more than was judged.
   public var passSummary: String {
-    guard verdict == .valid else { return "nothing is violated, but not all could be judged" }
+    guard verdict == .valid else { return "no violation, but some properties could not be checked" }
     let judged = properties.filter { $0.kind != .sometimes }
     let counts = [Standing.held, .notExercised, .notPromised].map { standing in
       (standing: standing, count: judged.count { $0.standing == standing })
@@ -41,6 +41,6 @@ extension Outcome {
     if !losses.isEmpty { return "acknowledged data was lost, as the settings allow (\(tally))" }
     if counts[2].count > 0 { return "no promised property is violated (\(tally))" }
     return counts[1].count > 0
-      ? "every property holds that was exercised (\(tally))" : "every property holds"
+      ? "every exercised property holds (\(tally))" : "every property holds"
   }
 }

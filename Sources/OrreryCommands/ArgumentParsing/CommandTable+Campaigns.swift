@@ -1,119 +1,123 @@
 /// The verbs that make many runs.
 extension CommandSpecification {
   static let fuzz = CommandSpecification(
-    "fuzz", summary: "Run many seeds and collect distinct failures",
+    "fuzz", summary: "Run a campaign of many seeds and report distinct failures",
     positionals: [
       PositionalSpecification(
         "SCENARIO", kind: .scenario, isRequired: false, isRepeated: true,
         help: "One or more scenarios.")
     ],
     options: [
-      .flag(.all, help: "Run all scenarios that promise to be clean."),
+      .flag(.all, help: "Run every scenario that expects no violation."),
       .value(.runs, "N", .integer(1 ... .max), help: "Stop after this many runs."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(
         .untilQuiet, "DURATION", .duration,
-        help: "Stop when no run has shown a new behaviour for this time."),
+        help: "Stop after this long without new coverage (behaviours)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one."),
       .value(
-        .seedFrom, "TEXT", .text, help: "Derive all seeds from a text, such as a commit's hash."),
+        .seedFrom, "TEXT", .text, help: "Derive all seeds from a text, such as a commit hash."),
       .value(.seeds, "A..B", .seedRange, help: "Run exactly the seeds from A to B inclusive."),
-      .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
       .value(
-        .part, "K/N", .part, help: "Do the Kth of N parts; merge puts their --results together."),
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
+      .value(
+        .part, "K/N", .part, help: "Run shard K of N; merge combines the shards' --results."),
       .value(
         .maxFailures, "N", .integer(1 ... .max), help: "Stop after this many distinct failures."),
-      .flag(.earlyStop, help: "End runs once clients have seen something impossible."),
+      .flag(.earlyStop, help: "End each run soon after its history becomes invalid."),
       .value(
         .runTimeout, "DURATION", .duration,
-        help: "Take a run that lasts longer for hung: a finding (default: 120s)."),
+        help: "Report a run that takes longer as a hang (default: 120s)."),
       .value(
         .runMemory, "SIZE", .size,
-        help: "End a run for which a worker needs more memory: a finding (default: 4GiB)."),
+        help: "Abort and report a run that needs more memory (default: 4GiB)."),
       .value(
-        .results, "FILE", .text, help: "Append findings to this file as soon as they are made."),
-      .value(.out, "DIR", .text, help: "The same, to a file for this part in a folder for all."),
-      .flag(.resume, help: "Go on with the campaign at the end of that file, if there is one."),
+        .results, "FILE", .text, help: "Append findings to this file as they occur."),
+      .value(
+        .out, "DIR", .text, help: "Like --results, with one file per shard in this directory."),
+      .flag(.resume, help: "Resume the last campaign in the results file, if any."),
       .value(
         .baseline, "FILE", .text,
-        help: "Tell what is new since an earlier campaign, whose --results this is."),
+        help: "Label findings as new or known, against an earlier --results file."),
       .value(
         .failOn, "WHAT", .choice(FindingsPolicy.allCases.map(\.rawValue)),
-        help: "Which findings end it with exit code 1 (default: any)."),
-      .value(.junit, "FILE", .text, help: "Write a report in JUnit's XML as well."),
-      .value(.sarif, "FILE", .text, help: "Write one in SARIF, for code scanning, as well."),
-      .value(.page, "FILE", .text, help: "Write one as a page for a browser as well."),
+        help: "Which findings cause exit code 1 (default: any)."),
+      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
+      .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
+      .value(.page, "FILE", .text, help: "Also write an HTML report."),
       .value(
         .verifyEvery, "N", .integer(0...1_000_000),
         help:
-          "Run every Nth run again in another process and compare (default: 100 where CI is set)."
+          "Check determinism: repeat every Nth run in another process (default: 100 if CI is set)."
       ),
       .value(
         .shrink, "DURATION", .duration,
-        help: "Make findings small, each within this time, and tell their stories."),
-      .flag(.canary, help: "First plant every known bug, and give up if one is not found."),
+        help: "Shrink each finding for up to this long, then explain it."),
+      .flag(.canary, help: "First enable each known bug, and abort if one is not found."),
     ] + storyOptions,
     example: "\(Program.name) fuzz raft/swarm --runs 200 --seed 7")
 
   static let merge = CommandSpecification(
-    "merge", summary: "Put the parts of a campaign together",
+    "merge", summary: "Combine the shards of a campaign",
     positionals: [
       PositionalSpecification(
         "FILE", isRepeated: true,
-        help: "What fuzz --part K/N --results FILE wrote, or a folder of --out.")
+        help: "A --results file of fuzz --part K/N, or an --out directory.")
     ],
     options: [
-      .value(.junit, "FILE", .text, help: "Write a report in JUnit's XML as well."),
-      .value(.sarif, "FILE", .text, help: "Write one in SARIF, for code scanning, as well."),
-      .value(.page, "FILE", .text, help: "Write one as a page for a browser as well."),
+      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
+      .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
+      .value(.page, "FILE", .text, help: "Also write an HTML report."),
     ],
     example: "\(Program.name) merge part-1.jsonl part-2.jsonl")
 
   static let budget = CommandSpecification(
-    "budget", summary: "Find the smallest trouble that breaks a property",
+    "budget", summary: "Find the fault intensity at which a property breaks",
     positionals: [
       PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario that declares axes.")
     ],
     options: [
-      .value(.axis, "NAME", .text, help: "What to turn up (default: the only axis)."),
-      .value(.runs, "N", .integer(1...1_000_000), help: "Seeds for each value (default: 200)."),
+      .value(.axis, "NAME", .text, help: "The axis to increase (default: the only axis)."),
+      .value(.runs, "N", .integer(1...1_000_000), help: "Seeds per value (default: 200)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
-      .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
+      .value(
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
     ],
     example: "\(Program.name) budget fencing/redlock-gc-pause --axis pause")
 
   static let compare = CommandSpecification(
-    "compare", summary: "Measure what other values of a setting cost",
+    "compare", summary: "Compare latency and cost across values of a setting",
     positionals: [
-      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name, or its file.")
+      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name or file.")
     ],
     options: [
       .value(.vary, "NAME=A,B,...", .text, help: "The setting, and the values to compare."),
       .value(
-        .between, "MARK,MARK", .text, help: "Measure the time between two marks at a node, too."),
-      .value(.runs, "N", .integer(1...10_000), help: "Seeds for each value (default: 20)."),
+        .between, "MARK,MARK", .text, help: "Also measure the time between two marks at a node."),
+      .value(.runs, "N", .integer(1...10_000), help: "Seeds per value (default: 20)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
-      .flag(.inProcess, help: "Run without a child process; a trap then ends orrery itself."),
+      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
     ],
     example: "\(Program.name) compare raft/steady --vary clients.count=2,4,8")
 
   static let zoo = CommandSpecification(
-    "zoo", summary: "See how soon campaigns find each known bug",
+    "zoo", summary: "Measure how quickly campaigns find each known bug",
     positionals: [
       PositionalSpecification(
         "FOLDER", isRequired: false, isRepeated: true,
-        help: "Only bugs of scenarios below these, such as raft or fencing/defects/lease.")
+        help: "Only scenarios with these prefixes, such as raft or fencing/defects/lease.")
     ],
     options: [
-      .value(.family, "NAME", .text, help: "The same as a FOLDER; several with commas between."),
-      .value(.starts, "N", .integer(1...100), help: "Campaigns for each bug (default: 3)."),
-      .value(.budget, "DURATION", .duration, help: "How long each may take (default: 60s)."),
+      .value(.family, "NAME", .text, help: "Like FOLDER; separate several with commas."),
+      .value(.starts, "N", .integer(1...100), help: "Campaigns per bug (default: 3)."),
+      .value(.budget, "DURATION", .duration, help: "Time limit per campaign (default: 60s)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
-      .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
+      .value(
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
       .value(
         .shrink, "DURATION", .duration,
-        help: "Make what each finds small within this time, and replay it without the bug."),
-      .flag(.markdown, help: "Print a table for a page."),
+        help: "Shrink each finding for up to this long, then replay it without the bug."),
+      .flag(.markdown, help: "Print a Markdown table."),
     ],
     example: "\(Program.name) zoo raft --starts 1")
 }

@@ -28,219 +28,233 @@ struct CommandTable: Sendable {
 extension CommandSpecification {
   /// What verbs that end a finding with its story understand.
   static let storyOptions: [OptionSpecification] = [
-    .flag(.noStory, help: "Do not tell how a violation came about."),
-    .flag(.noDiagram, help: "Tell it without a picture."),
-    .value(.width, "N", .integer(40...400), help: "Lay the story out for N columns."),
+    .flag(.noStory, help: "Omit the story of a violation."),
+    .flag(.noDiagram, help: "Omit the space-time diagram."),
+    .value(.width, "N", .integer(40...400), help: "Format the story for N columns."),
   ]
 
   static let list = CommandSpecification(
-    "list", summary: "List what orrery can simulate and check",
+    "list", summary: "List scenarios, protocols, faults and checkers",
     positionals: [
       PositionalSpecification(
-        "KIND",
-        kind: .choice([
-          "scenarios", "faults", "rules", "models", "checkers", "formats", "protocols", "failures",
-        ]),
-        isRequired: false, help: "What to list (default: scenarios).")
+        "KIND", kind: .word(suggesting: ListCommand.Kind.allCases.map(\.rawValue)),
+        isRequired: false,
+        help: "scenarios (default), protocols, rules, faults, models, checkers, formats, failures, "
+          + "or schema: the JSON Schema of scenario files."),
+      PositionalSpecification(
+        "PATTERN", isRequired: false,
+        help: "A family, a protocol, part of a name, or a pattern such as 'raft/*vote*'. "
+          + "With protocols, shows options, workloads and properties."),
     ],
-    example: "\(Program.name) list scenarios")
+    example: "\(Program.name) list protocols raft")
 
   static let new = CommandSpecification(
-    "new", summary: "Write a package with a system of your own, to start from",
+    "new", summary: "Create a starter package for your own system",
     positionals: [
-      PositionalSpecification("WHAT", kind: .choice(["system"]), help: "What to write."),
-      PositionalSpecification("NAME", help: "The package's name, and its folder's."),
+      PositionalSpecification("WHAT", kind: .choice(["system"]), help: "What to create."),
+      PositionalSpecification("NAME", help: "The name of the package and its directory."),
     ],
     options: [
       .value(
         .orrery, "WHERE", .text,
-        help: "Where orrery's package is: a folder (default: that of this build), or URL@VERSION.")
+        help: "The Orrery dependency: a directory (default: this build's sources) or URL@VERSION.")
     ],
     example: "\(Program.name) new system my-queue", isForPeople: true)
 
   static let run = CommandSpecification(
-    "run", summary: "Run one simulation and judge it",
+    "run", summary: "Run one simulation and check its properties",
     positionals: [
-      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name, or its file.")
+      PositionalSpecification("SCENARIO", kind: .scenario, help: "A scenario's name or file.")
     ],
     options: [
       .value(.seed, "N", .seed, help: "The seed, decimal or 0x hexadecimal (default: 1)."),
-      .flag(.earlyStop, help: "End once clients have seen something impossible."),
+      .flag(.earlyStop, help: "End the run soon after its history becomes invalid."),
       .flag(.log, help: "Print every event of the run."),
-      .flag(.inProcess, help: "Run without a child process; a trap then ends orrery itself."),
+      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
     ] + storyOptions,
     example: "\(Program.name) run raft/steady --seed 0x2a")
 
   static let replay = CommandSpecification(
-    "replay", summary: "Repeat one run exactly and compare",
+    "replay", summary: "Replay a run and verify that it is deterministic",
     positionals: [
       PositionalSpecification(
         "RUN", kind: .runReference, isRepeated: true,
         help:
-          "SCENARIO@SEED or F-... as orrery prints them, or capsules: files, or a folder of some.")
+          "SCENARIO@SEED, a finding (F-...), or capsule files and directories.")
     ],
     options: [
       .flag(.log, help: "Print every event of the run."),
-      .flag(.record, help: "Keep this run in traces/ as the golden one."),
+      .flag(.record, help: "Save this run in traces/ as the golden trace."),
       .value(
         .expectDigest, "HEX", .hexadecimal, help: "Fail with exit code 3 on any other digest."),
     ] + storyOptions,
     example: "\(Program.name) replay raft/swarm@0x2a")
 
   static let shrink = CommandSpecification(
-    "shrink", summary: "Make a failing run small, and keep it",
+    "shrink", summary: "Minimise a failing run into a capsule",
     positionals: [
       PositionalSpecification(
         "SCENARIO@SEED", kind: .runReference,
-        help: "A run or a finding as orrery prints it, such as raft/swarm@0x2a.")
+        help: "A failing run, a finding (F-...) or a capsule.")
     ],
     options: [
-      .flag(.save, help: "Keep the capsule in traces/ in place of printing it."),
+      .flag(.save, help: "Save the capsule in traces/ instead of printing it."),
       .value(
         .emit, "FORM", .choice(CapsuleForm.allCases.map(\.rawValue)),
-        help: "Print a capsule (default), a scenario to search, or a test for your package."),
+        help: "Print a capsule (default), a scenario to fuzz, or a Swift test."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 20s."),
-      .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
+      .value(
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
     ],
-    example: "\(Program.name) shrink raft/defects/raft-ack-before-fsync@0x2a")
+    example: "\(Program.name) shrink raft/defects/raft-ack-before-fsync@0x3")
 
   static let why = CommandSpecification(
-    "why", summary: "See what a violation turned on, and when it was inevitable",
+    "why", summary: "Find the events that caused a violation",
     positionals: [
       PositionalSpecification(
         "RUN", kind: .runReference,
-        help: "SCENARIO@SEED or F-... as orrery prints them, or the file of a capsule.")
+        help: "SCENARIO@SEED, a finding (F-...) or a capsule.")
     ],
     options: [
       .value(
         .futures, "N", .integer(5...1_000),
-        help: "Futures to try from each moment on (default: 20)."),
-      .value(.svg, "FILE", .text, help: "Draw how likely it was over time as well."),
-      .value(.jobs, "N", .integer(1...256), help: "Run this many at once (default: one a core)."),
+        help: "Random continuations to try from each event (default: 20)."),
+      .value(.svg, "FILE", .text, help: "Also plot the violation's probability over time."),
+      .value(
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
     ],
     example: "\(Program.name) why raft/defects/raft-ack-before-fsync@0x3")
 
   static let diff = CommandSpecification(
-    "diff", summary: "Show where two runs part",
+    "diff", summary: "Show where two runs diverge",
     positionals: [
       PositionalSpecification(
         "SCENARIO@SEED", kind: .runReference, isRepeated: true,
-        help: "Two runs; the second may have other settings, as in 'raft/swarm?clients.count=8@1'.")
+        help: "Two runs; either may have overrides, as in 'raft/swarm?clients.count=8@1'.")
     ],
     options: [
-      .flag(.inProcess, help: "Run without a child process; a trap then ends orrery itself.")
+      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery.")
     ],
     example: "\(Program.name) diff raft/steady@1 raft/steady@2")
 
   static let report = CommandSpecification(
-    "report", summary: "Make a page of a run or a history, to look at in a browser",
+    "report", summary: "Write an HTML page about a run or a history",
     positionals: [
       PositionalSpecification(
         "WHAT", kind: .runReference,
-        help: "SCENARIO@SEED or F-... as orrery prints them, or the file of a capsule or history.")
+        help: "SCENARIO@SEED, a finding (F-...), a capsule or a history file.")
     ],
     options: [
       .value(
         .output, letter: "o", "FILE", .text,
-        help: "Where to write it; - for stdout (default: report.html)."),
-      .value(.model, "NAME", .text, help: "What a history should behave like."),
+        help: "The output file; - for stdout (default: report.html)."),
+      .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),
-      .flag(.noStory, help: "Do not tell how a violation came about."),
-      .flag(.inProcess, help: "Run without a child process; a trap then ends orrery itself."),
+      .flag(.noStory, help: "Omit the story of a violation."),
+      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
     ],
     example: "\(Program.name) report raft/defects/raft-ack-before-fsync@0x3 -o run.html",
     isForPeople: true)
 
   static let museum = CommandSpecification(
-    "museum", summary: "Guess what goes wrong, watch it, and see what helps",
+    "museum", summary: "Take a guided tour of classic failures and their fixes",
     positionals: [
       PositionalSpecification(
         "EXHIBIT", isRequired: false,
-        help: "Its number or name; a path such as weekend lists what lies on it.")
+        help: "Its number or name; a tour such as weekend lists its exhibits.")
     ],
     example: "\(Program.name) museum 4")
 
   static let check = CommandSpecification(
-    "check", summary: "Judge a history recorded elsewhere",
+    "check", summary: "Check a history recorded from another system",
     positionals: [
       PositionalSpecification(
-        "FILE", isRepeated: true, help: "The history, or a folder of some; - reads stdin.")
+        "FILE", isRepeated: true, help: "A history file or a directory of them; - reads stdin.")
     ],
     options: [
-      .value(.model, "NAME", .text, help: "What the history should behave like."),
+      .value(.model, "NAME", .text, help: "The model to check against; see list models."),
       .value(
-        .checker, "NAME", .text, help: "The property (default: linearizable, or Maelstrom's)."),
+        .checker, "NAME", .text,
+        help: "The property (default: linearizable, or that of the Maelstrom workload)."),
       .value(
         .format, "FORMAT", .choice(["auto"] + HistoryFormat.allCases.map(\.rawValue)),
-        help: "How it is written; list formats shows all (default: auto)."),
+        help: "The input format; see list formats (default: auto)."),
       .value(
         .key, "MEANING", .choice(["none", "independent"]),
-        help: "Whether values are pairs [key value] (default: where a read says so)."),
+        help: "Whether values are [key value] pairs (default: detected from reads)."),
       .value(
         .order, "ORDER", .choice(HistoryReadingOptions.Order.allCases.map(\.rawValue)),
-        help: "What puts events in order (default: file)."),
+        help: "What determines the order of events (default: file)."),
       .value(
-        .rename, "OLD=NEW,...", .text, help: "Give functions names that models know."),
+        .rename, "OLD=NEW,...", .text, help: "Rename functions to those of the model."),
       .value(
         .loneCompletions, "MEANING", .choice(["instantaneous"]),
-        help: "Take a completion that nobody invoked for a whole operation."),
+        help: "Treat a completion without an invocation as an instantaneous operation."),
       .value(
         .export, "FORMAT", .choice(HistoryWriter.Format.allCases.map(\.rawValue)),
-        help: "Print the history in another format instead of judging it."),
-      .flag(.explain, help: "Say in words and with a timeline why."),
-      .value(.page, "FILE", .text, help: "Write it as a page for a browser instead (- is stdout)."),
+        help: "Convert the history to another format instead of checking it."),
+      .flag(.explain, help: "Explain the verdict, with a timeline."),
+      .value(.page, "FILE", .text, help: "Write an HTML page instead (- is stdout)."),
       .value(.timeout, "DURATION", .duration, help: "Give up after this time, with exit code 2."),
       .value(
-        .memory, "SIZE", .size, help: "Use at most this much (default: 1GiB, or 8 times the file)."),
+        .memory, "SIZE", .size,
+        help: "The memory limit (default: 1GiB, or 8 times the file's size)."),
     ],
     example: "\(Program.name) check history.edn --model cas-register")
 
   static let doctor = CommandSpecification(
-    "doctor", summary: "Check this machine, and orrery's own promises",
+    "doctor", summary: "Check the installation and run orrery's self-tests",
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
         help: "determinism [SCENARIO...], checkers [NAME...] or readers.")
     ],
     options: [
-      .value(.runs, "N", .integer(1 ... .max), help: "Seeds for each (default: 20 or 1000)."),
+      .value(
+        .runs, "N", .integer(1 ... .max),
+        help: "Seeds per scenario (default: 20) or per audit (default: 1000)."),
       .value(.with, "PROGRAM", .text, help: "Compare with another build of orrery."),
     ],
     example: "\(Program.name) doctor determinism raft/swarm --runs 100")
 
   static let bench = CommandSpecification(
-    "bench", summary: "Measure speed and compare with the committed threshold",
+    "bench", summary: "Run benchmarks and compare with the committed threshold",
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
         help: "check [FOLDER]: checkers, and Porcupine's test_data in FOLDER; "
-          + "workers [SCENARIO]: campaigns beside bare runs.")
+          + "workers [SCENARIO]: campaign overhead against bare runs.")
     ],
     options: [
-      .value(.jobs, "N", .integer(1...256), help: "For workers: measure only this many."),
-      .value(.runs, "N", .integer(1 ... .max), help: "Runs a sample of workers (default: 200)."),
+      .value(.jobs, "N", .integer(1...256), help: "For workers: measure only this worker count."),
+      .value(
+        .runs, "N", .integer(1 ... .max), help: "For workers: runs per sample (default: 200)."),
       .flag(.check, help: "Fail if slower than the committed threshold."),
-      .flag(.scale, help: "Measure by size instead, and write docs/performance.md."),
+      .flag(.scale, help: "Measure scaling by size instead, and write docs/performance.md."),
     ],
     example: "\(Program.name) bench --check")
 
   static let completions = CommandSpecification(
-    "completions", summary: "Print a script with which a shell completes commands",
+    "completions", summary: "Print a shell completion script",
     positionals: [
       PositionalSpecification(
         "SHELL", kind: .choice(CompletionsCommand.Kind.allCases.map(\.rawValue)), isRequired: false,
-        help: "The shell (default: bash); names prints the scenarios, for scripts.")
+        help: "The shell (default: bash); names prints the scenario names.")
     ],
     example: "\(Program.name) completions zsh", isForPeople: true)
 
   static let manual = CommandSpecification(
-    "manual", summary: "Write the manual pages",
-    positionals: [PositionalSpecification("FOLDER", help: "Where they go, such as man/man1.")],
+    "manual", summary: "Write the man pages",
+    positionals: [
+      PositionalSpecification("FOLDER", help: "The output directory, such as man/man1.")
+    ],
     example: "\(Program.name) manual man/man1", isForPeople: true)
 
   static let help = CommandSpecification(
-    "help", summary: "Explain a verb, or orrery as a whole",
-    positionals: [PositionalSpecification("VERB", isRequired: false, help: "The verb to explain.")],
+    "help", summary: "Show help for a verb, or an overview",
+    positionals: [
+      PositionalSpecification("VERB", isRequired: false, help: "The verb to describe.")
+    ],
     example: "\(Program.name) help run")
 
   /// The child process of a campaign: reads seeds from stdin and answers on stdout.
@@ -252,7 +266,9 @@ extension CommandSpecification {
     ],
     options: [
       .value(.ballast, "N", .integer(0...1_000_000), help: "Hold N blocks of memory meanwhile."),
-      .value(.runs, "N", .integer(1 ... .max), help: "Ask nobody: make so many runs, and end."),
+      .value(
+        .runs, "N", .integer(1 ... .max),
+        help: "Make this many runs without reading stdin, and exit."),
       .value(.part, "K/N", .part, help: "Of those the Kth of N parts."),
     ],
     example: "\(Program.name) worker raft/swarm", isHidden: true)

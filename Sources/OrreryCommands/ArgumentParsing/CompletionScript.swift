@@ -73,6 +73,7 @@ extension ValueKind {
   fileprivate var bashWords: [String] {
     switch self {
     case .scenario, .runReference: ["$(\(Program.name) completions names 2>/dev/null)"]
+    case .word(let words): words
     default: choices
     }
   }

@@ -43,6 +43,7 @@ extension ValueKind {
   fileprivate var fishWords: [String] {
     switch self {
     case .scenario, .runReference: ["(\(Program.name) completions names)"]
+    case .word(let words): [words.joined(separator: " ")]
     default: choices.isEmpty ? [] : [choices.joined(separator: " ")]
     }
   }

@@ -35,7 +35,7 @@ struct HelpPage {
           .paragraph(
             """
             NO_COLOR and TERM=dumb turn colour off, FORCE_COLOR turns it on; COLUMNS sets the \
-            width. No variable changes what a seed means.
+            width. No variable affects a simulation.
             """)
         ),
         ("EXAMPLES", .examples([CommandSpecification.run, .fuzz].map(\.example))),

@@ -11,7 +11,7 @@ struct HelpText {
 
   /// The page about orrery as a whole.
   func overview() -> String {
-    lay(out: .overview(of: table)) + "\n\(Program.name) help VERB explains one verb.\n"
+    lay(out: .overview(of: table)) + "\n\(Program.name) help VERB describes a verb.\n"
   }
 
   /// The page about one verb.

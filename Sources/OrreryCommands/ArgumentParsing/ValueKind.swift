@@ -13,6 +13,8 @@ enum ValueKind: Sendable {
   case duration
   case size
   case choice([String])
+  /// Any text; shells complete these words.
+  case word(suggesting: [String])
   /// The name of a scenario, or its file.
   case scenario
   case runReference
@@ -26,7 +28,7 @@ enum ValueKind: Sendable {
   /// The value that a text stands for.
   func parse(_ text: String) throws(MalformedText) -> ParsedValue {
     switch self {
-    case .text, .scenario:
+    case .text, .scenario, .word:
       guard !text.isEmpty else { throw MalformedText("must not be empty") }
       return .text(text)
     case .integer(let range): return .integer(try Self.integer(text, in: range))

@@ -109,7 +109,10 @@ struct BudgetCommand {
     guard let breaks = report.breaks_at, let probe = report.probes.last(where: { $0.broken != nil })
     else {
       let most = report.holds_up_to ?? "nothing"
-      return context.print("not broken up to the bound: \(most) \(report.means)")
+      let extent =
+        Interrupt.isRequested
+        ? "interrupted; no violation up to" : "no violation up to the axis limit:"
+      return context.print("\(extent) \(most) \(report.means)")
     }
     let holds = report.holds_up_to.map { "holds up to \($0) \(report.means), " } ?? ""
     context.print("\(holds)breaks at \(breaks)\(holds.isEmpty ? " " + report.means : "")")

@@ -52,7 +52,7 @@ struct CommandContext {
     let file = try product.scenario(path)
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
-        "\(Program.name) \(arguments.command.name): \(path) keeps no run\n"
+        "\(Program.name) \(arguments.command.name): \(path) is not a capsule\n"
           + "  a run is named SCENARIO@SEED\n", code: .usage)
     }
     return (file, RunReference(scenario: path, seed: capsule.seed))

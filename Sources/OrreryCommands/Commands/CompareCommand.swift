@@ -74,7 +74,7 @@ extension CompareCommand {
     let values = halves.count == 2 ? Self.list(halves[1]) : []
     guard values.count > 1, !values.contains("") else {
       throw refusal(
-        "--vary must name a setting and some of its values",
+        "--vary needs a setting and its values",
         hint: "such as --vary clients.count=2,4,8")
     }
     return (halves[0], values)

@@ -87,10 +87,10 @@ struct ComparisonText {
     if let marks = report.between { context.print("between \(marks[0]) and \(marks[1])") }
     context.print()
     context.print(
-      blanks(width) + "  operations        each took     latency (ms)"
+      blanks(width) + "  operations        per ok op     latency (ms)"
         + (report.between == nil ? "" : "     between (ms)"))
-    let heads = ["", "ok", "fail", "info", "msgs", "syncs", "half", "99%"]
-    for row in [heads + (report.between == nil ? [] : ["mean", "longest"])] + rows {
+    let heads = ["", "ok", "fail", "info", "msgs", "syncs", "p50", "p99"]
+    for row in [heads + (report.between == nil ? [] : ["mean", "max"])] + rows {
       context.print(line(row))
     }
     writeMetrics()
@@ -142,7 +142,7 @@ struct ComparisonText {
   /// Says how often somebody failed on end, which sums do not show.
   private func writeStarvation() {
     let counts = report.variants.map { "\($0.value) \($0.fail_in_a_row)" }
-    context.print("\nthe most failures of one client in a row:")
+    context.print("\nlongest streak of failed operations at one client:")
     context.print("  " + counts.joined(separator: ", "))
   }
 
@@ -152,8 +152,8 @@ struct ComparisonText {
       guard let marks = report.between, let unended = variant.stretches_unended, unended > 0
       else { continue }
       context.print(
-        "\n\(variant.value): \(unended) times no \(marks[1]) came after \(marks[0]), "
-          + "so others look longer")
+        "\n\(variant.value): \(unended) times \(marks[0]) was not followed by \(marks[1]), "
+          + "which inflates later intervals")
     }
   }
 
@@ -162,7 +162,7 @@ struct ComparisonText {
     for variant in report.variants {
       for (property, runs) in variant.broken.sorted(by: { $0.key < $1.key }) {
         context.print(
-          "\n\(variant.value) broke \(property) in \(runs) of \(report.runs) runs, which ended there"
+          "\n\(variant.value) violated \(property) in \(runs) of \(report.runs) runs, which ended early"
         )
       }
     }

@@ -31,7 +31,7 @@ struct DiffCommand {
       return try ChildRun.code(of: context) { (signal) throws(CommandFailure) in
         throw CommandFailure(
           "\(Program.name) diff: one of the runs died of signal \(signal)\n"
-            + "  \(Program.name) replay tells which, and where\n", code: .violation)
+            + "  \(Program.name) replay shows which, and where\n", code: .violation)
       }
     }
     guard context.arguments.positionals.count == 2 else {
@@ -74,9 +74,9 @@ struct DiffCommand {
       return
     }
     let events = TextLayout.counted(common, noun: "event")
-    guard !isSame else { return context.print("the same: \(events)") }
+    guard !isSame else { return context.print("identical: \(events)") }
     let last = common > 0 ? ", until \(sides[0].events[common - 1].instant)" : ""
-    context.print("the same for \(events)\(last)")
+    context.print("identical for \(events)\(last)")
     for (side, own) in zip(sides, own) {
       context.print("\n\(side.name)  \(side.reference)")
       for setting in TextLayout.first(Self.shownSettings, of: own) {

@@ -33,7 +33,7 @@ struct DoctorCommand {
       default:
         let hint = Suggestion.hint(for: what, among: ["determinism", "checkers", "readers"])
         throw CommandFailure(
-          "\(Program.name) doctor: cannot examine \"\(what)\"\n"
+          "\(Program.name) doctor: unknown check \"\(what)\"\n"
             + "  \(hint ?? "one of determinism, checkers, readers")\n", code: .usage)
       }
     }
@@ -89,8 +89,8 @@ struct DoctorCommand {
     }
     guard !audits.isEmpty else {
       throw CommandFailure(
-        "\(Program.name) doctor: no audit is about \"\(names.joined(separator: " "))\"\n"
-          + "  without a name all are run, and named\n", code: .usage)
+        "\(Program.name) doctor: no audit matches \"\(names.joined(separator: " "))\"\n"
+          + "  without a name, every audit runs and is listed\n", code: .usage)
     }
     let runs = UInt64(context.arguments[.runs] ?? 1_000)
     let results = AuditExamination(context, audits: audits, runs: runs).run()

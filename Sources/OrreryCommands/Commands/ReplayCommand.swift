@@ -112,7 +112,7 @@ struct ReplayCommand {
           accepts that.
         """
         : """
-          usual causes: a Dictionary or Set iterated in a handler, a clock or generator from outside
+          common causes: a Dictionary or Set iterated in a handler, a clock or generator from outside
           the simulator.
         """)
     return code

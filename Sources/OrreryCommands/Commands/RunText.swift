@@ -42,7 +42,7 @@ struct RunText {
 
   private func writeFacts() {
     let planned = outcome.stoppedEarlyOf.map {
-      ", stopped early of \(Double($0.count / 1_000_000) / 1_000) s"
+      " of \(Double($0.count / 1_000_000) / 1_000) s, stopped early"
     }
     let time = "\(outcome.virtualTime.count / 1_000_000_000).\(milliseconds) s\(planned ?? "")"
     line(
@@ -51,16 +51,16 @@ struct RunText {
     if !outcome.drawn.isEmpty { line("varied", items: outcome.drawn) }
     let hits = outcome.faults.sorted { $0.name < $1.name }.filter { $0.count > 0 }
     let faults = hits.map { "\($0.name) \(TextLayout.grouped($0.count))" }
-    line("faults", items: faults.isEmpty ? ["none hit anything"] : faults)
+    line("faults", items: faults.isEmpty ? ["none took effect"] : faults)
     let counts = outcome.operations
     line(
       "operations",
       items: [
         "\(counts.ok) ok", "\(counts.fail) fail", "\(counts.info) info",
-        "at most \(counts.mostOpen) open at once",
+        "peak concurrency \(counts.mostOpen)",
       ])
     if let outage = outcome.longestOutage {
-      line("unavailable", items: ["longest time without service \(outage)"])
+      line("outage", items: ["longest \(outage)"])
     }
     for (place, metric) in (outcome.metrics ?? []).enumerated() {
       line(place == 0 ? "metrics" : "", items: ["\(metric.name): \(metric.words)"])
@@ -153,7 +153,7 @@ struct RunText {
   /// Suggests commands to go on with.
   func writeNextStep() {
     let replay = CommandText.replay(reference, seed: outcome.seed)
-    guard outcome.finding != nil else { return context.hint("\n  again    \(replay)") }
+    guard outcome.finding != nil else { return context.hint("\n  replay   \(replay)") }
     context.hint("\n  replay   \(replay)")
     context.hint("  events   \(replay) --log")
   }

@@ -65,6 +65,8 @@ struct ScenarioFile {
     (try? system.promises(property, in: Scenario(SourceText(text, file: "a variant")))) ?? false
   }
 
+  var protocolName: String { system.name }
+
   /// The rules that its runs are checked against after every event.
   var rules: [Rule] { system.rules }
 

@@ -22,13 +22,13 @@ struct WhyCommand {
     let outcome = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]
     guard outcome.events > 0 else {
       throw CommandFailure(
-        "\(Program.name) why: \(run) died with its process; "
-          + "\(Program.name) replay tells where\n", code: .violation)
+        "\(Program.name) why: \(run) crashed its process; "
+          + "\(Program.name) replay shows where\n", code: .violation)
     }
     let record = file.experiment.run(seed: run.seed, recording: .events)
     let tries = context.arguments[.futures] ?? Self.usualTries
     guard var points = TurningPoints(record, named: run.description, tries: tries) else {
-      StandardError.write("\(Program.name) why: \(run) breaks nothing\n")
+      StandardError.write("\(Program.name) why: \(run) violates no property\n")
       return .inconclusive
     }
     try ask(&team, about: &points)
@@ -49,7 +49,7 @@ struct WhyCommand {
         if case .answered(.count(let count)) = reply { points.note(count, for: question) }
       }
       guard !context.options.isQuiet else { continue }
-      let status = "\(start * points.tries) of \(questions.count * points.tries) futures"
+      let status = "\(start * points.tries) of \(questions.count * points.tries) continuations"
       StandardError.writeVerbatim(
         line.update(status, at: UInt64(Date().timeIntervalSince(began) * 1_000)))
     }

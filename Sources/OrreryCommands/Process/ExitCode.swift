@@ -14,12 +14,12 @@ enum ExitCode: Int32, CaseIterable {
   /// What the code tells the caller, as help and manual print it.
   var meaning: String {
     switch self {
-    case .clean: "checked, nothing wrong (also when a campaign's budget ends)"
+    case .clean: "no violation (also when a campaign's time limit is reached)"
     case .violation: "a property was violated, a history is invalid, or traces differ"
     case .inconclusive: "inconclusive: a checker gave up or nothing was exercised"
     case .nondeterminism: "nondeterminism: the same inputs gave a different run"
-    case .usage: "the command line is wrong"
-    case .badInput: "an input file is wrong, reported with line and column"
+    case .usage: "invalid command line"
+    case .badInput: "invalid input file, reported with line and column"
     case .internalError: "a bug in orrery itself"
     case .outputFailure: "results could not be written"
     case .interrupted: "interrupted, partial results kept"

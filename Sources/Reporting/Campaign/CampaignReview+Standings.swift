@@ -58,7 +58,7 @@ extension CampaignReview {
     public let replay: String
 
     /// Its length in a sentence.
-    public var text: String { "longest time without service: \(Nanoseconds(virtual_ns))" }
+    public var text: String { "longest outage: \(Nanoseconds(virtual_ns))" }
   }
 
   /// Every property of every scenario.

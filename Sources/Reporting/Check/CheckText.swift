@@ -26,7 +26,7 @@ public struct CheckText {
     let counts = report.operations
     let others =
       report.other_events > 0
-      ? ", \(TextLayout.counted(report.other_events, noun: "event")) of no client" : ""
+      ? ", \(TextLayout.counted(report.other_events, noun: "event")) from non-client processes" : ""
     add(
       "\(title): \(TextLayout.counted(counts.total, noun: "operation")) "
         + "(\(TextLayout.grouped(counts.ok)) ok, \(TextLayout.grouped(counts.fail)) fail, "
@@ -81,20 +81,20 @@ public struct CheckText {
   }
 
   private mutating func explain(_ explanation: CheckReport.ExplanationReport) {
-    heading("WHAT IS IMPOSSIBLE")
+    heading("FIRST IMPOSSIBLE OPERATION")
     paragraph("\(explanation.operation.text), \(explanation.operation.placeText).")
     let before = TextLayout.counted(explanation.completed_before, noun: "operation")
     paragraph(
-      "Before its completion \(before) completed"
-        + "\(explanation.key.map { " on key \($0)" } ?? ""), and there is an order of them "
-        + "that fits\(states(explanation)). No order has a place for this one.")
+      "Before it returned, \(before) completed"
+        + "\(explanation.key.map { " on key \($0)" } ?? ""), and they have a valid "
+        + "order\(states(explanation)). No valid order includes this operation.")
     if let conflict = explanation.conflict { paragraph("In short: \(conflict.text).") }
     guard let minimal = explanation.minimal ?? explanation.conflict?.operations else { return }
-    heading("THE SMALLEST PART THAT SHOWS IT")
+    heading("MINIMAL COUNTEREXAMPLE")
     let count = TextLayout.counted(minimal.count, noun: "operation")
     paragraph(
-      "\(count) of \(report.operations.total); without any one of them there is an order, or another "
-        + "reason why there is none.")
+      "\(count) of \(report.operations.total); removing any one of them makes the history valid, or "
+        + "invalid for another reason.")
     add("")
     show(Timeline(minimal, blamed: explanation.operation.position, width: width))
     add("")
@@ -122,10 +122,10 @@ public struct CheckText {
   }
 
   private mutating func show(_ orders: [CheckReport.OrderReport]) {
-    heading("AN ORDER THAT FITS")
+    heading("A VALID ORDER")
     paragraph(
-      "If the operations take effect one at a time in this order, every client is told what it was "
-        + "told, and nothing comes before what had completed when it was invoked.")
+      "If the operations take effect one at a time in this order, each returns its recorded result, "
+        + "and none precedes an operation that had completed before it was invoked.")
     for order in orders.prefix(Self.mostOperations) {
       if let key = order.key { paragraph("key \(key):") }
       for (number, text) in order.beginning.enumerated() { paragraph("\(number + 1). \(text)") }
@@ -133,7 +133,7 @@ public struct CheckText {
       if rest > 0 { paragraph("... and \(TextLayout.grouped(rest)) more; --json has all of them") }
     }
     let rest = orders.count - Self.mostOperations
-    if rest > 0 { paragraph("... and as much for \(TextLayout.counted(rest, noun: "more key"))") }
+    if rest > 0 { paragraph("... and likewise for \(TextLayout.counted(rest, noun: "more key"))") }
   }
 
   private mutating func showPlaces(of operations: [OperationReport]) {

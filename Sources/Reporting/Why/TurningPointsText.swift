@@ -34,15 +34,15 @@ public struct TurningPointsText {
   /// The events, by what they did for the violation.
   private var events: [String] {
     let roles: [(Ablation.Role, words: String, most: Int)] = [
-      (.needed, "needed", .max), (.likelier, "made it likelier", .max),
-      (.unclear, "cannot be told from chance", .max),
-      (.needless, "made no difference", Self.mostNeedless),
+      (.needed, "needed", .max), (.likelier, "made it more likely", .max),
+      (.unclear, "inconclusive", .max),
+      (.needless, "no effect", Self.mostNeedless),
     ]
     let head = TextLayout.padded("", to: timeWidth + 5) + "   with  without"
-    return ["WHAT IT TURNED ON"]
+    return ["DECISIVE EVENTS"]
       + TextLayout.wrap(
-        "In how many of \(points.tries) futures the violation comes about with each event, and "
-          + "without it. In all but the first, all chance is drawn anew from there on.",
+        "How many of \(points.tries) continuations reach the violation, with each event and without "
+          + "it. All but the first use new random choices from that event on.",
         width: width - 2
       ).map { "  " + $0 } + [head] + roles.flatMap { events($0.0, words: $0.words, most: $0.most) }
   }
@@ -70,7 +70,7 @@ public struct TurningPointsText {
     }
     let scale = TextLayout.padded("0 %", to: Self.curveWidth / 2 - 1) + "50 %"
     let head = TextLayout.padded("", to: timeWidth + 5) + "  " + scale
-    return ["WHEN IT BECAME INEVITABLE"]
+    return ["PROBABILITY OF THE VIOLATION OVER TIME"]
       + [TextLayout.padded(head, to: timeWidth + 3 + Self.curveWidth) + "100 %"]
       + turns.map { time(moments[$0]) + "  " + line(moments[$0].with) }
       + TextLayout.wrap(conclusion, width: width - 2).map { "  " + $0 }
@@ -89,11 +89,11 @@ public struct TurningPointsText {
 
   private var conclusion: String {
     guard let moment = points.inevitable else {
-      return "It was open to the end: before the last of these events, some futures escape it."
+      return "It was never inevitable: until the last of these events, some continuations avoid it."
     }
     let least = Int(Interval(of: points.tries, in: points.tries).lowest * 100)
-    return "From \(StoryWords.milliseconds(moment.ns)) ms on no future escapes it, so that its "
-      + "chance was \(least) % or more."
+    return "From \(StoryWords.milliseconds(moment.ns)) ms on, every continuation reaches it: its "
+      + "probability is at least \(least) %, with 95 % confidence."
   }
 
   /// The same curve as a picture.
@@ -106,7 +106,7 @@ public struct TurningPointsText {
         spread: interval.lowest * 100...interval.highest * 100)
     }
     return LineChart(
-      title: "Futures that show the violation, from each moment on (ms)", unit: "%",
+      title: "Continuations that reach the violation, by starting time (ms)", unit: "%",
       series: [.init(name: points.property, points: line)])
   }
 }

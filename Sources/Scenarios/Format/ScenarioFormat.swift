@@ -25,3 +25,41 @@ public enum ScenarioFormat {
       hint: "read it with a newer Orrery")
   }
 }
+
+extension ScenarioFormat {
+  /// The keys and values that the decoder accepts, apart from those that a system decodes.
+  package static func form() -> ValueForm? {
+    // The largest cluster and a disk of sectors, so that no key or value is ruled out.
+    let example = document(
+      system: [("protocol", .text("any")), ("roles", .object(of: [("server", .integer(31))]))],
+      clients: .object(of: [("count", .integer(1))])
+    ).setting("disk", to: .object(of: [("sync", .text("1ms")), ("model", .text("sectors"))]))
+    let samples: [(key: String, value: JSON5Value)] = [
+      ("seed", .text("0x1")), ("message", .text("m1-n1")),
+    ]
+    return DecoderProbe(example: example, samples: samples) { document in
+      do throws(ScenarioError) {
+        _ = try scenario(of: document)
+        return nil
+      } catch {
+        return error
+      }
+    }.form()
+  }
+
+  /// The smallest document with these sections.
+  package static func document(
+    system: [(key: String, value: JSON5Value)], clients: JSON5Value
+  ) -> JSON5Value {
+    .object(of: [
+      (key, .integer(version)), ("name", .text("example")), ("summary", .text("An example.")),
+      ("system", .object(of: system)), ("clients", clients),
+      ("phases", .object(of: [("chaos", .text("2s")), ("quiet", .text("2s"))])),
+    ])
+  }
+
+  /// Decodes a document that comes from no file.
+  package static func scenario(of document: JSON5Value) throws(ScenarioError) -> Scenario {
+    try Scenario(document, in: SourceText("", file: "an example"), isLegacy: false)
+  }
+}

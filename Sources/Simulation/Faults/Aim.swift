@@ -43,11 +43,11 @@ public struct Aim: Hashable, Sendable {
     FaultParameter("after", as: .mark, meaning: "the mark, such as leader-elected"),
     FaultParameter(
       "probability", as: .ratio, absence: .standard(.ratio(.percent(100)), "always"),
-      meaning: "how often reaching it leads to it"),
+      meaning: "the probability per occurrence of the mark"),
   ]
   /// Who can be hit, as a script says it.
   static let target = FaultParameter(
-    "nodes", as: .nodes, absence: .none("all servers"), meaning: "who can be hit")
+    "nodes", as: .nodes, absence: .none("all servers"), meaning: "the possible targets")
 }
 
 /// A kind of fault that lets something happen to processes that reach a mark.

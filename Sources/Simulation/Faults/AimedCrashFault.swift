@@ -10,20 +10,20 @@ public struct AimedCrashFault: AimedFaultType {
   static let evidence = FaultEvidence.Effect.aimedCrashes
   static let drawn =
     Aim.parameters + [
-      FaultParameter("down", as: .span, meaning: "the shortest and the longest time down"),
+      FaultParameter("down", as: .span, meaning: "the range of the downtime"),
       FaultParameter(
         "power", as: .flag, absence: .standard(.flag(false), "false"),
-        meaning: "whether what was not synced is lost as well"),
+        meaning: "whether unsynced records are lost too"),
     ]
   static let guide = FaultGuide(
     summary:
-      "A process dies right after a handler that reached a mark, and starts again after a drawn time.",
+      "A process crashes right after a handler that reached a mark, and restarts after a "
+      + "random time.",
     semantics:
-      "While the fault lasts, each time a process reaches the mark a draw decides "
-      + "whether it dies. The handler ends first, and its messages leave; then the "
-      + "process dies as in a crash, or with power as in a power loss, for a drawn time that "
-      + "may outlast the fault. It is not counted by max_down. Nothing happens if the mark is "
-      + "not reached.")
+      "During the fault, a process that reaches the mark crashes with the given probability. "
+      + "The handler finishes and its messages are sent first. With power, the crash is a power "
+      + "loss. The downtime may outlast the fault, and max_down does not count it. Nothing "
+      + "happens if the mark is not reached.")
 
   /// When a process dies, and for how long.
   public let aim: Aim

@@ -10,16 +10,15 @@ public struct AimedPauseFault: AimedFaultType {
   static let evidence = FaultEvidence.Effect.aimedPauses
   static let drawn =
     Aim.parameters + [
-      FaultParameter("pause", as: .span, meaning: "the shortest and the longest pause")
+      FaultParameter("pause", as: .span, meaning: "the range of the pause's length")
     ]
   static let guide = FaultGuide(
     summary:
-      "A process stops right after a handler that reached a mark, for a drawn time.",
+      "A process is paused for a random time, right after a handler that reached a mark.",
     semantics:
-      "While the fault lasts, each time a process reaches the mark a draw decides "
-      + "whether it is paused. The handler ends first, and its messages leave; then the "
-      + "process stands still as in a pause, for a drawn time that may outlast the fault. "
-      + "Nothing happens if the mark is not reached.")
+      "During the fault, a process that reaches the mark is paused with the given "
+      + "probability. The handler finishes and its messages are sent first. The pause may "
+      + "outlast the fault. Nothing happens if the mark is not reached.")
 
   /// When a process stops, and for how long.
   public let aim: Aim

@@ -9,16 +9,16 @@ public struct BitRotFault: NodeFaultType {
   static let needsSectors = true
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which bit, counted modulo what was written so far"),
+    .place("which bit, modulo the amount written so far"),
   ]
   static let guide = FaultGuide(
     summary:
-      "One bit on a node's disk turns over, without notice.",
+      "One bit on a node's disk flips silently.",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). Any bit of any sector "
-      + "written so far; the page cache, memory and running process do not notice. A "
-      + "restart that finds durable records damaged refuses to start, and the node "
-      + "stays down; the injector counts it as down from then on.")
+      "Requires the sector model (disk: { model: \"sectors\" }). It can hit any bit of any "
+      + "sector written so far; the page cache and the running process do not see it. If "
+      + "recovery finds durable records corrupted, the node refuses to start and counts as down "
+      + "from then on.")
 
   /// The victim.
   public let node: NodeID

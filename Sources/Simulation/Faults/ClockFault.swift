@@ -30,12 +30,11 @@ public struct ClockFault: NodeFaultType {
   ]
   static let guide = FaultGuide(
     summary:
-      "A node's clocks run fast or slow, and its wall clock steps; timers follow the "
-      + "drifting clock.",
+      "A node's clocks drift and its wall clock steps; timers follow the drifting clock.",
     semantics:
-      "Drift adds to whatever rate the clocks had, and is taken back at the end, as is the "
-      + "step of the wall clock. Timers run on the drifting monotonic clock, which never "
-      + "steps. True time, other nodes and messages in flight are untouched.")
+      "The drift adds to the clocks' existing rate. Both the drift and the step are reverted "
+      + "when the fault ends. Timers use the monotonic clock, which drifts but never steps. "
+      + "True time, other nodes and messages in flight are unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -8,18 +8,17 @@ public struct ClockFreezeFault: NodeFaultType {
   static let evidence = FaultEvidence.Effect.clockFreezes
   private static let both = FaultParameter(
     "both", as: .flag, absence: .standard(.flag(false), "false"),
-    meaning: "whether the monotonic clock stands still as well")
+    meaning: "whether the monotonic clock stops too")
   static let drawn = [both]
   static let scripted: [FaultParameter] = [.victim, both]
   static let guide = FaultGuide(
     summary:
-      "A wall clock stands still; the monotonic clock runs on unless it is frozen as "
-      + "well.",
+      "A wall clock stops; the monotonic clock keeps running unless it is frozen too.",
     semantics:
-      "The wall clock shows the same time while the fault lasts, then runs on from "
-      + "there: it stays behind until the heal or time synchronisation corrects it. With "
-      + "both, the monotonic clock stands still too, so that no timer falls due, and it "
-      + "never catches up. Messages and handlers go on.")
+      "The wall clock shows the same time during the fault and then resumes from there. It "
+      + "lags until the end of the chaos phase, or time synchronisation, corrects it. With "
+      + "both, the monotonic clock stops too, so no timer expires, and it never catches up. "
+      + "Messages are still delivered and handled.")
 
   /// The victim.
   public let node: NodeID

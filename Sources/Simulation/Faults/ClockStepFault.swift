@@ -7,7 +7,7 @@ public struct ClockStepFault: NodeFaultType {
   static let key: UInt64 = 46
   static let evidence = FaultEvidence.Effect.clockSteps
   static let drawn = [
-    FaultParameter("step", as: .duration, meaning: "the largest step, either way")
+    FaultParameter("step", as: .duration, meaning: "the largest step, in either direction")
   ]
   static let scripted: [FaultParameter] = [
     .victim, FaultParameter("step", as: .signedDuration, meaning: "how far the wall clock jumps"),
@@ -16,9 +16,8 @@ public struct ClockStepFault: NodeFaultType {
     summary:
       "A wall clock jumps forwards or backwards and stays wrong.",
     semantics:
-      "The step is not taken back when the fault ends: only the heal, or time "
-      + "synchronisation, corrects it. The monotonic clock and with it all timers are "
-      + "untouched.")
+      "The step is not reverted when the fault ends: only the end of the chaos phase, or time "
+      + "synchronisation, corrects it. The monotonic clock and timers are unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -16,18 +16,18 @@ public struct ClogFault: FaultType {
       "others", as: .nodes, absence: .none("everyone else"), meaning: "the nodes on the other side"),
     FaultParameter(
       "one_way", as: .flag, absence: .standard(.flag(false), "false"),
-      meaning: "whether the group still hears the others"),
+      meaning: "whether the group still receives from the others"),
   ]
   static let guide = FaultGuide(
     summary:
-      "Links between two groups deliver nothing for a while, then everything at once, in order.",
+      "Links between two groups hold back all messages for a while, then deliver them at "
+      + "once, in order.",
     semantics:
-      "A message that would arrive through a clogged direction, in flight or sent meanwhile, "
-      + "waits until the last clog of that direction ends; then all arrive at once, in the "
-      + "order in which they would have arrived. A clog loses, doubles and changes nothing: "
-      + "only a cut that is there when a message would arrive or is let go of loses it. A "
-      + "message that would arrive after the end is on time. Neither side is told anything. "
-      + "Nodes, disks and clocks are untouched.")
+      "A message due to arrive over a clogged direction waits until the last clog of that "
+      + "direction ends. The held messages then arrive together, in their original order. A "
+      + "clog never drops, duplicates or corrupts a message, but a partition drops one that "
+      + "falls due or is released during it. A message due after the clog ends is on time. "
+      + "Neither side is notified. Nodes, disks and clocks are unaffected.")
 
   /// The nodes on one side.
   public let group: [NodeID]

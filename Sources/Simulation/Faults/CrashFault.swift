@@ -11,13 +11,13 @@ public struct CrashFault: PlainNodeFaultType {
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:
-      "A process dies and restarts from its journal; unsynced records survive, memory and "
-      + "timers do not.",
+      "A process is killed and restarts from its journal; unsynced records survive, memory "
+      + "and timers do not.",
     semantics:
-      "Memory, timers and waiting messages are gone, and messages that arrive meanwhile are "
-      + "lost. Everything written to the journal is still there, synced or not, because the "
-      + "operating system lives on. The process starts again as a new machine from its "
-      + "journal when the fault ends. Links, clocks and the disk itself are untouched.")
+      "Memory, timers and queued messages are lost, as are messages that arrive while the "
+      + "process is down. Everything written to the journal survives, synced or not, because "
+      + "the page cache does. The process recovers from its journal when the fault ends. Links, "
+      + "clocks and the disk are unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -9,23 +9,22 @@ public struct CrashLoopFault: FaultType {
   static let key: UInt64 = 42
   static let evidence = FaultEvidence.Effect.restarts
   static let drawn = [
-    FaultParameter("down", as: .span, meaning: "the shortest and the longest time down"),
+    FaultParameter("down", as: .span, meaning: "the range of the downtime"),
     FaultParameter(
       "up", as: .span,
-      meaning: "the shortest and the longest time from a restart to the next crash"),
+      meaning: "the range of the uptime between crashes"),
   ]
   static let scripted: [FaultParameter] = [
-    .victim, FaultParameter("down", as: .duration, meaning: "the time down"),
-    FaultParameter("up", as: .duration, meaning: "the time from a restart to the next crash"),
+    .victim, FaultParameter("down", as: .duration, meaning: "the downtime"),
+    FaultParameter("up", as: .duration, meaning: "the uptime between crashes"),
   ]
   static let guide = FaultGuide(
     summary:
-      "A process crashes again and again, each time a short time after it restarted.",
+      "A process crashes repeatedly, each time shortly after it restarts.",
     semantics:
-      "Planned in advance as a row of plain crashes of one node: written records "
-      + "survive, memory and timers do not. How long it is down and up is drawn for each "
-      + "turn; lasts bounds the whole loop. A restart that a pause delays does not delay "
-      + "the next crash.")
+      "Scheduled in advance as a series of crashes of one node: written records survive, "
+      + "memory and timers do not. Downtime and uptime are random for each cycle, and lasts "
+      + "bounds the whole loop. A restart delayed by a pause does not delay the next crash.")
 
   /// The victim.
   public let node: NodeID

@@ -7,17 +7,17 @@ extension CutFault {
     FaultParameter(
       "shapes", as: .names(noun: "shape", among: Shape.allCases.map(\.rawValue)),
       absence: .standard(.names(Shape.basic.map(\.rawValue)), list(Shape.basic)),
-      meaning: "which of \(list(Shape.allCases)) are drawn"), CutSampler.among, CutSampler.marked,
+      meaning: "which of \(list(Shape.allCases)) can occur"), CutSampler.among, CutSampler.marked,
   ]
   static let scripted = [
     FaultParameter(
       "shape", as: .name(noun: "shape", among: Shape.allCases.map(\.rawValue)),
       absence: .standard(.text(Shape.split.rawValue), Shape.split.rawValue),
-      meaning: "the pattern that the groups form"),
+      meaning: "the topology"),
     FaultParameter(
       "group", as: .nodes,
       absence: .none("the first of among for isolate-leader, required for the rest"),
-      meaning: "the nodes on one side; of a ring, all servers in their circle"),
+      meaning: "the nodes on one side; for a ring, all servers in ring order"),
     FaultParameter(
       "others", as: .nodes, absence: .none("everyone else; required for a bridge"),
       meaning: "the nodes on the other side"),
@@ -55,7 +55,7 @@ extension CutFault {
     try validateMark(in: script.values, for: [shape])
     guard shape != .swizzle else {
       throw FaultComplaint(
-        message: "swizzle can only be drawn",
+        message: "swizzle cannot be scripted",
         hint: "script one isolate for each server instead", parameter: "shape")
     }
     let cut = try CutFault(shape, as: script)
@@ -101,7 +101,7 @@ extension CutFault {
     case .ring:
       guard others == nil else {
         throw FaultComplaint(
-          message: "a ring has nobody on the other side", parameter: "others")
+          message: "a ring takes no others", parameter: "others")
       }
       self.init(shape: shape, group: group, others: [])
     case .bridge:
@@ -120,7 +120,7 @@ extension CutFault {
     let mark: String? = values[optional: "marked"]
     guard mark != nil, !shapes.contains(.isolateLeader) else { return }
     throw FaultComplaint(
-      message: "only isolate-leader looks for a marked node", hint: "ask for that shape",
+      message: "only isolate-leader looks for a marked node", hint: "add that shape",
       parameter: "marked")
   }
 

@@ -44,16 +44,16 @@ public struct CutFault: FaultType {
   static let evidence = FaultEvidence.Effect.messagesCut
   static let guide = FaultGuide(
     summary:
-      "Links lose every message between two groups, around one server, the leader or a zone, "
-      + "across a ring or a bridge, on and off, or around one server after another.",
+      "Links drop every message: between two groups, around one server, the leader or a zone, "
+      + "in a ring or bridge topology, intermittently, or around one server after another.",
     semantics:
-      "Each listed direction loses all messages, those in flight included, until it is "
-      + "mended; cuts of several faults add up. A message sent into a cut is lost even if it "
-      + "would arrive after it. Neither side is told anything. flapping and swizzle are "
-      + "planned as several cuts that lie within the fault's time; zone needs faults.domains. "
-      + "isolate-leader isolates the server that claims to lead when the fault begins (of "
-      + "several, the last; if there is none, a drawn one) and does not follow later leaders. "
-      + "Nodes, disks and clocks are untouched.")
+      "A cut direction drops all messages, including those in flight, until it heals. "
+      + "Overlapping partitions combine. A message sent during a cut is lost even if it would "
+      + "arrive after the cut ends. Neither side is notified. flapping and swizzle are "
+      + "scheduled as several cuts within the fault's duration; zone needs faults.domains. "
+      + "isolate-leader isolates the server that claims leadership when the fault begins (the "
+      + "last of several, or a random server if none does) and does not follow later leaders. "
+      + "Nodes, disks and clocks are unaffected.")
 
   /// The pattern that the groups form.
   public let shape: Shape

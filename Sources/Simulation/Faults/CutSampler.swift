@@ -23,12 +23,12 @@ struct CutSampler {
   /// The parameter that says which servers are separated.
   static let among = FaultParameter(
     "among", as: .nodes, absence: .none("all servers"),
-    meaning: "the servers that are separated; everyone else stands on either side by chance")
+    meaning: "the servers to separate; other nodes join a random side")
 
   /// The parameter that lets a mark say which node leads, such as the holder of a lock.
   static let marked = FaultParameter(
-    "marked", as: .mark, absence: .none("the one that claims to lead"),
-    meaning: "isolate-leader takes the node of among that reached this mark last")
+    "marked", as: .mark, absence: .none("the node that claims leadership"),
+    meaning: "isolate-leader targets the node in among that last reached this mark")
 
   /// Draws one partition; nothing if the cluster is too small for every shape.
   func sample(_ shapes: [CutFault.Shape], by draw: Draw) -> [FaultPlan.Entry] {

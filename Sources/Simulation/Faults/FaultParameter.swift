@@ -58,7 +58,7 @@ public struct FaultParameter: Hashable, Sendable {
   }
 
   /// The node that a scripted fault hits.
-  static let victim = FaultParameter("node", as: .node, meaning: "the node that it hits")
+  static let victim = FaultParameter("node", as: .node, meaning: "the target node")
 
   /// Where no place on a disk lies any more: more bits than any run writes.
   static let placeBound: Int64 = 1_000_000_000_000

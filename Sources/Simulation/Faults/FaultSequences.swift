@@ -6,11 +6,11 @@ extension FaultPlan.Entry {
   /// The parameter of a row of restarts that says how closely they follow each other.
   static let gap = FaultParameter(
     "gap", as: .duration, absence: .standard(.duration(.milliseconds(50)), "50ms"),
-    meaning: "the time from one server's return to the next one's restart")
+    meaning: "the delay between one server's return and the next restart")
 
   /// The parameter that says who restarts, in a script.
   static let steps = FaultParameter(
-    "nodes", as: .nodes, absence: .none("all servers"), meaning: "who restarts, in this order")
+    "nodes", as: .nodes, absence: .none("all servers"), meaning: "the nodes to restart, in order")
 
   /// A step for every server, one after the other, in a drawn order.
   static func rolling(

@@ -10,12 +10,12 @@ public struct FullDiskFault: PlainNodeFaultType {
   static let needsSectors = true
   static let guide = FaultGuide(
     summary:
-      "A disk has no room left: a sync that needs a new sector fails.",
+      "A disk is full: an fsync that needs a new sector fails (ENOSPC).",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). Sectors written before "
-      + "can be written again, and those are flushed even by a sync that fails. What "
-      + "found no room is lost with the process. When the fault ends there is room, and "
-      + "the node starts again if it had stopped.")
+      "Requires the sector model (disk: { model: \"sectors\" }). Sectors that were already "
+      + "written can be overwritten, and even a failing fsync flushes them. Data that found no "
+      + "space is lost with the process. When the fault ends there is space again, and the node "
+      + "restarts if it had stopped.")
 
   /// The victim.
   public let node: NodeID

@@ -9,17 +9,16 @@ public struct LatentSectorErrorFault: NodeFaultType {
   static let needsSectors = true
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which sector, counted modulo what was written so far"),
+    .place("which sector, modulo the amount written so far"),
   ]
   static let guide = FaultGuide(
     summary:
-      "One sector of a node's disk cannot be read any more until it is written again.",
+      "One sector of a node's disk is unreadable until it is rewritten.",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). It is noticed when the "
-      + "journal is read at a restart, or when the sector is to be changed in part, "
-      + "which fails the next sync. A restart that finds durable records unreadable "
-      + "refuses to start, and the node stays down; the injector counts it as down from "
-      + "then on.")
+      "Requires the sector model (disk: { model: \"sectors\" }). The error surfaces when "
+      + "recovery reads the journal, or on a partial write to the sector, which fails the next "
+      + "fsync. If recovery finds durable records unreadable, the node refuses to start and "
+      + "counts as down from then on.")
 
   /// The victim.
   public let node: NodeID

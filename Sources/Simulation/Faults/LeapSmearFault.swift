@@ -9,16 +9,16 @@ public struct LeapSmearFault: NodeFaultType {
   static let scripted: [FaultParameter] = [
     .victim,
     FaultParameter(
-      "window", as: .duration, absence: .none("for as long as the fault lasts"),
-      meaning: "over how long the second is spread"),
+      "window", as: .duration, absence: .none("the fault's duration"),
+      meaning: "the length of the smear"),
   ]
   static let guide = FaultGuide(
-    summary: "A wall clock runs slow for a while, so as to absorb one leap second.",
+    summary:
+      "A wall clock runs slow for a while to absorb one leap second.",
     semantics:
-      "The second is spread evenly over the drawn duration (lasts), which must be at least "
-      + "two seconds; the clock keeps the difference until the heal or time "
-      + "synchronisation corrects it. The monotonic clock and with it all timers are "
-      + "untouched.")
+      "The second is spread evenly over the fault's duration (lasts), which must be at least "
+      + "two seconds. The clock keeps the offset until the end of the chaos phase, or time "
+      + "synchronisation, corrects it. The monotonic clock and timers are unaffected.")
 
   /// The victim.
   public let node: NodeID

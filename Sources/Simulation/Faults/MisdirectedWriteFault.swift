@@ -9,17 +9,16 @@ public struct MisdirectedWriteFault: NodeFaultType {
   static let needsSectors = true
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which sectors, from and to, counted modulo what was written so far"),
+    .place("which sectors, from and to, modulo the amount written so far"),
   ]
   static let guide = FaultGuide(
     summary:
-      "The disk writes one sector to the wrong place and reports success.",
+      "The disk writes one sector to the wrong location and reports success.",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). It happens to one "
-      + "sector of the next sync while the fault lasts: its own place keeps what it "
-      + "held, another sector is overwritten. A restart that finds durable records "
-      + "damaged refuses to start, and the node stays down; the injector counts it as "
-      + "down from then on.")
+      "Requires the sector model (disk: { model: \"sectors\" }). It hits one sector of the "
+      + "next fsync during the fault: the intended sector keeps its old content, and another is "
+      + "overwritten. If recovery finds durable records corrupted, the node refuses to start "
+      + "and counts as down from then on.")
 
   /// The victim.
   public let node: NodeID

@@ -11,13 +11,12 @@ public struct PauseFault: PlainNodeFaultType {
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:
-      "A process stands still while its clocks run on; messages wait in a bounded inbox, "
-      + "timers fire late.",
+      "A process is suspended while its clocks keep running; messages queue in a bounded "
+      + "inbox and timers fire late.",
     semantics:
-      "No handler runs. Arriving messages wait in the inbox up to limits.inbox; further "
-      + "ones are lost. Clocks run on, so timers that fall due meanwhile fire late, right "
-      + "after the pause, and a journal sync under way ends on time but is reported late. "
-      + "Nothing in memory or on disk is lost.")
+      "No handler runs. Arriving messages queue up to limits.inbox; further ones are dropped. "
+      + "Timers that expire during the pause fire right after it. An fsync in progress "
+      + "completes on time but is reported late. Nothing in memory or on disk is lost.")
 
   /// The victim.
   public let node: NodeID

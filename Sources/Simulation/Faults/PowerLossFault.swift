@@ -11,11 +11,11 @@ public struct PowerLossFault: PlainNodeFaultType {
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:
-      "A machine loses power and restarts; journal records that were not synced are lost.",
+      "A machine loses power and restarts; unsynced journal records are lost.",
     semantics:
-      "Like a crash, and every journal record behind the last completed sync is lost as "
-      + "well. A synced record is never lost, and none is invented. Links and clocks are "
-      + "untouched.")
+      "Like a crash, but every journal record after the last completed fsync is lost as well. "
+      + "A synced record is never lost, and no record is invented. Links and clocks are "
+      + "unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -12,13 +12,12 @@ public struct RollingRestartFault: FaultType {
   static let scripted = [FaultPlan.Entry.steps, FaultPlan.Entry.gap]
   static let guide = FaultGuide(
     summary:
-      "All servers restart one after the other, each only after the one before is up "
-      + "again.",
+      "All servers restart one at a time, each after the previous one is back up.",
     semantics:
-      "Planned in advance as one plain crash for every server, in a drawn order: "
-      + "written records survive. Each is down for a drawn time (lasts), and the next "
-      + "goes a gap after it came back. A pause that keeps a server from starting is not "
-      + "waited for. Steps beyond the end of the chaos phase are left out.")
+      "Scheduled in advance as one crash per server, in random order: written records "
+      + "survive. Each server is down for a random time (lasts), and the next goes down one gap "
+      + "after it returns. The schedule does not wait for a server whose start is delayed by a "
+      + "pause. Restarts after the end of the chaos phase are skipped.")
 
   /// The victim.
   public let node: NodeID

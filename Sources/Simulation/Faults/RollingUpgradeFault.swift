@@ -10,18 +10,17 @@ public struct RollingUpgradeFault: FaultType {
   static let evidence = FaultEvidence.Effect.releasesInstalled
   private static let release = FaultParameter(
     "to", as: .integer(1...1_000), absence: .standard(.integer(2), "2"),
-    meaning: "the release that is installed")
+    meaning: "the release to install")
   static let drawn = [release, FaultPlan.Entry.gap]
   static let scripted = [FaultPlan.Entry.steps, release, FaultPlan.Entry.gap]
   static let guide = FaultGuide(
     summary:
-      "All servers restart one after the other with another release of the protocol.",
+      "All servers restart one at a time with another release of the protocol.",
     semantics:
-      "Like a rolling restart, but each server comes back as the given release, and "
-      + "stays it after the heal. Its journal is what the release before wrote; a release "
-      + "that cannot read it must refuse to start, which is a finding. Going back to an "
-      + "earlier release is possible. Messages in flight are delivered to whichever "
-      + "release runs.")
+      "Like a rolling restart, but each server returns as the given release and keeps it "
+      + "after the chaos phase. It recovers from the journal that the previous release wrote; a "
+      + "release that cannot read it must refuse to start, which is a finding. Downgrades are "
+      + "allowed. Messages in flight are delivered to whichever release is running.")
 
   /// The victim.
   public let node: NodeID

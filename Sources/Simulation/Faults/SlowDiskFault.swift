@@ -8,16 +8,16 @@ public struct SlowDiskFault: NodeFaultType {
   static let evidence = FaultEvidence.Effect.syncsSlowed
   private static let factorParameter = FaultParameter(
     "factor", as: .integer(2...1_000), absence: .standard(.integer(10), "10"),
-    meaning: "the most times as long that a sync takes")
+    meaning: "the maximum latency multiplier")
   static let drawn = [factorParameter]
   static let scripted: [FaultParameter] = [.victim, factorParameter]
   static let guide = FaultGuide(
     summary:
-      "Every sync of a node's journal takes several times as long.",
+      "Every fsync of a node's journal takes several times as long.",
     semantics:
-      "Syncs that begin while it lasts take a multiple of their time; of several such "
-      + "faults the largest factor counts. A sync under way, memory, links and clocks "
-      + "are untouched, and nothing is lost.")
+      "The latency of each fsync that starts during the fault is multiplied; if faults "
+      + "overlap, the largest factor applies. An fsync already in progress, memory, links and "
+      + "clocks are unaffected, and nothing is lost.")
 
   /// The victim.
   public let node: NodeID

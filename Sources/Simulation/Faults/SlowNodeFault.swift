@@ -12,7 +12,7 @@ public struct SlowNodeFault: NodeFaultType {
   static let drawn = [
     FaultParameter(
       "service", as: .span,
-      meaning: "the shortest and the longest service time for one event; drawn once")
+      meaning: "the range of the service time per event; chosen once per fault")
   ]
   static let scripted: [FaultParameter] = [
     .victim,
@@ -20,14 +20,13 @@ public struct SlowNodeFault: NodeFaultType {
   ]
   static let guide = FaultGuide(
     summary:
-      "A node takes a service time for every message, timer and sync report, so that "
-      + "queues form.",
+      "A node needs a service time for every message, timer and fsync completion, so a queue "
+      + "builds up.",
     semantics:
-      "One event is worked on at a time, in order of arrival; its handler runs, and its "
-      + "messages leave, when its service time is over. Further ones wait in the inbox, "
-      + "messages up to limits.inbox. Clocks and the disk keep their speed. At the end "
-      + "all that waits is handled at once, in order; service times of several faults add "
-      + "up.")
+      "Events are processed one at a time in arrival order; a handler runs, and its messages "
+      + "are sent, when its service time has elapsed. Other events wait in the inbox, messages "
+      + "up to limits.inbox. Clocks and the disk keep their speed. When the fault ends, the "
+      + "backlog is processed at once, in order. Service times of overlapping faults add up.")
 
   /// The victim.
   public let node: NodeID

@@ -7,11 +7,11 @@ public struct StalledDiskFault: PlainNodeFaultType {
   static let evidence = FaultEvidence.Effect.syncsStalled
   static let guide = FaultGuide(
     summary:
-      "No sync of a node's journal ends until the disk goes on.",
+      "Every fsync of a node's journal hangs until the fault ends.",
     semantics:
-      "A sync that would end while it lasts ends when the fault does. The process "
-      + "runs on and may write; a loss of power meanwhile takes what was not synced. "
-      + "Links and clocks are untouched.")
+      "An fsync that would complete during the fault completes when the fault ends. The "
+      + "process keeps running and can write; a power loss in that time drops the unsynced "
+      + "records. Links and clocks are unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -13,7 +13,7 @@ public struct SyncErrorFault: NodeFaultType {
     FaultParameter(
       "caches", as: .names(noun: "page cache", among: PageCache.allCases.map(\.rawValue)),
       absence: .standard(.names(PageCache.allCases.map(\.rawValue)), "both"),
-      meaning: "which of dropped and kept are drawn")
+      meaning: "which of dropped and kept can occur")
   ]
   static let scripted: [FaultParameter] = [
     .victim,
@@ -24,13 +24,13 @@ public struct SyncErrorFault: NodeFaultType {
   ]
   static let guide = FaultGuide(
     summary:
-      "Every sync of a node's journal fails, and the page cache drops or keeps what "
-      + "it could not write.",
+      "Every fsync of a node's journal fails (EIO), and the page cache drops or keeps the "
+      + "dirty pages.",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). Dropped pages count as "
-      + "written: later syncs succeed without them, reads show them until the power "
-      + "fails, and they never reach the disk. Kept pages are tried again. When the "
-      + "fault ends the node starts again if it had stopped.")
+      "Requires the sector model (disk: { model: \"sectors\" }). Dropped pages are marked "
+      + "clean: later fsyncs succeed without them, reads return them until a power loss, and "
+      + "they never reach the disk. Kept pages are retried. When the fault ends, the node "
+      + "restarts if it had stopped.")
 
   /// The victim.
   public let node: NodeID

@@ -9,22 +9,22 @@ public struct TimeSyncFailureFault: NodeFaultType {
   static let drawn = [
     FaultParameter(
       "false_by", as: .duration, absence: .none("no source answers"),
-      meaning: "how far the false source is off at the most, either way")
+      meaning: "the largest offset of the wrong source, in either direction")
   ]
   static let scripted: [FaultParameter] = [
     .victim,
     FaultParameter(
       "false_by", as: .signedDuration, absence: .none("no source answers"),
-      meaning: "how far the false source is off"),
+      meaning: "the offset of the wrong source"),
   ]
   static let guide = FaultGuide(
     summary:
-      "A node's time synchronisation stops, or follows a source that is wrong.",
+      "A node's time synchronisation stops, or follows a wrong source.",
     semantics:
-      "Without a false source the daemon gets no answer, and the wall clock drifts on "
-      + "freely. With one it disciplines the wall clock towards a time that is off by a "
-      + "fixed amount. Afterwards it corrects the clock at the next interval. Nothing "
-      + "happens in a world without time synchronisation (clocks.sync).")
+      "Without false_by, the daemon gets no answer and the wall clock drifts freely. With it, "
+      + "the daemon disciplines the wall clock towards a time with a fixed offset. After the "
+      + "fault, the next synchronisation corrects the clock. The fault has no effect without "
+      + "clocks.sync.")
 
   /// The victim.
   public let node: NodeID

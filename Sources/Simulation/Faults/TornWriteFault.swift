@@ -8,12 +8,12 @@ public struct TornWriteFault: PlainNodeFaultType {
   static let needsSectors = true
   static let guide = FaultGuide(
     summary:
-      "A loss of power stops the disk in the middle of a sector: its front is new, "
-      + "the rest is old.",
+      "A power loss interrupts a sector write: the start of the sector is new, the rest is "
+      + "old.",
     semantics:
-      "Needs a disk of sectors (disk: { model: \"sectors\" }). Every loss of power "
-      + "while it lasts tears one unsynced sector, if there is one. Which of the others "
-      + "survive is drawn as always. Synced content is untouched.")
+      "Requires the sector model (disk: { model: \"sectors\" }). Each power loss during the "
+      + "fault tears one unsynced sector, if there is one. As in any power loss, a random "
+      + "subset of the other unsynced sectors survives. Synced data is unaffected.")
 
   /// The victim.
   public let node: NodeID

@@ -11,16 +11,15 @@ public struct TwinsFault: PlainNodeFaultType {
   static let isPromised = false
   static let guide = FaultGuide(
     summary:
-      "A server acts as two copies of itself under one identity; outside what most "
-      + "protocols promise.",
+      "A server runs as two copies with one identity; outside the fault model of most "
+      + "protocols.",
     semantics:
-      "A copy of the running machine, its journal and its timers begins a life of its own. "
-      + "Every message to the identity reaches one of the two, by a toss of a coin; both "
-      + "answer in its name. Rules look at the original and what it says: the two "
-      + "contradict each other from the start, and what counts is what the cluster makes of "
-      + "it. Pauses and slowness hit both; a crash ends the copy. When the fault ends, the copy "
-      + "is gone and the original goes on. Other nodes, links and clocks are untouched; "
-      + "clients have no twins.")
+      "The running process is cloned with its journal and timers. Each message to that "
+      + "identity reaches one copy at random, and both reply under the same name. Invariants "
+      + "observe only the original, because the copies contradict each other by design; what is "
+      + "checked is the effect on the cluster. Pauses and slow-node faults hit both copies. A "
+      + "crash or the end of the fault removes the clone. Other nodes, links and clocks are "
+      + "unaffected, and clients are never cloned.")
 
   /// The victim.
   public let node: NodeID

@@ -11,15 +11,15 @@ public struct WipeFault: PlainNodeFaultType {
   static let isPromised = false
   static let guide = FaultGuide(
     summary:
-      "A machine dies and returns with an empty journal; outside what most protocols "
-      + "promise.",
+      "A machine fails and returns with an empty disk; outside the fault model of most "
+      + "protocols.",
     semantics:
-      "The process dies, its journal loses every record, synced or not, and it restarts "
-      + "when the fault ends. Links, clocks and other nodes are untouched. Not counted by "
-      + "max_down: a protocol without reconfiguration does not promise to survive it, so "
-      + "what it breaks lies outside the contract. The node comes back as a stranger under "
-      + "its old name: rules forget what it alone had promised, such as a vote, and judge "
-      + "what the cluster makes of it.")
+      "The process dies, its journal loses every record, synced or not, and it restarts when "
+      + "the fault ends. Links, clocks and other nodes are unaffected. max_down does not count "
+      + "it. A protocol without reconfiguration does not promise to survive it, so its "
+      + "violations are outside the contract. The node keeps its identity but not its state: "
+      + "invariants forget its own promises, such as a vote, and check the effect on the "
+      + "cluster.")
 
   /// The victim.
   public let node: NodeID

@@ -24,17 +24,18 @@ extension DatabaseWorkload: ReadableWorkload {
     try self.init(scenario.clients)
     guard offered.contains(data) else {
       throw scenario.clients.failure(
-        "this database cannot keep the data \"\(data.rawValue)\"",
+        "this database does not support the data type \"\(data.rawValue)\"",
         hint: "data: \(offered.map { "\"\($0.rawValue)\"" }.joined(separator: " or "))")
     }
     guard comparesAndSets || compareAndSets == 0 else {
-      throw scenario.clients.failure("this database does not compare and set: no \"cas\" in mix")
+      throw scenario.clients.failure(
+        "this database has no compare-and-set: remove \"cas\" from mix")
     }
     guard heedsReads || readLevels.weakest == nil else {
-      throw scenario.clients.failure("this database heeds no levels of reads")
+      throw scenario.clients.failure("this database does not support read_levels")
     }
     guard heedsWrites || writeLevels.weakest == nil else {
-      throw scenario.clients.failure("this database heeds no levels of writes")
+      throw scenario.clients.failure("this database does not support write_levels")
     }
     changesEnd = scenario.changesEnd
   }
@@ -74,6 +75,11 @@ extension DatabaseWorkload: ReadableWorkload {
       let weights = try value.weights(["read", "change", "delete", "cas"])
       workload.mix = (reads: weights[0], changes: weights[1], deletions: weights[2])
       workload.compareAndSets = weights[3]
+    } written: {
+      .weights([
+        ("read", $0.mix.reads), ("change", $0.mix.changes), ("delete", $0.mix.deletions),
+        ("cas", $0.compareAndSets),
+      ])
     },
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout),

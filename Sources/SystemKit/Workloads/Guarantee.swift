@@ -38,20 +38,21 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
 
   private var summary: String {
     switch self {
-    case .linearizable: "Everything happens at one moment between question and answer."
-    case .readYourWrites: "Users see what they have written."
-    case .monotonicReads: "Users never see less than they have seen before."
-    case .monotonicWrites: "What a user writes takes effect in the order of writing."
-    case .writesFollowReads: "What a user writes takes effect after what the user had seen."
-    case .causal: "Nobody sees an effect without its cause."
-    case .consistentPrefix: "Everybody sees beginnings of one order of changes."
-    case .boundedStaleness: "Reads are no older than they may be."
-    case .convergence: "Once nothing is written any more, all reads agree."
-    case .noLostElement: "What was acknowledged is seen for ever."
-    case .exactCount: "A counter holds what was added to it, each addition once."
-    case .constantTotal: "Money neither appears nor vanishes."
+    case .linearizable:
+      "Each operation takes effect atomically between its request and its response."
+    case .readYourWrites: "A session's reads include its own writes."
+    case .monotonicReads: "A session's reads never go back in time."
+    case .monotonicWrites: "A session's writes take effect in order."
+    case .writesFollowReads: "A write is ordered after the writes that its session has read."
+    case .causal: "No read sees a write without its causal predecessors."
+    case .consistentPrefix: "Every read sees a prefix of one order of writes."
+    case .boundedStaleness: "No read is staler than clients.staleness."
+    case .convergence: "Once writes stop, all reads agree."
+    case .noLostElement: "No acknowledged element is lost."
+    case .exactCount: "A counter includes each increment exactly once."
+    case .constantTotal: "The total of all accounts is constant."
     case .strictlySerializable:
-      "Transactions over all accounts happened one after the other, in the order of real time."
+      "Transactions are serializable in real-time order."
     }
   }
 

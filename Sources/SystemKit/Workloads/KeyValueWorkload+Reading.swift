@@ -16,7 +16,7 @@ extension KeyValueWorkload: ReadableWorkload {
 
   /// What the judge promises.
   public static let linearizable = System.Judge(
-    "linearizable", summary: "Every key behaves like one register that changes at once.")
+    "linearizable", summary: "Every key behaves like an atomic register.")
 
   /// The places that clients can reach.
   public static let marks = ["client-retried"]
@@ -30,6 +30,8 @@ extension KeyValueWorkload: ReadableWorkload {
     .integer("keys", \.keys, in: 1...1_000_000),
     ConfigurationOption("mix") { (value, workload) throws(ScenarioError) in
       workload.mix = try mix(value)
+    } written: {
+      .weights([("read", $0.mix.reads), ("write", $0.mix.writes), ("cas", $0.mix.compareAndSets)])
     },
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout),

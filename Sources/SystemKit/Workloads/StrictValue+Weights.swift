@@ -16,3 +16,10 @@ extension StrictValue {
     return weights
   }
 }
+
+extension JSON5Value {
+  /// Weights as a scenario writes them, without those that are zero.
+  static func weights(_ weights: [(name: String, weight: UInt64)]) -> JSON5Value {
+    .object(of: weights.filter { $0.weight > 0 }.map { ($0.name, .integer($0.weight)) })
+  }
+}

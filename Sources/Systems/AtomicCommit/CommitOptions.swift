@@ -64,19 +64,19 @@ extension CommitConfiguration {
     .duration("heartbeat", \.raft.heartbeatInterval, atLeast: .milliseconds(1)),
     ConfigurationOption("snapshot_interval") { (value, configuration) throws(ScenarioError) in
       configuration.raft.snapshotInterval = try value.integer(in: 1...1_000_000)
+    } written: {
+      $0.raft.snapshotInterval.map { .integer($0) }
     },
   ]
 }
 
-extension Heuristic {
+extension Heuristic: ValidatedConfiguration {
   /// Reads when somebody loses patience, and what is decided then.
   init(_ value: StrictValue) throws(ScenarioError) {
     self = try value.object { (section) throws(ScenarioError) in
       var heuristic = Heuristic()
-      if let value = section.optional("after") { heuristic.after = try value.duration() }
-      if let value = section.optional("decides") {
-        heuristic.decision = try value.choice(of: "decision")
-      }
+      try section.read(
+        [.duration("after", \.after), .choice("decides", \.decision)], into: &heuristic)
       return heuristic
     }
   }

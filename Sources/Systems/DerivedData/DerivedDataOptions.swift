@@ -64,6 +64,8 @@ extension PipelineConfiguration {
         try item.choice(of: "property", among: rules.map(\.rule.slug))
       }
       options.enforced = rules.filter { names.contains($0.rule.slug) }
+    } written: {
+      .list($0.enforced.map { .text($0.rule.slug) })
     },
   ]
 
@@ -96,6 +98,8 @@ extension PipelineConfiguration {
         throw value.failure("\(name) must be at least 1ms", hint: "or \"0s\" for never")
       }
       options[keyPath: path] = span
+    } written: {
+      .duration($0[keyPath: path])
     }
   }
 

@@ -44,6 +44,8 @@ extension ShopSettings {
       settings.tampering = try value.list { (kind) throws(ScenarioError) -> Tampering in
         try kind.choice(of: "tampering")
       }
+    } written: {
+      .list($0.tampering.map { .text($0.rawValue) })
     },
   ]
 

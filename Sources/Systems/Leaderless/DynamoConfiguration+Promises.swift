@@ -29,6 +29,8 @@ extension DynamoConfiguration {
         ("siblings: there is not one value to compare", "versions: \"last-write-wins\"")
       } else if quorum == .sloppy {
         ("sloppy quorums: stand-ins have promised nothing", "quorum: \"strict\"")
+      } else if tombstoneLifetime != nil {
+        ("tombstone_lifetime: a purge would undo a committed delete", "use gc_grace")
       } else if changeLeader != nil {
         ("a change of the ring: new replicas have promised nothing", "no joins and leaves")
       } else if (workload.readLevels.weakest ?? workload.writeLevels.weakest) != nil {
@@ -44,6 +46,7 @@ extension DynamoConfiguration {
   /// The guarantees that hold for some users, whatever faults there are.
   func promises(_ workload: DatabaseWorkload) -> [Guarantee] {
     if isSerial { return [.linearizable] }
+    if mayResurrect(workload) { return [] }
     let meetings = Meetings(self, workload: workload)
     let isRepaired = antiEntropy > .zero
     switch (rules.conflicts, workload.data) {
@@ -60,10 +63,16 @@ extension DynamoConfiguration {
     }
   }
 
+  /// Whether a replica that missed a delete can bring the value back.
+  private func mayResurrect(_ workload: DatabaseWorkload) -> Bool {
+    tombstoneLifetime != nil && workload.mix.deletions > 0
+  }
+
   /// The setting that waives a guarantee which is not among the promises.
   func waiver(of guarantee: Guarantee, for workload: DatabaseWorkload) -> String {
     let versions = "versions: \"\(rules.conflicts.rawValue)\""
     if isSerial { return "mix.cas" }
+    if mayResurrect(workload) { return "tombstone_lifetime" }
     let fits = rules.conflicts == .siblings ? DataType.set : .register
     guard workload.data == fits else {
       return "\(versions) with data: \"\(workload.data.rawValue)\""

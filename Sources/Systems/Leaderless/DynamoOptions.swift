@@ -26,6 +26,9 @@ extension DynamoConfiguration {
     .duration("hint_lifetime", \.hintLifetime),
     .duration("anti_entropy", \.antiEntropy),
     .duration("gc_grace", \.grace),
+    ConfigurationOption("tombstone_lifetime") { (value, configuration) throws(ScenarioError) in
+      configuration.tombstoneLifetime = try value.longDuration()
+    },
     .integer("snapshot_every", \.snapshotEvery, in: 10...1_000_000),
     .server("joins", \.joining),
     .server("leaves", \.leaving),
@@ -40,6 +43,8 @@ extension ConfigurationOption<DynamoConfiguration> {
   ) -> Self {
     Self(name) { (value, configuration) throws(ScenarioError) in
       let servers = configuration.servers.nodes
+      // The names depend on the cluster, so the reference must show text and not a fixed choice.
+      _ = try value.string()
       let chosen = try value.choice(of: "server", among: servers.map(\.description))
       configuration[keyPath: path] = servers.first { $0.description == chosen }
     }

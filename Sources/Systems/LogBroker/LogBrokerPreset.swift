@@ -16,6 +16,8 @@ enum LogBrokerPreset: String, Hashable, Sendable, CaseIterable {
     ConfigurationOption("preset") { (value, configuration) throws(ScenarioError) in
       let preset: LogBrokerPreset = try value.choice(of: "preset")
       preset.apply(to: &configuration)
+    } written: { _ in
+      .text(LogBrokerPreset.orrery.rawValue)
     },
     .choice("connections", \.connections),
   ]

@@ -15,7 +15,7 @@ extension PercolatorConfiguration {
   /// What serializability would promise, and snapshot isolation does not.
   static let noWriteSkew = System.Judge(
     "no-write-skew",
-    summary: "Two accounts that help each other never hold less than nothing together.")
+    summary: "The sum of two linked accounts is never negative.")
 
   /// The places that the servers can reach.
   static let marks = [

@@ -25,9 +25,7 @@ extension BrokerConfiguration {
       configuration.partitionPolicy = try value.choice(of: "policy")
     },
     .choice("deduplication", \.deduplication),
-    ConfigurationOption("single_active_consumer") { (value, configuration) throws(ScenarioError) in
-      configuration.hasSingleActiveConsumer = try value.boolean()
-    },
+    .flag("single_active_consumer", \.hasSingleActiveConsumer),
     ConfigurationOption("delivery_limit") { (value, configuration) throws(ScenarioError) in
       configuration.deliveryLimit = try value.integer(in: 1...1_000_000)
     },

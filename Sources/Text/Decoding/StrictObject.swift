@@ -7,6 +7,7 @@ public struct StrictObject: Sendable {
   private let span: SourceSpan
   private let source: SourceText
   private var asked: [String] = []
+  private var defaults: [(key: String, value: JSON5Value)] = []
 
   init(members: [JSON5Member], span: SourceSpan, source: SourceText) {
     self.members = members
@@ -25,13 +26,40 @@ public struct StrictObject: Sendable {
 
   /// The value of a key that must be present.
   public mutating func required(_ key: String) throws(ScenarioError) -> StrictValue {
+    try required(key, example: nil)
+  }
+
+  /// The same, with an example of the value for the error's hint.
+  public mutating func required(
+    _ key: String, example: String?
+  ) throws(ScenarioError) -> StrictValue {
     if let value = optional(key) { return value }
     let lookalike = members.first {
       !asked.contains($0.key) && Suggestion.nearest(to: $0.key, among: [key]) != nil
     }
     throw failure(
       "missing key \"\(key)\"",
-      hint: lookalike.map { "line \($0.keySpan.start.line) has \"\($0.key)\"" })
+      hint: lookalike.map { "line \($0.keySpan.start.line) has \"\($0.key)\"" }
+        ?? example.map { "add \(key): \($0)" }
+    ).expecting(.key(key))
+  }
+
+  /// Whether a `DecoderProbe` is asking which keys there are.
+  package var isProbed: Bool { span == DecoderProbe.span }
+
+  /// Tells a probe what stands for a key that is absent.
+  package mutating func declareDefault(_ value: JSON5Value, of key: String) {
+    defaults.append((key, value))
+  }
+
+  /// The answer to a probe: a key that is missing, or else all keys that decoding got to.
+  func answer(after error: ScenarioError?) -> ScenarioError {
+    if let error, error.span == span, case .key = error.expectation { return error }
+    var keys: [ValueForm.Key] = []
+    for name in asked where !keys.contains(where: { $0.name == name }) {
+      keys.append(ValueForm.Key(name: name, defaultValue: defaults.first { $0.key == name }?.value))
+    }
+    return failure("probed").expecting(.keys(keys))
   }
 
   /// An error about the object as a whole, placed at its opening brace.

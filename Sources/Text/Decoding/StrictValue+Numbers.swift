@@ -9,7 +9,8 @@ extension StrictValue {
       if case .decimal(let text) = value.kind {
         throw failure("\(label) must be a whole number, not \(text)")
       }
-      throw mismatch("a whole number")
+      let bounds = Int128(clamping: range.lowerBound)...Int128(clamping: range.upperBound)
+      throw mismatch("a whole number", form: .integer(bounds))
     }
     guard let number = Integer(exactly: wide), range.contains(number) else {
       throw failure("\(label) must lie between \(range.lowerBound) and \(range.upperBound)")
@@ -33,7 +34,7 @@ extension StrictValue {
       let divisor = Self.greatestCommonDivisor(decimal.significand, denominator)
       return (decimal.significand / divisor, denominator / divisor)
     default:
-      throw mismatch("a number between 0 and 1")
+      throw mismatch("a number between 0 and 1", form: .probability)
     }
   }
 
@@ -54,11 +55,11 @@ extension StrictValue {
 
   /// The shortest and the longest time, such as `["1ms", "20ms"]`.
   public func durationRange() throws(ScenarioError) -> ClosedRange<Nanoseconds> {
+    let hint = "such as [\"1ms\", \"20ms\"]"
+    guard isList else { throw mismatch("a list", form: .durationRange, hint: hint) }
     let bounds = try list { (value) throws(ScenarioError) in try value.duration() }
     guard bounds.count == 2, bounds[0] <= bounds[1] else {
-      throw failure(
-        "\(label) must be the shortest and the longest time",
-        hint: "such as [\"1ms\", \"20ms\"]")
+      throw failure("\(label) must be the shortest and the longest time", hint: hint)
     }
     return bounds[0]...bounds[1]
   }
@@ -76,9 +77,10 @@ extension StrictValue {
       }
     case .integer(let number): malformed = DurationText.missingUnit(after: String(number))
     case .decimal(let text): malformed = DurationText.missingUnit(after: text)
-    default: throw mismatch("a duration such as \"50ms\"")
+    default: throw mismatch("a duration such as \"50ms\"", form: .duration)
     }
     throw failure("\(label) \(malformed.complaint)", hint: malformed.hint)
+      .expecting(.value(.duration))
   }
 
   private static func greatestCommonDivisor(_ left: UInt64, _ right: UInt64) -> UInt64 {

@@ -22,13 +22,13 @@ public struct StrictValue: Sendable {
 
   /// The text between quotes.
   public func string() throws(ScenarioError) -> String {
-    guard case .string(let text) = value.kind else { throw mismatch("text") }
+    guard case .string(let text) = value.kind else { throw mismatch("text", form: .text) }
     return text
   }
 
   /// True or false.
   public func boolean() throws(ScenarioError) -> Bool {
-    guard case .boolean(let flag) = value.kind else { throw mismatch("true or false") }
+    guard case .boolean(let flag) = value.kind else { throw mismatch("true or false", form: .flag) }
     return flag
   }
 
@@ -42,7 +42,9 @@ public struct StrictValue: Sendable {
   public func list<Element>(
     _ decode: (StrictValue) throws(ScenarioError) -> Element
   ) throws(ScenarioError) -> [Element] {
-    guard case .array(let elements) = value.kind else { throw mismatch("a list") }
+    guard case .array(let elements) = value.kind else {
+      throw mismatch("a list", form: .list(.anything))
+    }
     var decoded: [Element] = []
     for (index, element) in elements.enumerated() {
       decoded.append(try decode(StrictValue(element, label: "\(label)[\(index)]", in: source)))
@@ -71,20 +73,31 @@ public struct StrictValue: Sendable {
     _ decode: (inout StrictObject) throws(ScenarioError) -> Result
   ) throws(ScenarioError) -> Result {
     var object = try peek()
-    let result = try decode(&object)
+    let result: Result
+    do throws(ScenarioError) {
+      result = try decode(&object)
+    } catch {
+      throw object.isProbed ? object.answer(after: error) : error
+    }
+    if object.isProbed { throw object.answer(after: nil) }
     try object.finish()
     return result
   }
 
   /// An object for a look at some keys; the others are left to the code that decodes it whole.
   public func peek() throws(ScenarioError) -> StrictObject {
-    guard case .object(let members) = value.kind else { throw mismatch("an object") }
+    guard case .object(let members) = value.kind else {
+      throw mismatch("an object", form: .object([]))
+    }
     return StrictObject(members: members, span: value.span, source: source)
   }
 
   /// One of several names; the noun says what is named, as in `unknown fault "partion"`.
   public func choice(of noun: String, among names: [String]) throws(ScenarioError) -> String {
-    let name = try string()
+    guard case .string(let name) = value.kind else {
+      let quoted = names.map { "\"\($0)\"" }.joined(separator: ", ")
+      throw mismatch("text", form: .choice(names), hint: "one of \(quoted)")
+    }
     if names.contains(name) { return name }
     throw failure(
       "unknown \(noun) \"\(name)\"",
@@ -101,7 +114,8 @@ public struct StrictValue: Sendable {
     return choice
   }
 
-  func mismatch(_ expected: String) -> ScenarioError {
-    failure("\(label) must be \(expected), not \(value.kindInWords)")
+  func mismatch(_ expected: String, form: ValueForm, hint: String? = nil) -> ScenarioError {
+    failure("\(label) must be \(expected), not \(value.kindInWords)", hint: hint)
+      .expecting(.value(form))
   }
 }

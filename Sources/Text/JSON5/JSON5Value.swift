@@ -34,7 +34,7 @@ public struct JSON5Value: Equatable, Sendable {
   var kindInWords: String {
     switch kind {
     case .null: "null"
-    case .boolean: "a yes or no"
+    case .boolean: "a boolean"
     case .integer, .decimal: "a number"
     case .string: "text"
     case .array: "a list"

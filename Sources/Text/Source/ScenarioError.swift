@@ -1,5 +1,14 @@
 /// A mistake in a scenario file, with the place, the cause and, where there is one, the remedy.
 public struct ScenarioError: Error, Equatable, Sendable {
+  /// What the decoder wanted at the place of an error; `DecoderProbe` reads it.
+  indirect enum Expectation: Equatable, Sendable {
+    case value(ValueForm)
+    /// A required key that is missing.
+    case key(String)
+    /// The keys that were asked of a probed object.
+    case keys([ValueForm.Key])
+  }
+
   /// The name of the file as the user gave it.
   public var file: String { source.file }
 
@@ -21,6 +30,8 @@ public struct ScenarioError: Error, Equatable, Sendable {
   /// Searched only when the error is shown: readers try one form after the other and drop most errors.
   private let source: SourceText
 
+  private(set) var expectation: Expectation?
+
   /// Creates an error about a span of a source text.
   public init(
     in source: SourceText, at span: SourceSpan, _ message: String, hint: String? = nil,
@@ -31,6 +42,12 @@ public struct ScenarioError: Error, Equatable, Sendable {
     self.message = message
     self.hint = hint
     self.allowedKeys = allowedKeys
+  }
+
+  func expecting(_ expectation: Expectation) -> ScenarioError {
+    var error = self
+    error.expectation = expectation
+    return error
   }
 
   /// Where the culprit begins.

@@ -46,6 +46,6 @@ import Testing
 
   @Test func `what never breaks is said not to break up to the bound`() throws {
     let result = try workbench.orrery("budget raft/steady --axis little --runs 2 -q")
-    #expect(result.output == "not broken up to the bound: 2 ms of delay\n")
+    #expect(result.output == "no violation up to the axis limit: 2 ms of delay\n")
   }
 }

@@ -89,7 +89,7 @@ import Testing
       """, to: "dark.json5")
     let result = try job("fuzz dark.json5 --seeds 1..1 --results a.jsonl")
     #expect(result.output.contains("acknowledged data lost in 1"))
-    #expect(result.output.contains("longest time without service"))
+    #expect(result.output.contains("longest outage"))
     for report in ["a.xml", "a.sarif", "a.html", "summary.md"] {
       let text = try workbench.read(report)
       #expect(text.contains("not promised") && text.contains("lost acknowledged data"), "\(report)")

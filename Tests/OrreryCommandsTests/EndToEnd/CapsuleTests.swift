@@ -67,6 +67,6 @@ import Testing
   @Test func `a run that breaks nothing cannot be made smaller`() throws {
     let result = try workbench.orrery("shrink raft/steady@1")
     #expect(result.code == 2)
-    #expect(result.errors.contains("breaks nothing"))
+    #expect(result.errors.contains("violates no property"))
   }
 }

@@ -63,7 +63,7 @@ import Testing
       """
     let result = try workbench.orrery("check - --explain", input: text)
     #expect(result.code == 1)
-    #expect(result.output.contains("1 event of no client"))
+    #expect(result.output.contains("1 event from non-client processes"))
     #expect(
       result.output.contains(
         "process 1 read -> 9, lines 4 to 5, :index 3 to 4, 2.000 to 2.250 s"))
@@ -133,7 +133,7 @@ import Testing
   @Test func `a valid history can be explained, too`() throws {
     let result = try workbench.orrery("check - --explain", input: Self.valid)
     #expect(result.code == 0)
-    #expect(result.output.contains("AN ORDER THAT FITS"))
+    #expect(result.output.contains("A VALID ORDER"))
     #expect(result.output.contains("1. process 0 write 1"))
     #expect(result.output.contains("2. process 1 read -> 1"))
   }

@@ -27,14 +27,14 @@ import Testing
   @Test func `a value that breaks a rule is said to`() throws {
     let result = try workbench.orrery(
       "compare commit/coordinator-dies --runs 1 --vary clients.count=6,7")
-    #expect(result.output.contains("\n6 broke bounded-doubt in 1 of 1 runs, which ended there"))
+    #expect(result.output.contains("\n6 violated bounded-doubt in 1 of 1 runs, which ended early"))
   }
 
   @Test func `beginnings without an end are said to`() throws {
     let result = try workbench.orrery(
       "compare raft/swarm --runs 1 --vary clients.count=2,3 "
         + "--between election-started,leader-elected")
-    #expect(result.output.contains("times no leader-elected came after election-started"))
+    #expect(result.output.contains("times election-started was not followed by leader-elected"))
   }
 
   @Test func `what cannot be compared is refused with a hint`() throws {

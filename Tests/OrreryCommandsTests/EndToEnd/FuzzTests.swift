@@ -59,7 +59,7 @@ import Testing
   @Test func `a campaign ends when nothing new is seen, and says so`() throws {
     let result = try workbench.orrery("fuzz raft/steady --seed 1 --until-quiet 300ms")
     #expect(result.errors.contains("stopped: nothing new for"))
-    #expect(result.output.contains("behaviours  "))
+    #expect(result.output.contains("distinct behaviours"))
   }
 
   @Test func `a text such as the hash of a commit gives seeds`() throws {

@@ -72,7 +72,7 @@ import Testing
     try #require(other != text)
     try workbench.write(other, to: "a.jsonl")
     let result = try workbench.orrery("fuzz raft/steady --results a.jsonl --resume")
-    #expect(result.code == 65 && result.errors.contains("runs are not what they were"))
+    #expect(result.code == 65 && result.errors.contains("the runs differ from those recorded"))
   }
 
   @Test(arguments: ["", #"{"dige"#])

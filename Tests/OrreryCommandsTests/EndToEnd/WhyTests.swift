@@ -17,11 +17,12 @@ import Testing
     #expect(needed.allSatisfy { $0["without"] as? Int == 0 })
     #expect(try workbench.read("why.svg").hasPrefix("<svg"))
     let text = try workbench.orrery("why \(Self.run) --futures 10").output
-    #expect(text.contains("WHAT IT TURNED ON") && text.contains("WHEN IT BECAME INEVITABLE"))
+    #expect(text.contains("DECISIVE EVENTS") && text.contains("PROBABILITY OF THE VIOLATION"))
   }
 
   @Test func `there is nothing to ask about a run that breaks nothing`() throws {
     let result = try workbench.orrery("why raft/steady@1")
-    #expect(result.code == 2 && result.errors == "orrery why: raft/steady@0x1 breaks nothing\n")
+    #expect(
+      result.code == 2 && result.errors == "orrery why: raft/steady@0x1 violates no property\n")
   }
 }

@@ -22,7 +22,7 @@ struct Baseline {
     for (number, line) in try ResultsFile.lines(at: path).enumerated() {
       guard let record = StableJSON.read(line, as: Record.self) else {
         throw CommandFailure(
-          badInput: "\(path):\(number + 1):1: error: this is no record of a campaign\n"
+          badInput: "\(path):\(number + 1):1: error: this is not a campaign record\n"
             + "  a baseline is a file that --results wrote\n")
       }
       // A file may hold several campaigns, and one that was gone on with finds some things again.

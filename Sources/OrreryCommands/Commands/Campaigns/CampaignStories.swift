@@ -75,7 +75,7 @@ struct CampaignStories {
       guard error.isCutOff else { throw error }
       guard !Interrupt.isRequested else { return (seed, nil) }
       let command = CommandText.line(["explain", group.example.signature])
-      StandardError.write("\(error.text)  \(command) tells it\n")
+      StandardError.write("\(error.text)  \(command) explains it\n")
       return (seed, nil)
     }
   }
@@ -102,7 +102,7 @@ struct CampaignStories {
   private func show(_ shapes: [FindingShapes.Shape]) {
     for shape in shapes {
       let needs = shape.needs.isEmpty ? "no fault" : shape.needs.joined(separator: ", ")
-      context.print("made small: \(CommandText.replay(shape.capsule))  (needs \(needs))")
+      context.print("shrunk: \(CommandText.replay(shape.capsule))  (needs \(needs))")
     }
     guard shapes.count > 1 else { return }
     context.print("These runs need different faults: there may be several bugs behind them.")

@@ -6,6 +6,8 @@ import Terminal
 
 /// The result of a campaign.
 struct CampaignText {
+  private static let leastRunsForEstimate: Int = 20
+
   private let review: CampaignReview
   private var result: CampaignResult { review.result }
   private let context: CommandContext
@@ -81,7 +83,7 @@ struct CampaignText {
     context.print("            \(replay(group))")
     let others = group.exemplars.map(\.seed).filter { $0 != example.seed }.prefix(3)
     guard !others.isEmpty else { return }
-    context.print("            also \(others.map(SeedText.format).joined(separator: " "))")
+    context.print("            other seeds: \(others.map(SeedText.format).joined(separator: " "))")
   }
 
   private func writeEvidence() {
@@ -92,27 +94,32 @@ struct CampaignText {
     writeStandings()
     labelled(
       "faults",
-      lines: TextLayout.wrap(items: hits.isEmpty ? ["none hit anything"] : hits, width: width - 12))
+      lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
+    // A violation ends its run early, and often the campaign, which explains such gaps.
+    let isExplained = !result.groups.isEmpty
     if !result.goals.isEmpty {
       let reached = result.goals.filter { $0.runs > 0 }
       labelled(
         "sometimes",
         text: "\(reached.count) of \(result.goals.count) reached"
           + (result.missedGoals.isEmpty
-            ? "" : "; NOT REACHED: \(Self.list(result.missedGoals))"))
+            ? ""
+            : "; \(isExplained ? "not reached" : "NOT REACHED"): \(Self.list(result.missedGoals))"))
     }
-    labelled("behaviours", text: behaviours)
+    labelled("coverage", text: behaviours)
     if !result.idleFaults.isEmpty {
       let names = Self.list(result.idleFaults)
-      labelled("idle", text: "CONFIGURED BUT NEVER HIT: \(names)")
+      labelled(
+        "idle",
+        text: "\(isExplained ? "no effect in these runs" : "CONFIGURED BUT NEVER HIT"): \(names)")
     }
     if result.unknown.count > 0 {
       let unknown = result.unknown
       let runs = TextLayout.counted(unknown.count, noun: "run")
-      labelled("unknown", text: "\(runs) could not be judged: \(unknown.reason)")
+      labelled("unknown", text: "\(runs) could not be checked: \(unknown.reason)")
     }
     if !review.isPart, !result.unrunScenarios.isEmpty {
-      labelled("not run", text: "NO RUN HAS ENDED: \(Self.list(result.unrunScenarios))")
+      labelled("not run", text: "no run finished: \(Self.list(result.unrunScenarios))")
     }
     for omission in review.omissions { labelled("incomplete", lines: [omission]) }
   }
@@ -137,10 +144,13 @@ struct CampaignText {
   /// How much was seen, and whether it is worth while to go on.
   private var behaviours: String {
     let census = result.behaviours
-    let seen = "\(TextLayout.grouped(census.count)) seen"
-    guard let runs = census.runsUntilNew else { return seen + ", none of them in one run only" }
-    return seen + ", about \(TextLayout.grouped(census.unseen)) are not; "
-      + "the next new one is to be expected in \(TextLayout.counted(runs, noun: "run"))"
+    let seen = TextLayout.counted(census.count, noun: "distinct behaviour")
+    guard let runs = census.runsUntilNew else { return seen + ", each seen more than once" }
+    // A campaign of a few runs, such as one that stopped at a failure, supports no estimate.
+    guard result.runs >= Self.leastRunsForEstimate else { return seen }
+    let rate = runs == 1 ? "run" : TextLayout.counted(runs, noun: "run")
+    return seen + ", an estimated \(TextLayout.grouped(census.unseen)) more unseen; "
+      + "a new one about every \(rate)"
   }
 
   private func labelled(_ label: String, text: String) {
@@ -156,7 +166,7 @@ struct CampaignText {
   /// Suggests a command to go on with.
   func writeNextStep() {
     guard let first = result.groups.first(where: { !$0.example.isExhaustion }) else { return }
-    context.hint("\nTo see the events that led there:\n  \(replay(first)) --log | less")
+    context.hint("\nTo see every event of the run:\n  \(replay(first)) --log | less")
   }
 
   private var width: Int { min(context.output.width, 100) }

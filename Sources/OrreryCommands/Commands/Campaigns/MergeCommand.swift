@@ -25,7 +25,7 @@ struct MergeCommand {
     guard let result = Self.merged(parts) else {
       throw CommandFailure(
         badInput: "\(parts[0].path):1:1: error: no run of this campaign was recorded\n"
-          + "  it goes on with: \(parts[0].header.resumption(from: parts[0].path))\n")
+          + "  resume it with: \(parts[0].header.resumption(from: parts[0].path))\n")
     }
     let header = parts[0].header
     var review = header.review(of: result)
@@ -57,13 +57,13 @@ struct MergeCommand {
       else {
         throw CommandFailure(
           badInput:
-            "\(part.path):1:1: error: this is a part of another campaign than \(parts[0].path)\n"
+            "\(part.path):1:1: error: this shard belongs to a different campaign than \(parts[0].path)\n"
             + "  scenarios, their texts, seeds, limits and the number of parts must be the same\n")
       }
       if let twin = parts[..<place].first(where: { $0.header.part == part.header.part }) {
         throw CommandFailure(
           badInput: "\(part.path):1:1: error: part \(part.header.part) is in \(twin.path) as well\n"
-            + "  leave one of them out\n")
+            + "  omit one of them\n")
       }
     }
   }

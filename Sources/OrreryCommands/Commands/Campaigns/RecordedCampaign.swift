@@ -115,21 +115,21 @@ struct RecordedCampaign {
   func require(_ wanted: CampaignHeader, of files: [ScenarioFile]) throws(CommandFailure) {
     guard header.isOfSameCampaign(as: wanted), header.part == wanted.part else {
       throw CommandFailure(
-        badInput: "\(path):\(start):1: error: this is another campaign\n  it goes on with: "
+        badInput: "\(path):\(start):1: error: this is another campaign\n  resume it with: "
           + "\(header.resumption(from: path))\n")
     }
     if let place = files.indices.first(where: { header.digests[$0] != wanted.digests[$0] }) {
       throw CommandFailure(
         badInput: "\(path):\(start):1: error: \(files[place].path) has changed since this campaign "
-          + "began\n  undo the change, or begin another file\n")
+          + "began\n  undo the change, or start a new file\n")
     }
     guard let witness = record?.standing.witness else { return }
     var worker = try SoleWorker(in: ProcessWorkers(files))
     let (place, seed) = (witness.run.scenario, witness.run.seed)
     guard try worker.outcome(of: place, seed: seed).answer?.digest == witness.digest else {
       throw CommandFailure(
-        badInput: "\(path):\(start):1: error: runs are not what they were when this was recorded\n"
-          + "  the code has changed: begin another file\n")
+        badInput: "\(path):\(start):1: error: the runs differ from those recorded here\n"
+          + "  the code has changed: start a new file\n")
     }
   }
 }

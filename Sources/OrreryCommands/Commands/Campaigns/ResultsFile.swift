@@ -90,7 +90,7 @@ final class ResultsFile {
       records.map { StableJSON.line($0) + "\n" }.joined(), to: descriptor.number)
     {
     case .complete: return
-    case .closed: StandardError.write("\(Program.name): nobody reads \(path) any more\n")
+    case .closed: StandardError.write("\(Program.name): the reader of \(path) has closed it\n")
     case .failed(let code):
       StandardError.write(
         "\(Program.name): cannot write \(path): \(SystemMessage.text(of: code))\n")

@@ -38,7 +38,7 @@ struct CapsuleMaker {
     }
     guard var shrinker = try ScenarioShrinker(draft, of: finding, in: whole, team: team) else {
       throw CommandFailure(
-        "\(Program.name): written down, \(run) does not fail any more\n", code: .internalError)
+        "\(Program.name): \(run) no longer fails when saved as a capsule\n", code: .internalError)
     }
     do throws(CommandFailure) {
       try search(&shrinker, in: file)
@@ -49,8 +49,8 @@ struct CapsuleMaker {
     let fresh = try WorkerTeam(of: 1, in: ProcessWorkers([file], interruption: .deferred))
     guard try shrinker.isRepeated(by: fresh) else {
       throw CommandFailure(
-        "\(Program.name): the small run of \(run) takes another course in another process\n"
-          + "  \(CommandText.line(["doctor", "determinism", run.scenario])) tells where\n",
+        "\(Program.name): the shrunk run of \(run) differs in another process\n"
+          + "  \(CommandText.line(["doctor", "determinism", run.scenario])) shows where\n",
         code: .nondeterminism)
     }
     let capsule = Capsule(

@@ -101,8 +101,8 @@ struct CapsuleReplay {
     }
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
-        badInput: "\(Program.name): \(path) keeps no run\n"
-          + "  a run is named SCENARIO@SEED; \(Program.name) shrink makes a capsule of one\n")
+        badInput: "\(Program.name): \(path) is not a capsule\n"
+          + "  a run is named SCENARIO@SEED; \(Program.name) shrink turns a run into a capsule\n")
     }
     let result = { (finding: Finding, outcome: Outcome, detail: String) in
       let isSame = finding.shows(capsule.property, by: capsule.kind)
@@ -124,7 +124,7 @@ struct CapsuleReplay {
     {
       return result(
         finding, other,
-        "\(finding.property), not with its own seed any more, but with "
+        "\(finding.property), no longer with its own seed, but with "
           + SeedText.format(other.seed))
     }
     return Result(

@@ -21,7 +21,7 @@ struct ShrinkCommand {
     if form != .capsule { try context.requirePeople(for: "--emit \(form.rawValue)") }
     let maker = CapsuleMaker(context: context, deadline: deadline)
     guard let result = try maker.capsule(of: run, in: file) else {
-      StandardError.write("\(Program.name) shrink: \(run) breaks nothing\n")
+      StandardError.write("\(Program.name) shrink: \(run) violates no property\n")
       return .inconclusive
     }
     let path = context.arguments.has(.save) ? CapsuleFile.path(of: run) : nil
@@ -51,8 +51,14 @@ struct ShrinkCommand {
       "\(TextLayout.counted(result.events.before, noun: "event")) before, "
         + "\(TextLayout.grouped(result.events.after)) now, after "
         + "\(TextLayout.counted(result.attempts, noun: "run")) and \(seconds) s; "
-        + (result.isMinimal ? "nothing more can be left out\n" : "there may be more to leave out\n")
+        + (result.isMinimal
+          ? "no further reduction found\n" : "further reduction may be possible\n")
     )
+    if result.events.after > result.events.before {
+      StandardError.write(
+        "the scenario is simpler, but its run is longer: a simplification may add up to 2 % of events\n"
+      )
+    }
   }
 }
 

@@ -89,7 +89,7 @@ struct CheckLayout: Sendable {
       let fields = [name, report.model ?? report.checker, report.verdict.rawValue]
       return fields.map { InertLine($0).description }.joined(separator: "\t") + "\n"
     }
-    let hint = "--explain shows the smallest part of the history that is impossible"
+    let hint = "--explain shows a minimal counterexample"
     let text = CheckText(
       report, title: title, width: min(context.output.width, 100),
       explained: context.arguments.has(.explain), hint: context.options.isQuiet ? "" : hint)

@@ -44,8 +44,8 @@ struct Criterion: Sendable {
       kind = .property(property, try Self.model(arguments[.model], for: file))
       if property == .linearizable, !file.hasRealTimeOrder {
         throw CommandFailure(
-          "\(Program.name) check: this history (\(file.format.rawValue)) has no order of real time, "
-            + "which linearizability is about\n  choose another property with --checker, or, for "
+          "\(Program.name) check: this history (\(file.format.rawValue)) has no real-time order, "
+            + "which linearizability requires\n  choose another property with --checker, or, for "
             + "completions alone, add\n  --lone-completions instantaneous\n", code: .usage)
       }
     } else {
@@ -109,9 +109,9 @@ struct Criterion: Sendable {
       let name = "\(PrintableText(operation.invocation.function))"
       if !functions.contains(name) { functions.append(name) }
     }
-    return "\(Program.name) check: no model knows all functions of this history: "
+    return "\(Program.name) check: no model has all the functions of this history: "
       + "\(functions.joined(separator: ", "))\n"
-      + "  give them names that one knows with --rename old=new (\(Program.name) list models shows "
+      + "  rename them with --rename old=new (\(Program.name) list models shows "
       + "all), or choose a property with --checker\n"
   }
 

@@ -36,7 +36,8 @@ struct ZooText {
       let isGood = search.foundCount == search.starts.count && search.falseAlarm == nil
       context.print(context.palette.apply(isGood ? .ok : .failure, to: search.scenario))
       context.print(
-        "  \(property): found \(found), median \(runs) runs, \(seconds) s; without it \(clean)")
+        "  \(property): found \(found), median \(runs) runs, \(seconds) s; without the bug: \(clean)\(search.falseAlarm == nil ? ", clean" : "")"
+      )
     }
   }
 
@@ -56,7 +57,7 @@ struct ZooText {
     guard searches.contains(where: { $0.starts.count > 1 }) else { return }
     let short = shrunk.count { $0.median <= 2 * $0.least }
     StandardError.write(
-      "\(short) of \(shrunk.count) shrink to at most twice the shortest run that is known\n")
+      "\(short) of \(shrunk.count) shrink to at most twice the shortest known run\n")
   }
 }
 

@@ -43,7 +43,7 @@ public struct RaftConfiguration: Hashable, ValidatedConfiguration {
     }
     guard heartbeatInterval >= electionTimeout else { return nil }
     return ConfigurationComplaint(
-      "heartbeat", text: "must be shorter than election_timeout", hint: "a third of it is usual")
+      "heartbeat", text: "must be shorter than election_timeout", hint: "use about a third of it")
   }
 
   /// How many servers commit an entry, or prove that a leader leads.

@@ -39,9 +39,7 @@ struct RowWorkload: ReadableWorkload {
     .integer("read_percent", \.readPercent, in: 0...100),
     .integer("delete_percent", \.deletePercent, in: 0...100),
     .choice("reads", \.reads),
-    ConfigurationOption("subscribe") { (value, workload) throws(ScenarioError) in
-      workload.subscribes = try value.boolean()
-    },
+    .flag("subscribe", \.subscribes),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(10)),
   ]

@@ -63,6 +63,8 @@ struct DynamoConfiguration: ValidatedConfiguration {
   var antiEntropy = Nanoseconds.milliseconds(50)
   /// How long a deletion is kept after everybody knows of it; zero for ever.
   var grace = Nanoseconds.zero
+  /// The age at which a replica purges a tombstone without asking the others; nil for never.
+  var tombstoneLifetime: Nanoseconds?
 
   /// After how many records of its journal a server writes a snapshot and forgets them.
   var snapshotEvery: UInt64 = 1_000
@@ -119,7 +121,16 @@ struct DynamoConfiguration: ValidatedConfiguration {
     }
     if standInAfter >= timeout {
       return ConfigurationComplaint(
-        "stand_in_after", text: "must be shorter than timeout", hint: "a fifth of it is usual")
+        "stand_in_after", text: "must be shorter than timeout", hint: "use about a fifth of it")
+    }
+    return complaintAboutTombstones
+  }
+
+  private var complaintAboutTombstones: ConfigurationComplaint? {
+    if grace > .zero, tombstoneLifetime != nil {
+      return ConfigurationComplaint(
+        "tombstone_lifetime", text: "cannot be combined with gc_grace",
+        hint: "it purges tombstones by age alone, gc_grace only after every server has confirmed")
     }
     if grace > .zero, antiEntropy == .zero {
       return ConfigurationComplaint(

@@ -158,6 +158,8 @@ enum ReplicaDeed: Sendable {
   case stoodDown(for: NodeID, key: UInt64)
   /// A replica has forgotten a deletion.
   case forgot(KeyedCell)
+  /// A replica has purged a tombstone by age; its journal says so up to `until`.
+  case purged(KeyedCell, until: JournalPosition)
   /// A server that has left the ring, or part of it, has dropped a key.
   case released(key: UInt64)
   /// A server is at this stage of a change of the ring from now on.

@@ -17,6 +17,7 @@ extension DynamoServer {
   mutating func goRound(_ effects: inout Effects<Message>) {
     handOver(&effects)
     leadChange(&effects)
+    purgeExpiredTombstones(&effects)
     guard options.antiEntropy > .zero, options.servers.count > 1 else { return }
     let others = options.servers.others(than: id)
     rounds += 1

@@ -23,6 +23,9 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   private var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()
   /// What users were told in the event that is looked at.
   private var acknowledged: [(key: UInt64, version: Version, copies: Int)] = []
+  /// Per server, the merge of all tombstones that it purged by age.
+  private var purged: DenseMap<NodeID, SortedMap<UInt64, Cell>>
+  private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<DynamoRule>()
 
   /// Creates the observer of a cluster before its first event.
@@ -30,6 +33,10 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     options = configuration.options
     ring = configuration.ring
     ghosts = DenseMap(repeating: ReplicaGhost(), count: nodeCount)
+    purged = DenseMap(repeating: SortedMap(), count: nodeCount)
+    if options.tombstoneLifetime != nil {
+      caveats.waive([DynamoRule.noResurrection], by: "tombstone_lifetime")
+    }
   }
 
   /// Judges what a server did.
@@ -57,6 +64,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     case .forgot(let keyed):
       ghosts[node].forgotten[keyed.key] = keyed.cell
       ghosts[node].drop(keyed.key)
+    case .purged(let keyed, let until): notePurge(keyed, at: node, until: until)
     case .released(let key): ghosts[node].drop(key)
     case .entered(let stage): self.stage = max(self.stage, stage)
     case .acknowledged(let key, let version, let copies):
@@ -114,13 +122,21 @@ extension DynamoInvariants {
   /// Whether a server has a version on its disk, or had it on one that it lost, or something that came
   /// after it.
   private func isKept(_ version: Version, of key: UInt64, at node: NodeID) -> Bool {
-    var cells = [ghosts[node].durable[key], ghosts[node].lost[key]].compactMap(\.self)
+    var cells = [ghosts[node].durable[key], ghosts[node].lost[key], purged[node][key]].compactMap(
+      \.self)
     if options.quorum == .sloppy {
       cells += ghosts[node].hints.filter { $0.key.key == key }.map(\.value.cell)
     }
     return cells.contains { cell in
       cell.versions.contains { $0.dot == version.dot } || isSuperseded(version, of: key, by: cell)
     }
+  }
+
+  /// A purge is a write of an empty cell: a crash before the sync brings back what was there.
+  private mutating func notePurge(_ keyed: KeyedCell, at node: NodeID, until: JournalPosition) {
+    purged[node][keyed.key, default: Cell()].merge(keyed.cell, by: options.rules)
+    ghosts[node].forgotten[keyed.key] = keyed.cell
+    ghosts[node].keep(KeyedCell(key: keyed.key, cell: Cell()), until: until)
   }
 
   /// Whether a cell may lack a version because of what it has.
@@ -165,6 +181,12 @@ extension DynamoInvariants {
     if let revived = cell.versions.first(where: {
       !$0.contents.isEmpty && deletion.known.contains($0.dot)
     }) {
+      guard options.tombstoneLifetime == nil else {
+        let loss =
+          "the delete of k\(key) was undone: \(node) holds \(revived) again after purging the tombstone"
+        if caveats.losses.isEmpty { caveats.losses = [loss] }
+        return
+      }
       throw DynamoRule.noResurrection.broken(
         "a deleted value came back after its deletion was forgotten",
         detail: """

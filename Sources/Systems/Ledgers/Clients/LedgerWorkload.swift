@@ -50,7 +50,7 @@ extension LedgerWorkload: ReadableWorkload {
 
   /// What the judge promises.
   static let intactLog = System.Judge(
-    "log", summary: "Nothing is lost, repeated or out of order in the log that the ledgers make.")
+    "log", summary: "No entry is lost, duplicated or reordered across the ledgers.")
 
   /// What is asked about histories.
   static var judge: HistoryJudge { HistoryJudge(intactLog, by: "log") }

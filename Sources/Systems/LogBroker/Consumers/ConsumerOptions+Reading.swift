@@ -22,6 +22,8 @@ extension ConsumerOptions {
       options.effect = try value.choice(of: "effect")
       // The transaction commits the offsets, so a preset's auto-commit gives way.
       if options.effect == .results { options.commit = .afterProcessing }
+    } written: {
+      .text($0.effect.rawValue)
     },
     .choice("commit", \.commit),
     .duration("auto_commit_interval", \.autoCommitInterval, atLeast: .milliseconds(1)),

@@ -10,7 +10,7 @@ extension ConsumerConfiguration {
   static let noneRepeated = System.Judge(
     "no-effect-repeated", summary: "No record takes effect twice.")
   static let effectsStay = System.Judge(
-    "set-full", summary: "The books list every record that was acknowledged, once and for ever.")
+    "set-full", summary: "The sink lists every acknowledged record exactly once, permanently.")
   static let allCounted = System.Judge(
     "counter", summary: "In the end as many records have taken effect as were sent.")
 

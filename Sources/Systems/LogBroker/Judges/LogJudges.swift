@@ -10,7 +10,7 @@ enum LogJudges {
   static let uniqueOffsets = System.Judge(
     "unique-ids", summary: "No offset of a partition is given to two records.")
   static let growingOffsets = System.Judge(
-    "monotonic", summary: "Whoever reads a partition from its beginning never goes back.")
+    "monotonic", summary: "A reader of a partition never goes back.")
 
   static let all = [intactLog, uniqueOffsets, growingOffsets]
 

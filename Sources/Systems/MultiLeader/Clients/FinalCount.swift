@@ -8,7 +8,7 @@ import Workloads
 enum FinalCount {
   /// The judge as a system declares it.
   static let declaration = System.Judge(
-    "final-count", summary: "Once nothing is added any more, counters hold what was added.")
+    "final-count", summary: "Once increments stop, each counter equals their sum.")
 
   /// The judge for a workload that counts; `settling` is how long replicas may differ after the last
   /// addition.

@@ -7,13 +7,13 @@ import SystemKit
 enum QueueJudges {
   static let noneLost = System.Judge(
     "total-queue",
-    summary: "Every message that was confirmed is done, and nothing that nobody published.")
+    summary: "Every confirmed message is processed, and no unpublished one is.")
   static let noneRepeated = System.Judge(
-    "queue", summary: "No message is done more often than it was published.")
+    "queue", summary: "No message is processed more often than it was published.")
   static let inOrder = System.Judge(
-    "in-order", summary: "Messages are done one after the other in the order of publication.")
+    "in-order", summary: "Messages are processed in publication order.")
   static let oneHolder = System.Judge(
-    "one-holder", summary: "Nobody has a lock while somebody else has it.")
+    "one-holder", summary: "A lock has at most one holder.")
 
   static let all = [noneLost, noneRepeated, inOrder, oneHolder]
 

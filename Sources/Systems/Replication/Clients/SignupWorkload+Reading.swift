@@ -9,7 +9,7 @@ extension SignupWorkload: ReadableWorkload {
 
   /// What the judge promises.
   static let privateData = System.Judge(
-    "private-data", summary: "Nobody finds under a new identifier what belongs to somebody else.")
+    "private-data", summary: "A new identifier never returns another user's data.")
 
   /// What is asked about what people found.
   static let judge = HistoryJudge(privateData.name) { checkPrivacy($0) }

@@ -13,7 +13,7 @@ extension TravelWorkload: ReadableWorkload {
 
   /// What isolation would promise.
   static let noDirtyRead = System.Judge(
-    "no-dirty-read", summary: "Nobody sees a passenger of a trip that did not take place.")
+    "no-dirty-read", summary: "No read lists a passenger of an aborted trip.")
 
   /// The places that customers can reach.
   static let marks = ["client-retried"]

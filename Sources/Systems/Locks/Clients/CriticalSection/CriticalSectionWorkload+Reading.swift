@@ -12,14 +12,14 @@ extension CriticalSectionWorkload: ReadableWorkload {
   /// What can be asked about locks with tokens and the resources behind them.
   static let judges = [
     System.Judge(
-      "linearizable", summary: "Locks are granted to one holder after the other, tokens rise."),
+      "linearizable", summary: "A lock has one holder at a time, and tokens increase."),
     noLostUpdate,
-    System.Judge("no-stuck-lock", summary: "Locks go on moving after the faults have healed."),
+    System.Judge("no-stuck-lock", summary: "Locks are granted again after the faults heal."),
   ]
 
   /// What can be asked about the resources alone.
   static let noLostUpdate = System.Judge(
-    "no-lost-update", summary: "Each increment of a counter under a lock is there in the end.")
+    "no-lost-update", summary: "No increment made under a lock is lost.")
 
   /// The places that workers can reach.
   static let marks = [

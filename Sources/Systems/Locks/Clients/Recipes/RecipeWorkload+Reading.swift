@@ -10,11 +10,11 @@ extension RecipeWorkload {
   /// What can be asked, each of one recipe or two.
   static let judges = [
     System.Judge(
-      "linearizable", summary: "Locks, or names, behave as if each was changed at once."),
+      "linearizable", summary: "Operations on each lock or name are atomic."),
     System.Judge("one-leader-per-epoch", summary: "No two candidates act as leader of one epoch."),
-    System.Judge("elected-in-time", summary: "Somebody leads soon after the faults have healed."),
+    System.Judge("elected-in-time", summary: "A leader is elected soon after the faults heal."),
     System.Judge(
-      "barrier-holds-all", summary: "Nobody passes a barrier before all have come to it."),
+      "barrier-holds-all", summary: "No participant passes a barrier before all have reached it."),
   ]
 
   /// The places that clients can reach.

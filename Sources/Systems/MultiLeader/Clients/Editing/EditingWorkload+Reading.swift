@@ -9,7 +9,7 @@ extension EditingWorkload {
   /// What can be asked, each of one document.
   static let judges = [
     System.Judge(
-      "words-stay-whole", summary: "Words that several people type at one place do not mix."),
+      "words-stay-whole", summary: "Concurrent insertions at one position do not interleave."),
     System.Judge("one-booking", summary: "No room is booked twice."),
   ]
 

@@ -1,0 +1,214 @@
+import Checking
+import Histories
+import PropertyCheckers
+import ProtocolKit
+import Reporting
+import Scenarios
+import Simulation
+import SystemKit
+import Terminal
+import Text
+
+/// `orrery list`: what can be simulated and checked.
+struct ListCommand {
+  enum Kind: String, CaseIterable {
+    case scenarios, faults, rules, models, checkers, formats, protocols, failures, schema
+  }
+
+  /// With more scenarios or rules than this, the default output is an overview.
+  private static let mostInFull: Int = 30
+
+  /// What only runs can be judged by, since a history alone does not show it.
+  private static let inRuns: [ListItem] = [
+    ListItem(
+      name: "invariants",
+      summary: "In runs: the protocol's own rules, after every event, with ghost state."),
+    ListItem(
+      name: "progress", summary: "In runs: operations complete after all faults have healed."),
+  ]
+
+  private let context: CommandContext
+  private let kind: Kind
+  private let pattern: ListPattern?
+  /// The protocols of the scenarios in the folder that the pattern names, if it names one.
+  private let folderProtocols: [String]
+  private let text: ListText
+
+  init(context: CommandContext) throws(CommandFailure) {
+    let words = context.arguments.words
+    let named = words.first.flatMap(Kind.init)
+    let rest = words.dropFirst(named == nil ? 0 : 1)
+    (self.context, text) = (context, ListText(context: context))
+    (kind, pattern) = (named ?? .scenarios, rest.first.map(ListPattern.init))
+    let isByProtocol = named == .protocols || named == .rules
+    folderProtocols = isByProtocol ? rest.flatMap(context.product.protocols) : []
+    if rest.count > 1 {
+      let kinds = Kind.allCases.map(\.rawValue)
+      throw Self.misuse(
+        "KIND cannot be \"\(words[0])\"",
+        hint: Suggestion.hint(for: words[0], among: kinds)
+          ?? "one of \(kinds.joined(separator: ", "))")
+    }
+    if kind == .schema, let pattern {
+      throw Self.misuse("unexpected argument \"\(pattern.text)\"", hint: "there is one schema")
+    }
+  }
+
+  func run() throws(CommandFailure) -> ExitCode {
+    switch kind {
+    case .scenarios: try listScenarios()
+    case .protocols: try listProtocols()
+    case .rules: try listRules()
+    case .schema:
+      // One JSON document over many lines, which is none of the records that those options promise.
+      guard isForPeople else {
+        throw Self.misuse("schema is JSON already", hint: "omit --json and --plain")
+      }
+      StandardOutput.write(ScenarioSchema.text(for: context.product.systems))
+    case .faults:
+      try list(
+        FaultKind.allCases.map {
+          ListItem(
+            name: $0.rawValue, summary: $0.guide.summary, details: [$0.guide.semantics] + $0.details
+          )
+        })
+      context.hint("\nEvery kind takes every, lasts and victims; docs/faults.md has examples.")
+    case .failures: try list(KeptFindings().all.map { ListItem(name: $0, summary: $1) })
+    case .formats:
+      try list(HistoryFormat.allCases.map { ListItem(name: $0.rawValue, summary: $0.summary) })
+    case .models:
+      try list(Models.all.map { ListItem($0.name, guide: $0.guide, options: $0.options) })
+    case .checkers:
+      try list(
+        Self.inRuns
+          + ModelProperty.allCases.map { ListItem($0.rawValue, guide: $0.guide, options: []) }
+          + Checkers.all.map { ListItem($0.name, guide: $0.guide, options: $0.options) })
+    }
+    return .clean
+  }
+
+  private var isForPeople: Bool { !context.options.wantsJSON && !context.options.wantsPlain }
+
+  private func listScenarios() throws(CommandFailure) {
+    var all: [ScenarioFile] = []
+    for path in context.product.runnableScenarios() {
+      all.append(try context.product.scenario(path))
+    }
+    let files = try selected(from: all) { file in
+      let folders = file.scenario.name.split(separator: "/").dropLast()
+      let paths = folders.indices.map { folders[...$0].joined(separator: "/") }
+      return (file.scenario.name, paths + paths.map { $0 + "/" } + groups(of: file.protocolName))
+    }
+    guard let first = files.first(where: { $0.scenario.expectation == .clean }) ?? files.first
+    else {
+      return write([])
+    }
+    let fuzz = CommandText.line(["fuzz", first.scenario.name, "--runs", "200"])
+    guard isForPeople, context.arguments.words.isEmpty, files.count > Self.mostInFull else {
+      write(files.map { ListItem(name: $0.scenario.name, summary: $0.scenario.summary) })
+      return context.hint("\nNext: \(fuzz)")
+    }
+    text.writeOverview(of: files)
+    context.hint(
+      """
+
+      \(Program.name) list FAMILY            its scenarios; a word or a pattern also works
+      \(Program.name) list scenarios         all \(files.count) scenarios
+      \(Program.name) list protocols NAME    a protocol's options, workloads and properties
+      """)
+  }
+
+  private func listProtocols() throws(CommandFailure) {
+    let systems = try selected(from: context.product.systems) { ($0.name, groups(of: $0.name)) }
+    guard isForPeople else {
+      return write(
+        systems.map { system in
+          ListItem(
+            name: system.name,
+            summary: "\(system.summary) Defects: \(system.defects.joined(separator: ", ")).",
+            details: ["roles: \(system.roles.map(\.description).joined(separator: ", "))"],
+            reference: pattern != nil && context.options.wantsJSON ? ProtocolReference(system) : nil
+          )
+        })
+    }
+    guard pattern != nil || systems.count == 1 else {
+      systems.forEach(text.writeSummary)
+      return context.hint(
+        "\n\(Program.name) list protocols NAME shows its options, workloads and properties.")
+    }
+    for (place, system) in systems.enumerated() {
+      if place > 0 { context.print() }
+      text.write(ProtocolReference(system), of: system)
+    }
+    context.hint(
+      """
+
+      A default of - means unset. Defaults are for three nodes per role, and not every
+      combination of values is valid. \(Program.name) list rules NAME describes the invariants.
+      """)
+  }
+
+  private func listRules() throws(CommandFailure) {
+    let systems = context.product.systems
+    let all = systems.flatMap { system in system.rules.map { (system: system.name, rule: $0) } }
+    guard !isForPeople || pattern != nil || all.count <= Self.mostInFull else {
+      text.writeRuleNames(of: systems)
+      return context.hint(
+        "\n\(Program.name) list rules NAME describes a protocol's rules, or one rule.")
+    }
+    let rules = try selected(from: all) {
+      ("\($0.system)/\($0.rule.slug)", [$0.rule.slug] + groups(of: $0.system))
+    }
+    write(
+      rules.map { system, rule in
+        ListItem(
+          name: "\(system)/\(rule.slug)", summary: "\(rule.statement).", details: [rule.rationale])
+      })
+  }
+
+  /// The names that select all of a protocol: its own, its module's, and the folder that the pattern names
+  /// if that holds scenarios of it.
+  private func groups(of protocolName: String) -> [String] {
+    let family = context.product.families.first { $0.protocols.contains(protocolName) }
+    let folder = folderProtocols.contains(protocolName) ? pattern?.text : nil
+    return [protocolName, family?.name, folder].compactMap(\.self)
+  }
+
+  private func list(_ items: [ListItem]) throws(CommandFailure) {
+    write(try selected(from: items) { ($0.name, []) })
+  }
+
+  /// The entries that the pattern selects; a pattern that selects none is a usage error.
+  private func selected<Entry>(
+    from entries: [Entry], names: (Entry) -> (name: String, groups: [String])
+  ) throws(CommandFailure) -> [Entry] {
+    guard let pattern else { return entries }
+    let found = pattern.selected(from: entries, names: names)
+    guard found.isEmpty else { return found }
+    let kinds = context.arguments.words.count == 1 ? Kind.allCases.map(\.rawValue) : []
+    let known = kinds + entries.map(names).flatMap { $0.groups + [$0.name] }
+    throw Self.misuse(
+      "no \(kind.rawValue) match \"\(pattern.text)\"",
+      hint: Suggestion.hint(for: pattern.text, among: known)
+        ?? "\(Program.name) list \(kind.rawValue) shows all")
+  }
+
+  private func write(_ items: [ListItem]) {
+    if context.options.wantsJSON {
+      context.print(StableJSON.line([kind.rawValue: items]))
+    } else if context.options.wantsPlain {
+      for item in items { context.print("\(item.name)\t\(item.summary)") }
+    } else if items.isEmpty {
+      context.print(
+        kind == .scenarios
+          ? "no scenarios here: \(context.product.folder)/ is empty or missing"
+          : "no \(kind.rawValue) here")
+    } else {
+      text.write(items)
+    }
+  }
+
+  private static func misuse(_ message: String, hint: String) -> CommandFailure {
+    CommandFailure("\(Program.name) list: \(message)\n  \(hint)\n", code: .usage)
+  }
+}

@@ -1,0 +1,89 @@
+import Scenarios
+import Text
+
+extension System {
+  /// Asks the system's own decoders for their keys, allowed values and defaults.
+  package func reference() -> [WorkloadReference] {
+    let clusters = sampleClusters()
+    return workloads.map { name in
+      let plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
+      let clients = form(example: plain, in: clusters) { roles, value in
+        document(roles: roles, clients: value, options: nil)
+      }
+      // A system may refuse a workload's defaults before it reads its options.
+      let changed = (clients?.keys ?? []).filter { plain[[$0.name]] == nil }.flatMap { key in
+        guard case .choice(let names) = key.form else { return [JSON5Value]() }
+        return names.map { plain.setting(key.name, to: .text($0)) }
+      }
+      let contexts = clusters.map { ($0, plain) } + changed.map { (clusters[0], $0) }
+      let options = form(example: nil, in: contexts) { context, value in
+        document(roles: context.0, clients: context.1, options: value)
+      }
+      return WorkloadReference(name: name, clients: clients, options: options)
+    }
+  }
+
+  /// Probes one value, each time in the first context whose decoding gets as far as that value.
+  private func form<Context>(
+    example: JSON5Value?, in contexts: [Context],
+    document: @escaping (Context, JSON5Value) -> JSON5Value
+  ) -> ValueForm? {
+    var contexts = contexts
+    return DecoderProbe(example: example) { value in
+      var first: ScenarioError?
+      for (place, context) in contexts.enumerated() {
+        guard let error = error(in: document(context, value)) else { return nil }
+        if DecoderProbe.isAnswer(error) {
+          contexts.swapAt(0, place)
+          return error
+        }
+        first = first ?? error
+      }
+      return first
+    }.form()
+  }
+
+  private func error(in document: JSON5Value) -> ScenarioError? {
+    do throws(ScenarioError) {
+      _ = try simulate(ScenarioFormat.scenario(of: document), [])
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  private func document(roles: JSON5Value, clients: JSON5Value, options: JSON5Value?) -> JSON5Value
+  {
+    ScenarioFormat.document(
+      system: [("protocol", .text(name)), ("roles", roles)]
+        + (options.map { [("options", $0)] } ?? []),
+      clients: clients)
+  }
+
+  /// The required roles with each subset of the first seven optional ones, the empty subset first.
+  private func sampleClusters() -> [JSON5Value] {
+    let optional = roles.filter { $0.size.lowerBound == 0 }.prefix(7)
+    return (0..<1 << optional.count).map { subset in
+      cluster(
+        of: roles.filter { role in
+          optional.firstIndex(of: role).map { subset >> $0 & 1 == 1 } ?? (role.size.lowerBound > 0)
+        })
+    }
+  }
+
+  /// Three nodes of each role, as far as the role and the limit of 31 servers allow.
+  private func cluster(of roles: [Role]) -> JSON5Value {
+    let least = roles.map {
+      (size: max(1, $0.size.lowerBound), groups: max(1, $0.groups.lowerBound))
+    }
+    var spare = 31 - least.reduce(0) { $0 + $1.size * $1.groups }
+    return .object(
+      of: zip(roles, least).map { role, least in
+        let extra = max(0, min(min(3, role.size.upperBound) - least.size, spare / least.groups))
+        spare -= extra * least.groups
+        return (
+          role.name, .list(Array(repeating: .integer(least.size + extra), count: least.groups))
+        )
+      })
+  }
+}

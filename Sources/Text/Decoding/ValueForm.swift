@@ -1,0 +1,101 @@
+/// The values that a decoder accepts at one place of a document.
+package indirect enum ValueForm: Equatable, Sendable {
+  case anything
+  case text
+  case flag
+  case probability
+  case duration
+  /// Two durations: the shortest and the longest.
+  case durationRange
+  case integer(ClosedRange<Int128>)
+  case choice([String])
+  case list(ValueForm)
+  /// An object with fixed keys.
+  case object([Key])
+  /// An object whose keys are free.
+  case map(ValueForm)
+  /// Two or more forms, no two of the same case.
+  case either([ValueForm])
+
+  /// A key of an object.
+  package struct Key: Equatable, Sendable {
+    package let name: String
+    package var form: ValueForm = .anything
+    package var isRequired: Bool = false
+    /// The value that stands for the key when it is absent, if the decoder declares one.
+    package var defaultValue: JSON5Value?
+  }
+
+  /// The forms of `either`, or this one alone.
+  package var alternatives: [ValueForm] {
+    if case .either(let forms) = self { forms } else { [self] }
+  }
+
+  /// The fixed keys, if the value may be an object or a list of objects.
+  package var keys: [Key] {
+    switch self {
+    case .object(let keys): keys
+    case .list(let form), .map(let form): form.keys
+    case .either(let forms): forms.flatMap(\.keys)
+    default: []
+    }
+  }
+
+  /// A form that accepts whatever one of `forms` accepts; nil if there are none.
+  package static func union(of forms: [ValueForm]) -> ValueForm? {
+    guard !forms.contains(.anything) else { return .anything }
+    var distinct: [ValueForm] = []
+    for form in forms.flatMap(\.alternatives) {
+      if let place = distinct.firstIndex(where: { $0.joined(with: form) != nil }) {
+        distinct[place] = distinct[place].joined(with: form) ?? form
+      } else {
+        distinct.append(form)
+      }
+    }
+    return distinct.count > 1 ? .either(distinct) : distinct.first
+  }
+
+  /// The union of two forms of the same case; nil for different cases.
+  private func joined(with other: ValueForm) -> ValueForm? {
+    switch (self, other) {
+    case (.integer(let own), .integer(let others)):
+      .integer(min(own.lowerBound, others.lowerBound)...max(own.upperBound, others.upperBound))
+    case (.choice(let own), .choice(let others)): .choice(own + others.filter { !own.contains($0) })
+    case (.list(let own), .list(let others)): Self.union(of: [own, others]).map(Self.list)
+    case (.map(let own), .map(let others)): Self.union(of: [own, others]).map(Self.map)
+    case (.object(let own), .object(let others)): .object(Self.joined(own, with: others))
+    default: self == other ? self : nil
+    }
+  }
+
+  /// A key is required only if both objects require it.
+  private static func joined(_ own: [Key], with others: [Key]) -> [Key] {
+    let added = others.filter { other in !own.contains { $0.name == other.name } }
+    return own.map { key in
+      let other = others.first { $0.name == key.name }
+      return Key(
+        name: key.name, form: union(of: [key.form, other?.form ?? key.form]) ?? key.form,
+        isRequired: key.isRequired && other?.isRequired == true,
+        defaultValue: key.defaultValue ?? other?.defaultValue)
+    } + added.map { Key(name: $0.name, form: $0.form, defaultValue: $0.defaultValue) }
+  }
+}
+
+extension ValueForm: CustomStringConvertible {
+  /// The allowed values in a few words, such as `1 to 31` or `strict, sloppy`.
+  package var description: String {
+    switch self {
+    case .anything: "any value"
+    case .text: "text"
+    case .flag: "true, false"
+    case .probability: "0.0 to 1.0"
+    case .duration: "duration"
+    case .durationRange: "[shortest, longest]"
+    case .integer(let range): "\(range.lowerBound) to \(range.upperBound)"
+    case .choice(let names): names.joined(separator: ", ")
+    case .list(let form): "list of \(form)"
+    case .object, .map: "object"
+    case .either(let forms): forms.map(\.description).joined(separator: " or ")
+    }
+  }
+}
