@@ -156,13 +156,11 @@ extension Scenario {
     file: inout StrictObject, document: JSON5Value, source: SourceText
   ) throws(ScenarioError) {
     (self.document, self.source) = (document, source)
-    let _: Int = try file.required(ScenarioFormat.key, example: "1").integer(
-      in: 1...ScenarioFormat.version)
+    _ = try file.required(ScenarioFormat.key, example: "1").integer(in: 1...ScenarioFormat.version)
     name = try file.required("name", example: #""my-scenario""#).scenarioName()
     summary = try file.required("summary", example: #""What it shows, in a sentence.""#).string()
-    let system = try file.required(
-      "system", example: #"{ protocol: "raft", roles: { server: 3 } }"#
-    ).object(System.init)
+    let example = #"{ protocol: "raft", roles: { server: 3 } }"#
+    let system = try file.required("system", example: example).object(System.init)
     self.system = system
     clients = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
     let nodes = try system.cluster(with: clients)

@@ -76,6 +76,8 @@ import Text
         .map { to + $0.dropFirst(from.count) }
     }
     let scripted = FaultKind.allCases.flatMap { $0.scripted.map(\.name) }
+    // An intervention's `after` is an event, so it cannot hold the mark of an aimed fault.
+    let byHand = FaultKind.allCases.map { $0.scripted.map(\.name) }.filter { !$0.contains("after") }
     let drawn = FaultKind.allCases.flatMap { kind in
       ["faults.\(kind.rawValue)"]
         + (["every", "lasts", "victims"] + kind.drawn.map(\.name)).map {
@@ -84,7 +86,7 @@ import Text
     }
     return moved("network.", "network.links.") + moved("network.delay.", "disk.sync.") + drawn
       + (["at", "for", "do"] + scripted).map { "faults.script.\($0)" }
-      + scripted.map { "interventions.\($0)" }
+      + byHand.joined().map { "interventions.\($0)" }
   }
 
   @Test func `the reference has the keys of the decoder, and no others`() throws {
@@ -134,6 +136,15 @@ import Text
       guard !key.isRequired else { continue }
       #expect(
         key.defaultValue.map(JSON5Writer.line) == row.literal.map(JSON5Writer.line), "\(row.path)")
+    }
+  }
+
+  @Test func `the options of every workload of every system are found`() {
+    for system in OrreryCatalog.systems {
+      for workload in system.reference() {
+        #expect(workload.clients?.keys.isEmpty == false, "\(system.name), \(workload.name)")
+        #expect(workload.options?.keys.isEmpty == false, "\(system.name), \(workload.name)")
+      }
     }
   }
 

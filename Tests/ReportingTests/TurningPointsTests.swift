@@ -54,7 +54,7 @@ import Testing
     #expect(points.inevitable?.event == 10)
     let text = TurningPointsText(points, width: 80).lines
     #expect(text.contains("needed") && text.contains("no effect"))
-    #expect(text.contains { $0.contains("From 20.0 ms on no future escapes it") })
+    #expect(text.contains { $0.contains("From 20.0 ms on, every continuation reaches it") })
     #expect(text.allSatisfy { $0.count <= 80 })
     #expect(TurningPointsText(points, width: 80).chart.svg.contains("<polyline"))
   }
@@ -62,7 +62,7 @@ import Testing
   @Test func `what only the violation itself decides was open to the end`() throws {
     let points = try answered { event, _ in event == 11 ? 20 : 15 }
     #expect(points.inevitable == nil)
-    #expect(TurningPointsText(points, width: 80).lines.contains { $0.contains("open to the end") })
+    #expect(TurningPointsText(points, width: 80).lines.contains { $0.contains("never inevitable") })
   }
 
   @Test(arguments: [

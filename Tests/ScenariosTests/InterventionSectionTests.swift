@@ -54,7 +54,9 @@ import Text
     (#"[{ after: 1, do: "crsh", node: "n1" }]"#, "unknown deed", "did you mean \"crash\"?"),
     (#"[{ after: 1, do: "drop", message: "4" }]"#, "name of a message", "such as \"m410-n2\""),
     (#"[{ after: 1, do: "crash", node: "n9" }]"#, "unknown node", "there are"),
-    (#"[{ after: 1, do: "partition", group: ["n1"], shape: "swizzle" }]"#, "only be drawn", ""),
+    (
+      #"[{ after: 1, do: "partition", group: ["n1"], shape: "swizzle" }]"#, "cannot be scripted", ""
+    ),
     (#"[{ after: 2, do: "end", fault: 1 }, { after: 2, do: "end", fault: 2 }]"#, "later event", ""),
   ])
   func `a mistake is told at its place`(text: String, message: String, hint: String) {

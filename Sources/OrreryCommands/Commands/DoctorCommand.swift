@@ -159,7 +159,7 @@ struct DoctorCommand {
       return Examination(
         status: .ok,
         text: "determinism: \(file.scenario.name) x3 in \(examination.surroundings.count) "
-          + "surroundings: identical")
+          + "environments: identical")
     }
   }
 

@@ -42,7 +42,7 @@ public struct TurningPointsText {
     return ["DECISIVE EVENTS"]
       + TextLayout.wrap(
         "How many of \(points.tries) continuations reach the violation, with each event and without "
-          + "it. All but the first use new random choices from that event on.",
+          + "it. Each continuation but the first makes new random choices from that event on.",
         width: width - 2
       ).map { "  " + $0 } + [head] + roles.flatMap { events($0.0, words: $0.words, most: $0.most) }
   }

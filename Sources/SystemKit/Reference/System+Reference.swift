@@ -60,21 +60,24 @@ extension System {
       clients: clients)
   }
 
-  /// The required roles with each subset of the first seven optional ones, the empty subset first.
+  /// The required roles with each subset of the first seven optional ones, the empty subset first; then
+  /// the required roles in two groups each, for workloads that need shards.
   private func sampleClusters() -> [JSON5Value] {
+    let required = roles.filter { $0.size.lowerBound > 0 }
     let optional = roles.filter { $0.size.lowerBound == 0 }.prefix(7)
-    return (0..<1 << optional.count).map { subset in
-      cluster(
-        of: roles.filter { role in
-          optional.firstIndex(of: role).map { subset >> $0 & 1 == 1 } ?? (role.size.lowerBound > 0)
-        })
+    let subsets = (0..<1 << optional.count).map { subset in
+      roles.filter { role in
+        optional.firstIndex(of: role).map { subset >> $0 & 1 == 1 } ?? required.contains(role)
+      }
     }
+    return subsets.map { cluster(of: $0, groups: 1) } + [cluster(of: required, groups: 2)]
   }
 
-  /// Three nodes of each role, as far as the role and the limit of 31 servers allow.
-  private func cluster(of roles: [Role]) -> JSON5Value {
-    let least = roles.map {
-      (size: max(1, $0.size.lowerBound), groups: max(1, $0.groups.lowerBound))
+  /// Groups of three nodes, as far as each role and the limit of 31 servers allow.
+  private func cluster(of roles: [Role], groups: Int) -> JSON5Value {
+    let least = roles.map { role in
+      let count = min(max(groups, role.groups.lowerBound), role.groups.upperBound)
+      return (size: max(1, role.size.lowerBound), groups: max(1, count))
     }
     var spare = 31 - least.reduce(0) { $0 + $1.size * $1.groups }
     return .object(

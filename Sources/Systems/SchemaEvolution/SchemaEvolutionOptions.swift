@@ -60,10 +60,10 @@ extension EvolutionConfiguration {
       consumers: scenario.cluster.nodes(of: "consumer"),
       rewriter: scenario.cluster.nodes(of: "rewriter").first, developers: scenario.clientMembers,
       changesEnd: scenario.changesEnd)
+    workload = try SchemaChanges(scenario.clients)
     try sections[1].system.read(Self.registryOptions, into: &registry)
     try sections[2].system.read(Self.applicationOptions, into: &applications)
     try sections[0].refuse(logComplaint, in: "log")
-    workload = try SchemaChanges(scenario.clients)
     self.defects = SchemaEvolutionDefects(named: defects)
   }
 

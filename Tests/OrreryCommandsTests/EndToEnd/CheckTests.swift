@@ -28,7 +28,7 @@ import Testing
     #expect(try stdin.record()["verdict"] as? String == "invalid")
     let sequential = try workbench.orrery("check - --checker sequential", input: input)
     #expect(sequential.code == 1)
-    #expect(sequential.output.contains("--explain shows the smallest part"))
+    #expect(sequential.output.contains("--explain shows a minimal counterexample"))
     let text = try workbench.orrery("check -", input: input)
     #expect(text.output.contains("first impossible: process 1 read -> 2"))
   }

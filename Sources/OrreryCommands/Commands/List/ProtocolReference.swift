@@ -38,11 +38,12 @@ struct ProtocolReference: Encodable {
   init(_ system: System) {
     let reference = system.reference()
     let all = ValueForm.union(of: reference.compactMap(\.options))
-    let names = reference.map { Self.options(in: $0.options?.keys ?? []).map(\.name) }
+    let known = reference.filter { $0.options != nil }
+    let names = known.map { Self.options(in: $0.options?.keys ?? []).map(\.name) }
     options = Self.options(in: all?.keys ?? []).map { option in
       var option = option
-      let users = zip(reference, names).filter { $1.contains(option.name) }.map(\.0.name)
-      if users.count < reference.count { option.only_with = users }
+      let users = zip(known, names).filter { $1.contains(option.name) }.map(\.0.name)
+      if users.count < known.count { option.only_with = users }
       return option
     }
     workloads = reference.map { workload in

@@ -61,9 +61,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       ghosts[node].hints[hintID] = ReplicaGhost.Hint(cell: keyed.cell, until: until)
     case .stoodDown(let replica, let key):
       ghosts[node].hints[ReplicaStore.HintID(replica: replica, key: key)] = nil
-    case .forgot(let keyed):
-      ghosts[node].forgotten[keyed.key] = keyed.cell
-      ghosts[node].drop(keyed.key)
+    case .forgot(let keyed): ghosts[node].forget(keyed)
     case .purged(let keyed, let until): notePurge(keyed, at: node, until: until)
     case .released(let key): ghosts[node].drop(key)
     case .entered(let stage): self.stage = max(self.stage, stage)

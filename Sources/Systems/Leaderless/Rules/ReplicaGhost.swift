@@ -41,6 +41,12 @@ struct ReplicaGhost: Sendable {
     pending.append((keyed.key, keyed.cell, until))
   }
 
+  /// Notes that a tombstone was collected after every server had confirmed it.
+  mutating func forget(_ keyed: KeyedCell) {
+    forgotten[keyed.key] = keyed.cell
+    drop(keyed.key)
+  }
+
   /// Notes that nothing is held under a key any more.
   mutating func drop(_ key: UInt64) {
     held[key] = nil
