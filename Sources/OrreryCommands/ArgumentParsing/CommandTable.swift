@@ -207,7 +207,7 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
-        help: "determinism [SCENARIO...], checkers [NAME...] or readers.")
+        help: "determinism [SCENARIO...], checkers [NAME...], readers or stories RUN....")
     ],
     options: [
       .value(
