@@ -35,7 +35,7 @@ struct DoctorCommand {
         let known = ["determinism", "checkers", "readers", "stories"]
         let hint = Suggestion.hint(for: what, among: known)
         throw CommandFailure(
-          "\(Program.name) doctor: cannot examine \"\(what)\"\n"
+          "\(Program.name) doctor: unknown check \"\(what)\"\n"
             + "  \(hint ?? "one of \(known.joined(separator: ", "))")\n", code: .usage)
       }
     }
@@ -106,8 +106,8 @@ struct DoctorCommand {
     }
     guard !audits.isEmpty else {
       throw CommandFailure(
-        "\(Program.name) doctor: no audit is about \"\(names.joined(separator: " "))\"\n"
-          + "  without a name all are run, and named\n", code: .usage)
+        "\(Program.name) doctor: no audit matches \"\(names.joined(separator: " "))\"\n"
+          + "  without a name, every audit runs and is listed\n", code: .usage)
     }
     let runs = UInt64(context.arguments[.runs] ?? 1_000)
     let results = AuditExamination(context, audits: audits, runs: runs).run()
@@ -176,7 +176,7 @@ struct DoctorCommand {
       return Examination(
         status: .ok,
         text: "determinism: \(file.scenario.name) x3 in \(examination.surroundings.count) "
-          + "surroundings: identical")
+          + "environments: identical")
     }
   }
 
