@@ -26,7 +26,7 @@ struct FaultWords {
       } else if let free = parameters.first(where: isFree) {
         add(word, to: free.name)
       } else {
-        throw StudyComplaint("\"\(word)\" means nothing to \(kind)", hint: kind.guide.summary)
+        throw StudyComplaint("\"\(word)\" is not a parameter of \(kind)", hint: kind.guide.summary)
       }
     }
     let names = parameters.contains { $0.name == "node" } ? ["node"] : ["group", "others"]

@@ -70,9 +70,9 @@ extension StudySession {
       run.interventions.dropFirst(common).first?.after
     }.min()
     guard let parting else {
-      return ["\(state.branch.name) and \(other.name) take the same course"]
+      return ["\(state.branch.name) and \(other.name) do not diverge"]
     }
-    var lines = [parting == .genesis ? "they part at the start" : "the same until \(parting)"]
+    var lines = [parting == .genesis ? "they diverge at the start" : "the same until \(parting)"]
     for branch in [state.branch, other] {
       lines.append("\(branch.name), at \(branch.here):")
       lines += branch.run.events(parting.number + 1...parting.number + 3)
@@ -97,7 +97,7 @@ extension StudySession {
           ]
       }
     }
-    guard !rows.isEmpty else { return ["the servers remember the same in both"] }
+    guard !rows.isEmpty else { return ["the servers have the same state in both"] }
     return TextLayout.columns([["", state.branch.name, other.name]] + rows).map(\.trimmingBlanks)
   }
 }

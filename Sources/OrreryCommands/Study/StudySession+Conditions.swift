@@ -32,7 +32,7 @@ extension StudySession {
         })
     }
     throw StudyComplaint(
-      "\"\(words.text)\" is no condition",
+      "\"\(words.text)\" is not a condition",
       hint: Suggestion.hint(for: word, among: file.marks + ["violation", "leader"]) ?? conditions)
   }
 
@@ -47,7 +47,7 @@ extension StudySession {
       throw StudyComplaint(
         "\(node) cannot be \"\(state)\"", hint: "one of \(states.joined(separator: ", "))")
     }
-    guard !isSo(world.view(of: node)) else { throw StudyComplaint("that is so already") }
+    guard !isSo(world.view(of: node)) else { throw StudyComplaint("that condition already holds") }
     guard let status = NodeView.Status(rawValue: state) else { return go(on: .leader(node)) }
     return go(on: .status(node, status))
   }

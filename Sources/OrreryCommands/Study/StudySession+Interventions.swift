@@ -59,7 +59,7 @@ extension StudySession {
       $0.description == name || "\($0)".hasPrefix("\(name)-")
     }
     guard let message = found.first else {
-      throw StudyComplaint("no message \(name) is under way", hint: "net shows all")
+      throw StudyComplaint("no message \(name) is in flight", hint: "net shows all")
     }
     guard found.count == 1 else {
       throw StudyComplaint("\(name) may be \(Sentence.list(found.map(\.description), with: "or"))")

@@ -38,10 +38,10 @@ extension StudySession {
             origin: RunReference(scenario: file.scenario.name, seed: seed).description))
       }
     } catch {
-      throw StudyComplaint("this run cannot be written down: \(error.message)")
+      throw StudyComplaint("this run cannot be saved: \(error.message)")
     }
     guard again.digest == outcome.digest else {
-      throw StudyComplaint("written down, the run takes another course: a bug in \(Program.name)")
+      throw StudyComplaint("the saved run diverges from this one: a bug in \(Program.name)")
     }
     try write(text, to: path, as: "a saved run")
     let events = TextLayout.counted(again.events, noun: "event")

@@ -43,7 +43,7 @@ extension StudySession {
       return passed(from: here)
     case .time(let span):
       go(to: world.now + span)
-      return state.branch.here > here ? passed(from: here) : ["nothing happens in this time"]
+      return state.branch.here > here ? passed(from: here) : ["no event occurs in that time"]
     case .node(let node): return go(on: .event { $0.node == node && $0.entry == nil })
     case .message: return go(on: .event { $0.kind == .deliver })
     }
@@ -79,7 +79,7 @@ extension StudySession {
     guard count > 1 else { return arrival }
     let shown = min(count, UInt64(Self.mostShown))
     let events = run.events((state.branch.here.number - shown + 1)...state.branch.here.number)
-    let rest = count > shown ? ["(\(count - shown) events more)"] : []
+    let rest = count > shown ? ["(\(count - shown) earlier events not shown)"] : []
     return rest + events.flatMap { EventLog.lines($0) } + ending
   }
 
@@ -87,7 +87,7 @@ extension StudySession {
   mutating func go(on landmark: Landmark) -> [String] {
     let isReached = state.branch.run.go(on: landmark)
     state.branch.seen = max(state.branch.seen, state.branch.here)
-    return (isReached ? [] : ["it does not come to that"]) + arrival
+    return (isReached ? [] : ["the run ended before the condition held"]) + arrival
   }
 
   mutating func goTo(_ words: StudyWords) throws(StudyComplaint) -> [String] {
@@ -147,7 +147,7 @@ private enum Stride {
       self = .time(try StudyWords.span(word))
     } else {
       throw StudyComplaint(
-        "\"\(word)\" is no number of events, no node and no time",
+        "\"\(word)\" is not a number of events, a node or a duration",
         hint: "such as 5, n2, message or 10ms")
     }
   }

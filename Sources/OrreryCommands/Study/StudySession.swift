@@ -128,6 +128,6 @@ struct StudySession {
     guard let last = earlier.popLast() else { throw StudyComplaint("there is nothing to undo") }
     let command = state.commands.last ?? ""
     state = last
-    return ["taken back: \(command)"]
+    return ["undone: \(command)"]
   }
 }

@@ -12,7 +12,7 @@ enum StudyText {
     }
     return violation(in: outcome)
       ?? ["nothing is violated; \(operations(of: outcome))"]
-      + unclear.map { "  not known: \($0.name), \($0.detail)" }
+      + unclear.map { "  inconclusive: \($0.name), \($0.detail)" }
       + (tally.isEmpty ? [] : ["  properties: \(tally.joined(separator: ", ")); goal lists them"])
       + outcome.losses.flatMap { TextLayout.wrap("LOST  \($0)", width: 76) }
   }
@@ -54,8 +54,8 @@ struct StudyHelp {
       [group.rawValue]
         + lines.filter { $0.0.group == group }.map { TextLayout.truncated($0.1, to: width) }
     } + [
-      "The letters before a dot are enough: s is step, sta is state. An empty line repeats.",
-      "Faults last until everything heals, or for a time, as in: crash n2 for 300ms.",
+      "The letters before the dot abbreviate a command. An empty line repeats the last one.",
+      "A fault lasts until the chaos phase ends, or for a duration: crash n2 for 300ms.",
     ]
   }
 

@@ -18,10 +18,10 @@ enum StudyVerb: String, CaseIterable {
   /// What a verb is for, as a heading over it and its like.
   enum Group: String, CaseIterable {
     case move = "MOVE"
-    case look = "LOOK"
+    case look = "INSPECT"
     case intervene = "INTERVENE"
-    case compare = "COMPARE"
-    case keep = "KEEP"
+    case compare = "BRANCH"
+    case keep = "SAVE"
   }
 
   /// The verb that a word stands for: its name, or any beginning of it; of several verbs the first.
@@ -60,49 +60,49 @@ enum StudyVerb: String, CaseIterable {
   /// What follows the verb, and what comes of it.
   var guide: (arguments: String, meaning: String) {
     switch self {
-    case .step: ("[N|n2|message|10ms]", "go on, by one event or so far")
-    case .back: ("[N|n2|message|10ms]", "go back likewise")
-    case .goto: ("#N|1.5s|start|end", "go to an event, or to a time")
-    case .until: ("CONDITION", "go on until something is so (alone: what)")
-    case .run: ("", "go to the end, and judge the run")
+    case .step: ("[N|n2|message|10ms]", "step forward by events, node, message or time")
+    case .back: ("[N|n2|message|10ms]", "step backward likewise")
+    case .goto: ("#N|1.5s|start|end", "go to an event or a virtual time")
+    case .until: ("CONDITION", "run until a condition holds (alone: list them)")
+    case .run: ("", "run to the end and check every property")
     case .events: ("[N]", "the last events")
-    case .diagram: ("[N]", "the last events in a picture")
-    case .state: ("[n2]", "what machines remember; * is new")
-    case .nodes: ("", "who runs, and who leads")
-    case .net: ("[n2]", "the messages under way")
-    case .timers: ("[n2]", "the timers that are set")
-    case .journal: ("", "what is written, and what is synced")
-    case .clocks: ("", "what clocks show beside true time")
-    case .faults: ("", "the faults: over, active and to come")
-    case .history: ("[N|n4]", "what clients asked and learned")
-    case .answers: ("[KEY]", "what reads could find now, and why not only one thing")
-    case .why: ("[#N|term@n2]", "what led to an event, or changed a field")
-    case .check: ("", "judge the run as far as it has come")
-    case .goal: ("", "what must hold here, and where runs have to come")
-    case .drop: ("MESSAGE", "lose a message")
-    case .deliver: ("MESSAGE", "let a message arrive now")
-    case .delay: ("MESSAGE 10ms", "let a message arrive later")
-    case .duplicate: ("MESSAGE", "let a message arrive twice")
-    case .cut: ("n1 [| n2 n3]", "cut nodes off from all others, or some")
-    case .crash: ("n2", "kill a process")
-    case .powerLoss: ("n2", "kill it, and lose what it has not synced")
-    case .pause: ("n2", "let a process stand still")
-    case .stepClock: ("n2 -200ms", "move a wall clock")
-    case .fault: ("KIND ...", "any fault that a scenario can have")
-    case .restart: ("n2", "start what a fault keeps down")
-    case .resume: ("n2", "let a paused process run on")
+    case .diagram: ("[N]", "the last events as a space-time diagram")
+    case .state: ("[n2]", "roles, logs and data; of one node every field")
+    case .nodes: ("", "process status and leadership")
+    case .net: ("[n2]", "messages in flight")
+    case .timers: ("[n2]", "pending timers")
+    case .journal: ("", "write-ahead logs: records written and synced")
+    case .clocks: ("", "local clocks, their offset and drift")
+    case .faults: ("", "past, active and future faults")
+    case .history: ("[N|n4]", "client operations and their results")
+    case .answers: ("[KEY]", "the values that a read may return now")
+    case .why: ("[#N|term@n2]", "an event's causes, or a field's last change")
+    case .check: ("", "check the run up to here")
+    case .goal: ("", "the scenario's properties and coverage goals")
+    case .drop: ("MESSAGE", "drop a message")
+    case .deliver: ("MESSAGE", "deliver a message now")
+    case .delay: ("MESSAGE 10ms", "delay a message")
+    case .duplicate: ("MESSAGE", "duplicate a message")
+    case .cut: ("n1 [| n2 n3]", "partition nodes from all others, or from some")
+    case .crash: ("n2", "crash a process")
+    case .powerLoss: ("n2", "crash it and lose its unsynced writes")
+    case .pause: ("n2", "pause a process")
+    case .stepClock: ("n2 -200ms", "step a wall clock")
+    case .fault: ("KIND ...", "inject any kind of fault")
+    case .restart: ("n2", "restart a crashed node")
+    case .resume: ("n2", "resume a paused process")
     case .heal: ("[N]", "end all active faults, or one")
-    case .ask: ("n4", "let a client ask its next question now")
-    case .fork: ("[NAME]", "go on in a copy of this branch")
-    case .branches: ("", "the branches, and where they stand")
-    case .switch: ("BRANCH", "go on in another branch")
-    case .compare: ("BRANCH", "where two branches part, and how they differ")
-    case .undo: ("", "take the last command back, and so on")
-    case .note: ("[TEXT]", "write something down (alone: read it)")
-    case .save: ("FILE", "keep this run as a scenario that replays")
-    case .export: ("FILE", "keep the commands, for --script")
+    case .ask: ("n4", "make a client send its next request now")
+    case .fork: ("[NAME]", "continue in a copy of this branch")
+    case .branches: ("", "list the branches")
+    case .switch: ("BRANCH", "continue in another branch")
+    case .compare: ("BRANCH", "where two branches diverge, and how")
+    case .undo: ("", "undo the last command")
+    case .note: ("[TEXT]", "add a note (alone: list the notes)")
+    case .save: ("FILE", "save this run as a replayable scenario")
+    case .export: ("FILE", "save the commands, for --script")
     case .help: ("[COMMAND]", "this list")
-    case .quit: ("", "leave")
+    case .quit: ("", "exit")
     }
   }
 }

@@ -10,15 +10,17 @@ import Simulation
 extension StudyView {
   func answers(_ words: StudyWords) throws(StudyComplaint) -> [String] {
     let history = world.history
-    guard !history.operations.isEmpty else { throw StudyComplaint("no client has asked yet") }
+    guard !history.operations.isEmpty else {
+      throw StudyComplaint("no client has invoked an operation yet")
+    }
     guard let register = Models.named("cas-register"), register.understands(history) else {
-      throw StudyComplaint("these clients do not read and write single values")
+      throw StudyComplaint("this workload is not a register: answers needs read, write and cas")
     }
     let keys = Set(history.operations.map(\.invocation.key)).inNaturalOrder
       .filter { words.first == nil || words.first == "\($0)" }
-    guard !keys.isEmpty else { throw StudyComplaint("no client has asked for \(words.text)") }
+    guard !keys.isEmpty else { throw StudyComplaint("no operation so far is on key \(words.text)") }
     return table(
-      ["key", "a read could find", "may have happened or not"],
+      ["key", "a read may return", "indeterminate writes"],
       rows: keys.map { key in
         let part = PartialHistory(of: key, in: history)
         let answers = part.candidates.filter { part.allows($0, by: register) }

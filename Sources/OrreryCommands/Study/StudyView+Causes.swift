@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import ProtocolKit
 import Simulation
+import Terminal
 
 /// Why something is as it is.
 extension StudyView {
@@ -23,10 +24,31 @@ extension StudyView {
     var next = event
     for _ in 0..<Self.mostRows where next > .genesis {
       guard let event = run.events(next.number...next.number).first else { break }
+      let (count, cause) = ticks(before: event)
       lines += EventLog.lines(event)
-      next = event.cause
+      if count > 0 {
+        lines.append("  ... \(TextLayout.counted(count, noun: "earlier tick")) of this timer")
+      }
+      next = cause
     }
-    return lines + [next > .genesis ? "  ... caused by \(next)" : "  ... by nothing that happened"]
+    return lines + [
+      next > .genesis ? "  ... caused by \(next)" : "  ... which has no earlier cause"
+    ]
+  }
+
+  /// How often a periodic timer had set itself again without a note, and the event that caused the first of these.
+  private func ticks(before event: TraceEvent) -> (count: Int, cause: EventID) {
+    guard event.kind == .timer, event.cause > .genesis else { return (0, event.cause) }
+    let first = event.id.number - min(event.id.number - 1, 50_000)
+    let earlier = run.events(first...max(first, event.cause.number))
+    var (count, cause) = (0, event.cause)
+    while cause.number >= first {
+      let tick = earlier[Int(cause.number - first)]
+      let isTold = tick.details.contains { if case .lost = $0 { false } else { true } }
+      guard tick.node == event.node, tick.content == event.content, !isTold else { break }
+      (count, cause) = (count + 1, tick.cause)
+    }
+    return (count, cause)
   }
 
   /// The event that changed a field last.
@@ -71,14 +93,18 @@ struct FieldReference: Hashable, CustomStringConvertible {
   init(_ text: String, in cluster: ClusterShape) throws(StudyComplaint) {
     let parts = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
     guard parts.count == 2, let node = cluster.node(parts[1]) else {
-      throw StudyComplaint("\"\(text)\" means nothing here", hint: "such as #412 or term@n2")
+      throw StudyComplaint(
+        "\"\(text)\" is not an event or a field", hint: "such as #412 or term@n2")
     }
     (name, self.node) = (parts[0], node)
   }
 
   /// What it holds; nothing while the node is down.
   func text(in world: Simulator) -> String? {
-    world.state(of: node).first { $0.name == name }?.text
+    if let field = world.state(of: node).first(where: { $0.name == name }) { return field.text }
+    // A fact or a row of the node's view, with hyphens for its blanks.
+    let facts = world.stateView(of: node).map { $0.facts + $0.rows }
+    return facts?.first { $0.name.replacing(" ", with: "-") == name }?.value
   }
 
   var description: String { "\(name)@\(node)" }

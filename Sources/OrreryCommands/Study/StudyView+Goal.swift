@@ -8,7 +8,7 @@ extension StudyView {
     let properties = run.judged().outcome.properties
     return TextLayout.wrap(scenario.summary, width: width - 2) + task
       + table(
-        ["when", "what", "so far"],
+        ["when", "property", "so far"],
         rows: properties.map { [$0.kind.rawValue, $0.name, Self.words(for: $0)] })
   }
 
@@ -17,8 +17,8 @@ extension StudyView {
     guard case .finding(let properties, _) = scenario.expectation else { return [] }
     let names = properties.joined(separator: " or ")
     return TextLayout.wrap(
-      "Something is wrong here on purpose, and some runs break \(names). \"until violation\" goes to where "
-        + "this one does, and \"why\" back from there: which step should not have been possible?",
+      "This scenario expects a violation of \(names) in some runs. \"until violation\" goes to the "
+        + "violation in this run, and \"why\" follows its causes back.",
       width: width - 2)
   }
 
@@ -31,7 +31,7 @@ extension StudyView {
     case (_, .violated): "violated"
     case (_, .notExercised): "not exercised"
     case (_, .notPromised): "not promised: \(property.waiver ?? "")"
-    case (_, .unknown): "to be seen"
+    case (_, .unknown): "undecided"
     }
   }
 }

@@ -1,5 +1,6 @@
 import Exploration
 import ProtocolKit
+import Reporting
 import Simulation
 import Terminal
 
@@ -7,16 +8,21 @@ import Terminal
 extension StudyView {
   func state(_ words: StudyWords) throws(StudyComplaint) -> [String] {
     let nodes = try words.nodes(orAll: cluster.servers)
-    guard nodes.count > 1 else { return nodes.flatMap(list) }
     // Nodes of one role have the same fields, and stand beside each other.
     let roles = cluster.roles.map { $0.nodes.filter(nodes.contains) }.filter { !$0.isEmpty }
-    return roles.flatMap(comparison)
+    let hasView = { (role: [NodeID]) in role.contains { world.stateView(of: $0) != nil } }
+    let viewed = Array(roles.filter(hasView).joined())
+    let views = StateText(of: viewed, in: world, after: run.past, width: width).lines
+    let fields = nodes.count > 1 ? roles.filter { !hasView($0) }.map(comparison) : nodes.map(list)
+    return Array(([views] + fields).filter { !$0.isEmpty }.joined(separator: [""]))
   }
 
   /// Everything that one node remembers.
   private func list(_ node: NodeID) -> [String] {
     let fields = marked(node)
-    guard !fields.isEmpty else { return ["\(node) is down, and remembers nothing"] }
+    guard world.status(of: node) != .down else {
+      return ["\(node) is down, and has no volatile state"]
+    }
     return table(["", "\(node)"], rows: fields.map { [$0.name, $0.text] })
   }
 
@@ -26,6 +32,7 @@ extension StudyView {
     let names = states.joined().map(\.name).reduce(into: [String]()) { names, name in
       if !names.contains(name) { names.append(name) }
     }
+    guard !names.isEmpty else { return nodes.flatMap(list) }
     let label = names.map(\.count).max() ?? 0
     let room = max(8, (width - 2 - label) / nodes.count - 2)
     let rows = names.map { name in

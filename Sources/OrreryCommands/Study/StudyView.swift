@@ -48,7 +48,7 @@ struct StudyView {
   private func count(_ words: StudyWords) throws(StudyComplaint) -> Int {
     guard let word = words.first else { return Self.mostRows }
     guard let count = Int(word), count > 0 else {
-      throw StudyComplaint("\"\(word)\" is no number of rows")
+      throw StudyComplaint("\"\(word)\" is not a number of rows")
     }
     return count
   }
@@ -70,12 +70,12 @@ struct StudyView {
 
   private var nodes: [String] {
     table(
-      ["node", "role", "process", "leads", "died"],
+      ["node", "role", "process", "leader", "crashes"],
       rows: cluster.everyone.map { node in
         let view = world.view(of: node)
         return [
-          "\(node)", cluster.role(of: node), view.status.rawValue, view.isLeading ? "leads" : "-",
-          view.deaths == 0 ? "-" : TextLayout.counted(view.deaths, noun: "time"),
+          "\(node)", cluster.role(of: node), view.status.rawValue, view.isLeading ? "yes" : "-",
+          view.deaths == 0 ? "-" : "\(view.deaths)",
         ]
       })
   }
@@ -85,13 +85,13 @@ struct StudyView {
       nodes.contains($0.id.recipient) || nodes.contains($0.sender)
     }
     return table(
-      ["message", "arrives", "way", "what it says"],
+      ["message", "arrives", "link", "content"],
       rows: messages.map { message in
         let arrival =
           switch message.place {
           case .travelling(let instant): instant.description + (message.isCut ? " (cut)" : "")
           case .clogged: "held by a clog"
-          case .waiting: "waits there"
+          case .waiting: "queued at its recipient"
           }
         let way = "\(message.sender) -> \(message.id.recipient)"
         return ["\(message.id)", arrival, way, message.text]
@@ -100,7 +100,7 @@ struct StudyView {
 
   private func timers(at nodes: [NodeID]) -> [String] {
     table(
-      ["node", "timer", "falls due", "set by"],
+      ["node", "timer", "fires at", "set by"],
       rows: nodes.flatMap { node in
         world.view(of: node).timers.map { timer in
           ["\(node)", timer.name, "\(timer.due)", "\(timer.setBy)"]
@@ -110,7 +110,7 @@ struct StudyView {
 
   private var journals: [String] {
     table(
-      ["node", "records", "synced", "would be lost", "sync under way"],
+      ["node", "records", "synced", "unsynced", "fsync in progress"],
       rows: cluster.servers.map { node in
         let journal = world.view(of: node).journal
         let unsynced = journal.end.count - min(journal.synced.count, journal.end.count)
@@ -125,21 +125,21 @@ struct StudyView {
     let trueTime = LocalTime(nanoseconds: (world.now - .start).count)
     return ["true time \(world.now)"]
       + table(
-        ["node", "monotonic", "wall", "wall is off by", "runs"],
+        ["node", "monotonic", "wall", "wall offset", "drift"],
         rows: cluster.everyone.map { node in
           let view = world.view(of: node)
           let drift = view.drift / 1_000
           return [
             "\(node)", "\(Nanoseconds(view.monotonic.nanoseconds))",
             "\(Nanoseconds(view.wall.nanoseconds))", "\(view.wall - trueTime)",
-            drift == 0 ? "true" : "\(abs(drift)) us/s \(drift > 0 ? "fast" : "slow")",
+            drift == 0 ? "none" : "\(abs(drift)) us/s \(drift > 0 ? "fast" : "slow")",
           ]
         })
   }
 
   private var faults: [String] {
     table(
-      ["", "state", "begins", "lasts", "what"],
+      ["", "state", "begins", "lasts", "fault"],
       rows: world.faults.map { fault in
         [
           "\(fault.number + 1)", fault.status.rawValue, "\(fault.begins)", "\(fault.lasts)",
@@ -161,11 +161,11 @@ struct StudyView {
       return [
         "\(world.askers[place].node)", operation.invocation.words(),
         operation.invocationTime?.description ?? "",
-        isOpen ? "waits" : operation.completionTime?.description ?? "",
+        isOpen ? "pending" : operation.completionTime?.description ?? "",
         isOpen ? "" : operation.completion.words(to: operation.invocation),
       ]
     }
     return (rest > 0 ? ["  (\(rest) earlier)"] : [])
-      + table(["client", "asks", "at", "learns at", "what"], rows: rows)
+      + table(["client", "operation", "invoked", "completed", "result"], rows: rows)
   }
 }

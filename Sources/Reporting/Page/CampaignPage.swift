@@ -4,6 +4,24 @@ import Terminal
 
 /// What a campaign found as one page for a browser, with a command to copy for everything that was found.
 public struct CampaignPage {
+  /// The run that shows a finding, with its story.
+  public struct Example: Sendable {
+    fileprivate let signature: String
+    fileprivate let headline: String
+    fileprivate let html: String
+
+    /// Draws the story of a recorded run; `report` is the command that makes the page of that run.
+    public init(_ story: Story, of record: RunRecord, signature: String, report: String) {
+      (self.signature, headline) = (signature, story.headline)
+      html = [
+        "<h3>\(HTMLPage.escaped(story.headline))</h3>",
+        StorySection.explorer(story, data: PageData(story, of: record)),
+        StorySection.clients(story, of: record), StorySection.blame(story),
+        "<p>Every event and the state of each node: \(HTMLPage.command(report))</p>",
+      ].joined(separator: "\n")
+    }
+  }
+
   /// The page.
   public let html: String
 
@@ -19,9 +37,18 @@ public struct CampaignPage {
   public init(
     _ review: CampaignReview, command: String, replay: (CampaignResult.Group) -> String
   ) {
+    self.init(review, command: command, examples: [], replay: replay)
+  }
+
+  /// The same with the stories of some findings.
+  public init(
+    _ review: CampaignReview, command: String, examples: [Example],
+    replay: (CampaignResult.Group) -> String
+  ) {
     let result = review.result
-    let findings = result.groups.map {
-      Self.finding($0, isKnown: review.isKnown($0), replay: replay($0))
+    let findings = result.groups.map { group in
+      let story = examples.first { $0.signature == group.example.signature }?.html
+      return Self.finding(group, replay: replay(group), story: story)
     }
     let failed = review.checks.filter { $0.failure != nil }
     let effort = [
@@ -39,21 +66,53 @@ public struct CampaignPage {
             review.longestOutage.map { "\($0.text), in \(HTMLPage.command($0.replay))" },
             review.untalliedNote,
           ].compactMap(\.self),
-        main: findings + Self.caveats(of: review, failed: failed) + [
-          HTMLPage.section("What was judged", content: HTMLPage.table(Self.properties(of: review))),
-          HTMLPage.section(
-            "Where some run had to come", content: HTMLPage.table(Self.goals(of: result))),
-          HTMLPage.section(
-            "Faults that hit something", content: HTMLPage.table(Self.faults(of: result))),
-        ]
+        main: [Self.index(of: review, examples: examples)]
+          + Self.caveats(of: review, failed: failed) + Self.coverage(of: review) + findings,
+        scripts: examples.isEmpty ? "" : ExplorerScript.element
       ).text
+  }
+
+  /// A row for each finding, which links to its section.
+  private static func index(of review: CampaignReview, examples: [Example]) -> String {
+    let rows = review.result.groups.map { group in
+      let (finding, name) = (group.example, HTMLPage.escaped(group.example.signature))
+      let state = review.isKnown(group).map { $0 ? " (known)" : " (new)" } ?? ""
+      let example = examples.first { $0.signature == finding.signature }
+      let cells = [
+        finding.property, example?.headline ?? finding.kind, group.scenario,
+        TextLayout.grouped(group.count),
+      ].map { "<td>\(HTMLPage.escaped($0))</td>" }
+      let link = example == nil ? "details" : "story"
+      return
+        "<tr><td>\(name)\(state)</td>\(cells.joined())<td><a href=\"#\(name)\">\(link)</a></td></tr>"
+    }
+    guard !rows.isEmpty else { return "" }
+    let headings = ["signature", "property", "violation", "scenario", "runs", ""]
+    let head = "<tr>\(headings.map { "<th>\($0)</th>" }.joined())</tr>"
+    let table = ([head] + rows).joined(separator: "\n")
+    return HTMLPage.section(
+      "Findings", content: "<div class=\"wide\"><table>\(table)</table></div>")
+  }
+
+  private static func coverage(of review: CampaignReview) -> [String] {
+    let table = HTMLPage.table(
+      properties(of: review), headings: ["scenario", "properties", "result"])
+    let standings = review.properties.map(\.standing)
+    let parts = [
+      HTMLPage.section("Coverage goals", content: HTMLPage.table(goals(of: review.result))),
+      HTMLPage.section("Faults injected", content: HTMLPage.table(faults(of: review.result))),
+    ]
+    return [
+      HTMLPage.properties(table, standings: standings),
+      "<div class=\"pair\">\(parts.joined(separator: "\n"))</div>",
+    ]
   }
 
   /// Failed checks, gaps and losses: what else keeps the campaign from being a pass.
   private static func caveats(of review: CampaignReview, failed: [SideCheck]) -> [String] {
     let sections = [
       ("Other checks that failed", failed.map { [$0.path, $0.failure ?? "", $0.replay] }),
-      ("What the campaign cannot vouch for", review.gaps.map { [$0] }),
+      ("Gaps in coverage", review.gaps.map { [$0] }),
       ("Acknowledged data that was lost", review.losses.map { [$0.text, $0.replay] }),
     ]
     return sections.map { title, rows in
@@ -62,17 +121,20 @@ public struct CampaignPage {
   }
 
   private static func finding(
-    _ group: CampaignResult.Group, isKnown: Bool?, replay: String
+    _ group: CampaignResult.Group, replay: String, story: String?
   ) -> String {
-    let state = isKnown.map { $0 ? " (known)" : " (new)" } ?? ""
     let example = group.example
-    let breach = example.breach.map { ["outside of what is promised: \($0)"] } ?? []
+    let breach = example.breach.map { ["Outside the fault model: \($0)"] } ?? []
     let sightings = "\(TextLayout.counted(group.count, noun: "run")) of \(group.scenario)"
-    let texts = [example.detail] + breach + [sightings]
-    return HTMLPage.section(
-      "\(example.signature)\(state) \(example.property): \(example.kind)",
-      content: (texts.map(HTMLPage.escaped) + [HTMLPage.command(replay)]).map { "<p>\($0)</p>" }
-        .joined(separator: "\n"))
+    let title = "\(example.signature) violates \(example.property)"
+    return """
+      <article id="\(HTMLPage.escaped(example.signature))">
+      <h2>\(HTMLPage.escaped(title))</h2>
+      <p>\(HTMLPage.escaped(sightings)) &middot; \(HTMLPage.command(replay))</p>
+      \(HTMLPage.paragraphs((story == nil ? [example.detail] : []) + breach))
+      \(story ?? "")
+      </article>
+      """
   }
 
   /// For each scenario, a row for the properties that share a standing and a note.
@@ -95,14 +157,14 @@ public struct CampaignPage {
     result.goals.map { goal in
       goal.runs > 0
         ? (kind: "holds", cells: [goal.name, TextLayout.counted(goal.runs, noun: "run")])
-        : (kind: "violated", cells: [goal.name, "never reached"])
+        : (kind: "caveat", cells: [goal.name, "never reached"])
     }
   }
 
   private static func faults(of result: CampaignResult) -> [(kind: String, cells: [String])] {
     result.faults.filter { $0.count > 0 }.map {
       (kind: "holds", cells: [$0.name, TextLayout.grouped($0.count)])
-    } + result.idleFaults.map { (kind: "violated", cells: [$0, "never hit anything"]) }
+    } + result.idleFaults.map { (kind: "caveat", cells: [$0, "never took effect"]) }
   }
 }
 

@@ -17,7 +17,7 @@ struct HTMLPage {
       <meta http-equiv="Content-Security-Policy" \
       content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'">
       <title>\(Self.escaped(title))</title>
-      <style>\(Self.style)</style>
+      <style>\(Self.style)\(scripts.isEmpty ? "" : Self.explorerStyle)</style>
       </head>
       <body>
       <header>
@@ -39,13 +39,20 @@ struct HTMLPage {
   }
 
   /// A table of texts, each row with what it is by its class.
-  static func table(_ rows: [(kind: String, cells: [String])]) -> String {
+  static func table(_ rows: [(kind: String, cells: [String])], headings: [String] = []) -> String {
     guard !rows.isEmpty else { return "" }
     let lines = rows.map { row in
       let cells = row.cells.map { "<td>\(escaped($0))</td>" }.joined()
       return "<tr class=\"\(row.kind)\">\(cells)</tr>"
     }
-    return "<table>\n\(lines.joined(separator: "\n"))\n</table>"
+    let head = headings.map { "<th>\(escaped($0))</th>" }.joined()
+    let all = (head.isEmpty ? [] : ["<tr>\(head)</tr>"]) + lines
+    return "<div class=\"wide\"><table>\n\(all.joined(separator: "\n"))\n</table></div>"
+  }
+
+  /// Paragraphs of text.
+  static func paragraphs(_ texts: [String]) -> String {
+    texts.map { "<p>\(escaped($0))</p>" }.joined(separator: "\n")
   }
 
   /// Lines as a terminal shows them.

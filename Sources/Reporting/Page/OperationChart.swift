@@ -32,8 +32,11 @@ struct OperationChart {
     self.init(operations, order: [], blamed: nil, remark: "", in: history)
   }
 
-  /// Draws why no order of the operations fits.
-  init(of explanation: Explanation, resting: [OperationID], in history: History) {
+  /// Draws why no order of the operations fits; `clients` names the nodes that invoked them.
+  init(
+    of explanation: Explanation, resting: [OperationID], in history: History,
+    clients: [OperationID: String] = [:]
+  ) {
     let states = explanation.possibleStates.prefix(4)
     let more = explanation.possibleStateCount > states.count ? " or another" : ""
     let shown =
@@ -42,7 +45,8 @@ struct OperationChart {
     self.init(
       shown, order: explanation.linearization.filter { drawn.contains($0) },
       blamed: explanation.operation,
-      remark: "here it can only be \(states.joined(separator: " or "))\(more)", in: history)
+      remark: "here it can only be \(states.joined(separator: " or "))\(more)", in: history,
+      clients: clients)
   }
 
   /// Draws an order that fits, or its beginning.
@@ -53,7 +57,7 @@ struct OperationChart {
 
   private init(
     _ shown: [OperationID], order: [OperationID], blamed: OperationID?, remark: String,
-    in history: History
+    in history: History, clients: [OperationID: String] = [:]
   ) {
     let rows = shown.suffix(Self.mostOperations).sorted {
       history.operations[$0.position].invokedAt < history.operations[$1.position].invokedAt
@@ -64,7 +68,7 @@ struct OperationChart {
       let operation = history.operations[id.position]
       let place = order.firstIndex(of: id)
       return Self.bar(
-        operation, at: row * Self.barHeight, on: axis,
+        operation, of: clients[id], at: row * Self.barHeight, on: axis,
         point: id == blamed ? nil : place.map { (points[$0], $0 + 1) },
         remark: id == blamed ? remark : nil)
     }
@@ -77,17 +81,16 @@ struct OperationChart {
   }
 
   private static func bar(
-    _ operation: Operation, at top: Int, on axis: Axis, point: (x: Double, number: Int)?,
-    remark: String?
+    _ operation: Operation, of client: String?, at top: Int, on axis: Axis,
+    point: (x: Double, number: Int)?, remark: String?
   ) -> String {
     let from = axis.place(of: operation.invokedAt)
     let isOpen = operation.completion == .info || operation.completedAt == nil
     let to = isOpen ? Double(width - 8) : axis.place(of: operation.completedAt ?? 0)
     let request = operation.invocation.words()
     let answer = operation.completion.words(to: operation.invocation)
-    let text =
-      PrintableText("process \(operation.invocation.process.number) \(request) \u{2192} \(answer)")
-      .description
+    let name = client ?? "process \(operation.invocation.process.number)"
+    let text = PrintableText("\(name) \(request) \u{2192} \(answer)").description
     var parts = [
       "<text x=\"0\" y=\"\(top + 17)\">\(HTMLPage.escaped(TextLayout.truncated(text, to: 44)))</text>",
       "<rect x=\"\(from.inTenths)\" y=\"\(top + 5)\" width=\"\(max(2, to - from).inTenths)\" height=\"16\" "

@@ -12,20 +12,21 @@ struct PageData: Encodable {
   struct Lane: Encodable {
     let name: String
     let role: String
+    /// The group of replicas to which it belongs.
+    let group: Int?
   }
 
-  /// A fault with the events in which it begins and ends.
-  struct Fault: Encodable {
-    /// Its place in the plan.
-    let number: Int
-    let text: String
-    let lanes: [Int]
-    let from: Int
-    var to: Int?
-  }
+  /// A longer run is cut to this many events, most of them before the violation.
+  static let mostEvents: Int = 50_000
 
+  /// The nodes by their indices.
   private(set) var lanes: [Lane] = []
-  private(set) var faults: [Fault] = []
+  let faults: [FaultBand]
+  let story: PageStory?
+  /// How many events the run has, when the last one happened, and the number of the first that is listed.
+  let total: Int
+  let end: UInt64
+  private(set) var first: Int = 1
   /// For each event: how many microseconds after the one before it happened.
   ///
   /// Then its lane as a letter, the first is `0`; how many events before it the one was that caused it, or 0; the
@@ -35,20 +36,24 @@ struct PageData: Encodable {
   private(set) var cause: [Int] = []
   private(set) var sender = ""
   private(set) var text: [Int] = []
+  /// A letter for each event: `w` of the world, `t` a timer, `x` a message lost on arrival, `e` any other.
+  private(set) var kind: String = ""
   /// The numbers in the texts of the events, one after the other.
   private(set) var textNumbers: [UInt64] = []
   /// For each note: how many events behind that of the one before, its text, and the numbers in all of them.
   private(set) var noteEvent: [Int] = []
   private(set) var noteText: [Int] = []
   private(set) var noteNumbers: [UInt64] = []
-  /// For each change of what a server remembers: its event, its lane, the field and its value or −1.
+  /// The first and the last event of those for all of which states are kept.
+  private(set) var stateRange: [Int] = []
+  /// For each change of state: how many events after the one before, its lane, the key and its value or −1.
   private(set) var stateEvent: [Int] = []
   private(set) var stateLane: [Int] = []
   private(set) var stateField: [Int] = []
   private(set) var stateValue: [Int] = []
   /// Every text, with a sign in place of each number.
   private(set) var texts: [String] = []
-  /// The event at which a property was found broken.
+  /// The number of the event at which a property was found broken.
   let violation: Int?
 
   /// Only looked up, never gone through.
@@ -57,57 +62,76 @@ struct PageData: Encodable {
 
   private enum CodingKeys: CodingKey {
     case lanes, faults, time, lane, cause, sender, text, noteEvent, noteText, texts, violation
-    case textNumbers, noteNumbers, stateEvent, stateLane, stateField, stateValue
+    case textNumbers, noteNumbers, stateEvent, stateLane, stateField, stateValue, stateRange
+    case story, total, end, first, kind
   }
 
-  init(_ record: RunRecord, diary: StateDiary?) {
-    let events = record.recorder.events
+  /// A story without the events of its run.
+  init(_ story: Story?, of record: RunRecord) {
+    let (events, cluster) = (record.recorder.events, record.world.cluster)
     let instant = record.evidence?.instant
+    (total, end) = (events.count, events.last?.instant.microseconds ?? 0)
+    let found = instant.flatMap { instant in events.lastIndex { $0.instant <= instant } }
+    let marked = story?.diagram.rows.first(where: \.is_violation)?.event.map { Int($0) }
     violation =
       record.outcome.finding == nil || events.isEmpty
-      ? nil
-      : instant.flatMap { instant in events.lastIndex { $0.instant <= instant } }
-        ?? events.count - 1
-    for role in record.world.cluster.roles {
-      lanes += role.nodes.map { Lane(name: $0.description, role: role.name) }
+      ? nil : marked ?? found.map { $0 + 1 } ?? events.count
+    faults = FaultBand.all(in: record, story: story)
+    self.story = story.map { PageStory($0, of: record) }
+    lanes = cluster.roles.flatMap { role in role.nodes.map { ($0, role.name) } }
+      .sorted { $0.0 < $1.0 }.map { node, role in
+        let group = cluster.groups.firstIndex { $0.nodes.contains(node) }
+        return Lane(name: node.description, role: role, group: group)
+      }
+  }
+
+  /// A run with its events, and with the states of its nodes if there is a diary.
+  init(_ record: RunRecord, story: Story?, diary: StateDiary?) {
+    self.init(story, of: record)
+    let end = min(total, max(Self.mostEvents, (violation ?? total) + Self.mostEvents / 10))
+    first = max(1, end - Self.mostEvents + 1)
+    for place in first - 1..<end {
+      let event = record.recorder.events[place]
+      add(
+        event, at: place - first + 1, cause: event.cause == .genesis ? 0 : place - event.cause.place
+      )
     }
-    var places: [EventID: Int] = [:]
-    for (place, event) in events.enumerated() {
-      places[event.id] = place
-      add(event, at: place, cause: places[event.cause] ?? place)
-    }
-    for change in diary?.changes ?? [] {
-      stateEvent.append(Int(change.event) - 1)
-      stateLane.append(Int(change.node.index))
-      stateField.append(place(of: change.field))
+    guard let diary, total > 0 else { return }
+    let changes = diary.changes(
+      upTo: violation ?? total, story: Set(self.story?.rows.map { Int($0.event) } ?? []),
+      actors: self.story?.lanes.map { NodeID($0) } ?? [])
+    stateRange = [changes.from, changes.to]
+    var previous = 0
+    for change in changes.all {
+      stateEvent.append(change.event - previous)
+      previous = change.event
+      stateLane.append(change.node.denseIndex)
+      stateField.append(place(of: change.key))
       stateValue.append(change.value.map { place(of: $0) } ?? -1)
     }
   }
 
+  /// The element that holds the data, as JSON that cannot end it.
+  var element: String {
+    let bytes = Array(StableJSON.line(self).utf8).replacing("<".utf8, with: "\\u003c".utf8)
+    return "<script type=\"application/json\">\(String(decoding: bytes, as: UTF8.self))</script>"
+  }
+
   private mutating func add(_ event: TraceEvent, at place: Int, cause: Int) {
-    let microseconds = UInt64((event.instant - .start).count + 500) / 1_000
+    let microseconds = event.instant.microseconds
     time.append(microseconds - last.time)
     last.time = microseconds
     lane.append(Self.letter(Int(event.node.index)))
-    self.cause.append(place - cause)
+    self.cause.append(cause)
     text.append(self.place(of: Self.pattern(of: event.text, taking: &textNumbers)))
     for note in event.notes {
       noteEvent.append(place - last.noteEvent)
       last.noteEvent = place
       noteText.append(self.place(of: Self.pattern(of: note, taking: &noteNumbers)))
     }
-    switch event.content {
-    case .message(_, let from): sender.append(Self.letter(Int(from.index) + 1))
-    case .fault(let fault, let number, _):
-      sender.append(Self.letter(0))
-      if event.kind == .faultBegins {
-        let lanes = fault.victims.map { Int($0.index) }
-        faults.append(Fault(number: number, text: "\(fault)", lanes: lanes, from: place))
-      } else if let open = faults.lastIndex(where: { $0.number == number }) {
-        faults[open].to = place
-      }
-    case .timer, .other: sender.append(Self.letter(0))
-    }
+    sender.append(Self.letter(event.sender.map { $0.denseIndex + 1 } ?? 0))
+    let isLost = event.details.contains { if case .isLost = $0 { true } else { false } }
+    kind.append(event.kind.isOfWorld ? "w" : event.kind == .timer ? "t" : isLost ? "x" : "e")
   }
 
   private static func letter(_ lane: Int) -> Character {

@@ -2,58 +2,51 @@ import Determinism
 public import Exploration
 import ProtocolKit
 import Simulation
-import Terminal
 
-/// What machines remembered towards the end of a run, change by change.
+/// The states of a run's nodes, for a page to show event by event.
 public struct StateDiary: Sendable {
-  /// The most events of which states are kept: looking into a machine takes longer than its work.
-  private static let mostEvents: UInt64 = 3_000
-  /// Longer values are cut.
-  private static let widestValue = 120
+  /// How many events in a row are kept: looking into a machine takes longer than its work.
+  private static let eventsByView: Int = 10_000
+  private static let eventsByReflection: Int = 3_000
+  /// How many of them follow the violation.
+  private static let eventsAfter: Int = 200
 
-  /// A field that got another value.
-  struct Change: Sendable {
-    /// The event that changed it.
-    let event: UInt64
-    let node: NodeID
-    let field: String
-    /// The value in words; nil once the node is down.
-    let value: String?
-  }
+  private let beginning: Simulator
+  private let events: ChunkedLog<TraceEvent>
 
-  /// The changes in order; the first of each field tells its value at the beginning.
-  private(set) var changes: [Change] = []
-  private var known: [NodeID: [StateField]] = [:]
-
-  /// Goes through the last events of a recorded run again and looks at the server of each.
+  /// Prepares to go through a recorded run again.
   public init(of run: StudiedRun, recorded record: RunRecord) {
-    let (events, servers) = (record.recorder.events, record.world.cluster.servers)
-    let count = UInt64(events.count)
-    let beginning = count > Self.mostEvents ? count - Self.mostEvents : 0
     var run = run
-    run.go(to: EventID(beginning))
-    note(run.world, at: servers)
-    for number in beginning..<count {
-      run.go(to: EventID(number + 1))
-      let event = events[Int(number)]
-      note(run.world, at: event.kind.isOfWorld ? servers : servers.filter { $0 == event.node })
-    }
+    run.go(to: EventID.genesis)
+    (beginning, events) = (run.world, record.recorder.events)
   }
 
-  private mutating func note(_ world: Simulator, at nodes: [NodeID]) {
-    for node in nodes {
-      let state = world.state(of: node).filter { $0.name != "id" }
-      guard known[node] != state else { continue }
-      let before = known[node] ?? []
-      for field in state where !before.contains(field) {
-        let value = TextLayout.truncated(field.text, to: Self.widestValue)
-        changes.append(
-          Change(event: world.eventCount, node: node, field: field.name, value: value))
+  /// The changes in the events up to `focus`, and in those of the story, where the fields of `actors` are kept too.
+  func changes(upTo focus: Int, story: Set<Int>, actors: [NodeID]) -> StateChanges {
+    var world = beginning
+    let cluster = world.configuration.cluster
+    let everyone = cluster.servers + cluster.clients.filter(actors.contains)
+    var started = world
+    try? started.run(through: EventID(UInt64(min(events.count, cluster.nodeCount))))
+    let hasViews = cluster.servers.allSatisfy { started.stateView(of: $0) != nil }
+    let last = min(events.count, focus + Self.eventsAfter)
+    let first = max(1, last - (hasViews ? Self.eventsByView : Self.eventsByReflection))
+    var changes = StateChanges(from: first, to: last)
+    for number in story.union(first..<last + 1).sorted() where number <= events.count {
+      let isOfStory = story.contains(number)
+      let nodes = isOfStory ? everyone : cluster.servers
+      // What happened since the last look belongs to the event before, and is not shown as this one's change.
+      if isOfStory || number == first {
+        try? world.run(through: EventID(UInt64(number - 1)))
+        for node in nodes { changes.look(at: node, in: world, isThorough: isOfStory) }
       }
-      for field in before where !state.contains(where: { $0.name == field.name }) {
-        changes.append(Change(event: world.eventCount, node: node, field: field.name, value: nil))
+      // A violated invariant ends the run, and leaves the state that violates it.
+      try? world.run(through: EventID(UInt64(number)))
+      let event = events[number - 1]
+      for node in nodes where isOfStory || event.kind.isOfWorld || node == event.node {
+        changes.look(at: node, in: world, isThorough: isOfStory)
       }
-      known[node] = state
     }
+    return changes
   }
 }

@@ -16,12 +16,14 @@ import Testing
   {
     let page = try workbench.orrery("report \(Self.run) -o -")
     #expect(page.code == 0)
-    #expect(page.output.contains("durability: a committed entry was on the disks of too few</h1>"))
-    #expect(page.output.contains("<b>WHAT HAPPENED</b>"))
+    #expect(page.output.contains("<h1 class=\"fails\">") && !page.output.contains("<pre>"))
+    #expect(page.output.contains("violates <b>durability</b>"))
+    #expect(page.output.contains(#/<li data-event="\d+"><time>[\d.]+ ms</time> <span>n\d/#))
     #expect(page.output == (try workbench.orrery("report \(Self.run) -o -").output))
     // Two scripts and nothing that a protocol said between them.
     #expect(page.output.split(separator: "</script>").count == 3)
-    #expect(!page.output.contains("http://") && !page.output.contains("https://"))
+    // The namespace of SVG is a name, and is never fetched.
+    #expect(!page.output.replacing("http://www.w3.org/2000/svg", with: "").contains("://"))
   }
 
   @Test func `a history has a page, with the operations that no order fits`() throws {
@@ -59,11 +61,10 @@ import Testing
     try process.run()
     let page = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()
-    #expect(page.contains("! here a property was found broken"))
-    #expect(page.contains("caused by event"))
-    #expect(page.contains("aria-selected=\"true\""))
-    // What the servers remembered then, with what the event changed.
-    #expect(page.contains("<th>currentTerm</th>") || page.contains("<th>term</th>"))
-    #expect(page.contains("class=\"new\""))
+    #expect(page.contains(#/<g class="row \w+ violation selected past"/#))
+    #expect(page.contains(#/>caused by #\d+</#))
+    #expect(page.contains("aria-current=\"true\""))
+    // The servers' logs and terms at that event.
+    #expect(page.contains("<th class=\"what\">Raft log</th>") && page.contains("<th>term</th>"))
   }
 }

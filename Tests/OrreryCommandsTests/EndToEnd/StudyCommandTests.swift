@@ -22,8 +22,8 @@ import Testing
     #expect(result.output.contains("[main 0.000 ms #0] > until leader-elected\n"))
     #expect(result.output.contains("mark: leader-elected"))
     #expect(result.output.contains("*leader"))
-    #expect(result.output.contains("it does not come to that"))
-    #expect(result.output.contains("taken back: until n2 leads"))
+    #expect(result.output.contains("the run ended before the condition held"))
+    #expect(result.output.contains("undone: until n2 leads"))
     #expect(result.output.contains("term@n1 is 0 since"))
   }
 
@@ -54,7 +54,7 @@ import Testing
         "goto 200", "back 50", "drop m1", "cut n1 for 1s", "branches", "compare main",
         "switch main",
       ])
-    #expect(result.output.contains("no message m1 is under way; net shows all"))
+    #expect(result.output.contains("no message m1 is in flight; net shows all"))
     #expect(result.output.contains("this changes the past: new branch main-1"))
     #expect(result.output.contains("main-1  at #151  from main #150  1 intervention"))
     #expect(result.output.contains("the same until #150"))
@@ -101,18 +101,45 @@ import Testing
     #expect(steady.contains("leader-elected") && steady.contains("not yet"))
     #expect(steady.contains("reached"))
     let defect = try study("raft/defects/raft-stale-vote-reply@1", ["goal"]).output
-    #expect(defect.contains("Something is wrong here on purpose"))
+    #expect(defect.contains("This scenario expects a violation of"))
   }
 
   @Test func `a read could find what is written, or what may have been`() throws {
     let result = try study(
       "raft/steady@1", ["answers", "goto 800", "answers 0", "history 1", "answers 9"])
-    #expect(result.output.contains("no client has asked yet"))
+    #expect(result.output.contains("no client has invoked an operation yet"))
     #expect(result.output.contains("  0    46 or 52           cas [46 52]\n"))
-    #expect(result.output.contains("no client has asked for 9"))
+    #expect(result.output.contains("no operation so far is on key 9"))
   }
 
-  @Test(arguments: ["log-broker/swarm", "fencing/swarm", "commit/swarm", "saga/swarm"])
+  @Test func `state aligns the replicas of a log, and marks what the last event removed`() throws {
+    let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
+    let result = try study(run, ["until violation", "state"])
+    let words = { (start: String) in
+      result.lines.first { $0.hasPrefix("  \(start) ") }?.split(separator: " ").suffix(5) ?? []
+    }
+    #expect(words("events-0") == ["77", "78", "79", "80", "81"])
+    #expect(words("n1 follower,") == ["4", "4", "4|", "4", "4"])
+    #expect(words("n3 follower,") == ["4|", "*x", "*x", "*x", "*x"])
+    #expect(words("role") == ["role", "broker", "down", "broker"])
+  }
+
+  @Test func `views are found inside facades and indirect roles`() throws {
+    let run = "derived-data/defects/cache-stale-set@0xf332ebe51dc1fa33"
+    let output = try study(run, ["until violation", "state", "why key-0@n6"]).output
+    #expect(output.contains(/key 0 +1301 +\*1100 \(v33\)/))
+    #expect(output.contains("key-0@n6 is 1100 (v33) since #1080"))
+  }
+
+  @Test func `why folds the ticks of a periodic timer`() throws {
+    let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
+    let output = try study(run, ["until violation", "why"]).output
+    #expect(output.contains("balance timer at n4\n  ... 2 earlier ticks of this timer\n   #222"))
+  }
+
+  @Test(arguments: [
+    "log-broker/swarm", "fencing/swarm", "commit/swarm", "saga/swarm", "dynamo/swarm",
+  ])
   func `every system can be looked at from all sides`(scenario: String) throws {
     let looks = [
       "goto 1500", "state", "state n1", "nodes", "net", "timers", "journal", "clocks", "faults",

@@ -10,14 +10,16 @@ struct StudyScreenTests {
 
   init() throws { workbench = try Workbench() }
 
-  @Test func `the end of a run shows what checkers found`() throws {
+  @Test(arguments: [["G"], [":", "run", "Enter"], ["v"]])
+  func `the end of a run and its violation show what checkers found`(keys: [String]) throws {
     let terminal = try FakeTerminal(in: workbench, width: 100, height: 24)
     let run = "raft/defects/raft-local-leader-read@0xffc19a74ff8d1b0f"
     try terminal.type("\(Workbench.program.path) study \(run) --full-screen", "Enter")
     try terminal.wait { $0.last == Self.keys }
-    try terminal.type("G")
+    for key in keys { try terminal.type(key) }
     try terminal.wait {
-      $0[0].hasSuffix("VIOLATION") && $0.contains { $0.hasPrefix("FAIL  linearizable") }
+      $0[0].hasSuffix("VIOLATION: linearizable") && $0[2].contains("@ now")
+        && $0.contains { $0.hasPrefix("FAIL  linearizable") }
     }
   }
 

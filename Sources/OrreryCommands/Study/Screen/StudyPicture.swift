@@ -18,13 +18,13 @@ struct StudyPicture {
   init(of face: StudyScreen, width: Int, height: Int) {
     (self.face, session) = (face, face.session)
     screen = Screen(width: width, height: height)
-    // Title, time, a line above the panel and the footer take five rows.
+    // Title, time bar, its legend, a line above the panel and the footer take five rows.
     let room = max(2, height - 5)
-    let upper = max(1, room * 3 / 5)
+    let upper = max(1, room / 2)
     drawTitle()
     drawTime()
-    drawEvents(from: 2, rows: upper)
-    drawPanel(from: 2 + upper, rows: room - upper)
+    drawEvents(from: 3, rows: upper)
+    drawPanel(from: 3 + upper, rows: room - upper)
     drawFooter()
   }
 
@@ -32,13 +32,16 @@ struct StudyPicture {
     let (world, branch) = (session.world, session.state.branch.name)
     let run = RunReference(scenario: session.file.reference, seed: session.seed)
     let place = "#\(world.eventCount)  \(world.now)"
-    screen.put("\(run)  \(branch)  \(place)", row: 0, style: .bold)
-    guard let end = session.run.ending, end.event == session.state.branch.here else { return }
-    let isViolated = end.violation != nil || face.verdict?.finding != nil
-    let text = isViolated ? " VIOLATION" : " the run ends here"
+    let end = session.run.ending.flatMap { $0.event == session.state.branch.here ? $0 : nil }
+    let violated = face.verdict?.finding?.property ?? end?.violation?.property
+    let verdict = violated.map { " VIOLATION: \($0)" } ?? (end == nil ? "" : " end: no violation")
+    // The name of the run gives way to the position and the verdict.
+    let room = max(8, screen.width - verdict.count - branch.count - place.count - 4)
+    let name = TextLayout.truncated("\(run)", to: room)
+    screen.put("\(name)  \(branch)  \(place)", row: 0, style: .bold)
     screen.put(
-      text, row: 0, column: max(0, screen.width - text.count),
-      style: isViolated ? .failure : .caution)
+      verdict, row: 0, column: max(0, screen.width - verdict.count),
+      style: violated == nil ? .caution : .failure)
   }
 
   /// The whole time of the run on one row, with its faults and the heal.
@@ -58,6 +61,9 @@ struct StudyPicture {
       screen.put("F", row: 1, column: column(fault.begins), style: .caution)
     }
     screen.put("@", row: 1, column: here, style: .bold)
+    screen.put(
+      "0 to \(world.configuration.endsAt):  @ now   F a fault begins   H all faults heal", row: 2,
+      style: .dim)
   }
 
   private mutating func drawEvents(from row: Int, rows: Int) {

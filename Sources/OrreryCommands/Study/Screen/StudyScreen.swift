@@ -100,7 +100,9 @@ struct StudyScreen {
       answer = session.prompt == before && !lines.isEmpty ? lines : nil
       guard session.prompt != before else { return }
       let isAtEnd = session.run.ending?.event == session.state.branch.here
-      verdict = isAtEnd ? session.run.judged().outcome : nil
+      // A checker's violation lies before the end of the run, and is not in the picture.
+      let isJudged = isAtEnd || lines.contains { $0.hasPrefix("VIOLATION") }
+      verdict = isJudged ? session.run.record(.none).outcome : nil
       answer = verdict.map(StudyText.verdict(of:))
     } catch {
       answer = [error.text]

@@ -1,0 +1,27 @@
+import Exploration
+
+extension HTMLPage {
+  /// A table of properties below a count of each standing, with what that standing means.
+  static func properties(_ table: String, standings: [Standing]) -> String {
+    let order: [Standing] = [.violated, .held, .notExercised, .notPromised, .unknown]
+    let counts = order.filter(standings.contains).map { standing in
+      let count = standings.count { $0 == standing }
+      return
+        "<li class=\"\(standing.rawValue)\"><b>\(count) \(standing.words)</b> \(meaning(of: standing))</li>"
+    }
+    guard !counts.isEmpty else { return "" }
+    return section(
+      "Properties",
+      content: "<ul class=\"tally\">\(counts.joined())</ul>\n<div class=\"results\">\(table)</div>")
+  }
+
+  private static func meaning(of standing: Standing) -> String {
+    switch standing {
+    case .violated: "a counterexample was found"
+    case .held: "checked, and never violated"
+    case .notExercised: "nothing happened that tests it"
+    case .notPromised: "the settings waive it"
+    case .unknown: "no verdict was reached"
+    }
+  }
+}

@@ -1,0 +1,80 @@
+import Determinism
+import Exploration
+import Histories
+import ProtocolKit
+import Simulation
+
+/// The parts of a story as HTML, for the pages of runs and of campaigns.
+enum StorySection {
+  /// The steps and the verdict as text, and the data from which the script adds the diagram and the state.
+  static func explorer(_ story: Story?, data: PageData) -> String {
+    """
+    <div class="lab">
+    <div class="steps">\(story.map(steps) ?? "")</div>
+    <noscript><p>The diagram, the events and the state of the nodes need JavaScript.</p></noscript>
+    \(data.element)
+    </div>
+    """
+  }
+
+  private static func steps(of story: Story) -> String {
+    let items = story.happened.map { step in
+      "<li data-event=\"\(step.event)\"><time>\(StoryWords.milliseconds(step.ns)) ms</time> "
+        + "<span>\(HTMLPage.escaped(step.text))</span></li>"
+    }
+    return """
+      \(story.is_cut ? "<p class=\"dim\">Earlier events are left out.</p>" : "")
+      <ol>
+      \(items.joined(separator: "\n"))
+      </ol>
+      <p class="why"><b>Violates \(HTMLPage.escaped(story.property)).</b> \
+      \(HTMLPage.escaped(story.why.joined(separator: " ")))</p>
+      """
+  }
+
+  /// The operations on which the verdict rests, with the longest valid order if none fits them all.
+  static func clients(_ story: Story, of record: RunRecord) -> String {
+    let rows = story.clients.map { seen in
+      let end = seen.answered_ns.map { "\(StoryWords.milliseconds($0)) ms" } ?? "never"
+      let answer = seen.answer + (seen.is_impossible ? " (impossible)" : "")
+      return (
+        kind: seen.is_impossible ? "violated" : "operation",
+        cells: [seen.node, seen.text, "\(StoryWords.milliseconds(seen.asked_ns)) ms", end, answer]
+      )
+    }
+    let headings = ["client", "operation", "invoked", "completed", "result"]
+    return HTMLPage.section(
+      "Client operations" + (story.key.map { " on key \($0)" } ?? ""),
+      content: chart(of: record) + HTMLPage.table(rows, headings: headings))
+  }
+
+  private static func chart(of record: RunRecord) -> String {
+    guard let explanation = record.evidence?.explanation,
+      let essential = record.evidence?.essential
+    else { return "" }
+    var clients: [OperationID: String] = [:]
+    for event in record.recorder.events {
+      for case .asks(let operation, _) in event.details { clients[operation] = "\(event.node)" }
+    }
+    let chart = OperationChart(
+      of: explanation, resting: essential.operations, in: record.history, clients: clients)
+    return "<div class=\"wide\">\(chart.svg)</div>\n<p class=\"dim\">A bar runs from invocation to "
+      + "completion. Numbered points give the longest valid linearization.</p>\n"
+  }
+
+  /// Which faults the violation needs.
+  static func blame(_ story: Story) -> String {
+    guard let needed = story.needed else { return "" }
+    let rows = needed.alone.filter { $0.role == .needed || $0.role == .likelier }.map { trial in
+      let verdict = trial.role == .needed ? "needed" : "makes it likelier"
+      let counts = [trial.with, trial.without].map { "\($0) of \(needed.tries)" }
+      return (kind: "trial", cells: [trial.text, verdict] + counts)
+    }
+    let rest = needed.alone.count - rows.count + needed.together.count + needed.untried
+    let summary = rest == 0 ? [] : ["\(rest) faults or conditions were not shown to be needed."]
+    let headings = ["fault", "verdict", "runs that fail with it", "without it"]
+    return HTMLPage.section(
+      "Faults needed for the failure",
+      content: HTMLPage.table(rows, headings: headings) + HTMLPage.paragraphs(summary))
+  }
+}
