@@ -14,7 +14,8 @@ extension ExplorerScript {
     /// The last notes of an event that fit a width: they say what came of it.
     function latest(text, width) {
       const notes = text.split("; ");
-      if (notes.length < 3) return text;
+      // A short last part is a remark on the one before it.
+      if (notes.at(-1).length < 32) return text;
       while (notes.length > 1 && widthOf(notes.join("; ")) > width) notes.shift();
       return (notes.join("; ") === text ? "" : "… ") + notes.join("; ");
     }
@@ -193,8 +194,9 @@ extension ExplorerScript {
         const spare = Math.max(0, Math.abs(end - bend) - widthOf(label));
         parts.unshift(this.label("label", label, end - way * spare / 2, y - 5, room, way > 0 ? "end" : "start"));
         if (row.isNoteBelow) {
-          const x = to - way * gap, behind = way > 0 ? x - this.left : this.width - x - 4;
-          parts.push(this.label("note", row.note, x, y + 15, behind, way > 0 ? "end" : "start"));
+          const [left, right] = [to - gap - this.left, this.width - to - gap - 4];
+          parts.push(left > right ? this.label("note", row.note, to - gap, y + 15, left, "end")
+            : this.label("note", row.note, to + gap, y + 15, right, "start"));
         } else if (row.note) {
           parts.push(this.label("note", row.note, to + way * gap, y + 4, ahead, way > 0 ? "start" : "end"));
         }

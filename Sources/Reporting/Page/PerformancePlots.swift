@@ -102,13 +102,15 @@ struct PerformancePlots {
   /// Completions per second, by result.
   private var throughput: String {
     let width = PlotFrame.roundStep(atLeast: frame.end / UInt64(Self.buckets) + 1)
-    let count = Int((frame.end + width - 1) / width)
+    // The last window takes the remainder, which alone could be too short to give a rate.
+    let count = max(1, Int(frame.end / width))
+    let lengths = (0..<count).map { $0 < count - 1 ? width : frame.end - UInt64($0) * width }
     let series = Result.allCases.map { result in
       var counts = [UInt64](repeating: 0, count: count)
       for sample in samples where sample.result == result {
         counts[min(count - 1, Int((sample.begins + sample.latency) / width))] += 1
       }
-      return (result: result, rates: counts.map { Double($0) * 1e6 / Double(width) })
+      return (result: result, rates: zip(counts, lengths).map { Double($0) * 1e6 / Double($1) })
     }
     let step = PlotFrame.roundStep(atLeast: UInt64(series.flatMap(\.rates).max() ?? 0) / 4 + 1)
     let lines = series.filter { $0.rates.contains { $0 > 0 } }.map { result, rates in

@@ -115,8 +115,10 @@ import Testing
   @Test func `state aligns the replicas of a log, and marks what the last event removed`() throws {
     let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
     let result = try study(run, ["until violation", "state"])
-    let words = { (start: String) in
-      result.lines.first { $0.hasPrefix("  \(start) ") }?.split(separator: " ").suffix(5) ?? []
+    func words(_ start: String) -> [String] {
+      let line = result.lines.first { $0.hasPrefix("  \(start) ") } ?? ""
+      let all: [String] = line.split(whereSeparator: \.isWhitespace).map { String($0) }
+      return Array(all.suffix(5))
     }
     #expect(words("events-0") == ["77", "78", "79", "80", "81"])
     #expect(words("n1 follower,") == ["4", "4", "4|", "4", "4"])
