@@ -16,7 +16,11 @@ struct PageExamples {
 
   /// A finding whose story cannot be told keeps its place on the page, without one.
   func all(of result: CampaignResult) -> [CampaignPage.Example] {
-    guard !context.arguments.has(.noStory) else { return [] }
+    // `merge` has no such flag.
+    let hasFlag = context.arguments.command.options.contains {
+      $0.name == FlagName.noStory.rawValue
+    }
+    if hasFlag, context.arguments.has(.noStory) { return [] }
     // A run that ended its process would end this one too.
     let groups = result.groups.filter {
       $0.example.property != "no-trap" && !$0.example.isExhaustion

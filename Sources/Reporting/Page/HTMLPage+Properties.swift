@@ -6,8 +6,8 @@ extension HTMLPage {
     let order: [Standing] = [.violated, .held, .notExercised, .notPromised, .unknown]
     let counts = order.filter(standings.contains).map { standing in
       let count = standings.count { $0 == standing }
-      return
-        "<li class=\"\(standing.rawValue)\"><b>\(count) \(standing.words)</b> \(meaning(of: standing))</li>"
+      return "<li class=\"\(standing.rawValue)\"><strong>\(count) \(standing.words)</strong> "
+        + "\(meaning(of: standing))</li>"
     }
     guard !counts.isEmpty else { return "" }
     return section(

@@ -28,12 +28,12 @@ extension HTMLPage {
     .not-exercised { --result: var(--caution); --sign: "\25CB"; } .unknown { --result: var(--other); --sign: "?"; }
     .not-promised { --result: var(--dim); --sign: "\2298"; } tr.caveat { color: var(--caution); }
     tr.violated { color: var(--broken); font-weight: 600; }
-    .results td:nth-child(3), .tally b { color: var(--result); font-weight: 600; min-width: 9.5rem; }
-    .results td:nth-child(3)::before, .tally b::before { content: var(--sign) "\00a0"; }
+    .results td:nth-child(3), .tally strong { color: var(--result); font-weight: 600; min-width: 9.5rem; }
+    .results td:nth-child(3)::before, .tally strong::before { content: var(--sign) "\00a0"; }
     .results td:first-child { white-space: nowrap; }
     .tally { display: flex; flex-wrap: wrap; gap: .5rem; list-style: none; padding: 0; margin: 0 0 .6rem; }
     .tally li { border-left: 4px solid var(--result); background: var(--pane); padding: .3rem .7rem;
-      color: var(--dim); font-size: .82rem; } .tally b { display: block; font-size: 1rem; }
+      color: var(--dim); font-size: .82rem; } .tally strong { display: block; font-size: 1rem; }
     .pair { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 28rem), 1fr)); gap: 0 1.5rem; }
     .chart { width: 100%; min-width: 44rem; max-width: 66rem; font-size: 11px; fill: currentColor; }
     .chart .bar { fill: var(--message); opacity: .35; } .chart .blamed { fill: var(--broken); }
