@@ -99,7 +99,7 @@ extension Simulator: FaultTarget {
     guard let recovery = recover(node) else { return }
     if recovery.incarnation > 0 {
       countRestart(of: node, from: recovery)
-      recorder.note("\(node) starts again with \(nodes[node].journal.end.count) journal records")
+      recorder.note("\(node) restarts with \(nodes[node].journal.end.count) journal records")
     }
     try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.start(node, from: recovery, in: &world)
@@ -137,7 +137,7 @@ extension Simulator: FaultTarget {
     let (messages, all) = (nodes[node].inbox.messageCount, nodes[node].inbox.slots.count)
     let parts = [(messages, "message", "messages"), (all - messages, "timer", "timers and syncs")]
       .filter { $0.0 > 0 }.map { "\($0.0) \($0.0 == 1 ? $0.1 : $0.2)" }
-    return parts.isEmpty ? nil : "\(node) goes on with \(Sentence.list(parts)) that waited"
+    return parts.isEmpty ? nil : "\(node) resumes with \(Sentence.list(parts)) queued"
   }
 
   /// Hands a process that is neither paused nor slow what waits for it.

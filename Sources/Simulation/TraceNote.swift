@@ -48,12 +48,12 @@ extension LossReason {
   /// The reason in a few words about a message from or to these nodes.
   public func words(to recipient: NodeID) -> String {
     switch self {
-    case .chance: "lost on its way"
+    case .chance: "lost in the network"
     case .cut: "lost: the link is cut"
-    case .corrupted: "lost: damaged, and the checksum tells"
+    case .corrupted: "lost: corrupted, with a bad checksum"
     case .queueFull: "lost: the link's queue is full"
     case .inboxFull: "lost: the inbox of \(recipient) is full"
-    case .connectionBroken: "lost: its connection ended with an earlier life of \(recipient)"
+    case .connectionBroken: "lost: its connection to \(recipient) was reset"
     case .recipientDown: "lost: \(recipient) is down"
     case .byHand: "lost by hand"
     }

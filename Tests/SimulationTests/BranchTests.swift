@@ -66,7 +66,7 @@ import Testing
         guard case .lost(let text, let from, let to, let reason) = detail else { continue }
         losses += 1
         #expect(reason == .chance)
-        #expect(event.notes.contains("lost on its way: \(from) -> \(to)  \(text)"))
+        #expect(event.notes.contains("lost in the network: \(from) -> \(to)  \(text)"))
       }
     }
     #expect(losses == world.evidence[.messagesLost])

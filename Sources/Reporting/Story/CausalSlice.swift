@@ -65,8 +65,11 @@ struct CausalSlice {
     guard let last = roots.last else { return }
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)
-    let nodes = places.map { events[$0].actor }
+    let nodes = places.filter { $0 != idleEnd }.map { events[$0].actor }
+    // Between the last word on the matter and the end of a run lie only other matters.
+    let end = events[places.last { $0 != idleEnd } ?? last].instant + .milliseconds(100)
     let rare = ranking.rare(at: nodes, since: lead(to: last), besides: places)
+      .filter { events[$0].instant <= end }
     highlights += rare
     places = (places + rare).sorted()
   }

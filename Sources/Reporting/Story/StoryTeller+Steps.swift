@@ -104,14 +104,15 @@ extension StoryTeller {
       sentences.append(
         event.kind == .faultBegins
           ? fault.sentence(named: name)
-            + (isAimed ? ", if that comes within \(span) ms." : duration)
+            + (isAimed ? ", if that happens within \(span) ms." : duration)
           : "\(name) ends.")
     case .timer(let name):
       if notes.isEmpty { sentences.append("The \(name) timer fires at \(event.node).") }
     case .other(let text):
       if notes.isEmpty { sentences.append(StoryWords.sentence(text)) }
     }
-    return (sentences + notes + lossSentences(of: event)).joined(separator: " ")
+    return (sentences + notes + lossSentences(of: event)).map(StoryWords.clippingQuotes)
+      .joined(separator: " ")
   }
 
   /// What the protocol and its clients tell about an event.
@@ -133,7 +134,7 @@ extension StoryTeller {
       case .asks, .learns, .leads, .mark, .lost, .other: return nil
       }
     }
-    if !told.isEmpty { return told }
+    if !told.isEmpty { return told.reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
     return event.details.compactMap { detail in
       switch detail {
       case .leads(let node, let leads): leads ? "\(node) becomes leader" : "\(node) steps down"

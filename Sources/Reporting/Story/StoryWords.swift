@@ -38,6 +38,15 @@ enum StoryWords {
     return result.dropFirst().contains("[") ? ends : "\(ends) (\(parts.count) elements)"
   }
 
+  /// A sentence with only the beginning of each long quotation; the event log has all of it.
+  static func clippingQuotes(_ sentence: String) -> String {
+    let parts = sentence.split(separator: "\"", omittingEmptySubsequences: false)
+    return parts.enumerated().map { number, part in
+      let isQuoted = !number.isMultiple(of: 2) && number < parts.count - 1
+      return isQuoted && part.count > 100 ? part.prefix(60) + "..." : part
+    }.joined(separator: "\"")
+  }
+
   /// A text as a sentence: with a capital letter, unless it begins with a name, and a full stop.
   static func sentence(_ text: String) -> String {
     let first = text.prefix { $0 != " " }

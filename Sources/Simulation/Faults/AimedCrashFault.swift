@@ -50,7 +50,7 @@ public struct AimedCrashFault: AimedFaultType {
   }
 
   var predicate: String? {
-    let what = aim.deed == .crash ? "kills the process of" : "takes the power from"
+    let what = aim.deed == .crash ? "crashes" : "cuts the power of"
     return "\(what) \(NodeID.enumerate(aim.nodes, with: "or")) right after \(aim.mark)"
   }
 }

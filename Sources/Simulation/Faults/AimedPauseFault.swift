@@ -40,7 +40,7 @@ public struct AimedPauseFault: AimedFaultType {
   var deedValues: ScriptedValues { [("pause", .span(aim.lasts))] }
 
   var predicate: String? {
-    "makes \(NodeID.enumerate(aim.nodes, with: "or")) stand still right after \(aim.mark)"
+    "pauses \(NodeID.enumerate(aim.nodes, with: "or")) right after \(aim.mark)"
   }
 }
 

@@ -69,7 +69,7 @@ public struct ClogFault: FaultType {
     [("group", .nodes(group)), ("others", .nodes(others)), ("one_way", .flag(isOneWay))]
   }
 
-  var predicate: String? { "holds up all messages on the links of \(self)" }
+  var predicate: String? { "delays all messages on the links of \(self)" }
 
   func begin(in world: inout some FaultTarget) {
     forEachDirection { from, to in world.clog(from: from, to: to) }

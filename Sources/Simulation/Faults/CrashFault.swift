@@ -36,7 +36,7 @@ public struct CrashFault: PlainNodeFaultType {
     try FaultScope.validate(draft, countsAsDown: true)
   }
 
-  var predicate: String? { "kills the process of \(node)" }
+  var predicate: String? { "crashes \(node)" }
 
   func begin(in world: inout some FaultTarget) {
     world.crash(node, losingPower: false)

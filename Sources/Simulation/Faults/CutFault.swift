@@ -101,10 +101,10 @@ public struct CutFault: FaultType {
   var predicate: String? {
     let (these, those) = (NodeID.enumerate(group), NodeID.enumerate(others))
     return switch shape {
-    case .ring: "lets \(these) hear only their neighbours in this circle"
-    case .oneWay: "loses everything from \(these) to \(those)"
+    case .ring: "partitions \(these) into a ring in which only neighbours are connected"
+    case .oneWay: "drops all messages from \(these) to \(those)"
     case .split, .isolate, .bridge, .isolateLeader, .flapping, .swizzle, .zone:
-      "cuts \(these) off from \(those)"
+      "partitions \(these) from \(those)"
     }
   }
 

@@ -35,7 +35,7 @@ public struct PauseFault: PlainNodeFaultType {
 
   var isPause: Bool { true }
 
-  var predicate: String? { "makes the process of \(node) stand still" }
+  var predicate: String? { "pauses \(node)" }
 
   func begin(in world: inout some FaultTarget) {
     world.pause(node)

@@ -34,7 +34,7 @@ public struct PowerLossFault: PlainNodeFaultType {
     try FaultScope.validate(draft, countsAsDown: true)
   }
 
-  var predicate: String? { "takes the power from \(node)" }
+  var predicate: String? { "cuts the power of \(node)" }
 
   func begin(in world: inout some FaultTarget) {
     world.crash(node, losingPower: true)

@@ -15,7 +15,7 @@ import Testing
   @Test func `a sentence says what is wrong and nothing else`() throws {
     let result = try workbench.orrery("explain \(Self.run) --depth sentence")
     #expect(result.code == 0)
-    #expect(result.output == "A leader lacks a committed entry.\n")
+    #expect(result.output == "n2 leads term 5 without entry 1, which n3 committed in term 4.\n")
   }
 
   @Test func `steps say which rules each event has tested, and which one it broke`() throws {
@@ -57,7 +57,7 @@ import Testing
     let finding = try campaign.record(campaign.lines.first { $0.contains("\"F-") })
     let signature = try #require(finding["signature"] as? String)
     let explained = try workbench.orrery("explain \(signature) --depth sentence")
-    #expect(explained.output == "A leader lacks a committed entry.\n")
+    #expect(explained.output == "n2 leads term 5 without entry 1, which n3 committed in term 4.\n")
     let unknown = try workbench.orrery("explain F-00000000")
     #expect(unknown.code == 65)
     #expect(unknown.errors.contains("no campaign in this folder has found F-00000000"))

@@ -7,7 +7,8 @@ import Testing
   private static let seed = "0x146e44ff5125787f"
   private static let run = "run \(scenario) --seed \(seed)"
   private static let sections = [
-    "\nA leader lacks a committed entry.\n", "\nWHAT HAPPENED\n", "\nWHY THIS IS WRONG  ",
+    "\nn2 leads term 5 without entry 1, which n3 committed in term 4.\n", "\nWHAT HAPPENED\n",
+    "\nWHY THIS IS WRONG  ",
     "\nNEEDED FOR THE FAILURE  ", "\nIN A PICTURE\n", "VIOLATION",
   ]
   private let workbench: Workbench
@@ -50,7 +51,8 @@ import Testing
     let result = try workbench.orrery("\(Self.run) --no-diagram --width 60")
     #expect(isInOrder(Array(Self.sections.prefix(4)), in: result.output))
     #expect(!result.output.contains("IN A PICTURE"))
-    let story = result.output.drop { $0 != "\n" }.split(separator: "\nA leader lacks").last ?? ""
+    let story =
+      result.output.drop { $0 != "\n" }.split(separator: "\nn2 leads term 5 without").last ?? ""
     for line in story.split(separator: "\n") where !line.contains("@0x") {
       #expect(line.count <= 60, "\(line)")
     }
@@ -64,7 +66,9 @@ import Testing
         "clients", "diagram", "faults", "happened", "headline", "is_cut", "needed", "property",
         "why",
       ])
-    #expect(story["headline"] as? String == "A leader lacks a committed entry.")
+    #expect(
+      story["headline"] as? String
+        == "n2 leads term 5 without entry 1, which n3 committed in term 4.")
     let needed = try #require(story["needed"] as? [String: Any])
     let trials = try #require(needed["alone"] as? [[String: Any]])
     #expect(trials.allSatisfy { $0["with"] is Int && $0["without"] is Int && $0["role"] is String })
@@ -74,9 +78,24 @@ import Testing
     let plain = try workbench.orrery("\(Self.run) --plain").lines.filter {
       $0.contains("\tstory\t")
     }
-    #expect(plain.contains("\(Self.seed)\tstory\theadline\t\tA leader lacks a committed entry."))
+    #expect(
+      plain.contains(
+        "\(Self.seed)\tstory\theadline\t\tn2 leads term 5 without entry 1, which n3 committed in term 4."
+      ))
     #expect(
       plain.allSatisfy { $0.split(separator: "\t", omittingEmptySubsequences: false).count == 5 })
+  }
+
+  @Test func `the doctor tells whether a story shows the planted defect at work`() throws {
+    let shown = try workbench.orrery("doctor stories \(Self.scenario)@\(Self.seed)")
+    #expect(shown.code == 0 && shown.output.contains("the defect acts in one of"))
+    // This defect picks the topology, so no event can show it.
+    let hidden = try workbench.orrery(
+      "doctor stories derived-data/defects/dual-write-race@0x46c8e3d287eebe17")
+    #expect(hidden.code == 2 && hidden.output.contains("acts before the first event"))
+    #expect(try workbench.orrery("doctor stories raft/steady@0x1").code == 65)
+    #expect(try workbench.orrery("doctor stories raft/steady").code == 64)
+    #expect(try workbench.orrery("doctor stories").code == 64)
   }
 
   @Test func `a story is the same every time`() throws {

@@ -118,6 +118,6 @@ import Testing
     silent.timer(1, at: 1)
     silent.message(2, "ping", from: 1, to: 2, sentBy: 1)
     let words = Story(silent.record)?.happened.map(\.text)
-    #expect(words == ["The tick timer fires at n1.", "n2 gets \"ping\" from n1."])
+    #expect(words == ["The tick timer fires at n1.", "n2 receives \"ping\" from n1."])
   }
 }

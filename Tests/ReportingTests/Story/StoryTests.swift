@@ -50,20 +50,19 @@ import Testing
     #expect(story.clients.map(\.is_impossible) == [false, true])
     #expect(
       story.happened.map(\.text) == [
-        "n3 asks: write 1.",
-        "F1 cuts n1 off from n2, for 79.0 ms.",
-        "n1 gets \"write 1\" from n3. n1 stores 1. What it sends to n2 is lost (F1).",
-        "n3 learns from n1: write 1 -> ok.",
-        "n4 asks: read.",
-        "n4 learns from n2: read -> nil.",
+        "n3 invokes write 1.",
+        "F1 partitions n1 from n2, for 79.0 ms.",
+        "n1 receives \"write 1\" from n3. n1 stores 1. Its \"copy of 1\" to n2 is lost (F1).",
+        "n3 completes write 1 -> ok (reply from n1).",
+        "n4 invokes read.",
+        "n4 completes read -> nil (reply from n2).",
       ])
     #expect(
       story.why == [
         "\"write 1\" ended at 13.0 ms, before \"read -> nil\" began at 50.0 ms.",
-        "So they took effect in this order, if each did at one instant.",
-        "When the read took effect, key 4 could only be 1; none of these lets it answer nil.",
-        "The 5 other operations cannot save it: no order fits even if each of them happened at "
-          + "any time, or never.",
+        "So every linearization has them in this order.",
+        "When the read took effect, key 4 could only be 1, so it cannot return nil.",
+        "No placement of the 5 other operations makes the history valid.",
       ])
     #expect(story.faults.map(\.name) == ["F1"])
     #expect(story.diagram.borders.map(\.pairs) == [[["n2", "n1"], ["n1", "n2"]]])
@@ -74,8 +73,8 @@ import Testing
     run.timer(1, at: 2, .told("n2 begins"))
     run.detail = "\(NodeID(1)) broke it"
     let story = try #require(Story(run.record))
-    #expect(story.headline == "A rule is broken.")
-    #expect(story.why == ["n2 broke it.", "It matters."])
+    #expect(story.headline == "n2 broke it.")
+    #expect(story.why == ["It matters."])
     #expect(story.clients.isEmpty && story.key == nil && story.needed == nil)
   }
 
@@ -149,7 +148,8 @@ import Testing
     run.message(9, "vote", from: 1, to: 2, sentBy: vote, .told("n2 counts it"))
     run.detail = "\(NodeID(1)) counts in term \(Subject("term", name: 2))"
     let story = try #require(Story(run.record))
-    #expect(story.happened.last?.text == "n2 gets \"vote\" from n1 (sent at 1.0 ms). n2 counts it.")
+    #expect(
+      story.happened.last?.text == "n2 receives \"vote\" from n1 (sent at 1.0 ms). n2 counts it.")
   }
 
   @Test func `the records for other programs have three cells on one line`() throws {
