@@ -26,7 +26,7 @@ struct StoryExamination {
           + "  name a scenario with system.defects\n")
     }
     guard let study = file.experiment.study(seed: run.seed), let probe = DefectProbe(study),
-      let story = try StoryTelling(context).story(of: run.seed, in: file, isTested: false)
+      let story = try StoryTelling(context).story(of: run.seed, in: file, isTested: true)
     else { throw CommandFailure("\(place): \(run) violates nothing\n", code: .inconclusive) }
     let steps = story.happened.map(\.event)
     let matters = probe.matters(at: steps)

@@ -49,7 +49,7 @@ struct NotableEvents {
   private var hasTopic = false
 
   init(_ record: RunRecord) {
-    essential = record.evidence?.essential?.operations ?? []
+    essential = record.toldOperations
     bookmarks = Array(repeating: Bookmarks(), count: record.world.cluster.nodeCount)
     let events = record.recorder.events
     let topics = Topics(of: record)

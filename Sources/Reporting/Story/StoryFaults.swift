@@ -46,11 +46,11 @@ struct StoryFaults {
 
   /// Gives names to the faults that matter most.
   ///
-  /// First what was shown to be needed, then what lost messages of the story; unless the needed are
-  /// known, also what is among its events and what hit its nodes. Of equals the later ones.
+  /// First what was shown to be needed, then restarts and what lost messages of the story; unless the
+  /// needed are known, also what is among its events and what hit its nodes. Of equals the later ones.
   mutating func choose(
-    within span: ClosedRange<Instant>, needed: [Int]?, inSlice: [Int], losses: [StoryLoss],
-    nodes: [NodeID]
+    within span: ClosedRange<Instant>, needed: [Int]?, restarts: [Int], inSlice: [Int],
+    losses: [StoryLoss], nodes: [NodeID]
   ) {
     let ranked = members.indices.compactMap { index -> (rank: Int, index: Int)? in
       let member = members[index]
@@ -59,7 +59,7 @@ struct StoryFaults {
       let isToBlame = losses.contains {
         member.isActive(at: $0.at) && member.fault.obstructs(from: $0.from, to: $0.to)
       }
-      if isToBlame { return (1, index) }
+      if isToBlame || restarts.contains(member.entry) { return (1, index) }
       guard needed == nil else { return nil }
       if inSlice.contains(member.entry) { return (2, index) }
       return member.fault.victims.contains(where: nodes.contains) ? (3, index) : nil
@@ -68,6 +68,18 @@ struct StoryFaults {
     for (number, index) in chosen.map(\.index).sorted().enumerated() {
       members[index].name = "F\(number + 1)"
     }
+  }
+
+  /// The entries of the faults that take a node down between two events of its own: without them a
+  /// reader cannot tell why it forgot something.
+  func restarts(between events: [TraceEvent]) -> [Int] {
+    members.filter { member in
+      member.fault.isDowntime
+        && member.fault.victims.contains { node in
+          let own = events.filter { !$0.kind.isOfWorld && $0.node == node }.map(\.instant)
+          return own.contains { $0 <= member.begins } && own.contains { $0 >= member.ends }
+        }
+    }.map(\.entry)
   }
 
   /// The names of the faults that keep messages from one node to another at an instant.

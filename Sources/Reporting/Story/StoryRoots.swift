@@ -20,8 +20,9 @@ struct StoryRoots {
     let events = record.recorder.events
     guard let evidence = record.evidence, !events.isEmpty else { return }
     let cluster = record.world.cluster
-    if let essential = evidence.essential {
-      places = events.indices.filter { events[$0].isAbout(essential.operations) }
+    if evidence.essential != nil {
+      let operations = record.toldOperations
+      places = events.indices.filter { events[$0].isAbout(operations) }
       if let end = evidence.instant {
         // What comes after the impossible answer led to nothing.
         places.removeAll { events[$0].instant > end }
@@ -58,6 +59,18 @@ struct StoryRoots {
       guard case .fault(let fault, _, _) = events[$0].content else { return false }
       return events[$0].kind == .faultBegins && fault.isDowntime && fault.victims.contains(node)
     }
+  }
+}
+
+extension RunRecord {
+  /// The operations that a story follows through the system.
+  ///
+  /// A chain of compare-and-sets proves its violation from the first link on, and breaks at the last.
+  var toldOperations: [OperationID] {
+    let all = evidence?.essential?.operations ?? []
+    guard let culprit = evidence?.explanation?.operation else { return all }
+    let last = all.suffix(4)
+    return all.filter { $0 == culprit || last.contains($0) }
   }
 }
 

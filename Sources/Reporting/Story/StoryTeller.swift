@@ -53,8 +53,9 @@ struct StoryTeller {
     // A recovery that the story shows brings its fault along, whatever the blame table says.
     let shown = slice.highlights + (slice.idleEnd == nil ? [] : slice.roots)
     let cutShort = shown.compactMap { record.recorder.events[$0].entry }
+    let between = faults.restarts(between: slice.places.map { record.recorder.events[$0] })
     faults.choose(
-      within: span, needed: self.ablation?.entriesToBlame.map { $0 + cutShort },
+      within: span, needed: self.ablation?.entriesToBlame.map { $0 + cutShort }, restarts: between,
       inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses: losses,
       nodes: nodes)
   }

@@ -29,10 +29,11 @@ struct StoryVerdict {
     }
     let culprit = operation(explanation.operation)
     let function = culprit.invocation.function
+    let answer = StoryWords.abridged(culprit.completion.words(to: culprit.invocation))
     guard case .ok(let value) = culprit.completion, culprit.invocation.input == .none else {
-      return "A \(function) got an answer that no order of the operations allows."
+      let request = culprit.invocation.words()
+      return "No order of the operations lets \"\(request)\" return \(answer)."
     }
-    let answer = culprit.completion.words(to: culprit.invocation)
     let others = (evidence.essential?.operations ?? []).map(operation).filter { $0 != culprit }
     if value == .none, others.contains(where: { $0.invocation.input != .none }) {
       return "A \(function) returned nothing although something had been written."
@@ -40,7 +41,18 @@ struct StoryVerdict {
     if others.contains(where: { $0.invocation.input.mentions(value) }), others.count > 1 {
       return "A \(function) returned a stale value: \(answer) had been overwritten before it began."
     }
+    if isWrittenOnlyByFailures(value, of: culprit.invocation.key) {
+      return "A \(function) returned \(answer), whose write had been reported as failed."
+    }
     return "A \(function) returned \(answer), which no order of the operations allows."
+  }
+
+  private func isWrittenOnlyByFailures(_ value: Value, of key: Value) -> Bool {
+    let writes = record.history.operations.filter {
+      value != .none && $0.invocation.key == key && $0.invocation.input.mentions(value)
+    }
+    return !writes.isEmpty
+      && writes.allSatisfy { if case .fail = $0.completion { true } else { false } }
   }
 
   /// Why it is wrong, in sentences.
@@ -58,12 +70,12 @@ struct StoryVerdict {
     guard let essential = evidence.essential else {
       return [StoryWords.sentence(evidence.detail.text)]
     }
-    return order(of: essential) + [choice(explanation), certainty(essential)]
+    return order + [choice(explanation), certainty(essential)]
   }
 
   /// In which order the operations must have happened, by their times.
-  private func order(of essential: EssentialOperations) -> [String] {
-    let operations = essential.operations.map(operation)
+  private var order: [String] {
+    let operations = record.toldOperations.map(operation)
     guard operations.count > 1 else { return [] }
     let facts = zip(operations, operations.dropFirst()).compactMap { earlier, later -> String? in
       guard let end = earlier.completedAt, end < later.invokedAt,

@@ -10,7 +10,7 @@ struct Topics {
   let subjects: [Subject]
 
   init(of record: RunRecord) {
-    let operations = (record.evidence?.essential?.operations ?? []).map {
+    let operations = record.toldOperations.map {
       record.history.operations[$0.position]
     }
     let all = (record.evidence?.detail.subjects ?? []) + operations.flatMap(\.subjects)

@@ -1,9 +1,9 @@
-import Checking
 import Determinism
 import Histories
 import ProtocolKit
 import Testing
 
+@testable import Checking
 @testable import Exploration
 @testable import Reporting
 @testable import Simulation
@@ -81,6 +81,34 @@ import Testing
     #expect(story.headline == "Element 121 of n3 was lost.")
     #expect(story.why == ["No read returns it.", "It matters."])
     #expect(story.happened.map(\.event) == [1, 2, 4])
+  }
+
+  @Test func `a restart between two steps of a node is shown, blamed or not`() throws {
+    var run = ScriptedRun()
+    run.timer(1, at: 2, .told("n2 grants \(saga(1))"))
+    for (node, time) in [(1, Int64(2)), (2, 4)] {
+      let crash = run.fault(.crash(CrashFault(node: NodeID(node))), from: time, to: time + 1)
+      run.end(time + 1, of: crash)
+    }
+    run.timer(6, at: 2, .told("n2 grants \(saga(1))"))
+    run.detail = "\(saga(1)) was granted twice"
+    let story = try #require(Story(run.record) { _ in Ablation(trials: []) })
+    #expect(story.faults.map(\.text) == ["crash n2"])
+  }
+
+  @Test func `a read of a failed write says so`() throws {
+    var run = ScriptedRun(servers: 1, clients: 1)
+    let write = run.ask(
+      1, at: 2, Invocation(process: ProcessID(0), function: "write", input: .integer(8)))
+    run.learn(2, at: 2, from: 1, sentBy: 0, write, .fail)
+    let read = run.ask(3, at: 2, Invocation(process: ProcessID(0), function: "read"))
+    run.learn(4, at: 2, from: 1, sentBy: 0, read, .ok(.integer(8)))
+    run.explanation = Explanation(
+      key: nil, operation: read, event: 3, isFirst: true, completedBefore: 1, linearization: [],
+      possibleStates: ["nil"], possibleStateCount: 1)
+    run.essential = EssentialOperations(operations: [read], forgotten: 1, isSufficient: true)
+    let headline = Story(run.record)?.headline
+    #expect(headline == "A read returned 8, whose write had been reported as failed.")
   }
 
   @Test func `long results and quotations are abridged, short ones are not`() {
