@@ -17,7 +17,7 @@ extension ExplorerScript {
         this.filter();
         const last = this.story && (this.story.rows.find(row => row.isViolation) ?? this.story.rows.at(-1)).event;
         this.violation = last ?? data.violation;
-        if (!this.follow()) this.select(this.violation ?? this.events.first, false);
+        if (!this.follow()) this.select(this.violation ?? data.stateRange[0] ?? this.events.first, false);
         this.show(true);
         addEventListener("resize", () => this.show(true));
         (isPage ? document : root).addEventListener("keydown", press => this.press(press));

@@ -83,7 +83,7 @@ extension ExplorerScript {
 
       body(select) {
         const lines = this.lanes.map(lane => make("path", { class: "lane", d: `M${this.x(lane)} 0V${this.height}` }));
-        this.elements = this.rows.map((row, place) => this.row(row, place, select));
+        this.elements = this.rows.map(row => this.row(row, select));
         return make("svg", { class: "diagram", width: this.width, height: this.height, role: "img",
           "aria-label": "Space-time diagram; the list beside it has the same events" },
           this.tracks.map((track, place) => track.map(fault => this.band(fault, Math.min(place, 5)))),
@@ -120,9 +120,9 @@ extension ExplorerScript {
 
       start(row) { return row.sent == null ? row.y - this.step / 2 : Math.min(this.y(row.sent), row.y - 10); }
 
-      row(row, place, select) {
-        const y = row.y, near = other => other && other.time !== row.time && ms(other.time) === ms(row.time);
-        const time = ms(row.time, near(this.rows[place - 1]) || near(this.rows[place + 1]) ? 3 : 1);
+      row(row, select) {
+        const y = row.y, near = other => other.time !== row.time && ms(other.time) === ms(row.time);
+        const time = ms(row.time, this.rows.some(near) ? 3 : 1);
         const parts = [
           make("title", {}, classes(`#${row.event}`, row.label, row.note && "\n" + row.note)),
           make("rect", { class: "hit", x: 0, y: y - this.step + 7, width: this.width,
@@ -182,8 +182,10 @@ extension ExplorerScript {
         const gap = row.isViolation ? 17 : 13;
         const tip = to - way * (isLost ? 18 : row.isViolation ? 13 : row.step ? 9 : 4);
         const bend = from + way * Math.min(26, 7 + (y - start) / 8), round = Math.min(9, y - start);
+        // A message that is long in flight keeps clear of its sender's later events.
+        const clear = y - start > 2.5 * this.step ? `l${way * 12} 12` : "";
         const parts = [make("path", { class: "arrow",
-          d: `M${from} ${start}L${bend - way * 3} ${y - round}`
+          d: `M${from} ${start}${clear}L${bend - way * 3} ${y - round}`
             + `Q${bend} ${y} ${bend + way * 8} ${y}H${tip - way * 4}` })];
         parts.push(isLost ? make("path", { class: "cross", d: `M${tip - 4} ${y - 4}l8 8m0-8l-8 8` })
           : make("path", { class: "tip", d: `M${tip} ${y}l${-way * 9}-4v8z` }));

@@ -201,7 +201,8 @@ extension ExplorerScript {
           branch.value = value;
         }
         const fold = (key, summary, branch, isOpen) => {
-          const items = [...branch.children].map(([name, child]) => {
+          const children = [...branch.children].sort(([a], [b]) => (b === "not listed") - (a === "not listed"));
+          const items = children.map(([name, child]) => {
             const value = child.value && [": ", this.value(child.value)];
             return child.children.size ? fold(key + part + name, [make("i", {}, name), value], child, child.isNew)
               : make("div", {}, make("i", {}, name), value);

@@ -30,7 +30,7 @@ public struct RunPage {
     ]
     html =
       HTMLPage(
-        title: title, headline: verdict, holds: outcome.finding == nil && outcome.losses.isEmpty,
+        title: title, headline: verdict, holds: outcome.verdict == .valid && outcome.losses.isEmpty,
         facts: [facts.compactMap(\.self).joined(separator: " &middot; ")]
           + (remarks.compactMap(\.self) + outcome.losses).map(HTMLPage.escaped),
         main: [StorySection.explorer(story, data: data)]

@@ -5,9 +5,9 @@ extension Storage: StateViewProvider {
   /// Each resource with the highest fencing token that it has admitted.
   var stateView: StateView {
     StateView(
-      role: "storage", facts: [("fencing", configuration.fencing.rawValue)],
+      role: "storage",
       rows: resources.lazy.prefix(12).map {
-        ("resource \($0.key)", "\($0.value.value), fenced at \($0.value.mark)")
+        ("resource \($0.key)", "\($0.value.value), highest token \($0.value.mark)")
       })
   }
 }
