@@ -36,7 +36,8 @@ struct ZooText {
       let isGood = search.foundCount == search.starts.count && search.falseAlarm == nil
       context.print(context.palette.apply(isGood ? .ok : .failure, to: search.scenario))
       context.print(
-        "  \(property): found \(found), median \(runs) runs, \(seconds) s; without the bug: \(clean)\(search.falseAlarm == nil ? ", clean" : "")"
+        "  \(property): found \(found), median \(runs) runs, \(seconds) s; "
+          + "without the bug: \(clean)\(search.falseAlarm == nil ? ", clean" : "")"
       )
     }
   }
