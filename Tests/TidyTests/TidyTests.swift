@@ -101,6 +101,13 @@ struct TidyTests {
     }
   }
 
+  /// Without the import, `contains` is `OptionSet`'s, and the probe of stories misses the defect.
+  @Test func `whoever tests a defect imports the kit`() {
+    for file in Repository.sources where file.isOfFamily && file.code.contains("defects.contains") {
+      expectNone(file.code.contains("import ProtocolKit") ? [] : ["import ProtocolKit"], file)
+    }
+  }
+
   /// Rules do count for themselves: they must not share a mistake with what they judge.
   @Test func `protocols leave majorities to the kit`() {
     for file in Repository.sources where file.path.contains("/Protocol/") {

@@ -39,8 +39,8 @@ extension CommandSpecification {
       PositionalSpecification(
         "KIND", kind: .word(suggesting: ListCommand.Kind.allCases.map(\.rawValue)),
         isRequired: false,
-        help: "scenarios (default), protocols, rules, faults, models, checkers, formats, failures, "
-          + "or schema: the JSON Schema of scenario files."),
+        help: "scenarios (default), families, protocols, rules, faults, models, checkers, formats, "
+          + "failures, or schema: the JSON Schema of scenario files."),
       PositionalSpecification(
         "PATTERN", isRequired: false,
         help: "A family, a protocol, part of a name, or a pattern such as 'raft/*vote*'. "

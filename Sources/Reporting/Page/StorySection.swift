@@ -65,14 +65,11 @@ enum StorySection {
   /// Which faults the violation needs.
   static func blame(_ story: Story) -> String {
     guard let needed = story.needed else { return "" }
-    let rows = needed.alone.filter { $0.role == .needed || $0.role == .likelier }.map { trial in
-      let verdict = trial.role == .needed ? "needed" : "makes it likelier"
-      let counts = [trial.with, trial.without].map { "\($0) of \(needed.tries)" }
-      return (kind: "trial", cells: [trial.text, verdict] + counts)
+    let rows = needed.decided.map {
+      (kind: "trial", cells: [$0.text, $0.verdict, needed.evidence(of: $0)])
     }
-    let rest = needed.alone.count - rows.count + needed.together.count + needed.untried
-    let summary = rest == 0 ? [] : ["\(rest) faults or conditions were not shown to be needed."]
-    let headings = ["fault", "verdict", "runs that fail with it", "without it"]
+    let summary = needed.summary.isEmpty ? [] : [needed.summary]
+    let headings = ["fault", "verdict", "evidence"]
     return HTMLPage.section(
       "Faults needed for the failure",
       content: HTMLPage.table(rows, headings: headings) + HTMLPage.paragraphs(summary))

@@ -14,7 +14,7 @@ struct Highlights {
     let place: Int
     let node: NodeID
     let sentence: Sentence
-    /// Its words without names and numbers: equal for notes from one line of the protocol.
+    /// Its words without names, numbers and plurals: equal for notes from one line of the protocol.
     let template: String
   }
 
@@ -114,7 +114,8 @@ struct Highlights {
       !word.contains { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         && !word.elementsEqual("and".utf8)
     }
-    return String(decoding: words.joined(), as: UTF8.self)
+    let stems = words.map { $0.last == UInt8(ascii: "s") ? $0.dropLast() : $0 }
+    return String(decoding: stems.joined(), as: UTF8.self)
   }
 }
 

@@ -20,14 +20,13 @@ import Testing
     }
   }
 
-  @Test func `many scenarios make an overview, but records and a named kind have them all`() throws
-  {
+  @Test func `families are an overview, and a pipe gets every scenario`() throws {
     try keepOnly(["raft", "fencing"])
-    let overview = try workbench.orrery("list")
+    let overview = try workbench.orrery("list families")
     #expect(overview.lines.count < 10 && overview.lines.contains { $0.hasPrefix("fencing ") })
     let all = try names("")
     #expect(all.count > 30)
-    let full = Set(try workbench.orrery("list scenarios").lines)
+    let full = Set(try workbench.orrery("list").lines)
     #expect(full.isSuperset(of: all))
   }
 

@@ -38,7 +38,8 @@ struct CampaignOutputs {
       // A range of seeds is its own limit, and excludes --runs.
       let limit = header.seeds.hasPrefix("--seeds") ? "" : " --runs \(review.result.runs)"
       let command = header.command + limit
-      return CampaignPage(review, command: command, replay: header.replay).html
+      let examples = PageExamples(header: header, context: context).all(of: review.result)
+      return CampaignPage(review, command: command, examples: examples, replay: header.replay).html
     }
     guard isOnGitHub else { return }
     let report = GitHubReport(review, replay: header.replay, file: header.file)

@@ -12,10 +12,10 @@ import Text
 /// `orrery list`: what can be simulated and checked.
 struct ListCommand {
   enum Kind: String, CaseIterable {
-    case scenarios, faults, rules, models, checkers, formats, protocols, failures, schema
+    case scenarios, families, faults, rules, models, checkers, formats, protocols, failures, schema
   }
 
-  /// With more scenarios or rules than this, the default output is an overview.
+  /// With more scenarios or rules than this, a terminal gets an overview.
   private static let mostInFull: Int = 30
 
   /// What only runs can be judged by, since a history alone does not show it.
@@ -49,6 +49,9 @@ struct ListCommand {
         hint: Suggestion.hint(for: words[0], among: kinds)
           ?? "one of \(kinds.joined(separator: ", "))")
     }
+    if kind == .families, !isForPeople {
+      throw Self.misuse("families is a table", hint: "list scenarios prints records")
+    }
     if kind == .schema, let pattern {
       throw Self.misuse("unexpected argument \"\(pattern.text)\"", hint: "there is one schema")
     }
@@ -56,7 +59,7 @@ struct ListCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     switch kind {
-    case .scenarios: try listScenarios()
+    case .scenarios, .families: try listScenarios()
     case .protocols: try listProtocols()
     case .rules: try listRules()
     case .schema:
@@ -89,6 +92,11 @@ struct ListCommand {
 
   private var isForPeople: Bool { !context.options.wantsJSON && !context.options.wantsPlain }
 
+  /// A pipe gets every line, since scripts search the output for names.
+  private func isTooLong(_ count: Int) -> Bool {
+    isForPeople && context.output.isTerminal && count > Self.mostInFull
+  }
+
   private func listScenarios() throws(CommandFailure) {
     var all: [ScenarioFile] = []
     for path in context.product.runnableScenarios() {
@@ -104,7 +112,7 @@ struct ListCommand {
       return write([])
     }
     let fuzz = CommandText.line(["fuzz", first.scenario.name, "--runs", "200"])
-    guard isForPeople, context.arguments.words.isEmpty, files.count > Self.mostInFull else {
+    guard kind == .families || context.arguments.words.isEmpty && isTooLong(files.count) else {
       write(files.map { ListItem(name: $0.scenario.name, summary: $0.scenario.summary) })
       return context.hint("\nNext: \(fuzz)")
     }
@@ -151,7 +159,7 @@ struct ListCommand {
   private func listRules() throws(CommandFailure) {
     let systems = context.product.systems
     let all = systems.flatMap { system in system.rules.map { (system: system.name, rule: $0) } }
-    guard !isForPeople || pattern != nil || all.count <= Self.mostInFull else {
+    guard pattern != nil || !isTooLong(all.count) else {
       text.writeRuleNames(of: systems)
       return context.hint(
         "\n\(Program.name) list rules NAME describes a protocol's rules, or one rule.")

@@ -42,11 +42,12 @@ extension Raft {
     return effects.append(VersionedRaftRecord(version: format, record: record))
   }
 
-  mutating func writeHardState(_ effects: inout Effects<Message>) {
+  /// A copy, as a snapshot needs it, is no news to the reader of a story.
+  mutating func writeHardState(_ effects: inout Effects<Message>, isCopy: Bool = false) {
     guard isHardStateDirty else { return }
     isHardStateDirty = false
     let vote = configuration.defects.contains(.lostVotedFor) ? nil : votedFor
-    if votedFor != nil {
+    if votedFor != nil, !isCopy {
       effects.note(
         "\(id) persists term \(term) with \(vote.map { "its vote for \($0)" } ?? "no vote")")
     }

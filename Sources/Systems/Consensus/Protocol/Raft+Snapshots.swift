@@ -20,7 +20,7 @@ extension Raft {
     let rest = log.entries(from: snapshot.index.next, atMost: log.lastIndex.number)
     let old = effects.journalEnd
     isHardStateDirty = true
-    writeHardState(&effects)
+    writeHardState(&effects, isCopy: true)
     begin(behind: snapshot, with: rest, at: write(.snapshot(snapshot, rest: rest), &effects))
     compaction.supersede(through: old, &effects)
   }

@@ -40,7 +40,7 @@ struct Bookie: StateMachine {
   typealias Timer = NoTimer
 
   /// What it has of a ledger.
-  private struct Shelf: Sendable {
+  struct Shelf: Sendable {
     var entries = SortedMap<EntryNumber, Entry>()
     var isFenced = false
 
@@ -50,7 +50,7 @@ struct Bookie: StateMachine {
 
   private let id: NodeID
   private let defects: LedgerDefects
-  private var shelves = SortedMap<LedgerID, Shelf>()
+  private(set) var shelves = SortedMap<LedgerID, Shelf>()
   /// Whether the disk has been this bookie's since its first life.
   private let isFormatted: Bool
   /// Whether it has lost what it had promised to keep.

@@ -10,7 +10,7 @@ struct MetadataStore: StateMachine {
   typealias Configuration = LedgerConfiguration
   typealias Timer = NoTimer
 
-  private var ledgers: [Ledger] = []
+  private(set) var ledgers: [Ledger] = []
   private var deeds = DurableDeeds<Message>()
   private var gate = PromiseGate<Message>()
 

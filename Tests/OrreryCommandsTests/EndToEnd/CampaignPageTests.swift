@@ -1,0 +1,26 @@
+import Testing
+
+/// `--page` of a campaign: every finding with its story, in one file.
+@Suite struct CampaignPageTests {
+  private static let campaign =
+    "fuzz ledgers/defects/bk-recovery-read-unfenced --jobs 1 "
+    + "--seeds 0xffc19a74ff8d1b0f..0xffc19a74ff8d1b0f"
+  private let workbench: Workbench
+
+  init() throws { workbench = try Workbench() }
+
+  @Test func `a finding links to its story, also after a merge`() throws {
+    #expect(try workbench.orrery("\(Self.campaign) --page a.html --out parts").code == 1)
+    #expect(try workbench.orrery("merge parts --page b.html").code == 1)
+    for page in [try workbench.read("a.html"), try workbench.read("b.html")] {
+      let signature = try #require(page.firstMatch(of: #/<a href="#(F-\w+)">story</#)).1
+      #expect(page.contains("<article id=\"\(signature)\">") && page.contains("<li data-event="))
+    }
+  }
+
+  @Test func `without stories the page has no script`() throws {
+    #expect(try workbench.orrery("\(Self.campaign) --page a.html --no-story").code == 1)
+    let page = try workbench.read("a.html")
+    #expect(page.contains(">details</a>") && !page.contains("<script"))
+  }
+}
