@@ -1,3 +1,4 @@
+import Checking
 import Determinism
 import Exploration
 import Histories
