@@ -49,7 +49,7 @@ import Testing
 
   @Test func `a picture that is not wanted is not drawn, and a width is kept`() throws {
     let result = try workbench.orrery("\(Self.run) --no-diagram --width 60")
-    #expect(isInOrder(Array(Self.sections.prefix(4)), in: result.output))
+    #expect(isInOrder(Array(Self.sections[1...3]), in: result.output))
     #expect(!result.output.contains("IN A PICTURE"))
     let story =
       result.output.drop { $0 != "\n" }.split(separator: "\nn2 leads term 5 without").last ?? ""

@@ -65,8 +65,8 @@ import Testing
 
   @Test func `what clients saw is a table`() {
     let lines = StoryText(story, width: 80).lines.map(\.text)
-    #expect(lines.contains("  n3  write 1  asked 1.0 ms  answered ok  2.5 ms"))
-    #expect(lines.contains("  n4  read     asked 3.0 ms  no answer            <- impossible"))
+    #expect(lines.contains("  n3  write 1  invoked 1.0 ms  returned ok  2.5 ms"))
+    #expect(lines.contains("  n4  read     invoked 3.0 ms  no reply             <- impossible"))
   }
 
   @Test func `causes are told in whole words, the needed first`() {

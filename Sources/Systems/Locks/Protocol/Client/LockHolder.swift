@@ -1,5 +1,4 @@
 import Determinism
-import Histories
 import ProtocolKit
 
 /// The name of a lock, and of the resource that it protects.
@@ -23,7 +22,7 @@ extension LockName {
 
 extension Sentence {
   /// The name of a lock, a file or a unique name, with the key that histories print as its subject.
-  init(key: String) { self.init(key, about: [Subject("key", name: Value.text(key))]) }
+  init(key: String) { self.init(key, about: [Subject("key", name: "\"\(key)\"")]) }
 }
 
 extension LockName: CustomStringConvertible {
