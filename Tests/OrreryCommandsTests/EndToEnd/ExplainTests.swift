@@ -63,7 +63,7 @@ import Testing
     #expect(unknown.errors.contains("no campaign in this folder has found F-00000000"))
   }
 
-  @Test func `the picture of a story is drawn as well, and the README shows one`() throws {
+  @Test func `the picture of a story is drawn as well, and the manual shows one`() throws {
     let run = "raft/defects/raft-stale-vote-reply@0x1275be30116e7278"
     let result = try workbench.orrery("explain \(run) --svg story.svg")
     #expect(result.output.hasSuffix("wrote story.svg\n"))
