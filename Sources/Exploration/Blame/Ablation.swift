@@ -63,7 +63,7 @@ public struct Ablation: Codable, Hashable, Sendable {
     public let with: Int
     /// In how many tries it shows without it.
     public let without: Int
-    /// The sequential test behind the counts; nil if they are out of `Ablation.tries`.
+    /// The sequential test whose counts `with` and `without` give scaled to `Ablation.tries`.
     public private(set) var tally: Tally?
 
     /// Creates the trial of an item from counts out of `Ablation.tries`.
@@ -76,14 +76,14 @@ public struct Ablation: Codable, Hashable, Sendable {
 
     /// Creates the trial of an item from a sequential test.
     public init(item: Item, effect: Effect, tally: Tally) {
-      self.init(item: item, effect: effect, with: tally.with, without: tally.without)
+      self.init(
+        item: item, effect: effect, with: tally.scaled(tally.with),
+        without: tally.scaled(tally.without))
       self.tally = tally
     }
 
-    /// How many tries each count is out of.
-    public var tries: Int { tally?.tries ?? Ablation.tries }
     /// What follows from that.
-    public var role: Role { tally?.role ?? Role(with: with, without: without, of: tries) }
+    public var role: Role { tally?.role ?? Role(with: with, without: without, of: Ablation.tries) }
   }
 
   /// Faults that can substitute for one another, and are therefore removed as one.

@@ -12,7 +12,7 @@ extension StoryText {
         text: "\(row.text): \(needed.evidence(of: row))")
     }
     texts += hanging("  ", text: needed.summary)
-    if texts.isEmpty { texts = ["  No cause was established."] }
+    if texts.isEmpty { texts = ["  No fault could be blamed."] }
     let runs = StoryWords.count(needed.runs, noun: "run")
     return [heading("NEEDED FOR THE FAILURE", remark: "tested in \(runs)")] + plain(texts)
   }

@@ -26,8 +26,19 @@ struct Relevance {
     return !later.contains { other in
       guard case .message(let text, _) = other.content, other.details.contains(where: topics.occur)
       else { return false }
-      return text.split { $0 == " " || $0 == "," || $0 == ":" }.contains { names.contains("\($0)") }
+      return Self.mentions(names, in: text)
     }
+  }
+
+  /// Whether a message that an event sent belongs to another key or transaction of its batch.
+  func isOfOthers(_ message: String, sentBy event: TraceEvent) -> Bool {
+    let others = event.sentences.filter { isOutshone($0, in: event) }.flatMap(\.subjects)
+    return Self.mentions(others.filter(topics.hasKind).map(\.name), in: message)
+      && !Self.mentions(topics.subjects.map(\.name), in: message)
+  }
+
+  private static func mentions(_ names: [String], in text: String) -> Bool {
+    text.split { $0 == " " || $0 == "," || $0 == ":" }.contains { names.contains("\($0)") }
   }
 
   /// Whether a note is left out of its event because another one there says more about the topic.

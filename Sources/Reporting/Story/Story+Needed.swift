@@ -3,6 +3,18 @@ public import Exploration
 extension Story {
   /// Which faults the violation depends on, tested by rerunning the seed with and without them.
   public struct Needed: Codable, Hashable, Sendable {
+    /// The counts of a sequential test.
+    public struct Sample: Codable, Hashable, Sendable {
+      /// The number of pairs of reruns.
+      public var tries: Int
+      /// In how many the violation shows with the fault.
+      public var with: Int
+      /// In how many it shows without it.
+      public var without: Int
+      /// In how many another violation ends the rerun without it.
+      public var masked: Int
+    }
+
     /// What came of comparing reruns with and without a fault, a kind of fault or a condition.
     public struct Trial: Codable, Hashable, Sendable {
       /// What was removed.
@@ -15,10 +27,8 @@ extension Story {
       public var without: Int
       /// What this seed shows in place of the violation, if it shows something.
       public var instead: String?
-      /// How many tries both counts are out of; null in older results, where `Needed.tries` says it.
-      public var tries: Int?
-      /// In how many tries without it another violation ends the run; null in older results.
-      public var masked: Int?
+      /// The measured counts, which `with` and `without` give scaled; null in older results.
+      public var sample: Sample?
       /// True if all other faults were removed on both sides: it is sufficient, and has substitutes.
       public var is_only_fault: Bool?
 
@@ -33,13 +43,13 @@ extension Story {
       }
     }
 
-    /// The largest number of tries that a count is out of; each trial has its own.
+    /// How many tries each count is out of, except those of a `sample`.
     public var tries: Int
     /// The faults and conditions that were removed one at a time, decided or not.
     public var alone: [Trial]
     /// The faults that were removed all at once, and this run still fails in the same way.
     public var together: [String]
-    /// In how many of `together_tries` it shows without these and all that is not needed alone.
+    /// In how many of the tries it shows without these and all that is not needed alone.
     public var without_together: Int
     /// In how many it shows with them; zero if that was not measured.
     public var with_together: Int
@@ -49,8 +59,6 @@ extension Story {
     public var earlier_faults: Int
     /// How many runs were made.
     public var runs: Int
-    /// How many tries `with_together` and `without_together` are out of; null if `tries` says it.
-    public var together_tries: Int?
     // Older results lack these three.
     var storedDecided: [Trial]?
     var storedSummary: String?
@@ -58,7 +66,6 @@ extension Story {
 
     private enum CodingKeys: String, CodingKey {
       case tries, alone, together, without_together, with_together, untried, earlier_faults, runs
-      case together_tries
       case storedDecided = "decided"
       case storedSummary = "summary"
       case storedNamesCause = "names_cause"
@@ -82,17 +89,23 @@ extension Story.Needed {
 
   /// The counts of a trial in words.
   public func evidence(of trial: Trial) -> String {
-    let tries = trial.tries ?? tries
-    let counts = "reproduced in \(trial.with) of \(tries) reruns with it, \(trial.without) without"
-    guard let masked = trial.masked, masked > 0, masked * 4 >= tries else { return counts }
-    return "\(counts) (\(masked) of those hit another violation)"
+    let sample = sample(of: trial)
+    let counts =
+      "reproduced in \(sample.with) of \(sample.tries) reruns with it, \(sample.without) without"
+    guard sample.masked > 0, sample.masked * 4 >= sample.tries else { return counts }
+    return "\(counts) (\(sample.masked) of those hit another violation)"
+  }
+
+  private func sample(of trial: Trial) -> Sample {
+    trial.sample ?? Sample(tries: tries, with: trial.with, without: trial.without, masked: 0)
   }
 
   /// The trials as records for other programs.
   var records: [[String]] {
     let rows = (alone + decided.filter { !alone.contains($0) }).map { trial in
-      let tries = trial.tries ?? tries
-      return [trial.role.rawValue, "\(trial.without)/\(tries) \(trial.with)/\(tries)", trial.text]
+      let sample = sample(of: trial)
+      let counts = "\(sample.without)/\(sample.tries) \(sample.with)/\(sample.tries)"
+      return [trial.role.rawValue, counts, trial.text]
     }
     return rows + together.map { ["together", "", $0] }
       + (summary.isEmpty ? [] : [["needed-summary", "", summary]])

@@ -32,10 +32,10 @@ struct StoryBlame {
     let jitter = ablation.trials.filter { $0.item == .trouble(.varyingDelay) && $0.role.isBlamed }
     let decided = causes.map(\.row) + jitter.map(row)
     return Story.Needed(
-      tries: (alone + decided).compactMap(\.tries).reduce(Ablation.tries, max), alone: alone,
+      tries: Ablation.tries, alone: alone,
       together: ablation.together.map(text), without_together: ablation.withoutTogether,
       with_together: ablation.withTogether, untried: ablation.untried.count,
-      earlier_faults: ablation.earlierFaults, runs: ablation.runs, together_tries: Ablation.tries,
+      earlier_faults: ablation.earlierFaults, runs: ablation.runs,
       storedDecided: decided, storedSummary: summary(besides: causes.map(\.group)),
       storedNamesCause: !causes.isEmpty || noFaultSentence != nil)
   }
@@ -66,8 +66,8 @@ struct StoryBlame {
   private func cause(_ contrast: Ablation.Contrast) -> (group: Ablation.Group, row: Row)? {
     let tally = contrast.tally
     var row = Row(
-      text: "", role: tally.role, with: tally.with, without: tally.without,
-      instead: contrast.effect.instead, tries: tally.tries, masked: tally.masked)
+      text: "", role: tally.role, with: tally.scaled(tally.with),
+      without: tally.scaled(tally.without), instead: contrast.effect.instead, sample: tally.sample)
     switch contrast.scope {
     case .kind(let kind):
       row.text = "any \(kind) fault"
@@ -89,7 +89,7 @@ struct StoryBlame {
   private func row(_ trial: Ablation.Trial) -> Row {
     Row(
       text: text(trial.item), role: trial.role, with: trial.with, without: trial.without,
-      instead: trial.effect.instead, tries: trial.tries, masked: trial.tally?.masked)
+      instead: trial.effect.instead, sample: trial.tally?.sample)
   }
 
   private func text(_ item: Ablation.Item) -> String {
@@ -143,11 +143,11 @@ extension StoryBlame {
   }
 
   private var noCauseSentence: String {
-    guard let tally = everything?.tally, tally.tries > 0 else { return "No cause was established." }
+    guard let tally = everything?.tally, tally.tries > 0 else { return "No fault could be blamed." }
     let count = "\(tally.with) of \(StoryWords.count(tally.tries, noun: "full rerun"))"
     return tally.with == 0
-      ? "No cause was established: the violation recurred in \(count)."
-      : "No cause was established: reproduced in \(count) with all faults, 0 without any."
+      ? "No fault could be blamed: this timing is rare, and recurred in \(count)."
+      : "No fault could be blamed: reproduced in \(count) with all faults, 0 without any."
   }
 
   /// Conditions by name, and faults by their number unless there is only one; jitter is no fault.
@@ -174,6 +174,12 @@ extension Ablation {
       guard case .fault(let entry) = trial.item else { return nil }
       return trial.role != .needless || hasSubstitutes && !isPinned ? entry : nil
     }
+  }
+}
+
+extension Ablation.Tally {
+  fileprivate var sample: Story.Needed.Sample {
+    Story.Needed.Sample(tries: tries, with: with, without: without, masked: masked)
   }
 }
 

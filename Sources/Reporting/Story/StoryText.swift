@@ -68,7 +68,7 @@ public struct StoryText {
   private var happened: [StyledLine] {
     var lines = [heading("WHAT HAPPENED")]
     if story.is_cut {
-      lines += plain(hanging("      ", text: "(earlier events left out)"))
+      lines += plain(hanging("      ", text: "(selected events; replay --log shows all)"))
     }
     let timeWidth = story.happened.map { StoryWords.milliseconds($0.ns).count }.max() ?? 0
     for (number, step) in story.happened.enumerated() {

@@ -65,7 +65,7 @@ struct StoryVerdict {
       guard rest.isEmpty, let finding = record.outcome.finding else { return rest }
       return evidence.essential == nil
         ? [StoryWords.sentence(finding.kind)]
-        : ["These operations show the anomaly \"\(finding.kind)\", which the property rules out."]
+        : ["The anomaly is \"\(finding.kind)\"; list checkers describes the property."]
     }
     guard let essential = evidence.essential else {
       return [StoryWords.sentence(evidence.detail.text)]

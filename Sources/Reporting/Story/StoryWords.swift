@@ -43,7 +43,9 @@ enum StoryWords {
     let parts = sentence.split(separator: "\"", omittingEmptySubsequences: false)
     return parts.enumerated().map { number, part in
       let isQuoted = !number.isMultiple(of: 2) && number < parts.count - 1
-      return isQuoted && part.count > 100 ? part.prefix(60) + "..." : part
+      guard isQuoted, part.count > 100 else { return part }
+      let head = part.prefix(60)
+      return (head.lastIndex(of: " ").map { head[...$0] } ?? head) + "..."
     }.joined(separator: "\"")
   }
 

@@ -33,7 +33,9 @@ struct StudyScreenTests {
       $0[0] == "raft/steady@0x1  main  #1  0.000 ms" && $0.contains { $0.contains("[net]") }
     }
     try terminal.type(":", "until leader", "Enter")
-    try terminal.wait { $0[0].contains("#109") && $0.contains { $0.contains("a candidate in term 1") } }
+    try terminal.wait {
+      $0[0].contains("#109") && $0.contains { $0.contains("a candidate in term 1") }
+    }
     try terminal.resize(width: 120, height: 40)
     try terminal.wait { $0.count == 40 && $0.last == Self.keys }
     try terminal.type("q")

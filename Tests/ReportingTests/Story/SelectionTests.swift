@@ -57,6 +57,17 @@ import Testing
     #expect(try steps(run) == ["n1 acks 7 of k0."])
   }
 
+  @Test func `a lost message of another saga in the same batch is not told`() throws {
+    var run = ScriptedRun()
+    let (from, to) = (NodeID(0), NodeID(1))
+    run.timer(
+      1, at: 1, .told("n1 retries \(saga(1))"), .told("n1 retries \(saga(2))"),
+      .lost(message: "pay s2", from: from, to: to, .chance),
+      .lost(message: "book s1", from: from, to: to, .chance))
+    run.detail = "\(saga(1)) is lost"
+    #expect(try steps(run) == ["n1 retries s1. Its \"book s1\" to n2 is lost in the network."])
+  }
+
   @Test func `a rare event at a node of the story is shown, though it names no subject`() throws {
     var run = ScriptedRun()
     for time in Int64(0)..<100 { run.timer(time, at: 3, .told("n3 starts \(saga(9))")) }

@@ -36,11 +36,14 @@ import Testing
         (.trouble(.wallOffset), tally(2, 0)),
       ],
       contrasts: [(.kind("crash"), tally(16, 0))], together: [.fault(1), .fault(2)])
-    #expect(needed.decided.map(\.text) == ["crash 0"] && needed.decided[0].tries == 40)
+    #expect(needed.decided.map(\.text) == ["crash 0"] && needed.decided[0].sample?.tries == 40)
     #expect(
       needed.summary
         == "Not needed individually: 2 other faults, message loss. Undecided: clock skew.")
-    #expect(needed.namesCause && needed.tries == 40)
+    #expect(needed.namesCause && needed.tries == 6)
+    // Released fields stay out of six, and a rare hit does not round to none.
+    let rare = tally(1, 39)
+    #expect([0, 1, 20, 39, 40].map(rare.scaled) == [0, 1, 3, 5, 6])
   }
 
   @Test func `faults that substitute for one another are named as a kind, or as sufficient`() {
@@ -60,7 +63,7 @@ import Testing
     #expect(shown.namesCause)
     #expect(shown.summary == "No fault is needed: reproduced in 7 of 40 reruns without any.")
     let open = needed([], contrasts: [(.everything, tally(16, 0))], together: [.fault(0)])
-    #expect(!open.namesCause && open.summary.hasPrefix("No cause was established"))
+    #expect(!open.namesCause && open.summary.hasPrefix("No fault could be blamed"))
   }
 
   @Test func `latency jitter is a row but no cause`() {

@@ -87,7 +87,7 @@ import Testing
     var story = story
     story.needed?.alone = []
     let none = StoryText(story, width: 80).lines.map(\.text)
-    #expect(none.contains("  No cause was established."))
+    #expect(none.contains("  No fault could be blamed."))
     story.needed = nil
     #expect(!StoryText(story, width: 80).lines.contains { $0.text.hasPrefix("NEEDED") })
   }

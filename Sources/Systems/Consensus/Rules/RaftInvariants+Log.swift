@@ -49,7 +49,10 @@ extension RaftInvariants {
     guard known.prefix == prefix else {
       throw RaftRule.logMatching.broken(
         "two logs agree on an entry but not on what precedes it",
-        detail: "\(node) has entry \(index) of term \(entry.term) after another prefix")
+        detail: """
+          two different logs contain an entry \(index) of term \(entry.term): that of \(node) \
+          differs, at or before this entry, from the first log that had one
+          """)
     }
   }
 

@@ -65,8 +65,8 @@ struct StoreGhost: Sendable {
     try promises.check(
       isLookAside ? .cacheMonotonic : .monotonic, that: index != nil,
       otherwise: "a row of a derived store goes back",
-      detail: "\(name) goes back to \(row()) from "
-        + "\(RowVersion.words(key, value: source[key, floor].value)), which the database committed later"
+      detail: "\(name) goes back from \(RowVersion.words(key, value: source[key, floor].value)) "
+        + "to the older \(row())"
     )
     guard let index else { return }
     // It was current for as long as the database came back to the value that it showed.

@@ -175,7 +175,7 @@ extension Shard {
         effects.note(
           """
           \(id) refuses the prewrite of \(key) by transaction \(lock.start): \
-          \(columns.locks[key].map { "transaction \($0.start) holds the lock" } ?? "a newer version is committed")
+          \(columns.locks[key].map { "transaction \($0.start) holds the lock" } ?? "a commit follows \(lock.start)")
           """)
         return end(lock.start, at: key, by: .rolledBack, &effects)
       }

@@ -75,8 +75,8 @@ struct QueueRules: Invariants, RuleKeeper {
         otherwise: "two brokers made different queues of the same commands",
         detail: """
           the queue of \(node) differs from \
-          \(first.broker == node ? "its own earlier one" : "that of \(first.broker)") after command \
-          \(Subject("command", name: count))\(Self.deadLetter(between: fingerprint, and: first.queue)). \
+          \(first.broker == node ? "its own earlier one" : "that of \(first.broker)") after applying \
+          \(Subject("command", name: count)) commands\(Self.deadLetter(between: fingerprint, and: first.queue)). \
           \(node) has \(fingerprint); \(first.broker) had \(first.queue)
           """)
     case .serves(let messages):

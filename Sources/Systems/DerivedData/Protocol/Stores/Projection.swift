@@ -50,7 +50,9 @@ struct Projection: Equatable, Sendable {
     guard kind == .index else { return "" }
     let terms = derived.indices.filter { derived[$0].contains(Int64(old.key)) }
     let list = Sentence.list(terms.map(\.description))
-    let own = rows[old.key]?.value.map { "its value has term \(UInt64($0) % Self.buckets), and " }
+    let own = rows[old.key]?.value.map {
+      "its value has index term \(UInt64($0) % Self.buckets), and "
+    }
     let left = old.value.map { [Subject.posting(of: old.key, under: UInt64($0) % Self.buckets)] }
     return Sentence(
       """

@@ -17,11 +17,12 @@ extension EditingWorkload {
         if case .integer(let letter) = $0 { word(of: letter) } else { nil }
       }
       guard let (one, other) = mixture(in: parts(words)) else { continue }
+      let mixed = zip(letters, words).filter { $1 == one || $1 == other }.map { "\($0.0)" }
       let anomaly = Anomaly(
         "mixed-words", operations: [OperationID(position)],
         text: """
-          a read shows two words interleaved letter by letter: the one that starts with letter \
-          \(one * 16) and the one that starts with letter \(other * 16)
+          a read shows two words interleaved letter by letter: \(mixed.joined(separator: " ")). \
+          One user typed the letters from \(one * 16) on, another those from \(other * 16) on
           """,
         about: [one, other].map { Subject("word", name: $0) })
       return Assessment(.invalid, anomalies: [anomaly])

@@ -23,8 +23,8 @@ extension Broker {
     effects.note(
       """
       \(id) has a new snapshot of the queue as of command \(stored.clock): \(stored.count) \
-      messages, and \(stored.returns.count) of its \(content.returns.count) delivery \
-      counts\(content.returned)
+      messages, \(stored.returns.count) with a delivery count (in memory: \
+      \(content.returns.count))\(content.returned)
       """)
   }
 
