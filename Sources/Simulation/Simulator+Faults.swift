@@ -125,7 +125,8 @@ extension Simulator: FaultTarget {
     atEachCopy(of: node) { world in
       guard world.nodes[node].process.pauses > 0 else { return }
       world.nodes[node].process.pauses -= 1
-      if world.recorder.isNarrating, let backlog = world.backlog(of: node) {
+      let isOver = world.nodes[node].process.pauses == 0
+      if isOver, world.recorder.isNarrating, let backlog = world.backlog(of: node) {
         world.recorder.note(backlog)
       }
       world.emptyInbox(of: node)

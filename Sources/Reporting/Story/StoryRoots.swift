@@ -71,7 +71,21 @@ extension RunRecord {
     let all = evidence?.essential?.operations ?? []
     guard let culprit = evidence?.explanation?.operation else { return all }
     let last = all.suffix(4)
-    return all.filter { $0 == culprit || last.contains($0) }
+    let told = all.filter { $0 == culprit || last.contains($0) }
+    return (told + [failedWrite].compactMap(\.self).filter { !told.contains($0) }).sorted()
+  }
+
+  /// The last write of the value that the impossible read returned, if all its writes failed.
+  var failedWrite: OperationID? {
+    guard let culprit = evidence?.explanation?.operation else { return nil }
+    let (all, read) = (history.operations, history.operations[culprit.position])
+    guard case .ok(let value) = read.completion, value != .none, read.invocation.input == .none
+    else { return nil }
+    let writes = all.indices.filter {
+      all[$0].invocation.key == read.invocation.key && all[$0].invocation.input.mentions(value)
+    }
+    return writes.allSatisfy { all[$0].completion == .fail }
+      ? writes.last.map(OperationID.init) : nil
   }
 }
 

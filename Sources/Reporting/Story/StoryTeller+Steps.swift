@@ -146,7 +146,7 @@ extension StoryTeller {
   }
 
   private func isEssential(_ operation: OperationID) -> Bool {
-    record.toldOperations.contains(operation)
+    toldOperations.contains(operation)
   }
 
   /// When a message was sent, if it took long and something of the story happened meanwhile.

@@ -23,6 +23,7 @@ extension Story {
 struct StoryTeller {
   let record: RunRecord
   let slice: CausalSlice
+  let toldOperations: [OperationID]
   let events: ChunkedLog<TraceEvent>
   let ablation: Ablation?
   /// The nodes with a lane, not in order yet.
@@ -38,6 +39,7 @@ struct StoryTeller {
   init?(_ record: RunRecord, ablation: (Instant) -> Ablation?) {
     self.record = record
     slice = CausalSlice(of: record)
+    toldOperations = record.toldOperations
     events = record.recorder.events
     faults = StoryFaults(record)
     guard let first = slice.places.first, let last = slice.places.last else { return nil }

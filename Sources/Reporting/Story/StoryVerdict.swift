@@ -41,18 +41,10 @@ struct StoryVerdict {
     if others.contains(where: { $0.invocation.input.mentions(value) }), others.count > 1 {
       return "A \(function) returned a stale value: \(answer) had been overwritten before it began."
     }
-    if isWrittenOnlyByFailures(value, of: culprit.invocation.key) {
+    if record.failedWrite != nil {
       return "A \(function) returned \(answer), whose write had been reported as failed."
     }
     return "A \(function) returned \(answer), which no order of the operations allows."
-  }
-
-  private func isWrittenOnlyByFailures(_ value: Value, of key: Value) -> Bool {
-    let writes = record.history.operations.filter {
-      value != .none && $0.invocation.key == key && $0.invocation.input.mentions(value)
-    }
-    return !writes.isEmpty
-      && writes.allSatisfy { if case .fail = $0.completion { true } else { false } }
   }
 
   /// Why it is wrong, in sentences.
@@ -75,7 +67,9 @@ struct StoryVerdict {
 
   /// In which order the operations must have happened, by their times.
   private var order: [String] {
-    let operations = record.toldOperations.map(operation)
+    // A failed write has no place in any linearization.
+    let failed = record.failedWrite
+    let operations = record.toldOperations.filter { $0 != failed }.map(operation)
     guard operations.count > 1 else { return [] }
     let facts = zip(operations, operations.dropFirst()).compactMap { earlier, later -> String? in
       guard let end = earlier.completedAt, end < later.invokedAt,
@@ -124,7 +118,7 @@ struct StoryVerdict {
 
 extension Value {
   /// Whether a value is this one, or has it among its parts.
-  fileprivate func mentions(_ value: Value) -> Bool {
+  func mentions(_ value: Value) -> Bool {
     if self == value { return true }
     guard case .list(let parts) = self else { return false }
     return parts.contains { $0.mentions(value) }

@@ -118,8 +118,9 @@ import Testing
       key: nil, operation: read, event: 3, isFirst: true, completedBefore: 1, linearization: [],
       possibleStates: ["nil"], possibleStateCount: 1)
     run.essential = EssentialOperations(operations: [read], forgotten: 1, isSufficient: true)
-    let headline = Story(run.record)?.headline
-    #expect(headline == "A read returned 8, whose write had been reported as failed.")
+    let story = try #require(Story(run.record))
+    #expect(story.headline == "A read returned 8, whose write had been reported as failed.")
+    #expect(story.happened.map(\.text).contains("n2 completes write 8 -> failed (reply from n1)."))
   }
 
   @Test func `long results and quotations are abridged, short ones are not`() {
