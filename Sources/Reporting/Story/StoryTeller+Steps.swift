@@ -10,7 +10,7 @@ extension StoryTeller {
   /// The operations on which the verdict rests, as their clients saw them.
   var observations: [Story.Observation] {
     guard let essential = record.evidence?.essential else { return [] }
-    return essential.operations.map { id in
+    return Set(essential.operations + toldOperations).sorted().map { id in
       let operation = record.history.operations[id.position]
       return Story.Observation(
         node: clientNode(of: id)?.description ?? "a client",

@@ -42,7 +42,7 @@ struct StoryVerdict {
       return "A \(function) returned a stale value: \(answer) had been overwritten before it began."
     }
     if record.failedWrite != nil {
-      return "A \(function) returned \(answer), whose write had been reported as failed."
+      return "A \(function) returned \(answer), whose write was reported as failed."
     }
     return "A \(function) returned \(answer), which no order of the operations allows."
   }

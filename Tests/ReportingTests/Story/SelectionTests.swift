@@ -119,7 +119,8 @@ import Testing
       possibleStates: ["nil"], possibleStateCount: 1)
     run.essential = EssentialOperations(operations: [read], forgotten: 1, isSufficient: true)
     let story = try #require(Story(run.record))
-    #expect(story.headline == "A read returned 8, whose write had been reported as failed.")
+    #expect(story.headline == "A read returned 8, whose write was reported as failed.")
+    #expect(story.clients.map(\.answer) == ["failed", "8"])
     #expect(story.happened.map(\.text).contains("n2 completes write 8 -> failed (reply from n1)."))
   }
 
