@@ -25,7 +25,14 @@ struct StoryExamination {
         badInput: "\(place): \(run.scenario) plants no defect\n"
           + "  name a scenario with system.defects\n")
     }
-    guard let study = file.experiment.study(seed: run.seed), let probe = DefectProbe(study),
+    let study = file.experiment.study(seed: run.seed)
+    // The probe steps past the looks at the history, so the finding could differ without the defect.
+    guard study?.world.configuration.stopsEarly != true else {
+      throw CommandFailure(
+        badInput: "\(place): \(run.scenario) stops early, so reruns cannot be compared\n"
+          + "  run it without check.early_stop\n")
+    }
+    guard let study, let probe = DefectProbe(study),
       let story = try StoryTelling(context).story(of: run.seed, in: file, isTested: true)
     else { throw CommandFailure("\(place): \(run) violates nothing\n", code: .inconclusive) }
     let steps = story.happened.map(\.event)

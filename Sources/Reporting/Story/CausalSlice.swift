@@ -11,7 +11,8 @@ import Simulation
 /// protocol tells about, the operations that matter, and faults at the node. Followed to its end it
 /// reaches the beginning of the world, so the nearest events are taken first: a message is a short
 /// step back, and so is an event of the same node that speaks of the same things; a fault or a
-/// change of role there is farther away, and anything else is far.
+/// change of role there is farther away, and anything else is far. `Highlights` are taken wherever
+/// they lie.
 struct CausalSlice {
   /// How far back an event lies from another, in steps.
   private enum Step {
@@ -61,7 +62,7 @@ struct CausalSlice {
     // A story about clients begins when the first of their operations that matter does.
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
     let ranking = Highlights(of: record, through: roots.last ?? 0)
-    relevance = Relevance(topics: Topics(of: record), ranking: ranking)
+    relevance = Relevance(ranking: ranking)
     guard let last = roots.last else { return }
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)

@@ -28,7 +28,7 @@ struct Highlights {
   /// How many events with one kind of note are shown.
   private static let mostAlike: Int = 3
 
-  private let topics: Topics
+  let topics: Topics
   private let notes: [Note]
   private let templateCounts: [String: Int]
   private let subjectCounts: [Subject: Int]
@@ -38,11 +38,8 @@ struct Highlights {
     let topics = Topics(of: record)
     self.topics = topics
     notes = record.recorder.events.prefix(last + 1).enumerated().flatMap { place, event in
-      event.details.compactMap { detail in
-        guard case .told(let sentence) = detail else { return nil }
-        return Note(
-          place: place, node: event.actor, sentence: sentence,
-          template: Self.template(of: sentence.text))
+      event.sentences.map {
+        Note(place: place, node: event.actor, sentence: $0, template: Self.template(of: $0.text))
       }
     }
     templateCounts = Dictionary(notes.map { ($0.template, 1) }, uniquingKeysWith: +)
@@ -57,7 +54,7 @@ struct Highlights {
     let scored = notes.compactMap { note -> (note: Note, score: Int)? in
       let counts = mentions(of: note)
       guard note.place >= first, let least = counts.min(),
-        least <= Self.mostMentions || counts.count > 1 || isRare(note)
+        least <= Self.mostMentions || counts.count > 1 || isRare(template: note.template)
       else { return nil }
       return (note, counts.map(weight).reduce(0, +) + weight(count(of: note)))
     }
@@ -68,7 +65,7 @@ struct Highlights {
   func rare(at nodes: [NodeID], since first: Int, besides taken: [Int]) -> [Int] {
     let found = notes.filter { note in
       note.place >= first && nodes.contains(note.node) && !taken.contains(note.place)
-        && isRare(note) && !topics.isAboutOthers(note.sentence)
+        && isRare(template: note.template) && !topics.isAboutOthers(note.sentence)
     }
     return Self.varied(found.map { ($0, 0) }, atMost: Self.mostRare)
   }
@@ -77,9 +74,7 @@ struct Highlights {
   var hasTopic: Bool { !subjectCounts.isEmpty }
 
   /// Whether few notes of the run are of this kind.
-  func isRare(_ sentence: Sentence) -> Bool {
-    (templateCounts[Self.template(of: sentence.text)] ?? 0) * Self.rarity <= notes.count
-  }
+  func isRare(_ sentence: Sentence) -> Bool { isRare(template: Self.template(of: sentence.text)) }
 
   /// In how many notes each subject is that this note shares with the violation.
   private func mentions(of note: Note) -> [Int] {
@@ -88,7 +83,9 @@ struct Highlights {
 
   private func count(of note: Note) -> Int { templateCounts[note.template] ?? 1 }
 
-  private func isRare(_ note: Note) -> Bool { count(of: note) * Self.rarity <= notes.count }
+  private func isRare(template: String) -> Bool {
+    (templateCounts[template] ?? 0) * Self.rarity <= notes.count
+  }
 
   /// The information in something that so many notes have, in bits.
   private func weight(_ count: Int) -> Int {

@@ -4,12 +4,9 @@ import Simulation
 
 /// What a story leaves out of the events that led to a violation: other keys, and routine.
 struct Relevance {
-  private let topics: Topics
-  private let ranking: Highlights
+  let ranking: Highlights
 
-  init(topics: Topics, ranking: Highlights) {
-    (self.topics, self.ranking) = (topics, ranking)
-  }
+  private var topics: Topics { ranking.topics }
 
   /// Whether an event only links others: it is routine or about other things, and no message that
   /// arrives in a later event on the topic names those things.

@@ -94,6 +94,8 @@ import Testing
       "doctor stories derived-data/defects/dual-write-race@0x46c8e3d287eebe17")
     #expect(hidden.code == 2 && hidden.output.contains("acts before the first event"))
     #expect(try workbench.orrery("doctor stories raft/steady@0x1").code == 65)
+    let early = try workbench.orrery("doctor stories \(Self.scenario)?check.early_stop=true@0x1")
+    #expect(early.code == 65 && early.errors.contains("stops early"))
     #expect(try workbench.orrery("doctor stories raft/steady").code == 64)
     #expect(try workbench.orrery("doctor stories").code == 64)
   }
