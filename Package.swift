@@ -124,6 +124,7 @@ let families: [(name: String, buildsOn: [String])] = [
   ("QueueBroker", ["Consensus"]),
   ("Sagas", []),
   ("SchemaEvolution", ["LogBroker"]),
+  ("StorageEngines", []),
 ]
 
 /// Some families together with all that they build on, directly or through others.

@@ -48,6 +48,9 @@ public import SystemKit
 #if WITH_SchemaEvolution
   import SchemaEvolution
 #endif
+#if WITH_StorageEngines
+  import StorageEngines
+#endif
 
 /// Everything that comes with orrery.
 public enum OrreryCatalog {
@@ -134,6 +137,11 @@ public enum OrreryCatalog {
     SystemFamily("EndToEnd", protocols: ["end-to-end"]) { family in
       #if WITH_EndToEnd
         family.provide([.endToEnd], benchmarks: EndToEndBenchmarks.all)
+      #endif
+    },
+    SystemFamily("StorageEngines", protocols: ["storage-engine"]) { family in
+      #if WITH_StorageEngines
+        family.provide([.storageEngine], benchmarks: StorageBenchmarks.all)
       #endif
     },
   ]

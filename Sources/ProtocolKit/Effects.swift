@@ -35,6 +35,20 @@ public struct Effects<Message: WireMessage>: Sendable {
   private var randomness = Randomness(seed: 0)
   private var node = NodeID(0)
   private var nextOperation = 0
+  /// Nil unless the node has used files.
+  private var attachedFiles: Files?
+  /// The sector size of a node's first files.
+  public private(set) var sectorSize: Int = 512
+
+  /// The node's files: unlike requests, reads and writes take effect at once.
+  public var files: Files {
+    get { attachedFiles ?? Files(sectorSize: sectorSize) }
+    _modify {
+      var files = attachedFiles.take() ?? Files(sectorSize: sectorSize)
+      defer { attachedFiles = files }
+      yield &files
+    }
+  }
 
   /// Creates an empty sink; only a narrated one keeps notes.
   public init(isNarrated: Bool) {
@@ -135,10 +149,12 @@ public struct Effects<Message: WireMessage>: Sendable {
 
 /// Machines inside machines: one with messages of its own takes part in a larger cluster.
 extension Effects {
-  /// Prepares the sink of an inner machine, which shares the node's clocks, journal and choices.
+  /// Prepares the sink of an inner machine, which shares the node's clocks, journal, files and choices.
   @inline(__always)
   public func lend<Inner: WireMessage>(to inner: inout Effects<Inner>) {
     inner.isNarrated = isNarrated
+    inner.sectorSize = sectorSize
+    if holdsFiles { inner.attachedFiles = attachedFiles }
     inner.begin(
       Circumstances(
         node: node, now: now, wallClock: wallClock, journalEnd: journalEnd,
@@ -172,6 +188,7 @@ extension Effects {
     journalEnd = inner.journalEnd
     choiceCount = inner.choiceCount
     nextOperation = inner.nextOperation
+    if inner.holdsFiles { attachedFiles = inner.detachFiles() }
     for place in inner.outboxPlaces {
       let (message, recipient) = inner.takeMessage(at: place)
       send(wrap(message), to: recipient)
@@ -194,6 +211,23 @@ extension Effects {
     nextOperation = circumstances.operationCount
     randomness = circumstances.randomness
   }
+
+  /// Says with what sector size a node's first files are created.
+  public mutating func useSectors(of size: Int) { sectorSize = size }
+
+  /// Whether files were attached, or the handler has used some.
+  @inline(__always)
+  public var holdsFiles: Bool {
+    if case .some = attachedFiles { true } else { false }
+  }
+
+  /// Gives the next handler the files of its node.
+  @inline(__always)
+  public mutating func attach(_ files: consuming Files?) { attachedFiles = files }
+
+  /// Takes the files out after a handler.
+  @inline(__always)
+  public mutating func detachFiles() -> Files? { attachedFiles.take() }
 
   /// The places of the messages to send, in the order of asking.
   @inline(__always)

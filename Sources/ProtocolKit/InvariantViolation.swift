@@ -62,6 +62,11 @@ public protocol Invariants: Sendable {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation)
 
+  /// Looks at the files of a node that has any, after everything else about an event that it handled.
+  ///
+  /// Keeping them makes the next write copy a file.
+  mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation)
+
   /// Whether the rules look at clocks; those that do not pay nothing for it.
   static var watchesClocks: Bool { get }
 
@@ -101,6 +106,11 @@ extension Invariants {
   /// Nothing: most messages promise nothing that state does not show.
   public mutating func observeSend(
     of message: Machine.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {}
+
+  /// Nothing: most machines have no files.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
   ) throws(InvariantViolation) {}
 
   /// Nothing: for rules that remember nothing of what a node has in memory.

@@ -61,6 +61,11 @@ public struct Recovery: Sendable {
   /// Nodes of different releases share a cluster, and a release finds the records of others.
   public let version: Int
 
+  /// The files that survived; a copy to read, while changes go through `Effects.files`.
+  ///
+  /// After a crash without loss of power they too may show what is not on the disk yet.
+  public var files: Files = Files()
+
   /// Creates what a start finds.
   public init(records: [Record], incarnation: Int, version: Int = 1) {
     self.records = records

@@ -1,8 +1,8 @@
 /// A participant as a value: input in, requests for effects out, nothing else.
 ///
 /// Handlers run to completion and do no I/O. A machine sees only its own clocks (through
-/// `Effects`), and keeps across a crash only what reached its journal: a restart creates a new
-/// machine from the surviving records.
+/// `Effects`), and keeps across a crash only what reached its journal or its files: a restart
+/// creates a new machine from what survived.
 public protocol StateMachine: Sendable {
   /// What travels between the nodes of a cluster.
   associatedtype Message: WireMessage
@@ -44,6 +44,16 @@ public protocol StateMachine: Sendable {
     _ failure: JournalFailure, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) -> JournalFailureResponse
 
+  /// Learns that a sync of a file or of the directory has ended.
+  mutating func fileSynced(
+    _ sync: FileSync, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation)
+
+  /// Learns that such a sync failed, and decides whether the process runs on.
+  mutating func fileSyncFailed(
+    _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse
+
   /// Shows the machine to its rules where it stands, after an event that it handled.
   ///
   /// It changes nothing. A machine that is read out of the world to be passed on would be copied
@@ -69,6 +79,16 @@ extension StateMachine {
   /// Stops the process: one that cannot trust its journal must not promise anything more.
   public mutating func journalFailed(
     _ failure: JournalFailure, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse { .stop }
+
+  /// Does nothing: for machines without files.
+  public mutating func fileSynced(
+    _ sync: FileSync, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {}
+
+  /// Stops the process, as for the journal.
+  public mutating func fileSyncFailed(
+    _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) -> JournalFailureResponse { .stop }
 
   /// Lets the rules look at the whole machine, if they look at machines.

@@ -18,6 +18,8 @@ struct PendingEvent: Sendable {
     case journalSynced
     /// What that turns out to be when the sync has failed.
     case journalFailed(JournalFailure)
+    /// A sync of a file or of the directory ends; once it has, with what went wrong.
+    case fileSync(FileSync, JournalFailure?)
     /// An entry of the fault plan begins.
     case faultBegins(Int)
     /// An entry of the fault plan ends.
@@ -66,7 +68,7 @@ public enum EventKind: UInt8, Sendable {
   case deliver = 2
   /// A timer fell due.
   case timer = 3
-  /// A journal sync ended.
+  /// A sync of the journal or of a file ended.
   case journalSynced = 4
   /// A fault began.
   case faultBegins = 5
@@ -74,7 +76,7 @@ public enum EventKind: UInt8, Sendable {
   case faultEnds = 6
   /// All faults ended for good.
   case heal = 7
-  /// A journal sync failed.
+  /// A sync of the journal or of a file failed.
   case journalFailed = 20
   /// An aimed pause ended.
   case pauseEnds = 8
@@ -111,7 +113,7 @@ extension PendingEvent.Kind {
     case .clockSync: (7, instant.nanosecondsSinceStart)
     case .aimedCrash(let losesPower, _): (losesPower ? 9 : 8, instant.nanosecondsSinceStart)
     case .aimedRestart: (10, instant.nanosecondsSinceStart)
-    case .deliver, .timer, .journalSynced, .journalFailed:
+    case .deliver, .timer, .journalSynced, .journalFailed, .fileSync:
       preconditionFailure("events of nodes have ties of their own")
     }
   }

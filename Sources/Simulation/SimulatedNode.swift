@@ -7,6 +7,8 @@ struct SimulatedNode: Sendable {
   var process = ProcessState()
   /// What the node keeps on disk.
   var journal: VirtualJournal
+  /// Its files, once it has used any; a handler holds them while it runs.
+  var files: Files?
   /// The timers of the running machine.
   var timers = TimerTable()
   /// What the clocks show, and what is wrong with them.

@@ -9,6 +9,8 @@ enum Step {
   case timer(UInt64, at: NodeID, cause: EventID)
   /// A journal is durable up to a position.
   case synced(JournalPosition, at: NodeID)
+  /// A sync of a file or of the directory has succeeded.
+  case fileSynced(FileSync, at: NodeID)
   /// Anything else: rare, and boxed so that the others are passed in registers.
   indirect case ofWorld(PendingEvent)
 }
@@ -32,6 +34,7 @@ extension Simulator {
     case .deliver(let slot, let sender): return deliver(Int(slot), from: sender, event: event)
     case .timer(let ticket): return wakeUp(ticket, event: event)
     case .journalSynced: return finishSync(event)
+    case .fileSync(let ticket, let known): return finish(ticket, known: known, event: event)
     case .serviceEnds(let number): return endService(number, of: event.node)
     case .start:
       if process.isUp || process.downs > 0 { return nil }
@@ -149,7 +152,7 @@ extension Simulator {
   }
 
   /// Keeps an event for a process that is paused or slow.
-  private mutating func postpone(_ event: PendingEvent) -> Step? {
+  mutating func postpone(_ event: PendingEvent) -> Step? {
     let node = event.node
     if nodes[node].process.isPaused { evidence[.eventsPaused] += 1 }
     var waiting = event

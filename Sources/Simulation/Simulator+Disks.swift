@@ -37,7 +37,7 @@ extension Simulator {
       .journalFailed, node: node, cause: cause,
       content: .other("the journal of \(node) failed: \(failure.rawValue)"))
     let response = try withMachines { (machines, world) throws(InvariantViolation) in
-      try machines.tell(node, of: failure, in: &world)
+      try machines.tell(node, of: failure, in: nil, in: &world)
     }
     guard response == .stop else { return }
     recorder.note("\(node) stops")
@@ -67,7 +67,7 @@ extension Simulator {
   mutating func disturbDisk(of node: NodeID, by disturbance: DiskDisturbance) {
     disks[node].begin(disturbance)
     nodes[node].journal.sectors?.set(disturbance, isOn: true)
-    let isDamaged = nodes[node].journal.sectors?.damage(disturbance) ?? false
+    let isDamaged = damageDisk(of: node, by: disturbance)
     switch disturbance {
     case .rot: evidence[.bitsFlipped] += isDamaged ? 1 : 0
     case .unreadable: evidence[.sectorsUnreadable] += isDamaged ? 1 : 0
@@ -83,7 +83,12 @@ extension Simulator {
 
   /// Lets the end of a sync happen that waited for a disk which no longer stands still.
   private mutating func releaseSync(of node: NodeID) {
-    guard !disks[node].isStalled, let slot = disks[node].waitingSync else { return }
+    guard !disks[node].isStalled else { return }
+    for (place, slot) in disks[node].waitingFileSyncs.enumerated() {
+      queue.push(at: now, tie: UInt64(place + 1) << 32 | UInt64(node.index), slot: slot)
+    }
+    disks[node].waitingFileSyncs = []
+    guard let slot = disks[node].waitingSync else { return }
     disks[node].waitingSync = nil
     queue.push(at: now, tie: UInt64(node.index), slot: slot)
   }

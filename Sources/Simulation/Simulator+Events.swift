@@ -10,6 +10,7 @@ extension Simulator {
     case .start: try start(event)
     case .journalFailed(let failure):
       try failJournal(of: event.node, failure: failure, cause: event.cause)
+    case .fileSync(let ticket, let failure?): try fail(ticket, with: failure, event: event)
     case .faultBegins(let number): try beginFault(number, cause: event.cause)
     case .faultEnds(let number): try endFault(number, cause: event.cause)
     case .heal: try heal(event.cause)
@@ -18,7 +19,7 @@ extension Simulator {
       beginAimedCrash(event, losesPower: losesPower, lasts: lasts)
     case .aimedRestart: try endAimedCrash(event)
     case .clockSync: syncClock(event)
-    case .deliver, .timer, .journalSynced, .serviceEnds:
+    case .deliver, .timer, .journalSynced, .fileSync, .serviceEnds:
       preconditionFailure("machines take their own inputs")
     }
   }

@@ -57,6 +57,7 @@ extension Simulator: FaultTarget {
     } else {
       evidence[.crashes] += 1
       nodes[node].journal.crash()
+      nodes[node].files?.crash()
     }
     if !isCopy(node) {
       machines.observeCrash(of: node, journalEnd: nodes[node].journal.end)
@@ -66,10 +67,12 @@ extension Simulator: FaultTarget {
   private mutating func losePower(of node: NodeID) {
     evidence[.powerLosses] += 1
     loseUnsynced(of: node)
+    loseUnsyncedFiles(of: node)
   }
 
   mutating func wipeJournal(of node: NodeID) {
-    nodes[node].process.isWiped = nodes[node].journal.end > .start
+    let hadFiles = nodes[node].files.take()?.isEmpty == false
+    nodes[node].process.isWiped = nodes[node].journal.end > .start || hadFiles
     nodes[node].journal.wipe()
     machines.observeWipe(of: node)
   }
@@ -96,10 +99,14 @@ extension Simulator: FaultTarget {
 
   /// Creates a node's machine from its journal and starts it, unless the journal is refused.
   mutating func startMachine(_ node: NodeID) throws(InvariantViolation) {
-    guard let recovery = recover(node) else { return }
+    guard var recovery = recover(node) else { return }
+    recovery.files = nodes[node].files ?? Files(sectorSize: sectorSize)
     if recovery.incarnation > 0 {
       countRestart(of: node, from: recovery)
-      recorder.note("\(node) restarts with \(nodes[node].journal.end.count) journal records")
+      let (records, files) = (nodes[node].journal.end.count, recovery.files.names.count)
+      let found = files == 0 ? "" : records == 0 ? "\(files) files" : "\(files) files and "
+      let journal = files > 0 && records == 0 ? "" : "\(records) journal records"
+      recorder.note("\(node) restarts with \(found)\(journal)")
     }
     try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.start(node, from: recovery, in: &world)

@@ -40,6 +40,7 @@ extension Simulator {
     nodes[node].draws.choices += 1 << 32
     nodes[node].journal.crash()
     beginSync(of: node)
+    for ticket in nodes[node].files?.syncsUnderWay ?? [] { schedule(ticket, of: node) }
     nodes[node].timers.forgetWakeUps()
     rescheduleTimers(of: node)
   }
@@ -63,7 +64,7 @@ extension Simulator {
       let isForCopy = draw.happens(.percent(50))
       if isForCopy { evidence[.messagesToTwins] += 1 }
       if isForCopy != isCopy(event.node) { swapTwin(place) }
-    case .timer, .journalSynced, .journalFailed, .serviceEnds:
+    case .timer, .journalSynced, .journalFailed, .fileSync, .serviceEnds:
       if event.incarnation == twins[place].state.process.incarnation { swapTwin(place) }
     case .start, .faultBegins, .faultEnds, .heal, .pauseEnds, .aimedCrash, .aimedRestart,
       .clockSync:

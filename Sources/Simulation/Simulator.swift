@@ -54,6 +54,8 @@ public struct Simulator: Sendable {
   var nodes: DenseMap<NodeID, SimulatedNode>
   /// What faults make of the nodes' disks; apart from the nodes, which every event touches.
   var disks: DenseMap<NodeID, DiskConditions>
+  /// Whether any node has used files; until then no handler is handed any.
+  var usesFiles: Bool = false
   var network: Network
   /// The messages that clogged links hold, in the order in which they would have arrived.
   var clogged: [(from: NodeID, to: NodeID, slot: Int)] = []

@@ -9,6 +9,8 @@ public struct MetricSummary: Codable, Hashable, Sendable {
   public let count: Int
   /// How many of the cases a share counts; absent for a distribution.
   public let hits: Int?
+  /// What a ratio divides by the count; absent for a distribution or a share.
+  public let total: Int?
   /// The median in nanoseconds, by nearest rank; absent without samples.
   public let p50_ns: Int64?
   /// The 99th percentile, likewise.
@@ -20,13 +22,17 @@ public struct MetricSummary: Codable, Hashable, Sendable {
     let percentile = { (percent: Int) in
       sorted.isEmpty ? nil : sorted[(sorted.count * percent + 99) / 100 - 1]
     }
-    (name, count, hits) = (metric.name, metric.count, metric.hits)
+    (name, count, hits, total) = (metric.name, metric.count, metric.hits, metric.total)
     (p50_ns, p99_ns) = (percentile(50), percentile(99))
   }
 
   /// The figures in words.
   public var words: String {
     guard count > 0 else { return "no samples" }
+    if let total {
+      let hundredths = total * 100 / count
+      return "\(Self.tenths(Int64(hundredths / 10)))\(hundredths % 10) (\(total) / \(count))"
+    }
     if let hits { return "\(hits) of \(count) (\(Self.tenths(Int64(hits * 1_000 / count))) %)" }
     let (median, tail) = (
       Self.tenths((p50_ns ?? 0) / 100_000), Self.tenths((p99_ns ?? 0) / 100_000)

@@ -120,6 +120,13 @@ public struct GroupRules<Member: StateMachine>: Invariants {
     try machine.show(to: &self, at: node, synced: synced)
   }
 
+  /// Shows the files of a node to the rules of its group.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    try groups[configuration.place(of: node)].observeFiles(files, at: node)
+  }
+
   /// Shows the clocks after an event to the rules of the node's group.
   public mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings

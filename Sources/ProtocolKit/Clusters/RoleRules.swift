@@ -62,6 +62,17 @@ where First.Message == Rest.Message {
     try machine.show(to: &self, at: node, synced: synced)
   }
 
+  /// Shows the files of a node to the rules of its role.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    if configuration.playsFirst(node) {
+      try first.observeFiles(files, at: node)
+    } else {
+      try rest.observeFiles(files, at: node)
+    }
+  }
+
   /// Shows the clocks after an event to the rules of the node's role.
   public mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings

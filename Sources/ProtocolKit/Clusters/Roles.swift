@@ -105,6 +105,22 @@ where First.Message == Rest.Message {
     return try rest?.journalFailed(failure, &effects) ?? answer ?? .stop
   }
 
+  /// Learns that a sync of a file or of the directory has ended.
+  public mutating func fileSynced(
+    _ sync: FileSync, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {
+    try first?.fileSynced(sync, &effects)
+    try rest?.fileSynced(sync, &effects)
+  }
+
+  /// Learns that such a sync failed, and decides whether the process runs on.
+  public mutating func fileSyncFailed(
+    _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    let answer = try first?.fileSyncFailed(sync, with: failure, &effects)
+    return try rest?.fileSyncFailed(sync, with: failure, &effects) ?? answer ?? .stop
+  }
+
   /// Shows the machine to the rules of its role.
   @inline(__always)
   public mutating func show(

@@ -84,6 +84,14 @@ where Extra.Machine == Cluster {
     try machine.show(to: &self, at: node, synced: synced)
   }
 
+  /// Shows the files of a node to both.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    try own.observeFiles(files, at: node)
+    try extra.observeFiles(files, at: node)
+  }
+
   /// Shows the clocks after an event to both.
   public mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings

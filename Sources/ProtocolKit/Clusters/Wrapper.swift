@@ -40,6 +40,20 @@ extension Wrapper {
     try wrapped.journalFailed(failure, &effects)
   }
 
+  /// Learns that a sync of a file or of the directory has ended.
+  public mutating func fileSynced(
+    _ sync: FileSync, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {
+    try wrapped.fileSynced(sync, &effects)
+  }
+
+  /// Learns that such a sync failed, and decides whether the process runs on.
+  public mutating func fileSyncFailed(
+    _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try wrapped.fileSyncFailed(sync, with: failure, &effects)
+  }
+
   /// The name of a timer in event logs.
   public func name(of timer: Timer) -> String { wrapped.name(of: timer) }
 

@@ -1,8 +1,8 @@
 /// A machine inside a cluster with another message type, with its rules still running.
 ///
 /// It is a role by itself, or a stored property of an `EmbeddingHost` that adds behaviour. The inner
-/// machine shares the node's clocks, journal and choices. Its messages and observations are wrapped,
-/// and its timers are the inner ones of a `NestedTimer`.
+/// machine shares the node's clocks, journal, files and choices. Its messages and observations are
+/// wrapped, and its timers are the inner ones of a `NestedTimer`.
 public struct Embedded<Link: Embedding>: EmbeddingHost {
   /// What the nodes of the host cluster send each other.
   public typealias Message = Link.Outer
@@ -45,6 +45,9 @@ public struct Embedded<Link: Embedding>: EmbeddingHost {
     _ step: (inout Link.Inner, inout Effects<Link.Inner.Message>) throws(Failure) -> Result
   ) throws(Failure) -> Result {
     effects.lend(to: &sink)
+    // With one owner the files change in place; they return even if the step throws.
+    if effects.holdsFiles { _ = effects.detachFiles() }
+    defer { if sink.holdsFiles { effects.attach(sink.detachFiles()) } }
     let result = try step(&inner, &sink)
     effects.reclaim(from: &sink, through: Link.self)
     return result
@@ -98,6 +101,24 @@ public struct Embedded<Link: Embedding>: EmbeddingHost {
   ) throws(InvariantViolation) -> JournalFailureResponse {
     try act(&effects) { (inner, sink) throws(InvariantViolation) in
       try inner.journalFailed(failure, &sink)
+    }
+  }
+
+  /// Tells the inner machine that a sync of a file or of the directory has ended.
+  public mutating func fileSynced(
+    _ sync: FileSync, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {
+    try act(&effects) { (inner, sink) throws(InvariantViolation) in
+      try inner.fileSynced(sync, &sink)
+    }
+  }
+
+  /// Tells the inner machine that such a sync failed.
+  public mutating func fileSyncFailed(
+    _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try act(&effects) { (inner, sink) throws(InvariantViolation) in
+      try inner.fileSyncFailed(sync, with: failure, &sink)
     }
   }
 

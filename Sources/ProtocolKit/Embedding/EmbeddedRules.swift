@@ -127,6 +127,15 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: Invariants {
     }
   }
 
+  /// Shows the files of a node to the rules of its group.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
+      try rules.observeFiles(files, at: node)
+    }
+  }
+
   /// Shows the clocks after an event to the rules of the node's group.
   public mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings

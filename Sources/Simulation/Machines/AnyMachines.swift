@@ -13,9 +13,11 @@ protocol AnyMachines: Sendable {
   mutating func start(
     _ node: NodeID, from recovery: Recovery, in world: inout Simulator
   ) throws(InvariantViolation)
-  /// Tells a machine that its journal failed; what one asks for that stops is not carried out.
+  /// Tells a machine that a sync failed, of a file or else of its journal.
+  ///
+  /// What one asks for that stops is not carried out.
   mutating func tell(
-    _ node: NodeID, of failure: JournalFailure, in world: inout Simulator
+    _ node: NodeID, of failure: JournalFailure, in sync: FileSync?, in world: inout Simulator
   ) throws(InvariantViolation) -> JournalFailureResponse?
   /// Keeps the notes of machines from now on, or does not.
   mutating func narrate(_ isNarrated: Bool)
@@ -52,20 +54,31 @@ extension Machines: AnyMachines {
   }
 
   mutating func tell(
-    _ node: NodeID, of failure: JournalFailure, in world: inout Simulator
+    _ node: NodeID, of failure: JournalFailure, in sync: FileSync?, in world: inout Simulator
   ) throws(InvariantViolation) -> JournalFailureResponse? {
-    effects.begin(world.circumstances(of: node))
-    let response = try seats[world.seat(of: node)].machine?.journalFailed(failure, &effects)
+    beginHandler(of: node, in: &world)
+    let seat = world.seat(of: node)
+    let response =
+      if let sync {
+        try seats[seat].machine?.fileSyncFailed(sync, with: failure, &effects)
+      } else {
+        try seats[seat].machine?.journalFailed(failure, &effects)
+      }
     if response == .carryOn {
       try carryOutEffects(of: node, in: &world)
     } else {
       world.nodes[node].draws.choices = effects.choiceCount
+      if effects.holdsFiles { world.keep(effects.detachFiles(), of: node) }
       effects.removeAll()
     }
     return response
   }
 
-  mutating func narrate(_ isNarrated: Bool) { effects = Effects(isNarrated: isNarrated) }
+  mutating func narrate(_ isNarrated: Bool) {
+    let sectorSize = effects.sectorSize
+    effects = Effects(isNarrated: isNarrated)
+    effects.useSectors(of: sectorSize)
+  }
 
   func machine(at seat: Int) -> (any StateMachine)? { seats[seat].machine }
 

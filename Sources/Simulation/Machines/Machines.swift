@@ -55,24 +55,35 @@ struct Machines<Machine: StateMachine>: Sendable {
           world.recorder.add(.isLost(loss))
           continue
         }
-        effects.begin(world.circumstances(of: node))
+        beginHandler(of: node, in: &world)
         try seats[world.seat(of: node)].receive(message, from: sender, &effects)
         try carryOutEffects(of: node, in: &world)
       case .timer(let timer, let node, let cause):
         let seat = world.seat(of: node)
         world.recordEvent(
           .timer, node: node, cause: cause, content: .timer(name(ofTimer: timer, at: seat)))
-        effects.begin(world.circumstances(of: node))
+        beginHandler(of: node, in: &world)
         try seats[seat].fire(timer, &effects)
         try carryOutEffects(of: node, in: &world)
       case .synced(let position, let node):
-        effects.begin(world.circumstances(of: node))
+        beginHandler(of: node, in: &world)
         try seats[world.seat(of: node)].tellSynced(position, &effects)
+        try carryOutEffects(of: node, in: &world)
+      case .fileSynced(let sync, let node):
+        beginHandler(of: node, in: &world)
+        try seats[world.seat(of: node)].tellSynced(sync, &effects)
         try carryOutEffects(of: node, in: &world)
       case .ofWorld(let event): return event
       }
     }
     return nil
+  }
+
+  /// Tells the sink what a node may know.
+  @inline(__always)
+  mutating func beginHandler(of node: NodeID, in world: inout Simulator) {
+    effects.begin(world.circumstances(of: node))
+    if world.usesFiles { effects.attach(world.takeFiles(of: node)) }
   }
 
   private mutating func startMachine(
@@ -85,7 +96,8 @@ struct Machines<Machine: StateMachine>: Sendable {
       throw InvariantViolation(error, at: node)
     }
     world.nodes[node].process.isUp = true
-    effects.begin(world.circumstances(of: node))
+    effects.useSectors(of: recovery.files.sectorSize)
+    beginHandler(of: node, in: &world)
     try seats[seat].machine?.start(&effects)
     try carryOutEffects(of: node, in: &world)
   }
@@ -98,6 +110,7 @@ struct Machines<Machine: StateMachine>: Sendable {
     if world.nodes[node].draws.choices != effects.choiceCount {
       world.nodes[node].draws.choices = effects.choiceCount
     }
+    if effects.holdsFiles { world.keep(effects.detachFiles(), of: node) }
     if !effects.requests.isEmpty { world.carryOut(effects.requests, of: node, at: effects.now) }
     let seat = world.seat(of: node)
     let isJudged = world.configuration.checksInvariants && !world.isCopy(node)
@@ -120,9 +133,17 @@ struct Machines<Machine: StateMachine>: Sendable {
     effects.removeAll()
     guard isJudged else { return }
     try seats[seat].show(to: &rules, at: node, synced: world.nodes[node].journal.synced)
+    if world.usesFiles { try showFiles(of: node, in: &world) }
     guard Machine.Rules.watchesClocks else { return }
     try rules.observeClocks(
       after: node, clocks: Simulator.Readings(nodes: world.nodes, instant: world.now))
+  }
+
+  @inline(never)
+  private mutating func showFiles(
+    of node: NodeID, in world: inout Simulator
+  ) throws(InvariantViolation) {
+    if let files = world.files(of: node) { try rules.observeFiles(files, at: node) }
   }
 
   /// Loses, damages or duplicates the message in a slot.

@@ -31,6 +31,13 @@ struct Seat<Machine: StateMachine>: Sendable {
     try machine?.journalSynced(position, &effects)
   }
 
+  @inline(never)
+  mutating func tellSynced(
+    _ sync: FileSync, _ effects: inout Effects<Machine.Message>
+  ) throws(InvariantViolation) {
+    try machine?.fileSynced(sync, &effects)
+  }
+
   @inline(__always)
   mutating func show(
     to rules: inout Machine.Rules, at node: NodeID, synced: JournalPosition

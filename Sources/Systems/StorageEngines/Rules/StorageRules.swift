@@ -1,0 +1,139 @@
+import Determinism
+import ProtocolKit
+
+/// Judges the server's replies against a model of the store, and its files by recovering from them.
+struct StorageRules: Invariants, RuleKeeper {
+  typealias Machine = StorageServer
+
+  /// A read that has been executed and not answered.
+  private struct Read: Sendable {
+    let client: NodeID
+    let id: RequestID
+    let rows: [StorageRow]
+    let sequence: UInt64
+  }
+
+  static var watchesMachines: Bool { false }
+
+  var counts: RuleCounts<StorageRule> = RuleCounts()
+  let configuration: StorageConfiguration
+  var model: StoreModel = StoreModel()
+  /// The last batch that a reply has acknowledged or shown.
+  var promised: UInt64 = 0
+  /// What this event has brought: it is judged together with the files.
+  private var replies: [(id: RequestID, answer: StorageAnswer, client: NodeID)] = []
+  private var deeds: [StorageDeed] = []
+  private var reads: [Read] = []
+  /// The last batch whose writer this process has to answer, and the last that it has.
+  private var owed: (due: UInt64, answered: UInt64) = (0, 0)
+  private var hasFailed: Bool = false
+  var wasDamaged: Bool = false
+  var losses: [String] = []
+  var eventsUntilAudit: Int = 0
+  var amplification: Amplification = Amplification()
+
+  init(configuration: StorageConfiguration, nodeCount: Int) {
+    self.configuration = configuration
+  }
+
+  /// The setting under which a batch may be lost.
+  var durabilityWaiver: String? {
+    if !configuration.syncsWrites { return "sync: false" }
+    return wasDamaged && !configuration.verifiesLogTail ? "verify_wal_tail: false" : nil
+  }
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    if let durabilityWaiver { caveats.waive([StorageRule.durable], by: durabilityWaiver) }
+    if !configuration.survivesTornPages {
+      caveats.waive([StorageRule.refusal], by: "full_page_writes: false")
+    }
+    (caveats.losses, caveats.watchesLosses, caveats.metrics) = (losses, true, amplification.metrics)
+    return caveats
+  }
+
+  mutating func observe(_ machine: StorageServer, at node: NodeID, synced: JournalPosition) {}
+
+  mutating func observeSend(of message: StorageMessage, from sender: NodeID, to client: NodeID) {
+    if case .reply(let id, let answer) = message { replies.append((id, answer, client)) }
+  }
+
+  mutating func observe(_ deed: StorageDeed, by node: NodeID) { deeds.append(deed) }
+
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    (reads, owed, hasFailed) = ([], (0, 0), false)
+  }
+
+  mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation) {
+    let hasReplied = !replies.isEmpty
+    while !deeds.isEmpty { try judge(deeds.removeFirst(), files, at: node) }
+    while !replies.isEmpty {
+      let (id, answer, client) = replies.removeFirst()
+      try judge(answer, to: id, of: client, at: node)
+    }
+    amplification.usage = files.usage
+    guard !hasFailed else { return }
+    if !files.isSyncing {
+      try require(
+        .settles, that: reads.isEmpty && owed.due <= owed.answered,
+        otherwise: "a request waits for its reply although no sync is under way",
+        detail: "\(node) has executed a request and neither answers nor syncs")
+    }
+    eventsUntilAudit -= 1
+    if eventsUntilAudit <= 0, hasReplied || !files.isSyncing { try audit(files, at: node) }
+  }
+
+  private mutating func judge(
+    _ deed: StorageDeed, _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    switch deed {
+    case .opened(let engine): try judgeRecovery(engine, files, at: node)
+    case .failed(let failure):
+      hasFailed = true
+      try judge(failure, files, of: "\(node)")
+    case .executed(.write(let batch), let id, let client):
+      try require(
+        .once, that: model.sessions[client]?.request ?? 0 < id.number,
+        otherwise: "a write was applied twice, or after a later one of its client",
+        detail: "\(node) applies \(StorageCommand.write(batch)) of \(client) again")
+      model.apply(batch, id, of: client)
+      owed.due = model.sequence
+      amplification.written += batch.reduce(0) { $0 + 8 + ($1.value?.count ?? 0) }
+    case .executed(.get(let key), let id, let client):
+      amplification.countGet(files.usage)
+      reads.append(
+        Read(client: client, id: id, rows: model.rows(in: key...key), sequence: model.sequence))
+    case .executed(.scan(let range), let id, let client):
+      reads.append(
+        Read(client: client, id: id, rows: model.rows(in: range), sequence: model.sequence))
+    }
+  }
+
+  private mutating func judge(
+    _ answer: StorageAnswer, to id: RequestID, of client: NodeID, at node: NodeID
+  ) throws(InvariantViolation) {
+    switch answer {
+    case .unavailable:
+      try require(
+        .refusal, that: hasFailed, otherwise: "the server refused a request without a failure",
+        detail: "\(node) tells \(client) that it is unavailable")
+    case .written:
+      let session = model.sessions[client] ?? StoreModel.Session()
+      try require(
+        .once, that: id.number <= session.request,
+        otherwise: "a write was acknowledged and not applied",
+        detail: "\(node) acknowledges a write of \(client) that it does not have")
+      guard id.number == session.request else { return }
+      (promised, owed.answered) = (max(promised, session.batch), max(owed.answered, session.batch))
+    case .rows(let rows):
+      let read = reads.firstIndex { $0.client == client && $0.id == id }.map {
+        reads.remove(at: $0)
+      }
+      let model = model
+      try require(
+        .current, that: read?.rows == rows, otherwise: "a read returned wrong data",
+        detail: "\(node) answers \(client): \(model.difference(rows, from: read?.rows ?? []))")
+      promised = max(promised, read?.sequence ?? 0)
+    }
+  }
+}
