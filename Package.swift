@@ -125,6 +125,7 @@ let families: [(name: String, buildsOn: [String])] = [
   ("Sagas", []),
   ("SchemaEvolution", ["LogBroker"]),
   ("StorageEngines", []),
+  ("Transactions", ["StorageEngines"]),
 ]
 
 /// Some families together with all that they build on, directly or through others.

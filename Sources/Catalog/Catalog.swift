@@ -51,6 +51,9 @@ public import SystemKit
 #if WITH_StorageEngines
   import StorageEngines
 #endif
+#if WITH_Transactions
+  import Transactions
+#endif
 
 /// Everything that comes with orrery.
 public enum OrreryCatalog {
@@ -97,6 +100,11 @@ public enum OrreryCatalog {
     SystemFamily("Percolator", protocols: ["percolator"]) { family in
       #if WITH_Percolator
         family.provide([.percolator], benchmarks: PercolatorBenchmarks.all)
+      #endif
+    },
+    SystemFamily("Transactions", protocols: ["transactions"]) { family in
+      #if WITH_Transactions
+        family.provide([.transactions], benchmarks: TransactionBenchmarks.all)
       #endif
     },
     SystemFamily("Sagas", protocols: ["saga"]) { family in

@@ -59,6 +59,11 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
+  /// The positions in `keys` and `values` of the entries within a range; O(log n).
+  public func positions(in range: Range<Key>) -> Range<Int> {
+    lowerBound(of: range.lowerBound)..<lowerBound(of: range.upperBound)
+  }
+
   /// Removes every entry.
   public mutating func removeAll() {
     keys.removeAll(keepingCapacity: true)

@@ -1,0 +1,62 @@
+/// Shared and exclusive locks on key ranges, granted in order of arrival.
+struct LockTable: Sendable {
+  struct Lock: Hashable, Sendable {
+    let owner: TransactionID
+    let range: Range<UInt64>
+    let isExclusive: Bool
+
+    func conflicts(with other: Lock) -> Bool {
+      owner != other.owner && (isExclusive || other.isExclusive) && range.overlaps(other.range)
+    }
+
+    func covers(_ other: Lock) -> Bool {
+      owner == other.owner && (isExclusive || !other.isExclusive)
+        && range.lowerBound <= other.range.lowerBound && other.range.upperBound <= range.upperBound
+    }
+  }
+
+  private(set) var held: [Lock] = []
+  /// At most one request for each transaction.
+  private(set) var queue: [Lock] = []
+
+  /// Grants a lock, or queues the request and returns false.
+  mutating func acquire(_ lock: Lock) -> Bool {
+    if held.contains(where: { $0.covers(lock) }) { return true }
+    guard blockers(of: lock, behind: queue.count).isEmpty else {
+      queue.append(lock)
+      return false
+    }
+    held.append(lock)
+    return true
+  }
+
+  mutating func release(_ owner: TransactionID) {
+    held.removeAll { $0.owner == owner }
+    queue.removeAll { $0.owner == owner }
+  }
+
+  /// Grants the oldest request that nothing blocks any more, and returns its owner.
+  mutating func grantNext() -> TransactionID? {
+    guard let place = queue.indices.first(where: { blockers(of: queue[$0], behind: $0).isEmpty })
+    else { return nil }
+    held.append(queue.remove(at: place))
+    return held.last?.owner
+  }
+
+  /// The edges of the waits-for graph that leave a transaction.
+  func blockers(of owner: TransactionID) -> [TransactionID] {
+    guard let place = queue.firstIndex(where: { $0.owner == owner }) else { return [] }
+    return blockers(of: queue[place], behind: place)
+  }
+
+  /// A request passes those that wait for its owner: queueing behind them would be a deadlock.
+  private func blockers(of lock: Lock, behind place: Int) -> [TransactionID] {
+    var owners: [TransactionID] = []
+    for other in held where other.conflicts(with: lock) { owners.append(other.owner) }
+    for earlier in queue[..<place] where earlier.conflicts(with: lock) {
+      let waitsForOwner = held.contains { $0.owner == lock.owner && $0.conflicts(with: earlier) }
+      if !waitsForOwner { owners.append(earlier.owner) }
+    }
+    return owners
+  }
+}

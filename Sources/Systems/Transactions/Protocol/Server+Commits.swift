@@ -1,0 +1,102 @@
+import Determinism
+import ProtocolKit
+import StorageEngines
+
+/// From the commit record to visibility, and the removal of what no transaction needs any more.
+extension Server {
+  mutating func commit(_ id: TransactionID, _ effects: inout Effects<Message>)
+    throws(StorageFailure)
+  {
+    let writes = Array(transactions[id]?.writes.values ?? [])
+    // Without concurrency control the writes are logged already, and the commit waits for them.
+    guard !writes.isEmpty || concurrency == .none else {
+      effects.note("commits \(id), which wrote nothing")
+      settleConflicts(of: id, at: nil, &effects)
+      effects.observe(.ended(id, nil, at: effects.now))
+      return end(id, as: .committed(csn: 0), &effects)
+    }
+    let record = CommitRecord(csn: lastCommit + 1, writes: writes)
+    let session = CatalogRow.session(id, csn: record.csn).row
+    let ticket = try log(record, by: id, with: [session], &effects)
+    transactions[id]?.isCommitting = true
+    pending.append(PendingCommit(transaction: id, csn: record.csn, ticket: ticket))
+    sender.add(record, ticket: ticket)
+    if concurrency == .none { visible = Snapshot(csn: record.csn) }
+    effects.mark("commit-logged")
+    effects.note("logs \(id) as commit \(record.csn): \(writes.sentence)")
+    effects.observe(.logged(id, csn: record.csn, until: storage.position(of: ticket)))
+    settleConflicts(of: id, at: record.csn, &effects)
+  }
+
+  private mutating func settleConflicts(
+    of id: TransactionID, at csn: UInt64?, _ effects: inout Effects<Message>
+  ) {
+    guard concurrency == .ssi else { return }
+    for structure in conflicts.commit(id, at: csn) { doom(structure, &effects) }
+    if defects.contains(.forgetsCommittedReaders) {
+      effects.note("releases the SIREAD locks of \(id)")
+      conflicts.unlock(id)
+    }
+    conflicts.forgetCommitted(visible: visible.horizon)
+  }
+
+  /// Streams the commits that have become durable, and wakes their backends.
+  mutating func flushed(_ effects: inout Effects<Message>) {
+    let records = sender.flush(through: storage.durable, retaining: options.retainedCommits)
+    if !records.isEmpty {
+      for replica in configuration.replicas { effects.send(.wal(records), to: replica) }
+    }
+    while let place = pending.firstIndex(where: { !$0.isFlushed && $0.ticket <= storage.durable }) {
+      pending[place].isFlushed = true
+      let client = pending[place].transaction.client
+      if options.backendDelay > .zero {
+        effects.setTimer(
+          Timer.publish(client), after: effects.choose().between(.zero, options.backendDelay))
+      } else {
+        publishFlushed(of: client, &effects)
+      }
+    }
+  }
+
+  /// A backend publishes all earlier commits with its own, so that visibility follows log order.
+  mutating func publishFlushed(of client: NodeID, _ effects: inout Effects<Message>) {
+    let isOwn = { (commit: PendingCommit) in commit.isFlushed && commit.transaction.client == client
+    }
+    guard let last = pending.last(where: isOwn)?.csn else { return }
+    for commit in pending where commit.csn <= last {
+      if !isOwn(commit), defects.contains(.publishesOutOfOrder) { continue }
+      pending.removeAll { $0.csn == commit.csn }
+      visible.add(commit.csn)
+      let id = commit.transaction
+      effects.note("makes commit \(commit.csn) of \(id) visible: the snapshot is \(visible.text)")
+      effects.observe(.ended(id, nil, at: effects.now))
+      end(id, as: .committed(csn: commit.csn), &effects)
+    }
+  }
+
+  mutating func vacuum(_ effects: inout Effects<Message>) {
+    effects.setTimer(Timer.vacuum, after: options.vacuumInterval)
+    var horizon = visible.horizon
+    for (id, transaction) in transactions {
+      if transaction.answer != nil, effects.now - transaction.idleSince >= options.idleTimeout {
+        abort(id, for: .idleTimeout, &effects)
+      } else if let (view, takenAt) = transaction.snapshot {
+        let threshold = options.oldSnapshotThreshold
+        if threshold == .zero || effects.now - takenAt < threshold {
+          horizon = min(horizon, view.horizon)
+        }
+      }
+    }
+    let pruned = versions.vacuum(through: horizon)
+    if !pruned.isEmpty {
+      effects.mark("versions-vacuumed")
+      effects.note(
+        pruned.reduce("vacuums the versions before commit \(horizon)") {
+          "\($0 as Sentence)\(about: Subject("key", name: $1))"
+        })
+    }
+    conflicts.forgetCommitted(visible: visible.horizon)
+    effects.observe(.vacuumed(at: effects.now))
+    if !isLeading { effects.send(.fetch(after: lastCommit), to: configuration.primary) }
+  }
+}

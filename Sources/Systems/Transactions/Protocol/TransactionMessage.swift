@@ -1,0 +1,120 @@
+import Determinism
+import ProtocolKit
+
+/// A transaction's client and its number there; a client's numbers grow across its restarts.
+struct TransactionID: Hashable, Comparable, Sendable, Visitable, SentenceSubject {
+  let client: NodeID
+  let number: UInt64
+
+  static func < (left: TransactionID, right: TransactionID) -> Bool {
+    (left.client, left.number) < (right.client, right.number)
+  }
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    visitor.visit(client)
+    visitor.visit(number)
+  }
+
+  var description: String { "\(client)/\(number)" }
+  var subject: Subject { Subject("transaction", name: self) }
+}
+
+/// A statement on the wire. A client resends it until it is answered.
+struct StatementRequest: Hashable, Sendable {
+  let transaction: TransactionID
+  /// Its place in the transaction; the first statement begins it.
+  let index: Int
+  /// The incarnation of the server that answered the first statement.
+  let epoch: Int
+  let isReadOnly: Bool
+  let statement: Statement
+}
+
+/// The answer to a statement.
+struct StatementAnswer: Hashable, Sendable {
+  let transaction: TransactionID
+  let index: Int
+  let epoch: Int
+  /// What the statement could see.
+  let snapshot: Snapshot
+  let result: StatementResult
+}
+
+/// The writes of one commit, as the primary streams them.
+struct CommitRecord: Hashable, Sendable, Visitable {
+  /// The commit sequence number: its place in the write-ahead log, from one.
+  let csn: UInt64
+  let writes: [Row]
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    visitor.visit(csn)
+    visitor.visit(writes)
+  }
+}
+
+/// What clients, the primary and its replicas send each other.
+enum TransactionMessage: Sendable {
+  case request(StatementRequest)
+  case answer(StatementAnswer)
+  /// A replica asks for the commits after the last that it has.
+  case fetch(after: UInt64)
+  case wal([CommitRecord])
+  /// The whole table as of a commit, for a replica behind the retained log.
+  case baseBackup(CommitRecord)
+}
+
+/// What a server tells the rules where no message shows it.
+enum ServerEvent: Sendable {
+  /// It restarted with the commits up to this one.
+  case recovered(csn: UInt64)
+  case admitted(StatementRequest, at: LocalTime)
+  case blocked(TransactionID)
+  /// It wrote a commit, at a position if it uses the journal.
+  case logged(TransactionID, csn: UInt64, until: JournalPosition?)
+  /// It released a transaction's locks; without a reason, the transaction committed.
+  case ended(TransactionID, AbortReason?, at: LocalTime)
+  case vacuumed(at: LocalTime)
+}
+
+extension TransactionMessage: WireMessage {
+  typealias Observation = ServerEvent
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    switch self {
+    case .request(let request):
+      visitor.visit(case: request.isReadOnly ? 1 : 2)
+      visitor.visit(request.transaction)
+      visitor.visit(request.index)
+      visitor.visit(request.epoch)
+      visitor.visit(request.statement)
+    case .answer(let answer):
+      visitor.visit(case: 3)
+      visitor.visit(answer.transaction)
+      visitor.visit(answer.index)
+      visitor.visit(answer.epoch)
+      visitor.visit(answer.snapshot)
+      visitor.visit(answer.result)
+    case .fetch(let csn):
+      visitor.visit(case: 4)
+      visitor.visit(csn)
+    case .wal(let records):
+      visitor.visit(case: 5)
+      visitor.visit(records)
+    case .baseBackup(let table):
+      visitor.visit(case: 6)
+      visitor.visit(table)
+    }
+  }
+
+  var description: String {
+    switch self {
+    case .request(let request): "\(request.transaction): \(request.statement.sentence)"
+    case .answer(let answer): "\(answer.transaction): \(answer.result.sentence)"
+    case .fetch(let csn): "fetch the WAL after commit \(csn)"
+    case .wal(let records):
+      "WAL with \(records.count == 1 ? "commit" : "commits") "
+        + Sentence.list(records.map { "\($0.csn)" })
+    case .baseBackup(let table): "base backup at commit \(table.csn)"
+    }
+  }
+}

@@ -1,0 +1,61 @@
+import Determinism
+import ProtocolKit
+
+/// What the rules know of an open transaction.
+struct ObservedTransaction: Sendable {
+  let server: NodeID
+  let concurrency: ConcurrencyControl
+  let began: LocalTime
+  /// The last commit that was acknowledged when it began.
+  let acknowledged: UInt64
+  /// Every statement that was admitted.
+  var statements: [Statement] = []
+  var lastAdmitted: LocalTime
+  var isAnswered: Bool = false
+  var isBlocked: Bool = false
+  var hasBlocked: Bool = false
+  /// When vacuum first found it idle since its last statement.
+  var seenIdle: LocalTime?
+  /// The snapshot of its first answer.
+  var snapshot: UInt64?
+  var writes: SortedMap<UInt64, Row> = SortedMap()
+
+  /// The statement that is running or waiting.
+  var current: Statement? { isAnswered ? nil : statements.last }
+
+  /// A commit that its snapshot has at least.
+  var baseline: UInt64 { snapshot ?? acknowledged }
+
+  /// Whether one of its statements may hold or request a lock that conflicts with another's.
+  func mayBlock(_ wanted: Statement) -> Bool {
+    switch concurrency {
+    case .none, .optimistic: false
+    case .serial: true
+    case .twoPhaseLocking:
+      statements.contains {
+        ($0.isExclusive || wanted.isExclusive) && $0.range.overlaps(wanted.range)
+      }
+    case .readCommitted, .snapshot, .ssi:
+      wanted.isExclusive
+        && statements.contains { $0.isExclusive && $0.range.overlaps(wanted.range) }
+    }
+  }
+
+  /// Whether it certainly holds a lock for which a blocked statement waits.
+  func blocks(_ wanted: Statement) -> Bool {
+    guard concurrency == .twoPhaseLocking else {
+      let key = wanted.range.lowerBound
+      return wanted.range == key.alone && writes[key] != nil
+    }
+    return statements.dropLast(isAnswered ? 0 : 1).contains {
+      ($0.isExclusive || wanted.isExclusive) && $0.range.overlaps(wanted.range)
+    }
+  }
+
+  /// Whether a commit after its snapshot overwrote something that it read.
+  func hasStaleRead(in history: CommitHistory, byStaleReader: Bool = false) -> Bool {
+    statements.contains {
+      $0.reads && history.isChanged($0.range, after: baseline, byStaleReader: byStaleReader)
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import Determinism
+import ProtocolKit
+
+/// The other side of safety: aborts and waits need a cause, and nothing is held forever.
+extension TransactionRules {
+  mutating func judgeAbort(
+    of id: TransactionID, _ transaction: ObservedTransaction, for reason: AbortReason,
+    now: LocalTime
+  ) throws(InvariantViolation) {
+    try require(
+      .abortHasCause, that: hasCause(reason, id, transaction, now: now),
+      otherwise: "an abort for \(reason.text) had no cause",
+      detail: "\(transaction.server) aborted \(id) for \(reason.text), which had not occurred")
+  }
+
+  /// Necessary conditions only: SSI and deadlock detection may abort more than they must.
+  private func hasCause(
+    _ reason: AbortReason, _ id: TransactionID, _ transaction: ObservedTransaction, now: LocalTime
+  ) -> Bool {
+    let (options, concurrency) = (store.options, transaction.concurrency)
+    let others = open[transaction.server.denseIndex].values
+    let statement = transaction.current ?? .commit
+    switch reason {
+    case .rollback: return statement == .rollback
+    case .writeConflict:
+      return concurrency.isFirstUpdaterWins && statement.isExclusive
+        && history.isChanged(statement.range, after: transaction.baseline)
+    case .validationFailure:
+      return concurrency == .optimistic && !transaction.writes.isEmpty
+        && transaction.hasStaleRead(in: history)
+    case .serializationFailure:
+      // One that writes nothing is no pivot, so it must have missed the write of one.
+      let mayBePivot = transaction.statements.contains(where: \.isExclusive)
+      return concurrency == .ssi
+        && transaction.hasStaleRead(in: history, byStaleReader: !mayBePivot)
+    case .deadlock:
+      return concurrency != .serial && others.contains { $0.isBlocked && $0.mayBlock(statement) }
+        && others.contains { $0.isBlocked && $0.current.map(transaction.mayBlock) == true }
+    case .snapshotTooOld:
+      return options.oldSnapshotThreshold > .zero
+        && now - transaction.began >= options.oldSnapshotThreshold
+    case .idleTimeout:
+      return transaction.isAnswered && now - transaction.lastAdmitted >= options.idleTimeout
+    case .rowTooLarge:
+      guard case .append(let key, _) = statement else { return false }
+      let newest = history.rows(in: key.alone, at: Snapshot(csn: .max)).first
+      let lengths = [newest, transaction.writes[key]].map { $0?.value?.elements.count ?? 0 }
+      return lengths.contains(RowValue.longestList)
+    case .abandoned: return latest[id.client] ?? 0 > id.number
+    case .connectionLost: return false
+    }
+  }
+
+  mutating func judgeWaits(at node: NodeID) throws(InvariantViolation) {
+    let all = open[node.denseIndex]
+    let blockers = { (id: TransactionID) -> [TransactionID] in
+      guard all[id]?.isBlocked == true, let wanted = all[id]?.current else { return [] }
+      return all.filter { $0.key != id && $0.value.blocks(wanted) }.map(\.key)
+    }
+    for (id, transaction) in all where transaction.isBlocked {
+      guard let wanted = transaction.current else { continue }
+      try require(
+        .waitHasCause, that: all.contains { $0.key != id && $0.value.mayBlock(wanted) },
+        otherwise: "a statement waits without a conflict",
+        detail: "\(id) waits to \(wanted.sentence), and no open transaction conflicts with that")
+      let cycle = shortestCycle(through: id, successors: blockers)
+      try require(
+        .deadlocksAreDetected, that: cycle == nil, otherwise: "a deadlock was not detected",
+        detail: ((cycle ?? []) + [id]).sentence(joinedBy: " waits for "))
+    }
+  }
+
+  mutating func judgeIdle(at node: NodeID, now: LocalTime) throws(InvariantViolation) {
+    let timeout = store.options.idleTimeout
+    for (id, transaction) in open[node.denseIndex] where transaction.isAnswered {
+      let since = transaction.seenIdle ?? now
+      open[node.denseIndex][id]?.seenIdle = since
+      try require(
+        .idleTransactionsEnd, that: now - since < timeout,
+        otherwise: "an idle transaction outlived its timeout",
+        detail: "\(id) is still open at \(node) after \(now - since) without a statement")
+    }
+  }
+
+  mutating func judgeVacuum(of server: Server) throws(InvariantViolation) {
+    let (node, left) = (server.id, server.versions.chains.count + server.conflicts.entries.count)
+    try require(
+      .vacuumCatchesUp, that: left == 0, otherwise: "vacuum left something behind",
+      detail: "\(node) keeps \(left) version chains and SIREAD entries with no transaction open")
+  }
+}

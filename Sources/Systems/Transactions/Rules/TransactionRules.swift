@@ -1,0 +1,204 @@
+import Determinism
+import ProtocolKit
+
+/// Servers, then clients.
+typealias TransactionCluster = Roles<Server, TransactionClient>
+
+/// Judges every answer against a model of the table that is built from earlier answers.
+struct TransactionRules: Invariants, RuleKeeper {
+  typealias Machine = TransactionCluster
+
+  /// A client's last exposed commit, and its later ones, which a restart may lose.
+  private typealias Commits = [(number: UInt64, csn: UInt64)]
+
+  var counts: RuleCounts<TransactionRule> = RuleCounts()
+  let store: StoreConfiguration
+  /// By server, since a client's abandoned transaction may still be open at another one.
+  var open: [SortedMap<TransactionID, ObservedTransaction>]
+  private(set) var history: CommitHistory
+  private var commits: SortedMap<NodeID, Commits> = SortedMap()
+  /// Where the commits that may not be durable yet are in the primary's journal.
+  private var positions: SortedMap<UInt64, JournalPosition> = SortedMap()
+  private var acknowledged: UInt64 = 0
+  /// The last commit that a client or a replica has learnt of.
+  private var exposed: UInt64 = 0
+  private var exposedAtHeal: UInt64 = 0
+  private var applied: SortedMap<NodeID, UInt64> = SortedMap()
+  /// The answers of this event; they are judged after its observations.
+  private var answers: [StatementAnswer] = []
+  /// The vacuum of this event, and whether no transaction was open during it.
+  private var vacuum: (at: LocalTime, wasIdle: Bool)?
+  /// The highest transaction number that each client has sent.
+  private(set) var latest: SortedMap<NodeID, UInt64> = SortedMap()
+  private var tally: (ended: Int, aborted: Int, blocked: Int) = (0, 0, 0)
+
+  init(configuration: Machine.Configuration, nodeCount: Int) {
+    store = configuration.first
+    history = CommitHistory(store.initialRows)
+    open = Array(repeating: SortedMap(), count: nodeCount)
+  }
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    if store.replicas.isEmpty { caveats.absent = [TransactionRule.replicaCatchesUp.rule.slug] }
+    if [.none, .optimistic].contains(store.options.concurrency) {
+      caveats.absent += [TransactionRule.waitHasCause, .deadlocksAreDetected].map(\.rule.slug)
+    }
+    caveats.metrics = [
+      Metric("aborted transactions", hits: tally.aborted, of: tally.ended),
+      Metric("transactions that waited for a lock", hits: tally.blocked, of: tally.ended),
+    ]
+    return caveats
+  }
+
+  mutating func observeSend(of message: TransactionMessage, from sender: NodeID, to _: NodeID) {
+    switch message {
+    case .answer(let answer): answers.append(answer)
+    case .wal(let records): exposed = max(exposed, records.last?.csn ?? 0)
+    case .baseBackup(let table): exposed = max(exposed, table.csn)
+    case .fetch(let csn): applied[sender] = csn
+    case .request(let request): latest[sender] = request.transaction.number
+    }
+  }
+
+  mutating func observe(_ event: ServerEvent, by node: NodeID) throws(InvariantViolation) {
+    let server = node.denseIndex
+    switch event {
+    case .recovered(let csn): if node == store.primary { try recover(at: csn) }
+    case .admitted(let request, let now): admit(request, at: node, now: now)
+    case .blocked(let id):
+      open[server][id]?.isBlocked = true
+      open[server][id]?.hasBlocked = true
+    case .logged(let id, let csn, let position):
+      guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
+      let readStale = transaction.concurrency == .ssi && transaction.hasStaleRead(in: history)
+      history.add(transaction.writes.values, at: csn, readStale: readStale)
+      let superseded = commits[id.client]?.lastIndex { $0.csn <= exposed } ?? 0
+      commits[id.client]?.removeFirst(superseded)
+      commits[id.client, default: []].append((id.number, csn))
+      positions[csn] = position
+    case .ended(let id, let reason, let now):
+      guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
+      open[server][id] = nil
+      tally.ended += 1
+      if transaction.hasBlocked { tally.blocked += 1 }
+      if let reason, reason != .rollback { tally.aborted += 1 }
+      if let reason { try judgeAbort(of: id, transaction, for: reason, now: now) }
+      let isLogged = commits[id.client]?.contains { $0.number == id.number } ?? false
+      try require(
+        .outcomeStands, that: reason == nil ? isLogged || transaction.writes.isEmpty : !isLogged,
+        otherwise: "a transaction's outcome contradicts the log",
+        detail: "\(id) \(reason == nil ? "committed without" : "aborted after") a commit record")
+    case .vacuumed(let now): vacuum = (now, open[server].isEmpty)
+    }
+  }
+
+  mutating func observe(
+    _ machine: Machine, at node: NodeID, synced: JournalPosition
+  ) throws(InvariantViolation) {
+    guard node == store.primary || store.replicas.contains(node) else { return }
+    for answer in answers { try judge(answer, from: node) }
+    answers.removeAll(keepingCapacity: true)
+    while node == store.primary, let csn = positions.keys.first, csn <= exposed {
+      try require(
+        .commitsAreDurable, that: positions.values[0] <= synced,
+        otherwise: "a commit was exposed before it was durable",
+        detail: "\(node) exposed commit \(csn) before its journal record was synced")
+      positions[csn] = nil
+    }
+    guard let (now, wasIdle) = vacuum.take(), let server = machine.first else { return }
+    try judgeWaits(at: node)
+    try judgeIdle(at: node, now: now)
+    if wasIdle { try judgeVacuum(of: server) }
+  }
+
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    open[node.denseIndex].removeAll()
+  }
+
+  mutating func observeHeal() { exposedAtHeal = exposed }
+
+  mutating func observeEnd() throws(InvariantViolation) {
+    for replica in store.replicas {
+      let (csn, wanted) = (applied[replica] ?? 0, exposedAtHeal)
+      try require(
+        .replicaCatchesUp, that: csn >= wanted, otherwise: "a replica stayed behind",
+        detail: "\(replica) ends at commit \(csn); commit \(wanted) preceded the heal")
+    }
+  }
+
+  private mutating func admit(_ request: StatementRequest, at node: NodeID, now: LocalTime) {
+    let id = request.transaction
+    var transaction =
+      open[node.denseIndex][id]
+      ?? ObservedTransaction(
+        server: node, concurrency: store.concurrency(at: node), began: now,
+        acknowledged: node == store.primary ? acknowledged : 0, lastAdmitted: now)
+    transaction.statements.append(request.statement)
+    (transaction.lastAdmitted, transaction.isAnswered, transaction.seenIdle) = (now, false, nil)
+    open[node.denseIndex][id] = transaction
+  }
+
+  private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
+    let (needed, primary) = (exposed, store.primary)
+    try require(
+      .commitsAreDurable, that: csn >= needed, otherwise: "a restart lost an exposed commit",
+      detail: "\(primary) recovered commit \(csn), but had exposed commit \(needed)")
+    history.truncate(after: csn)
+    for client in commits.keys { commits[client]?.removeAll { $0.csn > csn } }
+    for lost in positions.keys where lost > csn { positions[lost] = nil }
+  }
+
+  private mutating func judge(_ answer: StatementAnswer, from node: NodeID)
+    throws(InvariantViolation)
+  {
+    let id = answer.transaction
+    guard answer.result.isFinal else { return try judgeResult(answer, from: node) }
+    let logged = commits[id.client]?.last { $0.number == id.number }?.csn
+    var claimed: UInt64?
+    if case .committed(let csn) = answer.result, csn > 0 {
+      (claimed, acknowledged, exposed) = (csn, max(acknowledged, csn), max(exposed, csn))
+    }
+    try require(
+      .outcomeStands, that: claimed == logged,
+      otherwise: logged == nil
+        ? "a transaction without a commit record was reported as committed"
+        : "a committed transaction was reported with another outcome",
+      detail: """
+        \(node) answered \(id) with "\(answer.result.sentence)", but its log has \
+        \(logged.map { "it as commit \($0)" } ?? "no commit of it")
+        """)
+  }
+
+  private mutating func judgeResult(_ answer: StatementAnswer, from node: NodeID)
+    throws(InvariantViolation)
+  {
+    let (id, snapshot, server) = (answer.transaction, answer.snapshot, node.denseIndex)
+    // A retransmitted answer has been judged.
+    guard let transaction = open[server][id], let statement = transaction.current else { return }
+    var rows = history.rows(in: statement.range, at: snapshot)
+    for row in transaction.writes.values where statement.range.contains(row.key) { rows.apply(row) }
+    let (expected, change) = statement.evaluate(on: rows)
+    try require(
+      .readsMatchCommits, that: answer.result == expected,
+      otherwise: "a statement's result contradicts its snapshot",
+      detail: """
+        \(node) answered \(statement.sentence) of \(id) with \(answer.result.sentence); \
+        snapshot \(snapshot.text) gives \(expected.sentence)
+        """)
+    try require(
+      .snapshotsAreFresh, that: snapshot.sees(transaction.acknowledged),
+      otherwise: "a snapshot lacks an acknowledged commit",
+      detail:
+        "\(id) got snapshot \(snapshot.text) after commit \(transaction.acknowledged) was acknowledged"
+    )
+    open[server][id]?.isAnswered = true
+    open[server][id]?.isBlocked = false
+    open[server][id]?.snapshot = transaction.snapshot ?? snapshot.horizon
+    guard transaction.concurrency != .none else {
+      return history.add(change.map { [$0] } ?? [], at: snapshot.csn + 1)
+    }
+    exposed = max(exposed, snapshot.csn)
+    if let change { open[server][id]?.writes[change.key] = change }
+  }
+}
