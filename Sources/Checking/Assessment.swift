@@ -37,6 +37,8 @@ public struct Assessment: Hashable, Sendable {
   public var linearization: Linearization?
   /// Where and why a history stops being linearizable, for checkers that look for that.
   public var explanation: Explanation?
+  /// Which isolation levels hold, for checkers of transactions.
+  public var isolation: IsolationSummary?
 
   /// Creates an assessment.
   public init(
@@ -72,6 +74,8 @@ public struct Anomaly: Hashable, Sendable {
   public var text: String
   /// What it is about besides, such as an epoch.
   public var subjects: [Subject]
+  /// The dependencies of the cycle that shows it, in order; empty if it is no cycle.
+  public var cycle: [CycleEdge] = []
 
   /// Creates an anomaly.
   public init(

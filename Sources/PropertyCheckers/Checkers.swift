@@ -3,7 +3,7 @@ public import Checking
 public enum Checkers {
   /// Every checker, in the order in which lists should show them.
   public static var all: [Checker] {
-    orderCheckers + semanticCheckers
+    orderCheckers + semanticCheckers + isolationCheckers
   }
 
   /// The checker with a name, or nil when there is none.

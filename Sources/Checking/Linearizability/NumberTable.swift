@@ -1,7 +1,7 @@
 /// A hash table from 64-bit keys to 32-bit numbers: open addressing, no removal.
 ///
 /// Its layout depends on the keys alone, so that searches repeat exactly.
-struct NumberTable {
+package struct NumberTable {
   private var places: ContiguousArray<Place>
   private(set) var count = 0
 
@@ -13,12 +13,12 @@ struct NumberTable {
     var isVacant: Bool { key == .max }
   }
 
-  init(capacity: Int = 64) {
+  package init(capacity: Int = 64) {
     places = ContiguousArray(repeating: Place(), count: capacity)
   }
 
   /// The number stored for a key, if any.
-  subscript(key: UInt64) -> UInt32? {
+  package subscript(key: UInt64) -> UInt32? {
     get {
       let place = places[index(of: key)]
       return place.isVacant ? nil : place.number

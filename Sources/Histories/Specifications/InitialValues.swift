@@ -68,6 +68,9 @@ public struct InitialValues: Hashable, Sendable {
     exceptions.isEmpty ? common : exceptions[key ?? .none] ?? common
   }
 
+  /// What the register with a key holds at first, or nil if it may hold anything.
+  package func known(at key: Value) -> Value? { self[key] == Self.anything ? nil : self[key] }
+
   // MARK: Unknown states
 
   /// The state after an operation found a value in a register, or nil if it cannot be there.

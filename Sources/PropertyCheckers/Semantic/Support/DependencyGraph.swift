@@ -8,16 +8,24 @@ struct DependencyGraph {
 
   /// Creates the graph with these edges, in O(nodes + edges).
   init(nodeCount: Int, edges: [(from: Int, to: Int)]) {
-    self.nodeCount = nodeCount
-    starts = ContiguousArray(repeating: 0, count: nodeCount + 1)
-    successors = ContiguousArray(repeating: 0, count: edges.count)
-    for edge in edges { starts[edge.from + 1] += 1 }
-    for node in 0..<nodeCount { starts[node + 1] += starts[node] }
-    var next = starts
-    for edge in edges {
-      successors[Int(next[edge.from])] = Int32(edge.to)
-      next[edge.from] += 1
+    self.init(nodeCount: nodeCount) { add in
+      for edge in edges { add(edge.from, edge.to) }
     }
+  }
+
+  /// Creates the graph without a list of its edges; `enumerate` names the same ones twice.
+  @inline(__always)
+  init(nodeCount: Int, enumerate: (_ add: (_ from: Int, _ to: Int) -> Void) -> Void) {
+    var starts = ContiguousArray<Int32>(repeating: 0, count: nodeCount + 1)
+    enumerate { from, _ in starts[from + 1] += 1 }
+    for node in 0..<nodeCount { starts[node + 1] += starts[node] }
+    var successors = ContiguousArray<Int32>(repeating: 0, count: Int(starts[nodeCount]))
+    var next = starts
+    enumerate { from, to in
+      successors[Int(next[from])] = Int32(to)
+      next[from] += 1
+    }
+    (self.nodeCount, self.starts, self.successors) = (nodeCount, starts, successors)
   }
 
   private func successors(of node: Int) -> ContiguousArray<Int32>.SubSequence {
@@ -31,6 +39,15 @@ struct DependencyGraph {
     var search = ComponentSearch(nodeCount: nodeCount)
     for root in 0..<nodeCount { search.run(from: root, starts: starts, successors: successors) }
     return search.components.map { $0.sorted() }.sorted { $0[0] < $1[0] }
+  }
+
+  /// For each node the number of its cyclic component, or -1 if it is on no cycle.
+  func componentLabels() -> [Int32] {
+    var labels = [Int32](repeating: -1, count: nodeCount)
+    for (label, component) in cyclicComponents().enumerated() {
+      for node in component { labels[node] = Int32(label) }
+    }
+    return labels
   }
 
   /// A shortest cycle through the first node of a component, beginning with that node.
@@ -112,12 +129,16 @@ private struct ComponentSearch {
   private mutating func leave(_ node: Int) {
     if let parent = path.last?.node { lowest[parent] = min(lowest[parent], lowest[node]) }
     guard lowest[node] == reached[node] else { return }
+    guard stack.last != node else {
+      isOnStack[stack.removeLast()] = false
+      return
+    }
     var component: [Int] = []
     while let last = stack.last, isOnStack[node] {
       stack.removeLast()
       isOnStack[last] = false
       component.append(last)
     }
-    if component.count > 1 { components.append(component) }
+    components.append(component)
   }
 }

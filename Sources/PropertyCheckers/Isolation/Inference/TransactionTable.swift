@@ -1,0 +1,225 @@
+import Checking
+import Determinism
+import Histories
+
+/// The transactions of a history as numbers; a transaction's number is its operation's position.
+struct TransactionTable {
+  /// What the keys hold.
+  enum Datatype { case list, register }
+
+  /// How a transaction ended.
+  enum Outcome: UInt8 {
+    case ok, failed, unknown
+    /// Its client does not know, but a committed read returned one of its writes.
+    case observed
+  }
+
+  struct Transaction {
+    var steps: Range<Int32> = 0..<0
+    var process: Int32
+    var invokedAt: Int32
+    var completedAt: Int32 = .max
+    var outcome: Outcome = .unknown
+
+    var isCommitted: Bool { outcome == .ok || outcome == .observed }
+  }
+
+  /// A write, or a read of a transaction that ended `ok`; a version is known by its write's step.
+  struct Step {
+    let transaction: Int32
+    let key: Int32
+    /// The code of the value; for a read of a list, the number of its branch.
+    var value: UInt32
+    /// For a read of a list its length; for an append its place in its branch, or -1.
+    var length: Int32 = -1
+    /// For a read, the write of another transaction that it observed, or `initial`, or `nothing`.
+    var source: Int32 = Step.nothing
+    /// The step of the same transaction on the same key before this one, or `nothing`.
+    var previous: Int32 = Step.nothing
+    let isWrite: Bool
+    /// For a write, whether its transaction writes the key no more.
+    var isFinal: Bool = true
+
+    static var initial: Int32 { -1 }
+    static var nothing: Int32 { -2 }
+  }
+
+  /// The longest of some reads of a list that are prefixes of each other.
+  struct Branch {
+    var elements: [UInt32]
+    /// The read that returned all of it.
+    var read: Int32
+    /// The branch of the same key that this one contradicts, or -1.
+    let rival: Int32
+  }
+
+  /// How many branches of a key a read is compared with; more exist only in invalid histories.
+  private static var mostBranchesTried: Int { 4 }
+
+  let datatype: Datatype
+  var transactions: [Transaction] = []
+  var steps: [Step] = []
+  private(set) var branches: [Branch] = []
+  /// The latest branch of each key, or -1.
+  private(set) var latestBranch: [Int32] = []
+  private(set) var processCount: Int = 0
+  private var processes: NumberTable = NumberTable()
+  private var codes: ValueCodes = ValueCodes()
+  private var keyCodes: [UInt32] = []
+  private var keyNumbers: NumberTable = NumberTable()
+  private var writes: NumberTable = NumberTable()
+  /// The latest step and the latest write on each key.
+  private var latest: [(step: Int32, write: Int32)] = []
+
+  init(_ datatype: Datatype) { self.datatype = datatype }
+
+  var keyCount: Int { keyCodes.count }
+
+  func name(ofKey key: Int32) -> Value { codes[keyCodes[Int(key)]] }
+
+  func value(_ code: UInt32) -> Value { codes[code] }
+
+  mutating func code(of value: Value) -> UInt32 { codes.code(of: value) }
+
+  subscript(step: Int32) -> Step {
+    get { steps[Int(step)] }
+    _modify { yield &steps[Int(step)] }
+  }
+
+  /// The transaction that a step belongs to.
+  func owner(of step: Int32) -> Transaction { transactions[Int(self[step].transaction)] }
+
+  /// The step that wrote a value to a key.
+  func write(of value: UInt32, to key: Int32) -> Int32? {
+    writes[UInt64(key) << 32 | UInt64(value)].map { Int32($0) }
+  }
+
+  /// The elements that a read of a list returned.
+  func elements(of read: Step) -> ArraySlice<UInt32> {
+    branches[Int(read.value)].elements[..<Int(read.length)]
+  }
+
+  /// What a read returned, or a write wrote.
+  func value(of step: Step) -> Value {
+    datatype == .list && !step.isWrite ? .list(elements(of: step).map(value)) : value(step.value)
+  }
+
+  // MARK: Building
+
+  /// Adds a transaction without steps, in the order of invocation.
+  mutating func invoke(process: Int64, at event: Int) {
+    // The table keeps the key with all bits set for itself, and -1 is a likelier process than this.
+    let name = UInt64(bitPattern: process) ^ 1 << 63
+    let number = processes[name] ?? UInt32(processCount)
+    if number == processCount {
+      processes[name] = number
+      processCount += 1
+    }
+    transactions.append(Transaction(process: Int32(number), invokedAt: Int32(event)))
+  }
+
+  /// Says how a transaction ended; the steps that are added next are its own.
+  mutating func complete(_ transaction: Int32, as outcome: Outcome, at event: Int?) {
+    transactions[Int(transaction)].outcome = outcome
+    transactions[Int(transaction)].completedAt = event.map { Int32($0) } ?? .max
+    transactions[Int(transaction)].steps = Int32(steps.count)..<Int32(steps.count)
+  }
+
+  mutating func number(ofKey code: UInt32) -> Int32 {
+    if let number = keyNumbers[UInt64(code)] { return Int32(number) }
+    keyNumbers[UInt64(code)] = UInt32(keyCodes.count)
+    keyCodes.append(code)
+    latest.append((Step.nothing, Step.nothing))
+    latestBranch.append(-1)
+    return Int32(keyCodes.count - 1)
+  }
+
+  /// Adds a write, and returns an earlier one of the same value if both may have committed.
+  mutating func addWrite(of value: UInt32, to key: Int32, by transaction: Int32) -> Int32? {
+    let step = Int32(steps.count)
+    let overwritten = latest[Int(key)].write
+    if overwritten >= transactions[Int(transaction)].steps.lowerBound {
+      self[overwritten].isFinal = false
+    }
+    latest[Int(key)].write = step
+    add(Step(transaction: transaction, key: key, value: value, isWrite: true))
+    if let earlier = write(of: value, to: key) {
+      // A retry may repeat the values of an attempt that failed.
+      if owner(of: step).outcome == .failed { return nil }
+      guard owner(of: earlier).outcome == .failed else { return earlier }
+    }
+    writes[UInt64(key) << 32 | UInt64(value)] = UInt32(step)
+    return nil
+  }
+
+  mutating func addRead(of value: UInt32, from key: Int32, by transaction: Int32) {
+    add(Step(transaction: transaction, key: key, value: value, isWrite: false))
+  }
+
+  mutating func addRead(of list: [UInt32], from key: Int32, by transaction: Int32) {
+    let branch = UInt32(branch(for: list, of: key))
+    let length = Int32(list.count)
+    add(Step(transaction: transaction, key: key, value: branch, length: length, isWrite: false))
+  }
+
+  private mutating func add(_ step: Step) {
+    var step = step
+    let (first, key) = (transactions[Int(step.transaction)].steps.lowerBound, Int(step.key))
+    if latest[key].step >= first { step.previous = latest[key].step }
+    latest[key].step = Int32(steps.count)
+    steps.append(step)
+    transactions[Int(step.transaction)].steps = first..<Int32(steps.count)
+  }
+
+  /// The branch that a list is a prefix of, after extending or creating it.
+  private mutating func branch(for list: [UInt32], of key: Int32) -> Int {
+    var branch = Int(latestBranch[Int(key)])
+    for _ in 0..<Self.mostBranchesTried where branch >= 0 {
+      let known = branches[branch].elements.count
+      if list.agrees(with: branches[branch].elements) {
+        if list.count > known {
+          branches[branch].elements += list[known...]
+          branches[branch].read = Int32(steps.count)
+        }
+        return branch
+      }
+      branch = Int(branches[branch].rival)
+    }
+    branches.append(
+      Branch(elements: list.map(\.self), read: Int32(steps.count), rival: latestBranch[Int(key)]))
+    latestBranch[Int(key)] = Int32(branches.count - 1)
+    return branches.count - 1
+  }
+}
+
+extension [UInt32] {
+  /// Whether one of two lists is a prefix of the other.
+  fileprivate func agrees(with other: [UInt32]) -> Bool {
+    for place in 0..<Swift.min(count, other.count) where self[place] != other[place] {
+      return false
+    }
+    return true
+  }
+}
+
+/// Values as 32 bits: small whole numbers stand for themselves, so that most need no look-up.
+struct ValueCodes {
+  /// The code of `nil`.
+  static var none: UInt32 { 1 }
+
+  private var others: Numbering<Value> = Numbering()
+
+  init() { _ = others.number(of: .none) }
+
+  subscript(code: UInt32) -> Value {
+    code & 1 == 0 ? .integer(Int64(code >> 1)) : others[code >> 1]
+  }
+
+  mutating func code(of value: Value) -> UInt32 {
+    switch value {
+    case .integer(let number) where number >= 0 && number < 1 << 31: UInt32(number) << 1
+    case .none: Self.none
+    default: others.number(of: value) << 1 | 1
+    }
+  }
+}
