@@ -73,12 +73,7 @@ enum StorageMessage: WireMessage {
   private static func visit(_ key: UInt64, _ value: [UInt8]?, _ visitor: inout some FieldVisitor) {
     visitor.visit(key)
     visitor.visit(value.map { $0.count + 1 } ?? 0)
-    guard let value else { return }
-    for begin in stride(from: 0, to: value.count, by: 8) {
-      var word: UInt64 = 0
-      for place in begin..<min(begin + 8, value.count) { word = word << 8 | UInt64(value[place]) }
-      visitor.visit(word)
-    }
+    for byte in value ?? [] { visitor.visit(UInt64(byte)) }
   }
 
   var description: String {
