@@ -8,6 +8,8 @@ struct ObservedTransaction: Sendable {
   let began: LocalTime
   /// The last commit that was acknowledged when it began.
   let acknowledged: UInt64
+  /// Its snapshot has every commit up to this one.
+  var baseline: UInt64
   /// Every statement that was admitted.
   var statements: [Statement] = []
   var lastAdmitted: LocalTime
@@ -16,15 +18,17 @@ struct ObservedTransaction: Sendable {
   var hasBlocked: Bool = false
   /// When vacuum first found it idle since its last statement.
   var seenIdle: LocalTime?
-  /// The snapshot of its first answer.
-  var snapshot: UInt64?
+  /// Its commit sequence number, once it is logged.
+  var csn: UInt64?
   var writes: SortedMap<UInt64, Row> = SortedMap()
 
   /// The statement that is running or waiting.
   var current: Statement? { isAnswered ? nil : statements.last }
 
-  /// A commit that its snapshot has at least.
-  var baseline: UInt64 { snapshot ?? acknowledged }
+  mutating func admit(_ statement: Statement, now: LocalTime) {
+    statements.append(statement)
+    (lastAdmitted, isAnswered, seenIdle) = (now, false, nil)
+  }
 
   /// Whether one of its statements may hold or request a lock that conflicts with another's.
   func mayBlock(_ wanted: Statement) -> Bool {

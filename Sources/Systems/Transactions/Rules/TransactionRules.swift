@@ -77,6 +77,7 @@ struct TransactionRules: Invariants, RuleKeeper {
       commits[id.client]?.removeFirst(superseded)
       commits[id.client, default: []].append((id.number, csn))
       positions[csn] = position
+      open[server][id]?.csn = csn
     case .ended(let id, let reason, let now):
       guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
       open[server][id] = nil
@@ -128,15 +129,15 @@ struct TransactionRules: Invariants, RuleKeeper {
   }
 
   private mutating func admit(_ request: StatementRequest, at node: NodeID, now: LocalTime) {
-    let id = request.transaction
-    var transaction =
-      open[node.denseIndex][id]
-      ?? ObservedTransaction(
-        server: node, concurrency: store.concurrency(at: node), began: now,
-        acknowledged: node == store.primary ? acknowledged : 0, lastAdmitted: now)
-    transaction.statements.append(request.statement)
-    (transaction.lastAdmitted, transaction.isAnswered, transaction.seenIdle) = (now, false, nil)
-    open[node.denseIndex][id] = transaction
+    let (id, server) = (request.transaction, node.denseIndex)
+    if open[server][id] == nil {
+      let known = node == store.primary ? acknowledged : 0
+      let settled = open[server].values.reduce(known) { min($0, ($1.csn ?? .max) - 1) }
+      open[server][id] = ObservedTransaction(
+        server: node, concurrency: store.concurrency(at: node), began: now, acknowledged: known,
+        baseline: settled, lastAdmitted: now)
+    }
+    open[server][id]?.admit(request.statement, now: now)
   }
 
   private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
@@ -194,7 +195,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     )
     open[server][id]?.isAnswered = true
     open[server][id]?.isBlocked = false
-    open[server][id]?.snapshot = transaction.snapshot ?? snapshot.horizon
+    if transaction.statements.count == 1 { open[server][id]?.baseline = snapshot.horizon }
     guard transaction.concurrency != .none else {
       return history.add(change.map { [$0] } ?? [], at: snapshot.csn + 1)
     }
