@@ -47,6 +47,19 @@ public struct HistoryJudge: Sendable {
     return judge
   }
 
+  /// The same judge, with the first anomaly amended, such as by the subjects that a story is to follow.
+  public func amending(_ amend: @escaping @Sendable (inout Anomaly, History) -> Void)
+    -> HistoryJudge
+  {
+    var judge = self
+    judge.examine = { [examine] (history) throws(SpecificationError) in
+      var assessment = try examine(history)
+      if !assessment.anomalies.isEmpty { amend(&assessment.anomalies[0], history) }
+      return assessment
+    }
+    return judge
+  }
+
   /// The same judge, with the anomalies that mean a loss of acknowledged data.
   public func detectingLoss(as anomalies: [String]) -> HistoryJudge {
     var judge = self

@@ -10,7 +10,8 @@ public struct SequentialClient: Sendable {
 
   private let total: Int
   private var generation: Int
-  private var operation: OperationID?
+  /// The operation under way, by its place in the history.
+  public private(set) var operation: OperationID?
 
   /// Creates a client with a place among so many, in one of its lives.
   public init(place: Int, of total: Int, incarnation: Int) {

@@ -28,7 +28,7 @@ struct Program: Sendable {
     case counter
     /// Pairs of account and balance.
     case balances
-    /// How many doctors or bookings it saw, and whether it wrote.
+    /// How many doctors or bookings it saw, and whether it wrote: `[:found 2 :wrote]`.
     case occupancy
     /// What it read at which snapshot, what it wrote, and its commit sequence number.
     case dependencies
@@ -74,8 +74,9 @@ struct Program: Sendable {
       return .list(
         steps.map { .list([.key($0.statement.range.lowerBound), Self.value(in: $0.answer)]) })
     case .occupancy:
+      let wrote = steps.count > opening.count
       let seen = Self.occupancy(steps[opening.count - 1].answer.result.rows)
-      return .list([.integer(seen), .boolean(steps.count > opening.count)])
+      return .list([.keyword("found"), .integer(seen)] + (wrote ? [.keyword("wrote")] : []))
     case .dependencies: return AccessRecord(steps, csn: csn).value
     }
   }

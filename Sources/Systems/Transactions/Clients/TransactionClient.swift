@@ -101,8 +101,9 @@ struct TransactionClient: StateMachine {
     let store = configuration.store
     let servers = [store.primary] + (program.isReadOnly ? store.replicas : [])
     let server = servers[Int(effects.choose().below(UInt64(servers.count)))]
-    attempt = Attempt(
-      program: program, id: TransactionID(client: id, number: number), server: server, retry: retry)
+    let label = workload.kind == .schedule ? client.place + 1 : client.operation?.position ?? 0
+    let transaction = TransactionID(client: id, number: number, operation: label)
+    attempt = Attempt(program: program, id: transaction, server: server, retry: retry)
     proceed(&effects)
   }
 

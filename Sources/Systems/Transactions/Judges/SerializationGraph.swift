@@ -66,7 +66,8 @@ struct SerializationGraph {
       : antidependencies.contains { $1.isPredicate } ? "G2" : "G2-item"
     let anomaly = Anomaly(
       name, operations: cycle.map(OperationID.init),
-      text: "the transactions form a cycle: " + links.map(words).joined(separator: "; "),
+      text: "\(Sentence.list(cycle.map(self.name))) form a dependency cycle. "
+        + links.map(words).joined(separator: ". "),
       about: links.map { Subject("key", name: $1.key) })
     return Assessment(.invalid, anomalies: [anomaly])
   }
@@ -94,9 +95,5 @@ struct SerializationGraph {
     }
   }
 
-  /// A schedule's own name for a transaction, or else its place in the history.
-  private func name(_ place: Int) -> String {
-    if case .keyword(let name) = history.operations[place].invocation.input { return name }
-    return "T\(place)"
-  }
+  private func name(_ place: Int) -> String { history.transaction(at: OperationID(place)).name }
 }

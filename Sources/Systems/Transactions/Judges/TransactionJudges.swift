@@ -1,3 +1,5 @@
+import Checking
+import Determinism
 import Exploration
 import Histories
 import SystemKit
@@ -62,7 +64,16 @@ struct TransactionJudges {
 
   private var setting: String { "concurrency: \"\(concurrency.rawValue)\"" }
 
+  /// The judges, with anomalies that lead a story to the statements of their transactions.
   var all: [HistoryJudge] {
+    judges.map { judge in
+      judge.amending { anomaly, history in
+        anomaly.subjects += anomaly.operations.map(history.transaction(at:))
+      }
+    }
+  }
+
+  private var judges: [HistoryJudge] {
     let (protection, isSerializable) = (workload.protection, concurrency.isSerializable)
     let hasSnapshots = isSerializable || concurrency == .snapshot
     let hasLocks = concurrency != .none
@@ -80,7 +91,8 @@ struct TransactionJudges {
       let total = Int64(workload.keys) * TransactionWorkload.balance
       judge = HistoryJudge(
         Self.noReadSkew, by: "bank?total=\(total)&negative-balances=allowed",
-        isPromised: hasSnapshots)
+        isPromised: hasSnapshots
+      ).amending(ApplicationChecks.addTransfers)
     case .onCall:
       judge = HistoryJudge(
         Self.noWriteSkew.name, isPromised: isSerializable || hasLocks && protection != .none
@@ -108,5 +120,15 @@ struct TransactionJudges {
       isPromised: asked == level)
     return asked != level && level?.implies(asked) == true
       ? judge.optional : judge.waived(by: waiver)
+  }
+}
+
+extension History {
+  /// The name that notes have for the transaction of an operation; a schedule brings its own.
+  func transaction(at id: OperationID) -> Subject {
+    guard case .keyword(let name) = operations[id.position].invocation.input else {
+      return TransactionID.subject(ofOperation: id.position)
+    }
+    return Subject("transaction", name: name)
   }
 }

@@ -1,6 +1,6 @@
 /// Shared and exclusive locks on key ranges, granted in order of arrival.
 struct LockTable: Sendable {
-  struct Lock: Hashable, Sendable {
+  struct Lock: Sendable {
     let owner: TransactionID
     let range: Range<UInt64>
     let isExclusive: Bool

@@ -8,8 +8,8 @@ extension Server {
     _ request: StatementRequest, _ effects: inout Effects<Message>
   ) throws(StorageFailure) {
     let (id, session) = (request.transaction, sessions[request.transaction.client])
-    guard id.number >= session?.number ?? 0 else { return }
-    if id.number == session?.number, let outcome = session?.outcome {
+    guard id >= session?.transaction ?? id else { return }
+    if id == session?.transaction, let outcome = session?.outcome {
       let isForgotten = request.epoch != epoch && defects.contains(.forgetsCommitsOnRetry)
       return repeatOutcome(
         isForgotten ? .aborted(.connectionLost) : outcome, for: request, &effects)
@@ -18,7 +18,7 @@ extension Server {
     guard request.index == 0 || request.epoch == epoch else {
       return repeatOutcome(.aborted(.connectionLost), for: request, &effects)
     }
-    if id.number == session?.number {
+    if id == session?.transaction {
       guard let last = transactions[id]?.request.index, request.index >= last else { return }
       if request.index == last {
         if let answer = transactions[id]?.answer { effects.send(.answer(answer), to: id.client) }
@@ -36,12 +36,12 @@ extension Server {
     let id = request.transaction
     precondition(request.index == 0, "a transaction begins with its first statement")
     precondition(isLeading || request.isReadOnly, "a replica serves only read-only transactions")
-    if let previous = session.map({ TransactionID(client: id.client, number: $0.number) }),
+    if let previous = session?.transaction,
       transactions[previous]?.isCommitting == false
     {
       abort(previous, for: .abandoned, &effects)
     }
-    sessions[id.client] = Session(number: id.number)
+    sessions[id.client] = Session(transaction: id)
     transactions[id] = Transaction(
       isReadOnly: request.isReadOnly, request: request, idleSince: effects.now)
   }
@@ -63,7 +63,7 @@ extension Server {
   /// Runs the statement of a backend that was descheduled.
   mutating func resume(_ client: NodeID, _ effects: inout Effects<Message>) throws(StorageFailure) {
     guard let session = sessions[client], session.outcome == nil else { return }
-    try execute(TransactionID(client: client, number: session.number), isResumed: true, &effects)
+    try execute(session.transaction, isResumed: true, &effects)
   }
 
   private func repeatOutcome(
@@ -110,7 +110,7 @@ extension Server {
     guard let transaction = transactions[id] else { preconditionFailure("\(id) ends once") }
     transactions[id] = nil
     locks.release(id)
-    if sessions[id.client]?.number == id.number { sessions[id.client]?.outcome = outcome }
+    if sessions[id.client]?.transaction == id { sessions[id.client]?.outcome = outcome }
     guard transaction.answer == nil else { return }
     effects.send(.answer(answer(transaction.request, with: outcome)), to: id.client)
   }

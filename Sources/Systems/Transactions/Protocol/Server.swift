@@ -26,7 +26,7 @@ struct Server: StateMachine {
 
   /// A client's latest transaction.
   struct Session: Sendable {
-    let number: UInt64
+    let transaction: TransactionID
     var outcome: StatementResult?
   }
 
@@ -126,7 +126,7 @@ struct Server: StateMachine {
       case .lastCommit(let csn): lastCommit = csn
       case .session(let transaction, let csn):
         sessions[transaction.client] = Session(
-          number: transaction.number, outcome: .committed(csn: csn))
+          transaction: transaction, outcome: .committed(csn: csn))
       }
     }
     visible = Snapshot(csn: lastCommit)

@@ -2,9 +2,15 @@ import Determinism
 import ProtocolKit
 
 /// A transaction's client and its number there; a client's numbers grow across its restarts.
-struct TransactionID: Hashable, Comparable, Sendable, Visitable, SentenceSubject {
+struct TransactionID: Comparable, Sendable, Visitable, SentenceSubject {
   let client: NodeID
   let number: UInt64
+  /// Its operation's place in the history: a label by which notes and anomalies agree, and no more.
+  var operation: Int = 0
+
+  static func == (left: TransactionID, right: TransactionID) -> Bool {
+    left.client == right.client && left.number == right.number
+  }
 
   static func < (left: TransactionID, right: TransactionID) -> Bool {
     (left.client, left.number) < (right.client, right.number)
@@ -15,12 +21,16 @@ struct TransactionID: Hashable, Comparable, Sendable, Visitable, SentenceSubject
     visitor.visit(number)
   }
 
-  var description: String { "\(client)/\(number)" }
-  var subject: Subject { Subject("transaction", name: self) }
+  static func subject(ofOperation place: Int) -> Subject {
+    Subject("transaction", name: "T\(place)")
+  }
+
+  var description: String { subject.name }
+  var subject: Subject { Self.subject(ofOperation: operation) }
 }
 
 /// A statement on the wire. A client resends it until it is answered.
-struct StatementRequest: Hashable, Sendable {
+struct StatementRequest: Sendable {
   let transaction: TransactionID
   /// Its place in the transaction; the first statement begins it.
   let index: Int
@@ -31,7 +41,7 @@ struct StatementRequest: Hashable, Sendable {
 }
 
 /// The answer to a statement.
-struct StatementAnswer: Hashable, Sendable {
+struct StatementAnswer: Sendable {
   let transaction: TransactionID
   let index: Int
   let epoch: Int
