@@ -22,7 +22,7 @@ import Testing
   )
     throws
   {
-    let isFound = try (1...(occurs ? 8 : 1)).contains { seed in
+    let isFound = try (UInt64(1)...(occurs ? 8 : 1)).contains { seed in
       let outcome = try Repository.run("transactions/\(scenario)", with: settings, seed: seed)
         .outcome
       #expect(outcome.verdict != .unknown, "\(scenario) with \(settings)")

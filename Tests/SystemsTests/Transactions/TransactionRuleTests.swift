@@ -5,13 +5,15 @@ import Testing
 @testable import Transactions
 
 /// Shows the rules what a wrong server would send and do.
-private struct Observer {
+private struct StoreObserver {
   static let (primary, replica) = (NodeID(0), NodeID(1))
 
   var rules: TransactionRules
   var machine: TransactionCluster
   var synced = JournalPosition(100)
   var now = LocalTime(nanoseconds: 0)
+  var sent = [0, 0, 0]
+  var epoch = 0
 
   init(_ concurrency: ConcurrencyControl) throws {
     let store = StoreConfiguration(
@@ -49,7 +51,9 @@ private struct Observer {
     _ client: Int, _ statement: Statement, _ result: StatementResult? = nil, at csn: UInt64 = 0
   ) throws {
     let request = StatementRequest(
-      transaction: Self.id(client), index: 0, epoch: 0, isReadOnly: false, statement: statement)
+      transaction: Self.id(client), index: sent[client], epoch: epoch, isReadOnly: false,
+      statement: statement)
+    sent[client] += 1
     try event(.admitted(request, at: now), answering: result.map { answer(client, $0, at: csn) })
   }
 
@@ -72,9 +76,9 @@ private struct Observer {
   private let new = StatementResult.rows([Row(key: 1, value: .number(11))])
 
   private func broken(
-    _ concurrency: ConcurrencyControl = .snapshot, _ script: (inout Observer) throws -> Void
+    _ concurrency: ConcurrencyControl = .snapshot, _ script: (inout StoreObserver) throws -> Void
   ) throws -> String? {
-    var observer = try Observer(concurrency)
+    var observer = try StoreObserver(concurrency)
     do { try script(&observer) } catch let violation as InvariantViolation {
       return violation.property
     }
@@ -104,6 +108,28 @@ private struct Observer {
     #expect(early == "commits-are-durable" && lost == "commits-are-durable")
   }
 
+  @Test(arguments: [(1, 0, nil), (0, 0, "statements-run-once"), (1, 1, "statements-run-once")])
+  func `a statement continues its transaction`(index: Int, epoch: Int, rule: String?) throws {
+    let found = try broken {
+      try $0.run(1, .read(1), old)
+      ($0.sent[1], $0.epoch) = (index, epoch)
+      try $0.run(1, .read(1), old)
+    }
+    #expect(found == rule)
+  }
+
+  @Test(arguments: [(false, "abort-has-cause"), (true, nil)])
+  func `a lock upgrade deadlocks only with another holder`(bothRead: Bool, rule: String?) throws {
+    let found = try broken(.twoPhaseLocking) {
+      try $0.run(1, .read(1), old)
+      if bothRead { try $0.run(2, .read(1), old) }
+      try $0.block(2, .write(1, 12))
+      try $0.run(1, .write(1, 11))
+      try $0.event(.ended(StoreObserver.id(1), .deadlock, at: $0.now))
+    }
+    #expect(found == rule)
+  }
+
   @Test func `neither outcome may be invented`() throws {
     let aborted = try broken {
       try $0.commit()
@@ -120,7 +146,7 @@ private struct Observer {
     let found = try broken(concurrency) {
       try $0.run(1, .read(1), old)
       try $0.run(1, .append(2, 1))
-      try $0.event(.ended(Observer.id(1), reason, at: $0.now))
+      try $0.event(.ended(StoreObserver.id(1), reason, at: $0.now))
     }
     #expect(found == "abort-has-cause")
   }
@@ -172,7 +198,8 @@ private struct Observer {
     let found = try broken {
       try $0.commit()
       $0.rules.observeHeal()
-      $0.rules.observeSend(of: .fetch(after: csn), from: Observer.replica, to: Observer.primary)
+      $0.rules.observeSend(
+        of: .fetch(after: csn), from: StoreObserver.replica, to: StoreObserver.primary)
       try $0.rules.observeEnd()
     }
     #expect(found == rule)

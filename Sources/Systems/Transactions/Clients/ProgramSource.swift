@@ -16,7 +16,8 @@ struct ProgramSource: Sendable {
 
   /// The next transaction; nil for a client without a part in the schedule.
   mutating func next(_ draw: Draw, now: LocalTime) -> Program? {
-    let isReadOnly = draw.purpose(1).below(100) < workload.readOnly
+    let isIdle = workload.isReadOnlyAfterHeal && now >= workload.healsAt
+    let isReadOnly = isIdle || draw.purpose(1).below(100) < workload.readOnly
     let details = draw.purpose(2)
     var program: Program
     switch workload.kind {

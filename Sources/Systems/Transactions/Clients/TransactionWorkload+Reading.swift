@@ -15,6 +15,7 @@ extension TransactionWorkload {
       try section.read(workload.options, into: &workload)
       return workload
     }
+    healsAt = LocalTime(nanoseconds: 0) + scenario.world.chaos
   }
 
   private var options: [Option] {
@@ -23,6 +24,7 @@ extension TransactionWorkload {
       count, .integer("operations", \.operations, in: 1...100_000),
       .integer("keys", \.keys, in: 1...200),
       .integer("read_only", \.readOnly, in: 0...100),
+      .flag("read_only_after_heal", \.isReadOnlyAfterHeal),
       .integer("rollbacks", \.rollbacks, in: 0...100),
       .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
       .duration("statement_think", \.statementThink),

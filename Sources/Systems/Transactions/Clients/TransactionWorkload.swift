@@ -54,6 +54,9 @@ struct TransactionWorkload: Sendable, ValidatedConfiguration {
   var attempts: Int = 10
   /// How often a transaction that the server aborted runs again as the same operation.
   var retries: Int = 0
+  /// Whether all transactions are read-only from `healsAt` on, so that no new commit repairs anything.
+  var isReadOnlyAfterHeal: Bool = false
+  var healsAt: LocalTime = LocalTime(nanoseconds: .max)
   var schedule: Schedule = Schedule()
 
   var protections: [Protection] {

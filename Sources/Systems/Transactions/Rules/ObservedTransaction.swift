@@ -18,6 +18,8 @@ struct ObservedTransaction: Sendable {
   var hasBlocked: Bool = false
   /// When vacuum first found it idle since its last statement.
   var seenIdle: LocalTime?
+  /// The incarnation that its answers name.
+  var epoch: Int?
   /// Its commit sequence number, once it is logged.
   var csn: UInt64?
   var writes: SortedMap<UInt64, Row> = SortedMap()
@@ -54,6 +56,21 @@ struct ObservedTransaction: Sendable {
     return statements.dropLast(isAnswered ? 0 : 1).contains {
       ($0.isExclusive || wanted.isExclusive) && $0.range.overlaps(wanted.range)
     }
+  }
+
+  /// Whether it may wait for one of some blocked transactions, and one of them for it.
+  ///
+  /// A request that only waits for this transaction's locks is passed in the queue, not waited for.
+  func mayDeadlock(with blocked: [ObservedTransaction]) -> Bool {
+    guard concurrency != .serial, let wanted = current else { return false }
+    let isWaitedFor = blocked.contains { $0.current.map(mayBlock) == true }
+    return isWaitedFor
+      && blocked.contains { other in
+        let isPassed =
+          concurrency == .twoPhaseLocking && !other.blocks(wanted)
+          && other.current.map(blocks) == true
+        return other.mayBlock(wanted) && !isPassed
+      }
   }
 
   /// Whether a commit after its snapshot overwrote something that it read.

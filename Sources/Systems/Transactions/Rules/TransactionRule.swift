@@ -2,12 +2,18 @@ import ProtocolKit
 
 /// What a transactional store owes under every concurrency control. Isolation is judged on the history.
 enum TransactionRule: Int, RuleName {
-  case readsMatchCommits, snapshotsAreFresh, commitsAreDurable, outcomeStands
+  case statementsRunOnce, readsMatchCommits, snapshotsAreFresh, commitsAreDurable, outcomeStands
   case abortHasCause, waitHasCause, deadlocksAreDetected, idleTransactionsEnd
   case vacuumCatchesUp, replicaCatchesUp
 
   var rule: Rule {
     switch self {
+    case .statementsRunOnce:
+      Rule(
+        "statements-run-once",
+        "a transaction's statements run once each, in order, in one incarnation of the server",
+        because:
+          "Otherwise its writes rest on reads from another snapshot, or on locks that are gone.")
     case .readsMatchCommits:
       Rule(
         "reads-match-commits",

@@ -33,9 +33,7 @@ extension TransactionRules {
       let mayBePivot = transaction.statements.contains(where: \.isExclusive)
       return concurrency == .ssi
         && transaction.hasStaleRead(in: history, byStaleReader: !mayBePivot)
-    case .deadlock:
-      return concurrency != .serial && others.contains { $0.isBlocked && $0.mayBlock(statement) }
-        && others.contains { $0.isBlocked && $0.current.map(transaction.mayBlock) == true }
+    case .deadlock: return transaction.mayDeadlock(with: others.filter(\.isBlocked))
     case .snapshotTooOld:
       return options.oldSnapshotThreshold > .zero
         && now - transaction.began >= options.oldSnapshotThreshold

@@ -65,7 +65,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     let server = node.denseIndex
     switch event {
     case .recovered(let csn): if node == store.primary { try recover(at: csn) }
-    case .admitted(let request, let now): admit(request, at: node, now: now)
+    case .admitted(let request, let now): try admit(request, at: node, now: now)
     case .blocked(let id):
       open[server][id]?.isBlocked = true
       open[server][id]?.hasBlocked = true
@@ -128,7 +128,9 @@ struct TransactionRules: Invariants, RuleKeeper {
     }
   }
 
-  private mutating func admit(_ request: StatementRequest, at node: NodeID, now: LocalTime) {
+  private mutating func admit(_ request: StatementRequest, at node: NodeID, now: LocalTime)
+    throws(InvariantViolation)
+  {
     let (id, server) = (request.transaction, node.denseIndex)
     if open[server][id] == nil {
       let known = node == store.primary ? acknowledged : 0
@@ -137,6 +139,14 @@ struct TransactionRules: Invariants, RuleKeeper {
         server: node, concurrency: store.concurrency(at: node), began: now, acknowledged: known,
         baseline: settled, lastAdmitted: now)
     }
+    let (count, epoch) = (open[server][id]?.statements.count ?? 0, open[server][id]?.epoch)
+    try require(
+      .statementsRunOnce, that: request.index == count && (count == 0 || request.epoch == epoch),
+      otherwise: "a statement does not continue its transaction",
+      detail: """
+        \(node) runs statement \(request.index + 1) of \(id), begun in incarnation \(request.epoch), \
+        after \(count) statements of it in this incarnation
+        """)
     open[server][id]?.admit(request.statement, now: now)
   }
 
@@ -195,6 +205,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     )
     open[server][id]?.isAnswered = true
     open[server][id]?.isBlocked = false
+    open[server][id]?.epoch = answer.epoch
     if transaction.statements.count == 1 { open[server][id]?.baseline = snapshot.horizon }
     guard transaction.concurrency != .none else {
       return history.add(change.map { [$0] } ?? [], at: snapshot.csn + 1)
