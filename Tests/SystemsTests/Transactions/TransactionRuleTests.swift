@@ -151,7 +151,9 @@ private struct StoreObserver {
     #expect(found == "abort-has-cause")
   }
 
-  @Test(arguments: [(ConcurrencyControl.snapshot, "wait-has-cause"), (.twoPhaseLocking, nil)])
+  @Test(
+    arguments: [(.snapshot, "wait-has-cause"), (.twoPhaseLocking, nil)]
+      as [(ConcurrencyControl, String?)])
   func `a read waits for a writer only under locking`(
     concurrency: ConcurrencyControl, rule: String?
   ) throws {
