@@ -70,7 +70,7 @@ enum ApplicationChecks {
     }
     for (place, operation) in operations.enumerated() {
       guard let key = operation.invocation.key.integer,
-        let seen = operation.output?.elements?[1].integer, !allowed.contains(seen)
+        let seen = operation.output?.elements?.dropFirst().first?.integer, !allowed.contains(seen)
       else { continue }
       let culprits = acts.filter {
         operations[$0].invocation.key == .integer(key)
