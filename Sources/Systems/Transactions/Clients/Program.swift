@@ -66,7 +66,8 @@ struct Program: Sendable {
   func output(after steps: [Step], csn: UInt64) -> Value {
     switch report {
     case .nothing: return .none
-    case .microOperations: return .list(steps.map { Self.microOperation($0.statement, $0.answer) })
+    case .microOperations:
+      return .list(steps.map { Self.microOperation($0.statement, answer: $0.answer) })
     case .counter:
       let read = steps[0].answer.result.rows.first?.value?.number ?? 0
       return .integer(read + Int64(steps.count - 1))
@@ -82,7 +83,7 @@ struct Program: Sendable {
   }
 
   /// A statement in Elle's notation; a read has no value before its answer.
-  static func microOperation(_ statement: Statement, _ answer: StatementAnswer? = nil) -> Value {
+  static func microOperation(_ statement: Statement, answer: StatementAnswer? = nil) -> Value {
     let (function, value): (String, Value) =
       switch statement {
       case .write(_, let number): ("w", .integer(number))

@@ -52,13 +52,15 @@ extension Schedule.Step {
     else { return nil }
     let forUpdate = words[1] == "read" && words.suffix(2) == ["for", "update"]
     if forUpdate { words.removeLast(2) }
-    guard let statement = Self.statement(words[1], Array(words.dropFirst(2)), forUpdate: forUpdate)
+    guard
+      let statement = Self.statement(
+        words[1], with: Array(words.dropFirst(2)), forUpdate: forUpdate)
     else { return nil }
     self.init(client: number - 1, statement: statement)
   }
 
   private static func statement(
-    _ verb: Substring, _ arguments: [Substring], forUpdate: Bool
+    _ verb: Substring, with arguments: [Substring], forUpdate: Bool
   ) -> Statement? {
     guard let target = arguments.first else {
       return verb == "commit" ? .commit : verb == "rollback" ? .rollback : nil

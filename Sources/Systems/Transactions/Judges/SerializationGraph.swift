@@ -25,7 +25,7 @@ struct SerializationGraph {
     var writers = SortedMap<UInt64, SortedMap<UInt64, Int>>()
     for (place, access) in records {
       for key in access.writes {
-        if let last = writers[key]?.values.last { add(from: last, to: place, "ww", key) }
+        if let last = writers[key]?.values.last { add(from: last, to: place, as: "ww", on: key) }
         writers[key, default: SortedMap()][access.csn] = place
       }
     }
@@ -34,16 +34,18 @@ struct SerializationGraph {
         for position in writers.positions(in: range) {
           let (key, versions) = (writers.keys[position], writers.values[position])
           let seen = versions.positions(in: 0..<snapshot + 1).count
-          if seen > 0 { add(from: versions.values[seen - 1], to: place, "wr", key) }
+          if seen > 0 { add(from: versions.values[seen - 1], to: place, as: "wr", on: key) }
           guard seen < versions.count else { continue }
-          add(from: place, to: versions.values[seen], "rw", key, isPredicate: range != key.alone)
+          add(
+            from: place, to: versions.values[seen], as: "rw", on: key,
+            isPredicate: range != key.alone)
         }
       }
     }
   }
 
   private mutating func add(
-    from source: Int, to target: Int, _ kind: String, _ key: UInt64, isPredicate: Bool = false
+    from source: Int, to target: Int, as kind: String, on key: UInt64, isPredicate: Bool = false
   ) {
     guard source != target else { return }
     edges[source].append(Edge(target: target, kind: kind, key: key, isPredicate: isPredicate))
@@ -86,7 +88,7 @@ struct SerializationGraph {
     return incoming.map { $0 > 0 }
   }
 
-  private func words(_ source: Int, _ edge: Edge) -> String {
+  private func words(from source: Int, along edge: Edge) -> String {
     let (first, second) = (name(source), name(edge.target))
     return switch edge.kind {
     case "ww": "\(first) wrote key \(edge.key) before \(second) did (ww)"

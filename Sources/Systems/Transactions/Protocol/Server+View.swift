@@ -8,7 +8,7 @@ extension Server: StateViewProvider {
       ("concurrency", concurrency.rawValue), ("last commit", "\(lastCommit)"),
       ("visible", visible.text), ("vacuum horizon", "\(versions.vacuumHorizon)"),
     ]
-    facts += transactions.map { ("\($0.key)", activity(of: $0.key, $0.value)) }
+    facts += transactions.map { ("\($0.key)", activity(of: $0.key, in: $0.value)) }
     let rows = versions.chains.map { key, chain -> StateView.Fact in
       let texts = chain.map { "\($0.value?.description ?? "deleted") @\($0.csn)" }
       return ("key \(key)", texts.joined(separator: ", "))
@@ -16,7 +16,7 @@ extension Server: StateViewProvider {
     return StateView(role: isLeading ? "primary" : "replica", facts: facts, rows: rows)
   }
 
-  private func activity(of id: TransactionID, _ transaction: Transaction) -> String {
+  private func activity(of id: TransactionID, in transaction: Transaction) -> String {
     var parts = [transaction.answer == nil ? transaction.request.statement.sentence.text : "idle"]
     if let snapshot = transaction.snapshot { parts.append("snapshot \(snapshot.view.text)") }
     if let blocker = locks.blockers(of: id).first { parts.append("waits for \(blocker)") }

@@ -32,9 +32,10 @@ struct Storage: Sendable {
     guard engine != nil else { return table.rows(in: range) }
     if range == range.lowerBound.alone {
       let bytes = try engine?.get(range.lowerBound, &effects)
-      return bytes.map { [Self.row(range.lowerBound, $0)] } ?? []
+      return bytes.map { [Self.row(range.lowerBound, from: $0)] } ?? []
     }
-    return try engine?.scan(ClosedRange(range), &effects).map { Self.row($0.key, $0.value) } ?? []
+    return try engine?.scan(ClosedRange(range), &effects).map { Self.row($0.key, from: $0.value) }
+      ?? []
   }
 
   /// Writes rows atomically, and returns a ticket that is higher than all before.
@@ -59,7 +60,7 @@ struct Storage: Sendable {
     return .put(row.key, writer.bytes)
   }
 
-  private static func row(_ key: UInt64, _ bytes: [UInt8]) -> Row {
+  private static func row(_ key: UInt64, from bytes: [UInt8]) -> Row {
     var reader = ByteReader(bytes)
     guard let value = try? RowValue(from: &reader) else {
       preconditionFailure("an engine returns only what was written")

@@ -19,6 +19,7 @@ struct TransactionID: Comparable, Sendable, Visitable, SentenceSubject {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(client)
     visitor.visit(number)
+    visitor.visit(operation)
   }
 
   static func subject(ofOperation place: Int) -> Subject {

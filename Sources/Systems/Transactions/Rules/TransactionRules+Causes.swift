@@ -4,18 +4,19 @@ import ProtocolKit
 /// The other side of safety: aborts and waits need a cause, and nothing is held forever.
 extension TransactionRules {
   mutating func judgeAbort(
-    of id: TransactionID, _ transaction: ObservedTransaction, for reason: AbortReason,
+    of id: TransactionID, seenAs transaction: ObservedTransaction, for reason: AbortReason,
     now: LocalTime
   ) throws(InvariantViolation) {
     try require(
-      .abortHasCause, that: hasCause(reason, id, transaction, now: now),
+      .abortHasCause, that: hasCause(reason, for: id, seenAs: transaction, now: now),
       otherwise: "an abort for \(reason.text) had no cause",
       detail: "\(transaction.server) aborted \(id) for \(reason.text), which had not occurred")
   }
 
   /// Necessary conditions only: SSI and deadlock detection may abort more than they must.
   private func hasCause(
-    _ reason: AbortReason, _ id: TransactionID, _ transaction: ObservedTransaction, now: LocalTime
+    _ reason: AbortReason, for id: TransactionID, seenAs transaction: ObservedTransaction,
+    now: LocalTime
   ) -> Bool {
     let (options, concurrency) = (store.options, transaction.concurrency)
     let others = open[transaction.server.denseIndex].values

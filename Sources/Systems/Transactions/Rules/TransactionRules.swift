@@ -84,7 +84,7 @@ struct TransactionRules: Invariants, RuleKeeper {
       tally.ended += 1
       if transaction.hasBlocked { tally.blocked += 1 }
       if let reason, reason != .rollback { tally.aborted += 1 }
-      if let reason { try judgeAbort(of: id, transaction, for: reason, now: now) }
+      if let reason { try judgeAbort(of: id, seenAs: transaction, for: reason, now: now) }
       let isLogged = commits[id.client]?.contains { $0.number == id.number } ?? false
       try require(
         .outcomeStands, that: reason == nil ? isLogged || transaction.writes.isEmpty : !isLogged,
