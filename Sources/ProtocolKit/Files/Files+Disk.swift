@@ -1,4 +1,5 @@
-package import Determinism
+// Never `package import`: it keeps the whole module from being specialised with these types elsewhere.
+public import Determinism
 
 /// The side of files that belongs to the simulated disk.
 extension Files {
@@ -164,5 +165,21 @@ extension Files {
   private mutating func collectGarbage() {
     let reachable = directory.reachable
     for inode in inodes.keys where !reachable.contains(inode) { inodes[inode] = nil }
+  }
+}
+
+extension FilesOnDisk {
+  /// What a power loss would leave now if it spared nothing that was not synced.
+  public var synced: Files {
+    var files = cached
+    _ = files.losePower(nil)
+    return files
+  }
+
+  /// What one power loss could leave now; the draw chooses which unsynced writes survive.
+  public func afterPowerLoss(_ draw: Draw) -> Files {
+    var files = cached
+    _ = files.losePower(draw)
+    return files
   }
 }

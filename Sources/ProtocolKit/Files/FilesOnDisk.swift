@@ -1,4 +1,4 @@
-public import Determinism
+import Determinism
 
 /// The files of a node as rules see them: with what no process can know about its disk.
 public struct FilesOnDisk: Sendable {
@@ -10,24 +10,14 @@ public struct FilesOnDisk: Sendable {
     cached = files
   }
 
-  /// What a power loss would leave now if it spared nothing that was not synced.
-  public var synced: Files {
-    var files = cached
-    _ = files.losePower(nil)
-    return files
-  }
-
-  /// What one power loss could leave now; the draw chooses which unsynced writes survive.
-  public func afterPowerLoss(_ draw: Draw) -> Files {
-    var files = cached
-    _ = files.losePower(draw)
-    return files
-  }
-
-  /// The files that bit rot, a latent sector error or a misdirected write has hit, by all their names.
+  /// The files that bit rot, a latent sector error or a misdirected write has hit.
   public var damaged: [String] {
-    let names = Array(cached.directory.cached) + Array(cached.directory.durable)
-    return names.filter { cached[$0.value].isDamaged }.map(\.key)
+    cached.directory.cached.filter { cached[$0.value].damageCount > 0 }.map(\.key)
+  }
+
+  /// How many sectors of a file such faults have hit.
+  public func damageCount(of name: String) -> Int {
+    cached.directory.cached[name].map { cached[$0].damageCount } ?? 0
   }
 
   /// Whether a sync is under way, or its result has not reached the process yet.

@@ -19,8 +19,8 @@ struct StoredFile: Sendable {
   let sectorSize: Int
   private(set) var cache: [UInt8] = []
   private(set) var medium: [UInt8] = []
-  /// Whether a fault changed or hid bytes that were on the disk, or misdirected a write.
-  private(set) var isDamaged: Bool = false
+  /// How often a fault changed or hid a sector on the disk, or kept a write from it.
+  private(set) var damageCount: Int = 0
   private var writebacks: [Writeback] = []
   /// The sectors written since the last sync was asked for, sorted.
   private var dirty: [Int] = []
@@ -134,7 +134,7 @@ struct StoredFile: Sendable {
       cache.replaceSubrange(visible, with: bytes.prefix(visible.count))
     }
     medium.replaceSubrange(span, with: bytes.prefix(span.count))
-    isDamaged = true
+    damageCount += 1
     return true
   }
 
@@ -142,7 +142,7 @@ struct StoredFile: Sendable {
   mutating func loseSector(_ number: Int) -> Bool {
     guard !unreadable.contains(number) else { return false }
     unreadable.append(number)
-    isDamaged = true
+    damageCount += 1
     return true
   }
 

@@ -60,6 +60,20 @@ struct StorageIO {
   /// The numbers of the files of one kind, in ascending order.
   func numbers(of kind: FileKind) -> [Int] { files.names.compactMap(kind.number).sorted() }
 
+  /// Removes the WAL segments before the one in which recovery starts from now on.
+  mutating func removeLogs(before first: Int) throws(StorageFailure) {
+    let old = isNarrated ? numbers(of: .log).filter { $0 < first }.map(FileKind.log.name) : []
+    if !old.isEmpty {
+      note("removes \(Self.list(old)); the log starts at \(Subject.file(FileKind.log.name(first)))")
+    }
+    try remove(.log) { $0 < first }
+  }
+
+  /// Some files as a note names them.
+  static func list(_ files: [String]) -> Sentence {
+    Sentence(files.isEmpty ? "nothing" : Sentence.list(files), about: files.map(Subject.file))
+  }
+
   /// Removes the files of one kind that are obsolete.
   mutating func remove(_ kind: FileKind, where isObsolete: (Int) -> Bool) throws(StorageFailure) {
     for name in numbers(of: kind).filter(isObsolete).map(kind.name) {

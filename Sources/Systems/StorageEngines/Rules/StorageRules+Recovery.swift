@@ -8,13 +8,15 @@ extension StorageRules {
   ) throws(InvariantViolation) {
     let isDamaged = !files.damaged.isEmpty
     wasDamaged = wasDamaged || isDamaged
+    if engine.sequence < promised { noteHeavyDamage(in: files) }
     if let durabilityWaiver, engine.sequence < promised, losses.isEmpty {
       let count = promised - engine.sequence
-      losses = ["\(node) restarted without \(count) acknowledged batches (\(durabilityWaiver))"]
+      let lost = "\(count) acknowledged \(count == 1 ? "batch" : "batches")"
+      losses = ["\(node) restarted without \(lost) (\(durabilityWaiver))"]
     }
     var io = StorageIO(files.cached)
     // On a damaged disk it is for the clients' reads to show what the engine serves.
-    try judge(engine, scans: !isDamaged, &io, files, of: "\(node) after its restart")
+    try judge(engine, scans: !isDamaged, &io, files, of: "recovery at \(node)")
     model.rollBack(to: engine.sequence)
     promised = min(promised, engine.sequence)
   }
@@ -33,7 +35,7 @@ extension StorageRules {
     var sound = configuration
     sound.defects = []
     var (engine, io) = (StorageEngine(sound), StorageIO(files.synced))
-    let who = "\(node) after a power loss now"
+    let who = "recovery from the synced files of \(node)"
     do throws(StorageFailure) {
       try engine.open(&io)
     } catch {
@@ -50,19 +52,30 @@ extension StorageRules {
     wasDamaged = wasDamaged || !damaged.isEmpty
     let isData = failure.file == BufferPool.fileName
     guard configuration.survivesTornPages || !isData else { return }
+    if !damaged.contains(failure.file) { noteHeavyDamage(in: files) }
     // A log that has silently lost its tail does not fit the other files any more.
     let hasCause =
-      damaged.contains(failure.file) || wasDamaged && !configuration.verifiesLogTail
+      damaged.contains(failure.file) || mayHaveLostTail
       || isData && damaged.contains { FileKind.doublewrite.number(in: $0) != nil }
     try require(
       .refusal, that: hasCause, otherwise: "the engine fails on a file that no fault has damaged",
       detail: "\(who) fails: \(failure.sentence)")
   }
 
+  /// Three faults can take the last record of a log with both copies of its synced length.
+  private mutating func noteHeavyDamage(in files: FilesOnDisk) {
+    for name in files.damaged where files.damageCount(of: name) >= 3 {
+      if [FileKind.log, .manifest].contains(where: { $0.number(in: name) != nil }) {
+        isHeavilyDamaged = true
+      }
+    }
+  }
+
   private mutating func judge(
     _ recovered: StorageEngine, scans: Bool, _ io: inout StorageIO, _ files: FilesOnDisk,
     of who: String
   ) throws(InvariantViolation) {
+    counts[.refusal] += 1
     let (sequence, model, promised) = (recovered.sequence, model, promised)
     if durabilityWaiver == nil {
       try require(

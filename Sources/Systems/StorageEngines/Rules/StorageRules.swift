@@ -28,6 +28,7 @@ struct StorageRules: Invariants, RuleKeeper {
   private var owed: (due: UInt64, answered: UInt64) = (0, 0)
   private var hasFailed: Bool = false
   var wasDamaged: Bool = false
+  var isHeavilyDamaged: Bool = false
   var losses: [String] = []
   var eventsUntilAudit: Int = 0
   var amplification: Amplification = Amplification()
@@ -39,8 +40,12 @@ struct StorageRules: Invariants, RuleKeeper {
   /// The setting under which a batch may be lost.
   var durabilityWaiver: String? {
     if !configuration.syncsWrites { return "sync: false" }
-    return wasDamaged && !configuration.verifiesLogTail ? "verify_wal_tail: false" : nil
+    guard mayHaveLostTail else { return nil }
+    return isHeavilyDamaged ? "three media faults in one log file" : "verify_wal_tail: false"
   }
+
+  /// Whether damage to the end of a log could have passed for a torn tail.
+  var mayHaveLostTail: Bool { isHeavilyDamaged || wasDamaged && !configuration.verifiesLogTail }
 
   var caveats: Caveats {
     var caveats = Caveats()

@@ -25,7 +25,7 @@ struct BTree: Sendable {
     let control = try ControlFile.read(&io)
     if control.redo > 0 {
       let file = Subject.file(ControlFile.name)
-      io.note("\(file) has a checkpoint at batch \(Subject.batch(control.redo))")
+      io.note("starts redo after batch \(Subject.batch(control.redo)), the checkpoint in \(file)")
     } else if io.files.size(of: BufferPool.fileName) == nil {
       io.files.create(BufferPool.fileName)
     }
@@ -134,7 +134,7 @@ struct BTree: Sendable {
       after: sync, durable: log.durable, pool: &pool, configuration, &io)
     if isDone == true, let first = checkpoint.take()?.control.logNumber {
       io.mark("checkpoint-finished")
-      try io.remove(.log) { $0 < first }
+      try io.removeLogs(before: first)
       try io.remove(.doublewrite) { _ in true }
     }
     try pool.evict(durable: log.durable, &io)

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 
 /// The pages in memory, over the data file.
 ///

@@ -146,7 +146,7 @@ extension LSMTree {
     result.remove(compaction.inputs.map(\.number))
     let outputs = try writeTables(entries, to: compaction.level, in: &result, &io)
     io.note(
-      "compacts \(Self.list(compaction.inputs.map(\.name))) into \(Self.list(outputs)) "
+      "compacts \(StorageIO.list(compaction.inputs.map(\.name))) into \(StorageIO.list(outputs)) "
         + "in level \(compaction.level)")
     compactions += 1
     try begin(result, outputs: outputs, flushed: 0, &io)
@@ -175,7 +175,7 @@ extension LSMTree {
   ) throws(StorageFailure) {
     var awaited = outputs.isEmpty ? [] : [io.files.syncDirectory()]
     if !outputs.isEmpty, defects.contains(.tableNotSynced) {
-      io.note("adds \(Self.list(outputs)) to the manifest without an fsync")
+      io.note("adds \(StorageIO.list(outputs)) to the manifest without an fsync")
     } else {
       for name in outputs { awaited.append(try io.sync(name)) }
     }
@@ -194,7 +194,7 @@ extension LSMTree {
     tables = job.result
     frozen.removeFirst(job.flushed)
     io.mark(job.flushed > 0 ? "memtable-flushed" : "compaction-finished")
-    try io.remove(.log) { $0 < tables.logNumber }
+    try io.removeLogs(before: tables.logNumber)
     try io.remove(.table) { !tables.contains($0) }
     try io.remove(.manifest) { $0 != manifest.number }
     // Flushes and compactions take turns, so that neither starves.
@@ -203,9 +203,5 @@ extension LSMTree {
       try compact(compaction, &io)
     }
     try startFlush(&io)
-  }
-
-  private static func list(_ files: [String]) -> Sentence {
-    Sentence(files.isEmpty ? "nothing" : Sentence.list(files), about: files.map(Subject.file))
   }
 }

@@ -20,7 +20,9 @@ struct Manifest: Sendable {
       return TableSet(levelCount: configuration.levelCount)
     }
     let number = try current.count()
-    io.note("\(Subject.file(pointerName)) names \(Subject.file(FileKind.manifest.name(number)))")
+    io.note(
+      "reads \(Subject.file(FileKind.manifest.name(number))), named in \(Subject.file(pointerName))"
+    )
     let edits = try LogFile.recover(.manifest, number, after: 0, configuration, &io).bodies
     return try TableSet(levelCount: configuration.levelCount, edits: edits, &io)
   }

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 
 /// An immutable sorted file: data blocks, a block with their index and a Bloom filter, and its offset.
 ///

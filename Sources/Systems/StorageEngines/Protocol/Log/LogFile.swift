@@ -24,6 +24,8 @@ struct LogFile: Sendable {
   /// The synced length that is itself synced.
   private var marked: Point
   private var flush: (ticket: FileSync, covers: Point, marks: Point)?
+  /// Where recovery found a damaged copy of the synced length.
+  private var badCopy: Int?
   private var link: FileSync?
   /// Whether the name of the file survives a power loss.
   private var isLinked: Bool = false
@@ -75,13 +77,16 @@ struct LogFile: Sendable {
     if link == nil, wanted > start.offset { link = io.files.syncDirectory() }
     guard flush == nil, synced.offset < wanted || verifiesTail && marked.offset < synced.offset
     else { return }
-    for offset in [0, io.files.sectorSize] where marked.offset < synced.offset {
+    // A damaged copy is repaired by a sync of its own, so that a torn write cannot take the other.
+    let copies =
+      badCopy.map { [$0] } ?? (marked.offset < synced.offset ? [0, io.files.sectorSize] : [])
+    for offset in copies {
       var mark: [UInt8] = []
       mark.append(word: UInt32(synced.offset))
       mark.seal(at: BlockPlace(file: number, offset: offset))
       try io.write(mark, to: name, at: offset)
     }
-    flush = (try io.sync(name), written, synced)
+    flush = (try io.sync(name), written, badCopy.take() == nil ? synced : marked)
   }
 
   mutating func synced(_ ticket: FileSync) {
@@ -115,7 +120,7 @@ extension LogFile {
     guard let size = io.files.size(of: log.name) else {
       throw StorageFailure(file: log.name, reason: "the file does not exist")
     }
-    let mark = log.readMark(&io)
+    let mark = try log.readMark(&io)
     let bytes = log.readRecords(&io)
     var bodies: [ByteCursor] = []
     while let body = log.nextRecord(in: bytes, configuration.defects, &io) {
@@ -124,8 +129,9 @@ extension LogFile {
     }
     let (file, end) = (Subject.file(log.name), log.written.offset)
     if end < mark, !configuration.defects.contains(.truncatesCorruption) {
+      let place = "at byte \(end), before the synced length \(mark)"
       throw StorageFailure(
-        file: log.name, reason: "bad record at byte \(end), before the synced length \(mark)")
+        file: log.name, reason: "no valid record \(log.written.sequence + 1) \(place)")
     }
     if end < size {
       io.mark("wal-tail-discarded")
@@ -145,14 +151,22 @@ extension LogFile {
     requestSync()
   }
 
-  /// The greater of the valid copies; a power loss tears at most one.
-  private func readMark(_ io: inout StorageIO) -> Int {
-    [0, io.files.sectorSize].reduce(0) { mark, offset in
-      guard let bytes = try? io.read(name, at: offset, count: 8),
-        bytes.isSealed(0..<8, at: BlockPlace(file: number, offset: offset))
-      else { return mark }
-      return max(mark, Int(bytes.word(at: 0)))
+  /// The greater of the valid copies; zero if the length was never synced.
+  private mutating func readMark(_ io: inout StorageIO) throws(StorageFailure) -> Int {
+    var mark = 0
+    for offset in [0, io.files.sectorSize] {
+      let bytes = try? io.read(name, at: offset, count: 8)
+      if let bytes, bytes.isSealed(0..<8, at: BlockPlace(file: number, offset: offset)) {
+        mark = max(mark, Int(bytes.word(at: 0)))
+      } else if bytes?.allSatisfy({ $0 == 0 }) != true {
+        // A power loss tears at most one.
+        guard badCopy == nil else {
+          throw StorageFailure(file: name, reason: "both copies of the synced length are damaged")
+        }
+        badCopy = offset
+      }
     }
+    return mark
   }
 
   /// Everything behind the header, up to the first unreadable sector.
