@@ -38,7 +38,7 @@ struct StorageServer: StateMachine {
     }
     let result: StorageAnswer?
     do {
-      result = try execute(command, id, of: client, &effects)
+      result = try execute(command, id: id, of: client, &effects)
     } catch {
       result = .unavailable
     }
@@ -61,7 +61,7 @@ struct StorageServer: StateMachine {
 
   /// Nil for a late copy of a write whose client has moved on.
   private mutating func execute(
-    _ command: StorageCommand, _ id: RequestID, of client: NodeID, _ effects: inout Effects<Message>
+    _ command: StorageCommand, id: RequestID, of client: NodeID, _ effects: inout Effects<Message>
   ) throws(StorageFailure) -> StorageAnswer? {
     let answer: StorageAnswer
     switch command {

@@ -4,7 +4,7 @@ import ProtocolKit
 /// What recovery yields: after a real restart, and in audits of what is synced.
 extension StorageRules {
   mutating func judgeRecovery(
-    _ engine: StorageEngine, _ files: FilesOnDisk, at node: NodeID
+    _ engine: StorageEngine, on files: FilesOnDisk, at node: NodeID
   ) throws(InvariantViolation) {
     let isDamaged = !files.damaged.isEmpty
     wasDamaged = wasDamaged || isDamaged
@@ -16,7 +16,7 @@ extension StorageRules {
     }
     var io = StorageIO(files.cached)
     // On a damaged disk it is for the clients' reads to show what the engine serves.
-    try judge(engine, scans: !isDamaged, &io, files, of: "recovery at \(node)")
+    try judge(engine, scans: !isDamaged, &io, on: files, of: "recovery at \(node)")
     model.rollBack(to: engine.sequence)
     promised = min(promised, engine.sequence)
   }
@@ -39,14 +39,14 @@ extension StorageRules {
     do throws(StorageFailure) {
       try engine.open(&io)
     } catch {
-      return try judge(error, files, of: who)
+      return try judge(error, on: files, of: who)
     }
-    try judge(engine, scans: true, &io, files, of: who)
+    try judge(engine, scans: true, &io, on: files, of: who)
     if !files.isSyncing { try judgeLeftovers(in: files, tables: engine.lsm?.tables, at: node) }
   }
 
   mutating func judge(
-    _ failure: StorageFailure, _ files: FilesOnDisk, of who: String
+    _ failure: StorageFailure, on files: FilesOnDisk, of who: String
   ) throws(InvariantViolation) {
     let damaged = files.damaged
     wasDamaged = wasDamaged || !damaged.isEmpty
@@ -72,7 +72,7 @@ extension StorageRules {
   }
 
   private mutating func judge(
-    _ recovered: StorageEngine, scans: Bool, _ io: inout StorageIO, _ files: FilesOnDisk,
+    _ recovered: StorageEngine, scans: Bool, _ io: inout StorageIO, on files: FilesOnDisk,
     of who: String
   ) throws(InvariantViolation) {
     counts[.refusal] += 1
@@ -93,7 +93,7 @@ extension StorageRules {
     do throws(StorageFailure) {
       rows = try engine.scan(StorageServer.dataKeys, &io)
     } catch {
-      return try judge(error, files, of: who)
+      return try judge(error, on: files, of: who)
     }
     let expected = model.rows(after: sequence)
     try require(

@@ -71,7 +71,7 @@ struct StorageRules: Invariants, RuleKeeper {
 
   mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation) {
     let hasReplied = !replies.isEmpty
-    while !deeds.isEmpty { try judge(deeds.removeFirst(), files, at: node) }
+    while !deeds.isEmpty { try judge(deeds.removeFirst(), on: files, at: node) }
     while !replies.isEmpty {
       let (id, answer, client) = replies.removeFirst()
       try judge(answer, to: id, of: client, at: node)
@@ -89,19 +89,19 @@ struct StorageRules: Invariants, RuleKeeper {
   }
 
   private mutating func judge(
-    _ deed: StorageDeed, _ files: FilesOnDisk, at node: NodeID
+    _ deed: StorageDeed, on files: FilesOnDisk, at node: NodeID
   ) throws(InvariantViolation) {
     switch deed {
-    case .opened(let engine): try judgeRecovery(engine, files, at: node)
+    case .opened(let engine): try judgeRecovery(engine, on: files, at: node)
     case .failed(let failure):
       hasFailed = true
-      try judge(failure, files, of: "\(node)")
+      try judge(failure, on: files, of: "\(node)")
     case .executed(.write(let batch), let id, let client):
       try require(
         .once, that: model.sessions[client]?.request ?? 0 < id.number,
         otherwise: "a write was applied twice, or after a later one of its client",
         detail: "\(node) applies \(StorageCommand.write(batch)) of \(client) again")
-      model.apply(batch, id, of: client)
+      model.apply(batch, id: id, of: client)
       owed.due = model.sequence
       amplification.written += batch.reduce(0) { $0 + 8 + ($1.value?.count ?? 0) }
     case .executed(.get(let key), let id, let client):

@@ -30,7 +30,7 @@ struct StoreModel: Sendable {
   /// The bytes of all keys that have values, and of those values.
   var liveBytes: Int { versions.values.reduce(0) { $0 + ($1.value.map { $0.count + 8 } ?? 0) } }
 
-  mutating func apply(_ batch: [StorageMutation], _ id: RequestID, of client: NodeID) {
+  mutating func apply(_ batch: [StorageMutation], id: RequestID, of client: NodeID) {
     let old = batch.map { (key: $0.key, version: versions[$0.key] ?? Version()) }
     undo.append(Undo(client: client, session: sessions[client] ?? Session(), versions: old))
     sessions[client] = Session(request: id.number, batch: sequence)

@@ -12,6 +12,8 @@ struct BTree: Sendable {
     var needsImage: Bool = false
   }
 
+  private static let cycle: StorageFailure = BufferPool.failure("the pages form a cycle")
+
   private let configuration: StorageConfiguration
   var log: WriteAheadLog
   private(set) var pool: BufferPool
@@ -30,9 +32,9 @@ struct BTree: Sendable {
       io.files.create(BufferPool.fileName)
     }
     let found = try WriteAheadLog.recover(
-      from: control.logNumber, after: control.redo, configuration, &io)
+      from: control.logNumber, after: control.redo, with: configuration, &io)
     (log, redo) = (found.log, control.redo)
-    pool = BufferPool(versions: control.versions, configuration)
+    pool = BufferPool(versions: control.versions, with: configuration)
     for (place, body) in found.bodies.enumerated() {
       try replay(body, as: control.redo + UInt64(place) + 1, &io)
     }
@@ -41,8 +43,7 @@ struct BTree: Sendable {
   }
 
   mutating func get(_ key: UInt64, _ io: inout StorageIO) throws(StorageFailure) -> [UInt8]? {
-    var page = try pool.page(0, &io)
-    while !page.isLeaf { page = try pool.page(page.child(at: page.place(of: key)), &io) }
+    let page = try descend(to: key, &io).leaf
     try pool.evict(durable: log.durable, &io)
     return page.entries.entry(of: key)?.value
   }
@@ -51,7 +52,10 @@ struct BTree: Sendable {
     _ range: ClosedRange<UInt64>, _ io: inout StorageIO
   ) throws(StorageFailure) -> [StorageMutation] {
     var (found, pending): ([StorageMutation], [Int]) = ([], [0])
+    var visited = 0
     while let number = pending.popLast() {
+      visited += 1
+      guard visited <= pool.versions.count else { throw Self.cycle }
       let page = try pool.page(number, &io)
       if page.isLeaf {
         found += page.entries.filter { range.contains($0.key) }
@@ -69,11 +73,7 @@ struct BTree: Sendable {
   ) throws(StorageFailure) {
     var changes = SortedMap<Int, Change>()
     for entry in batch {
-      var (path, page) = ([0], try pool.page(0, &io))
-      while !page.isLeaf {
-        path.append(page.child(at: page.place(of: entry.key)))
-        page = try pool.page(path[path.count - 1], &io)
-      }
+      var path = try descend(to: entry.key, &io).path
       var entries = [entry]
       while let number = path.popLast(), !entries.isEmpty {
         entries = try apply(entries, to: number, &changes, &io)
@@ -95,6 +95,19 @@ struct BTree: Sendable {
   mutating func synced(_ sync: FileSync, _ io: inout StorageIO) throws(StorageFailure) {
     try log.synced(sync, &io)
     try advance(after: sync, &io)
+  }
+
+  /// The leaf whose range has a key, and the numbers of the pages from the root to it.
+  private mutating func descend(
+    to key: UInt64, _ io: inout StorageIO
+  ) throws(StorageFailure) -> (leaf: Page, path: [Int]) {
+    var (page, path) = (try pool.page(0, &io), [0])
+    while !page.isLeaf {
+      guard path.count < pool.versions.count else { throw Self.cycle }
+      path.append(page.child(at: page.place(of: key)))
+      page = try pool.page(path[path.count - 1], &io)
+    }
+    return (page, path)
   }
 
   /// Changes a page, splits it if it overflows, and returns the links that its parent has to add.
@@ -131,7 +144,7 @@ struct BTree: Sendable {
   private mutating func advance(after sync: FileSync?, _ io: inout StorageIO) throws(StorageFailure)
   {
     let isDone = try checkpoint?.advance(
-      after: sync, durable: log.durable, pool: &pool, configuration, &io)
+      after: sync, durable: log.durable, pool: &pool, with: configuration, &io)
     if isDone == true, let first = checkpoint.take()?.control.logNumber {
       io.mark("checkpoint-finished")
       try io.removeLogs(before: first)
@@ -161,15 +174,19 @@ extension BTree {
     while !record.isAtEnd {
       let header = try record.count()
       let number = header / 2
-      guard header % 2 == 0 else {
-        pool.update(number, to: try Page(image: &record, lsn: lsn))
-        continue
+      var page: Page
+      if header % 2 == 1 {
+        page = try Page(image: &record, lsn: lsn)
+      } else {
+        let entries = try record.entries()
+        page = if let page = pool.cached(number) { page } else { try recoverPage(number, &io) }
+        if page.lsn < lsn {
+          page.lsn = lsn
+          for entry in entries { page.apply(entry) }
+        }
       }
-      let entries = try record.entries()
-      var page = if let page = pool.cached(number) { page } else { try recoverPage(number, &io) }
-      if page.lsn < lsn {
-        page.lsn = lsn
-        for entry in entries { page.apply(entry) }
+      guard number <= pool.versions.count, page.fits(in: configuration.pageSize) else {
+        throw BufferPool.failure("batch \(lsn) does not fit page \(number)")
       }
       pool.update(number, to: page)
     }

@@ -21,7 +21,7 @@ struct BufferPool: Sendable {
   /// The LSN of each page; zero for the root of an empty tree, which is in no file.
   private(set) var versions: [UInt64]
 
-  init(versions: [UInt64], _ configuration: StorageConfiguration) {
+  init(versions: [UInt64], with configuration: StorageConfiguration) {
     (self.versions, self.configuration) = (versions, configuration)
   }
 

@@ -49,7 +49,7 @@ struct Checkpoint: Sendable {
   /// Takes the next step if its time has come; true when the checkpoint is durable.
   mutating func advance(
     after sync: FileSync?, durable: UInt64, pool: inout BufferPool,
-    _ configuration: StorageConfiguration, _ io: inout StorageIO
+    with configuration: StorageConfiguration, _ io: inout StorageIO
   ) throws(StorageFailure) -> Bool {
     awaited.removeAll { $0 == sync }
     guard awaited.isEmpty, control.redo <= durable else { return false }
@@ -57,13 +57,13 @@ struct Checkpoint: Sendable {
     case .awaitingLog where configuration.hasDoublewrite && !pages.isEmpty:
       try writeCopies(pageSize: configuration.pageSize, &io)
     case .awaitingLog, .doublewrite:
-      try writeInPlace(&pool, configuration.defects, &io)
+      try writeInPlace(&pool, defects: configuration.defects, &io)
     case .data:
       replacement = try FileReplacement(ControlFile.name, with: control.bytes, &io)
       stage = .control
     case .control:
       guard let sync else { return false }
-      return try replacement?.synced(sync, configuration.defects, &io) ?? false
+      return try replacement?.synced(sync, defects: configuration.defects, &io) ?? false
     }
     return false
   }
@@ -87,7 +87,7 @@ struct Checkpoint: Sendable {
   }
 
   private mutating func writeInPlace(
-    _ pool: inout BufferPool, _ defects: StorageDefects, _ io: inout StorageIO
+    _ pool: inout BufferPool, defects: StorageDefects, _ io: inout StorageIO
   ) throws(StorageFailure) {
     for (number, page) in pages { try pool.write(page, as: number, &io) }
     io.mark("checkpoint-pages-written")

@@ -16,7 +16,13 @@ struct Page: Sendable {
     return .put(key, bytes)
   }
 
-  func child(at place: Int) -> Int { Int(entries[place].value?.word(at: 0) ?? 0) }
+  /// No page's number if the entry is not a link.
+  func child(at place: Int) -> Int {
+    guard place < entries.count, let link = entries[place].value, link.count == 4 else {
+      return .max
+    }
+    return Int(link.word(at: 0))
+  }
 
   /// The place of the child whose range has a key.
   func place(of key: UInt64) -> Int {

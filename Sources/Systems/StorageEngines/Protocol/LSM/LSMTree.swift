@@ -44,7 +44,7 @@ struct LSMTree: Sendable {
     self.configuration = configuration
     tables = try Manifest.recover(configuration, &io)
     let found = try WriteAheadLog.recover(
-      from: tables.logNumber, after: tables.sequence, configuration, &io)
+      from: tables.logNumber, after: tables.sequence, with: configuration, &io)
     log = found.log
     for var body in found.bodies { for entry in try body.entries() { memtable.set(entry) } }
     try freeze(&io)
@@ -68,7 +68,7 @@ struct LSMTree: Sendable {
     }
     for level in tables.levels {
       for table in level {
-        if let entry = try table.entry(of: key, defects, &io) { return entry.value }
+        if let entry = try table.entry(of: key, defects: defects, &io) { return entry.value }
       }
     }
     return nil
@@ -83,7 +83,7 @@ struct LSMTree: Sendable {
       found = found.merged(over: table.entries.filter { range.contains($0.key) })
     }
     for table in tables.levels.joined() where table.keys.overlaps(range) {
-      found = found.merged(over: try table.entries(in: range, defects, &io))
+      found = found.merged(over: try table.entries(in: range, defects: defects, &io))
     }
     return found
   }
@@ -92,7 +92,7 @@ struct LSMTree: Sendable {
     try log.synced(sync, &io)
     guard let awaited = job?.awaited else { return try startFlush(&io) }
     if awaited.isEmpty {
-      if try manifest.synced(sync, defects, &io) { try finishJob(&io) }
+      if try manifest.synced(sync, defects: defects, &io) { try finishJob(&io) }
     } else if awaited.contains(sync) {
       job?.awaited.removeAll { $0 == sync }
       try commitIfSynced(&io)
@@ -130,7 +130,7 @@ extension LSMTree {
   ) throws(StorageFailure) {
     var entries: [StorageMutation] = []
     for table in compaction.inputs {
-      entries = entries.merged(over: try table.entries(in: table.keys, defects, &io))
+      entries = entries.merged(over: try table.entries(in: table.keys, defects: defects, &io))
     }
     entries.removeAll { entry in
       guard entry.value == nil else { return false }
@@ -162,7 +162,7 @@ extension LSMTree {
       guard place == entries.count - 1 || level > 0 && size >= configuration.targetFileSize
       else { continue }
       let table = try SSTable(
-        writing: entries[begin...place], as: log.newFileNumber(), configuration, &io)
+        writing: entries[begin...place], as: log.newFileNumber(), with: configuration, &io)
       result.add(table, to: level)
       names.append(table.name)
       (begin, size) = (place + 1, 0)
@@ -199,7 +199,9 @@ extension LSMTree {
     try io.remove(.manifest) { $0 != manifest.number }
     // Flushes and compactions take turns, so that neither starves.
     if job.flushed == 0 { try startFlush(&io) }
-    if self.job == nil, let compaction = Compaction(of: tables, turn: compactions, configuration) {
+    if self.job == nil,
+      let compaction = Compaction(of: tables, turn: compactions, with: configuration)
+    {
       try compact(compaction, &io)
     }
     try startFlush(&io)

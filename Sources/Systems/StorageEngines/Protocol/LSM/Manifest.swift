@@ -23,7 +23,8 @@ struct Manifest: Sendable {
     io.note(
       "reads \(Subject.file(FileKind.manifest.name(number))), named in \(Subject.file(pointerName))"
     )
-    let edits = try LogFile.recover(.manifest, number, after: 0, configuration, &io).bodies
+    let edits = try LogFile.recover(.manifest, number: number, after: 0, with: configuration, &io)
+      .bodies
     return try TableSet(levelCount: configuration.levelCount, edits: edits, &io)
   }
 
@@ -36,7 +37,7 @@ struct Manifest: Sendable {
   ) throws(StorageFailure) {
     isNew = successor != nil
     if let successor {
-      file = LogFile(creating: .manifest, successor, after: 0, verifiesTail: true, &io)
+      file = LogFile(creating: .manifest, number: successor, after: 0, verifiesTail: true, &io)
     }
     try file?.append(next.edit(since: isNew ? TableSet(levelCount: 0) : old), &io)
     file?.requestSync()
@@ -44,9 +45,9 @@ struct Manifest: Sendable {
   }
 
   mutating func synced(
-    _ sync: FileSync, _ defects: StorageDefects, _ io: inout StorageIO
+    _ sync: FileSync, defects: StorageDefects, _ io: inout StorageIO
   ) throws(StorageFailure) -> Bool {
-    if let isDone = try pointer?.synced(sync, defects, &io) {
+    if let isDone = try pointer?.synced(sync, defects: defects, &io) {
       if isDone { pointer = nil }
       return isDone
     }

@@ -20,7 +20,7 @@ struct SSTable: Sendable {
   /// Writes sorted entries, at least one, into a new file; it is not synced yet.
   init(
     writing entries: ArraySlice<StorageMutation>, as number: Int,
-    _ configuration: StorageConfiguration, _ io: inout StorageIO
+    with configuration: StorageConfiguration, _ io: inout StorageIO
   ) throws(StorageFailure) {
     var (bytes, blocks, begin): ([UInt8], [Block], Int) = ([], [], 0)
     keys = entries[entries.startIndex].key...entries[entries.endIndex - 1].key
@@ -77,19 +77,19 @@ struct SSTable: Sendable {
 
   /// The entry or tombstone of a key, if the table has one.
   func entry(
-    of key: UInt64, _ defects: StorageDefects, _ io: inout StorageIO
+    of key: UInt64, defects: StorageDefects, _ io: inout StorageIO
   ) throws(StorageFailure) -> StorageMutation? {
     guard keys.contains(key) else { return nil }
     guard filter.mayContain(key) else {
       io.mark("bloom-filter-useful")
       return nil
     }
-    return try entries(in: key...key, defects, &io).first
+    return try entries(in: key...key, defects: defects, &io).first
   }
 
   /// The entries and tombstones of a range.
   func entries(
-    in range: ClosedRange<UInt64>, _ defects: StorageDefects, _ io: inout StorageIO
+    in range: ClosedRange<UInt64>, defects: StorageDefects, _ io: inout StorageIO
   ) throws(StorageFailure) -> [StorageMutation] {
     var entries: [StorageMutation] = []
     guard keys.overlaps(range) else { return entries }
@@ -108,6 +108,9 @@ struct SSTable: Sendable {
       var cursor = ByteCursor(bytes, in: 0..<bytes.count - 4, of: name)
       try cursor.collect(range, into: &entries)
       if block.lastKey >= range.upperBound { break }
+    }
+    guard entries.indices.dropFirst().allSatisfy({ entries[$0 - 1].key < entries[$0].key }) else {
+      throw StorageFailure(file: name, reason: "keys out of order")
     }
     return entries
   }

@@ -29,7 +29,7 @@ struct FileReplacement: Sendable {
 
   /// Takes the next step if a sync was its own; true when the new content is durable.
   mutating func synced(
-    _ sync: FileSync, _ defects: StorageDefects, _ io: inout StorageIO
+    _ sync: FileSync, defects: StorageDefects, _ io: inout StorageIO
   ) throws(StorageFailure) -> Bool {
     guard sync == ticket else { return false }
     guard !isRenamed else { return true }

@@ -31,7 +31,7 @@ struct LogFile: Sendable {
   private var isLinked: Bool = false
 
   private init(
-    _ kind: FileKind, _ number: Int, after sequence: UInt64, verifiesTail: Bool, sectorSize: Int
+    _ kind: FileKind, number: Int, after sequence: UInt64, verifiesTail: Bool, sectorSize: Int
   ) {
     (self.number, name, self.verifiesTail) = (number, kind.name(number), verifiesTail)
     start = Point(offset: 2 * sectorSize, sequence: sequence)
@@ -40,11 +40,12 @@ struct LogFile: Sendable {
 
   /// Creates an empty log whose first record follows a sequence number.
   init(
-    creating kind: FileKind, _ number: Int, after sequence: UInt64, verifiesTail: Bool,
+    creating kind: FileKind, number: Int, after sequence: UInt64, verifiesTail: Bool,
     _ io: inout StorageIO
   ) {
     self.init(
-      kind, number, after: sequence, verifiesTail: verifiesTail, sectorSize: io.files.sectorSize)
+      kind, number: number, after: sequence, verifiesTail: verifiesTail,
+      sectorSize: io.files.sectorSize)
     io.files.create(name)
   }
 
@@ -111,11 +112,11 @@ struct LogFile: Sendable {
 extension LogFile {
   /// Reads the records that follow a sequence number, up to the first that is missing or bad.
   static func recover(
-    _ kind: FileKind, _ number: Int, after sequence: UInt64, _ configuration: StorageConfiguration,
+    _ kind: FileKind, number: Int, after sequence: UInt64, with configuration: StorageConfiguration,
     _ io: inout StorageIO
   ) throws(StorageFailure) -> (log: LogFile, bodies: [ByteCursor]) {
     var log = LogFile(
-      kind, number, after: sequence, verifiesTail: configuration.verifiesLogTail,
+      kind, number: number, after: sequence, verifiesTail: configuration.verifiesLogTail,
       sectorSize: io.files.sectorSize)
     guard let size = io.files.size(of: log.name) else {
       throw StorageFailure(file: log.name, reason: "the file does not exist")
@@ -123,7 +124,7 @@ extension LogFile {
     let mark = try log.readMark(&io)
     let bytes = log.readRecords(&io)
     var bodies: [ByteCursor] = []
-    while let body = log.nextRecord(in: bytes, configuration.defects, &io) {
+    while let body = log.nextRecord(in: bytes, defects: configuration.defects, &io) {
       bodies.append(body)
       if log.written.offset <= mark { log.synced = log.written }
     }
@@ -183,7 +184,7 @@ extension LogFile {
   }
 
   private mutating func nextRecord(
-    in bytes: [UInt8], _ defects: StorageDefects, _ io: inout StorageIO
+    in bytes: [UInt8], defects: StorageDefects, _ io: inout StorageIO
   ) -> ByteCursor? {
     let begin = size
     guard begin + 8 <= bytes.count else { return nil }

@@ -20,7 +20,7 @@ struct WriteAheadLog: Sendable {
   ///
   /// `base` is the last batch that the engine has without the log.
   static func recover(
-    from first: Int, after base: UInt64, _ configuration: StorageConfiguration,
+    from first: Int, after base: UInt64, with configuration: StorageConfiguration,
     _ io: inout StorageIO
   ) throws(StorageFailure) -> (log: WriteAheadLog, bodies: [ByteCursor]) {
     let taken = FileKind.allCases.flatMap(io.numbers)
@@ -30,7 +30,7 @@ struct WriteAheadLog: Sendable {
     var all: [ByteCursor] = []
     for number in io.numbers(of: .log) where number >= first {
       var (segment, bodies) = try LogFile.recover(
-        .log, number, after: log.sequence, configuration, &io)
+        .log, number: number, after: log.sequence, with: configuration, &io)
       guard !bodies.isEmpty else { continue }
       all += bodies
       log.sequence = segment.written.sequence
@@ -65,7 +65,7 @@ struct WriteAheadLog: Sendable {
     if !segments.isEmpty { segments[segments.count - 1].requestSync() }
     let number = newFileNumber()
     segments.append(
-      LogFile(creating: .log, number, after: sequence, verifiesTail: verifiesTail, &io))
+      LogFile(creating: .log, number: number, after: sequence, verifiesTail: verifiesTail, &io))
     try advance(&io)
     return number
   }
