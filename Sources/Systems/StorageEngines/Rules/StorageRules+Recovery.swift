@@ -4,17 +4,19 @@ import ProtocolKit
 /// What recovery yields: after a real restart, and in audits of what is synced.
 extension StorageRules {
   mutating func judgeRecovery(
-    _ engine: StorageEngine, _ files: FilesOnDisk, at node: NodeID
+    _ engine: StorageEngine, on files: FilesOnDisk, at node: NodeID
   ) throws(InvariantViolation) {
     let isDamaged = !files.damaged.isEmpty
     wasDamaged = wasDamaged || isDamaged
+    if engine.sequence < promised { noteHeavyDamage(in: files) }
     if let durabilityWaiver, engine.sequence < promised, losses.isEmpty {
       let count = promised - engine.sequence
-      losses = ["\(node) restarted without \(count) acknowledged batches (\(durabilityWaiver))"]
+      let lost = "\(count) acknowledged \(count == 1 ? "batch" : "batches")"
+      losses = ["\(node) restarted without \(lost) (\(durabilityWaiver))"]
     }
     var io = StorageIO(files.cached)
     // On a damaged disk it is for the clients' reads to show what the engine serves.
-    try judge(engine, scans: !isDamaged, &io, files, of: "\(node) after its restart")
+    try judge(engine, scans: !isDamaged, &io, on: files, of: "recovery at \(node)")
     model.rollBack(to: engine.sequence)
     promised = min(promised, engine.sequence)
   }
@@ -33,36 +35,47 @@ extension StorageRules {
     var sound = configuration
     sound.defects = []
     var (engine, io) = (StorageEngine(sound), StorageIO(files.synced))
-    let who = "\(node) after a power loss now"
+    let who = "recovery from the synced files of \(node)"
     do throws(StorageFailure) {
       try engine.open(&io)
     } catch {
-      return try judge(error, files, of: who)
+      return try judge(error, on: files, of: who)
     }
-    try judge(engine, scans: true, &io, files, of: who)
+    try judge(engine, scans: true, &io, on: files, of: who)
     if !files.isSyncing { try judgeLeftovers(in: files, tables: engine.lsm?.tables, at: node) }
   }
 
   mutating func judge(
-    _ failure: StorageFailure, _ files: FilesOnDisk, of who: String
+    _ failure: StorageFailure, on files: FilesOnDisk, of who: String
   ) throws(InvariantViolation) {
     let damaged = files.damaged
     wasDamaged = wasDamaged || !damaged.isEmpty
     let isData = failure.file == BufferPool.fileName
     guard configuration.survivesTornPages || !isData else { return }
+    if !damaged.contains(failure.file) { noteHeavyDamage(in: files) }
     // A log that has silently lost its tail does not fit the other files any more.
     let hasCause =
-      damaged.contains(failure.file) || wasDamaged && !configuration.verifiesLogTail
+      damaged.contains(failure.file) || mayHaveLostTail
       || isData && damaged.contains { FileKind.doublewrite.number(in: $0) != nil }
     try require(
       .refusal, that: hasCause, otherwise: "the engine fails on a file that no fault has damaged",
       detail: "\(who) fails: \(failure.sentence)")
   }
 
+  /// Three faults can take the last record of a log with both copies of its synced length.
+  private mutating func noteHeavyDamage(in files: FilesOnDisk) {
+    for name in files.damaged where files.damageCount(of: name) >= 3 {
+      if [FileKind.log, .manifest].contains(where: { $0.number(in: name) != nil }) {
+        isHeavilyDamaged = true
+      }
+    }
+  }
+
   private mutating func judge(
-    _ recovered: StorageEngine, scans: Bool, _ io: inout StorageIO, _ files: FilesOnDisk,
+    _ recovered: StorageEngine, scans: Bool, _ io: inout StorageIO, on files: FilesOnDisk,
     of who: String
   ) throws(InvariantViolation) {
+    counts[.refusal] += 1
     let (sequence, model, promised) = (recovered.sequence, model, promised)
     if durabilityWaiver == nil {
       try require(
@@ -80,7 +93,7 @@ extension StorageRules {
     do throws(StorageFailure) {
       rows = try engine.scan(StorageServer.dataKeys, &io)
     } catch {
-      return try judge(error, files, of: who)
+      return try judge(error, on: files, of: who)
     }
     let expected = model.rows(after: sequence)
     try require(

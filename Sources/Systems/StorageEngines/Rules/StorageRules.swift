@@ -28,6 +28,7 @@ struct StorageRules: Invariants, RuleKeeper {
   private var owed: (due: UInt64, answered: UInt64) = (0, 0)
   private var hasFailed: Bool = false
   var wasDamaged: Bool = false
+  var isHeavilyDamaged: Bool = false
   var losses: [String] = []
   var eventsUntilAudit: Int = 0
   var amplification: Amplification = Amplification()
@@ -39,8 +40,12 @@ struct StorageRules: Invariants, RuleKeeper {
   /// The setting under which a batch may be lost.
   var durabilityWaiver: String? {
     if !configuration.syncsWrites { return "sync: false" }
-    return wasDamaged && !configuration.verifiesLogTail ? "verify_wal_tail: false" : nil
+    guard mayHaveLostTail else { return nil }
+    return isHeavilyDamaged ? "three media faults in one log file" : "verify_wal_tail: false"
   }
+
+  /// Whether damage to the end of a log could have passed for a torn tail.
+  var mayHaveLostTail: Bool { isHeavilyDamaged || wasDamaged && !configuration.verifiesLogTail }
 
   var caveats: Caveats {
     var caveats = Caveats()
@@ -66,7 +71,7 @@ struct StorageRules: Invariants, RuleKeeper {
 
   mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation) {
     let hasReplied = !replies.isEmpty
-    while !deeds.isEmpty { try judge(deeds.removeFirst(), files, at: node) }
+    while !deeds.isEmpty { try judge(deeds.removeFirst(), on: files, at: node) }
     while !replies.isEmpty {
       let (id, answer, client) = replies.removeFirst()
       try judge(answer, to: id, of: client, at: node)
@@ -84,19 +89,19 @@ struct StorageRules: Invariants, RuleKeeper {
   }
 
   private mutating func judge(
-    _ deed: StorageDeed, _ files: FilesOnDisk, at node: NodeID
+    _ deed: StorageDeed, on files: FilesOnDisk, at node: NodeID
   ) throws(InvariantViolation) {
     switch deed {
-    case .opened(let engine): try judgeRecovery(engine, files, at: node)
+    case .opened(let engine): try judgeRecovery(engine, on: files, at: node)
     case .failed(let failure):
       hasFailed = true
-      try judge(failure, files, of: "\(node)")
+      try judge(failure, on: files, of: "\(node)")
     case .executed(.write(let batch), let id, let client):
       try require(
         .once, that: model.sessions[client]?.request ?? 0 < id.number,
         otherwise: "a write was applied twice, or after a later one of its client",
         detail: "\(node) applies \(StorageCommand.write(batch)) of \(client) again")
-      model.apply(batch, id, of: client)
+      model.apply(batch, id: id, of: client)
       owed.due = model.sequence
       amplification.written += batch.reduce(0) { $0 + 8 + ($1.value?.count ?? 0) }
     case .executed(.get(let key), let id, let client):

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 
 /// The pages in memory, over the data file.
 ///
@@ -20,7 +21,7 @@ struct BufferPool: Sendable {
   /// The LSN of each page; zero for the root of an empty tree, which is in no file.
   private(set) var versions: [UInt64]
 
-  init(versions: [UInt64], _ configuration: StorageConfiguration) {
+  init(versions: [UInt64], with configuration: StorageConfiguration) {
     (self.versions, self.configuration) = (versions, configuration)
   }
 

@@ -44,7 +44,7 @@ struct LSMTree: Sendable {
     self.configuration = configuration
     tables = try Manifest.recover(configuration, &io)
     let found = try WriteAheadLog.recover(
-      from: tables.logNumber, after: tables.sequence, configuration, &io)
+      from: tables.logNumber, after: tables.sequence, with: configuration, &io)
     log = found.log
     for var body in found.bodies { for entry in try body.entries() { memtable.set(entry) } }
     try freeze(&io)
@@ -68,7 +68,7 @@ struct LSMTree: Sendable {
     }
     for level in tables.levels {
       for table in level {
-        if let entry = try table.entry(of: key, defects, &io) { return entry.value }
+        if let entry = try table.entry(of: key, defects: defects, &io) { return entry.value }
       }
     }
     return nil
@@ -83,7 +83,7 @@ struct LSMTree: Sendable {
       found = found.merged(over: table.entries.filter { range.contains($0.key) })
     }
     for table in tables.levels.joined() where table.keys.overlaps(range) {
-      found = found.merged(over: try table.entries(in: range, defects, &io))
+      found = found.merged(over: try table.entries(in: range, defects: defects, &io))
     }
     return found
   }
@@ -92,7 +92,7 @@ struct LSMTree: Sendable {
     try log.synced(sync, &io)
     guard let awaited = job?.awaited else { return try startFlush(&io) }
     if awaited.isEmpty {
-      if try manifest.synced(sync, defects, &io) { try finishJob(&io) }
+      if try manifest.synced(sync, defects: defects, &io) { try finishJob(&io) }
     } else if awaited.contains(sync) {
       job?.awaited.removeAll { $0 == sync }
       try commitIfSynced(&io)
@@ -130,7 +130,7 @@ extension LSMTree {
   ) throws(StorageFailure) {
     var entries: [StorageMutation] = []
     for table in compaction.inputs {
-      entries = entries.merged(over: try table.entries(in: table.keys, defects, &io))
+      entries = entries.merged(over: try table.entries(in: table.keys, defects: defects, &io))
     }
     entries.removeAll { entry in
       guard entry.value == nil else { return false }
@@ -146,7 +146,7 @@ extension LSMTree {
     result.remove(compaction.inputs.map(\.number))
     let outputs = try writeTables(entries, to: compaction.level, in: &result, &io)
     io.note(
-      "compacts \(Self.list(compaction.inputs.map(\.name))) into \(Self.list(outputs)) "
+      "compacts \(StorageIO.list(compaction.inputs.map(\.name))) into \(StorageIO.list(outputs)) "
         + "in level \(compaction.level)")
     compactions += 1
     try begin(result, outputs: outputs, flushed: 0, &io)
@@ -162,7 +162,7 @@ extension LSMTree {
       guard place == entries.count - 1 || level > 0 && size >= configuration.targetFileSize
       else { continue }
       let table = try SSTable(
-        writing: entries[begin...place], as: log.newFileNumber(), configuration, &io)
+        writing: entries[begin...place], as: log.newFileNumber(), with: configuration, &io)
       result.add(table, to: level)
       names.append(table.name)
       (begin, size) = (place + 1, 0)
@@ -175,7 +175,7 @@ extension LSMTree {
   ) throws(StorageFailure) {
     var awaited = outputs.isEmpty ? [] : [io.files.syncDirectory()]
     if !outputs.isEmpty, defects.contains(.tableNotSynced) {
-      io.note("adds \(Self.list(outputs)) to the manifest without an fsync")
+      io.note("adds \(StorageIO.list(outputs)) to the manifest without an fsync")
     } else {
       for name in outputs { awaited.append(try io.sync(name)) }
     }
@@ -194,18 +194,16 @@ extension LSMTree {
     tables = job.result
     frozen.removeFirst(job.flushed)
     io.mark(job.flushed > 0 ? "memtable-flushed" : "compaction-finished")
-    try io.remove(.log) { $0 < tables.logNumber }
+    try io.removeLogs(before: tables.logNumber)
     try io.remove(.table) { !tables.contains($0) }
     try io.remove(.manifest) { $0 != manifest.number }
     // Flushes and compactions take turns, so that neither starves.
     if job.flushed == 0 { try startFlush(&io) }
-    if self.job == nil, let compaction = Compaction(of: tables, turn: compactions, configuration) {
+    if self.job == nil,
+      let compaction = Compaction(of: tables, turn: compactions, with: configuration)
+    {
       try compact(compaction, &io)
     }
     try startFlush(&io)
-  }
-
-  private static func list(_ files: [String]) -> Sentence {
-    Sentence(files.isEmpty ? "nothing" : Sentence.list(files), about: files.map(Subject.file))
   }
 }
