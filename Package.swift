@@ -83,8 +83,8 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   (
     "Benchmarks",
     [
-      "SystemKit", "CheckerAudit", "Checking", "Simulation", "ProtocolKit", "Histories",
-      "Determinism",
+      "SystemKit", "CheckerAudit", "PropertyCheckers", "Checking", "Simulation", "ProtocolKit",
+      "Histories", "Determinism",
     ]
   ),
   ("Catalog", ["SystemKit"]),

@@ -2,6 +2,7 @@ import CheckerAudit
 import Checking
 import Foundation
 import Histories
+import PropertyCheckers
 
 /// A verdict that is known, to measure checkers by.
 public struct VerdictBenchmark: Sendable {
@@ -24,7 +25,7 @@ public struct VerdictBenchmark: Sendable {
 
 /// Histories made for the purpose, all of them valid.
 extension VerdictBenchmark {
-  /// Registers by the generic search, and long histories by monitors.
+  /// Registers by the generic search, long histories by monitors, and files of transactions.
   public static var generated: [VerdictBenchmark] {
     [
       search(100_000, concurrency: 5, bar: 3.5), search(10_000, concurrency: 10, bar: 1),
@@ -33,7 +34,31 @@ extension VerdictBenchmark {
       monitor("queue", bar: 20, LargeHistories.queue),
       monitor("stack", bar: 40, LargeHistories.stack),
       monitor("priority-queue", bar: 60, LargeHistories.priorityQueue),
-    ]
+      listAppend,
+    ] + ["read-committed", "read-atomic", "causal"].map(sessions)
+  }
+
+  /// A million transactions from the bytes of their file, as `orrery check` reads them.
+  private static var listAppend: VerdictBenchmark {
+    VerdictBenchmark("text, list-append, strict-serializable, 1000000", bar: 100) {
+      let bytes = LargeTransactionFiles.listAppend(transactions: 1_000_000, seed: 1).bytes
+      let check = Checkers.named("list-append?consistency=strict-serializable").flatMap(
+        IsolationCheck.init)
+      return {
+        HistoryReader.readPacked(bytes, takesWrites: false).flatMap { check?.assess(packed: $0) }?
+          .outcome
+          == .valid
+      }
+    }
+  }
+
+  /// A million reads and writes of fifty sessions from the bytes of their file.
+  private static func sessions(at level: String) -> VerdictBenchmark {
+    VerdictBenchmark("text, rw-sessions, \(level), 1000000", bar: 40) {
+      let bytes = LargeTransactionFiles.sessions(operations: 1_000_000, sessions: 50, seed: 1)
+      let checker = Checkers.named("rw-sessions?consistency=\(level)")
+      return { try checker?.check(HistoryReader.read(bytes)).outcome == .valid }
+    }
   }
 
   /// A register of unique writes by the generic search, without its monitor.

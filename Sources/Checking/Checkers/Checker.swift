@@ -13,7 +13,8 @@ public struct Checker: Sendable {
   /// The options it understands, written `name?option=value&option=value`.
   public let options: [CheckerOption]
   private let examination: Examination
-  private var chosen: CheckerOptions
+  /// The values of its options.
+  package private(set) var chosen: CheckerOptions
 
   /// Creates a checker with default options.
   public init(

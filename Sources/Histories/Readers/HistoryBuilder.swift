@@ -20,6 +20,16 @@ struct HistoryBuilder {
     open[process].map { history.operations[$0.position].invocation }
   }
 
+  /// Completes a process's open operation without looking at its values; nil if it has none.
+  mutating func close(
+    _ process: ProcessID, as completion: Completion, at offset: Int, time: Instant?
+  ) -> OperationID? {
+    guard let id = open.removeValue(forKey: process) else { return nil }
+    history.complete(id, as: completion, at: time)
+    places.append(offset)
+    return id
+  }
+
   /// Adds an invocation found at an offset of the source.
   mutating func invoke(
     _ invocation: Invocation, at offset: Int, of source: SourceText, time: Instant? = nil

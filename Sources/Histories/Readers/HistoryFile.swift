@@ -26,6 +26,8 @@ public struct HistoryFile: Sendable {
   public internal(set) var notices: [String] = []
   /// Where the events are in the file, if that is known.
   public internal(set) var places: EventPlaces?
+  /// The values of the operations, if the file was read with `HistoryReader.readPacked`.
+  package var packed: PackedTransactions?
 
   /// Creates the content of a file.
   public init(
@@ -52,6 +54,7 @@ public struct HistoryFile: Sendable {
     self.init(events.builder.history, format: format)
     places = EventPlaces(
       source: events.source, offsets: events.builder.places, notation: events.notation)
+    packed = events.packed
     processNames = events.processes.names
     foreignEvents = events.foreignEvents
     nemesisEvents = events.nemesisEvents

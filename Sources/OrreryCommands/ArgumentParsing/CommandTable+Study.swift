@@ -13,6 +13,9 @@ extension CommandSpecification {
         help: "The level of detail (default: story)."),
       .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),
+      .value(
+        .consistency, "LEVEL", .choice(IsolationChoice.names),
+        help: "The isolation level to check a history for."),
       .flag(.noDiagram, help: "Omit the space-time diagram."),
       .value(.svg, "FILE", .text, help: "Also write the diagram as SVG."),
       .value(.width, "N", .integer(40...400), help: "Format the story for N columns."),

@@ -150,6 +150,9 @@ extension CommandSpecification {
         help: "The output file; - for stdout (default: report.html)."),
       .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),
+      .value(
+        .consistency, "LEVEL", .choice(IsolationChoice.names),
+        help: "The isolation level to check a history for."),
       .flag(.noStory, help: "Omit the story of a violation."),
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
     ],
@@ -176,6 +179,9 @@ extension CommandSpecification {
       .value(
         .checker, "NAME", .text,
         help: "The property (default: linearizable, or that of the Maelstrom workload)."),
+      .value(
+        .consistency, "LEVEL", .choice(IsolationChoice.names),
+        help: "The isolation level, by Elle's name (default: report all that hold)."),
       .value(
         .format, "FORMAT", .choice(["auto"] + HistoryFormat.allCases.map(\.rawValue)),
         help: "The input format; see list formats (default: auto)."),

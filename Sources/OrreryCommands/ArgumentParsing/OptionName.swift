@@ -82,6 +82,7 @@ extension OptionName<String> {
   static let export = OptionName("export")
   static let order = OptionName("order")
   static let rename = OptionName("rename")
+  static let consistency = OptionName("consistency")
   static let loneCompletions = OptionName("lone-completions")
   static let with = OptionName("with")
   static let orrery = OptionName("orrery")

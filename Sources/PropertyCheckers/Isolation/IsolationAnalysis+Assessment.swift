@@ -13,9 +13,13 @@ extension IsolationAnalysis {
   }()
 
   /// The verdict on a level; without one, on the strongest, after all have been examined.
-  mutating func assessment(at asked: IsolationLevel?) -> Assessment {
-    let level = asked ?? definitions.levels[definitions.levels.count - 1]
-    let examined = asked.map { [$0] } ?? definitions.levels
+  mutating func assessment(at asked: IsolationLevel?, hasRealTime: Bool) -> Assessment {
+    let levels = definitions.levels.filter { hasRealTime || $0.order != .realtime }
+    let level = asked ?? levels[levels.count - 1]
+    guard levels.contains(level) else {
+      return Assessment(.unknown(advice: "\(level.rawValue) needs a real-time order of events"))
+    }
+    let examined = asked.map { [$0] } ?? levels
     for level in examined.reversed() { decide(level) }
     let doubt = lackOfEvidence()
     let outcome: Assessment.Outcome =

@@ -1,49 +1,28 @@
-package import Checking
-package import Histories
+import Checking
+import Histories
 
 extension Checkers {
   /// The checkers of isolation levels.
   static var isolationCheckers: [Checker] { [.listAppend, .readWriteRegister, .registerSessions] }
 }
 
-/// A way to examine transactions for isolation levels.
-package struct IsolationCheck: Sendable {
-  /// The value of the option `consistency` that asks for every level.
-  package static var survey: String { "all" }
-
-  package var definitions: IsolationDefinitions = .adya
-  package var assumptions: VersionAssumptions = VersionAssumptions()
-  let datatype: TransactionTable.Datatype
-
-  /// Creates the check of appends to lists, or of writes to registers.
-  package init(hasLists: Bool) { datatype = hasLists ? .list : .register }
-
-  /// The verdict on a level; without one, on the strongest, with a summary of all.
-  package func assess(
-    _ history: History, at level: IsolationLevel?, limits: SearchLimits = .standard
-  ) throws(SpecificationError) -> Assessment {
-    var analysis = IsolationAnalysis(
-      try TransactionTable(history, of: datatype), definitions: definitions,
-      assumptions: assumptions, limits: limits)
-    return analysis.assessment(at: level)
-  }
-}
-
 extension CheckerOption {
   fileprivate static func consistency(_ definitions: IsolationDefinitions) -> CheckerOption {
     let levels = definitions.levels.reversed().map(\.rawValue)
     return CheckerOption(
-      "consistency", values: .word([IsolationCheck.survey] + levels),
+      "consistency", values: .word(["all"] + levels),
       meaning: "the isolation level; all reports the strongest that hold and demands \(levels[0])")
+  }
+
+  fileprivate static var realTime: CheckerOption {
+    CheckerOption(
+      "real-time", values: .word(["known", "unknown"]),
+      meaning: "whether events stand in real-time order; if not, no level that needs it is claimed")
   }
 
   fileprivate static var initialRegisters: CheckerOption {
     CheckerOption("initial", values: .initialValues, meaning: "what keys hold before any write")
   }
-}
-
-extension CheckerOptions {
-  fileprivate var level: IsolationLevel? { IsolationLevel(rawValue: word("consistency")) }
 }
 
 extension Checker {
@@ -61,15 +40,14 @@ extension Checker {
           {:process 0 :type :ok :f :txn :value [[:r 1 []] [:append 2 1]]}
           {:process 1 :type :ok :f :txn :value [[:r 2 []] [:append 1 1]]}
           """),
-      options: [.consistency(.adya)]
+      options: [.consistency(.adya), .realTime]
     ) { (history, options, limits) throws(SpecificationError) in
-      try IsolationCheck(hasLists: true).assess(history, at: options.level, limits: limits)
+      try IsolationCheck("list-append", options: options).assess(history, limits: limits)
     }
   }
 
   fileprivate static var readWriteRegister: Checker {
-    let keys = ["any", "sequential", "linearizable"]
-    return Checker(
+    Checker(
       "rw-register",
       guide: Guide(
         summary: "transactions of [:w k v] and [:r k v], values unique: Adya's isolation levels",
@@ -83,17 +61,13 @@ extension Checker {
           {:process 1 :type :ok :f :txn :value [[:r 1 nil] [:r 2 1]]}
           """),
       options: [
-        .consistency(.adya), .initialRegisters,
+        .consistency(.adya), .realTime, .initialRegisters,
         CheckerOption(
-          "keys", values: .word(keys),
+          "keys", values: .word(IsolationCheck.keyOrders),
           meaning: "what each key by itself is assumed to be, for inferring its version order"),
       ]
     ) { (history, options, limits) throws(SpecificationError) in
-      var check = IsolationCheck(hasLists: false)
-      check.assumptions.initial = options.initialValues("initial")
-      check.assumptions.keys =
-        TransactionOrder.allCases[keys.firstIndex(of: options.word("keys")) ?? 0]
-      return try check.assess(history, at: options.level, limits: limits)
+      try IsolationCheck("rw-register", options: options).assess(history, limits: limits)
     }
   }
 
@@ -113,10 +87,7 @@ extension Checker {
           """),
       options: [.consistency(.sessions), .initialRegisters]
     ) { (history, options, limits) throws(SpecificationError) in
-      var check = IsolationCheck(hasLists: false)
-      check.definitions = .sessions
-      check.assumptions.initial = options.initialValues("initial")
-      return try check.assess(history, at: options.level, limits: limits)
+      try IsolationCheck("rw-sessions", options: options).assess(history, limits: limits)
     }
   }
 }

@@ -68,6 +68,8 @@ public struct CheckReport: Encodable, Sendable {
     public var text: String
     /// The operations that show it.
     public var operations: [OperationReport]
+    /// The dependencies of its cycle, if it has one.
+    public var cycle: [CycleEdgeReport]?
   }
 
   /// Something counted or measured.
@@ -108,6 +110,8 @@ public struct CheckReport: Encodable, Sendable {
   public let other_events: Int
   /// The events of the nemesis, if there are any.
   public let nemesis: [NemesisReport]?
+  /// Which isolation levels hold, if the history is one of transactions.
+  public let isolation: IsolationReport?
 
   /// Describes an assessment of a file's history.
   public init(_ assessment: Assessment, of file: HistoryFile, checker: String, model: String?) {
@@ -120,9 +124,13 @@ public struct CheckReport: Encodable, Sendable {
     notices: [String], triesHints: Bool
   ) {
     let history = file.history
-    let narrator = Narrator(file)
+    let isSilent = assessment.outcome == .valid && assessment.anomalies.isEmpty
+    let narrator = Narrator(file, locates: !isSilent)
     let idleness = assessment.outcome == .valid ? NemesisReport.notice(about: file) : nil
-    self.notices = file.notices + notices + [idleness].compactMap(\.self)
+    let isIsolated = assessment.outcome == .valid && assessment.isolation != nil
+    let turns = isIsolated ? IsolationReport.notice(about: file) : nil
+    self.notices = file.notices + notices + [idleness, turns].compactMap(\.self)
+    isolation = assessment.isolation.map(IsolationReport.init)
     nemesis = NemesisReport.all(of: file)
     unlisted_anomalies = Self.unlisted(in: assessment)
     other_events = file.foreignEvents
@@ -200,5 +208,6 @@ extension CheckReport.AnomalyReport {
     key = anomaly.key.flatMap(CheckReport.name(of:))
     text = narrator.inLines(anomaly.text)
     operations = anomaly.operations.map(narrator.operation)
+    cycle = anomaly.cycle.isEmpty ? nil : anomaly.cycle.map(CycleEdgeReport.init)
   }
 }

@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import Terminal
 
@@ -32,6 +33,7 @@ public struct CheckText {
         + "(\(TextLayout.grouped(counts.ok)) ok, \(TextLayout.grouped(counts.fail)) fail, "
         + "\(TextLayout.grouped(counts.info)) info)\(others)")
     for notice in report.notices { paragraph("note: \(notice)") }
+    if let isolation = report.isolation { return show(isolation) }
     showVerdict()
     if let explanation = report.explanation {
       explained ? explain(explanation) : summarise(explanation)
@@ -44,13 +46,15 @@ public struct CheckText {
     if explained, let orders = report.linearization { show(orders) }
   }
 
+  private var style: Style {
+    switch report.verdict {
+    case .valid: .ok
+    case .invalid: .failure
+    default: .caution
+    }
+  }
+
   private mutating func showVerdict() {
-    let style: Style =
-      switch report.verdict {
-      case .valid: .ok
-      case .invalid: .failure
-      default: .caution
-      }
     let subject =
       report.model.map { "\(report.checker), model \($0)" } ?? report.checker
     let negation = report.verdict == .invalid ? "not " : ""
@@ -156,6 +160,70 @@ public struct CheckText {
   private mutating func paragraph(_ text: String) {
     for line in TextLayout.wrap("\(PrintableText(text))", width: width - 2) {
       add("  " + line)
+    }
+  }
+}
+
+/// Histories of transactions.
+extension CheckText {
+  private mutating func show(_ isolation: IsolationReport) {
+    let (word, subject) = isolation.headline(report.verdict.rawValue)
+    verdict(word, about: subject, style: isolation.isMixed ? .ok : style)
+    if isolation.isMixed, !isolation.violated.isEmpty {
+      let failing = Sentence.list(isolation.violated + ["every stronger level"])
+      verdict("fails", about: failing, style: .failure)
+    }
+    if isolation.isMixed, !isolation.undecided.isEmpty {
+      paragraph("undecided: \(isolation.undecided.joined(separator: ", "))")
+    }
+    showKindsOfAnomalies()
+    if let advice = report.advice { paragraph(advice) }
+    if explained, let explanation = report.explanation { explain(explanation) }
+    if explained, let orders = report.linearization { show(orders) }
+    guard isolation.isMixed, let level = isolation.strongest.last else { return }
+    add("")
+    paragraph(
+      "No level was given, so the exit code is that for \(isolation.level). "
+        + "With --consistency \(level) this history passes.")
+  }
+
+  private mutating func verdict(_ word: String, about subject: String, style: Style) {
+    let indent = String(repeating: " ", count: word.count)
+    for (place, line) in TextLayout.wrap(subject, width: width - word.count - 2).enumerated() {
+      lines.append(StyledLine(text: "\(place == 0 ? word : indent)  \(line)", style: style))
+    }
+  }
+
+  /// The first anomaly of each name, with its cycle or its transactions.
+  private mutating func showKindsOfAnomalies() {
+    var names: [String] = []
+    for anomaly in report.anomalies where !names.contains(anomaly.name) {
+      names.append(anomaly.name)
+      guard explained || names.count <= 3 else { continue }
+      let count = report.facts.first { $0.name == "\(anomaly.name)-count" }.flatMap {
+        Int($0.value)
+      }
+      heading(anomaly.name + ((count ?? 1) > 1 ? " (1 of \(TextLayout.grouped(count ?? 1)))" : ""))
+      show(anomaly)
+    }
+    guard !explained, names.count > 3 else { return }
+    add("")
+    paragraph("also \(Sentence.list(Array(names.dropFirst(3)))); --explain shows them")
+  }
+
+  private mutating func show(_ anomaly: CheckReport.AnomalyReport) {
+    let cycle = anomaly.cycle ?? []
+    // The picture tells the edges.
+    let edges = cycle.first.flatMap { anomaly.text.firstRange(of: ". T\($0.from) precedes ") }
+    paragraph(String(anomaly.text[..<(edges?.lowerBound ?? anomaly.text.endIndex)]))
+    if !cycle.isEmpty {
+      let drawing = CycleDrawing(cycle, operations: anomaly.operations, width: width - 2)
+      for line in drawing.lines { add("  " + line) }
+    }
+    let members = Set(cycle.map(\.from))
+    let others = anomaly.operations.filter { !members.contains($0.position) }
+    for operation in others.prefix(Self.mostOperations) {
+      paragraph("T\(operation.position): \(operation.transactionText)")
     }
   }
 }

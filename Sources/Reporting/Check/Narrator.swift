@@ -8,11 +8,11 @@ struct Narrator {
   private let names: [String]
   private let locator: EventLocator?
 
-  /// Counts the lines of the file, if its events stand in lines.
-  init(_ file: HistoryFile) {
+  /// Counts the lines of the file, if its events stand in lines and will be looked up.
+  init(_ file: HistoryFile, locates: Bool = true) {
     history = file.history
     names = file.processNames
-    locator = file.places.map { EventLocator($0) }
+    locator = locates ? file.places.map { EventLocator($0) } : nil
   }
 
   /// An operation without its place in the file, which takes time to look up.

@@ -73,6 +73,15 @@ public struct OperationReport: Encodable, Sendable {
     return "process \(process_name ?? "\(process)") \(function)\(argument)\(target)\(result)"
   }
 
+  /// A transaction in words: its process, its line and its micro-operations with their results.
+  var transactionText: String {
+    let line = (completed ?? invoked)?.line.map { ", line \($0)" } ?? ""
+    let steps = values.output.flatMap { $0 == .none ? nil : $0 } ?? values.input
+    return
+      "process \(process_name ?? "\(process)")\(line)\(isCompleted ? "" : ", not acknowledged"): "
+      + steps.excerpt
+  }
+
   /// Where the operation stands in its file, in words.
   public var placeText: String {
     let end = completed ?? invoked

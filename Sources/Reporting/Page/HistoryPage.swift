@@ -18,9 +18,12 @@ public struct HistoryPage {
   ) {
     let subject = report.model.map { "\(report.checker), model \($0)" } ?? report.checker
     let name = PrintableText(report.file ?? "history").description
+    let levels = report.isolation?.headline(report.verdict.rawValue)
+    let headline =
+      levels.map { "\($0.word), \($0.subject)" } ?? "\(report.verdict), \(PrintableText(subject))"
     html =
       HTMLPage(
-        title: name, headline: "\(name): \(report.verdict), \(PrintableText(subject))",
+        title: name, headline: "\(name): \(headline)",
         holds: report.verdict == .valid, facts: [HTMLPage.command(command)],
         main: Self.charts(of: assessment, in: history).map {
           HTMLPage.section(PrintableText($0.title).description, content: $0.chart.svg)
@@ -53,6 +56,17 @@ public struct HistoryPage {
   private static func charts(
     of assessment: Assessment, in history: History
   ) -> [(title: String, chart: OperationChart)] {
+    if assessment.isolation != nil, !assessment.anomalies.isEmpty {
+      let all = assessment.anomalies
+      let firsts = all.indices.filter { $0 == 0 || all[$0 - 1].name != all[$0].name }.map {
+        all[$0]
+      }
+      return firsts.prefix(mostCharts).map { anomaly in
+        anomaly.cycle.isEmpty
+          ? (anomaly.name, OperationChart(ofTransactions: anomaly.operations, in: history))
+          : (anomaly.name, OperationChart(of: anomaly.cycle, in: history))
+      }
+    }
     if let explanation = assessment.explanation {
       let resting =
         explanation.minimal ?? explanation.conflict?.operations

@@ -32,6 +32,15 @@ struct OperationChart {
     self.init(operations, order: [], blamed: nil, remark: "", in: history)
   }
 
+  /// Draws a dependency cycle instead of a timeline.
+  init(of cycle: [CycleEdge], in history: History) { svg = CycleChart(cycle, in: history).svg }
+
+  /// Draws some transactions by the names that anomalies give them.
+  init(ofTransactions ids: [OperationID], in history: History) {
+    let names = Dictionary(ids.map { ($0, "T\($0.position)") }) { first, _ in first }
+    self.init(ids, order: [], blamed: nil, remark: "", in: history, clients: names)
+  }
+
   /// Draws why no order of the operations fits; `clients` names the nodes that invoked them.
   init(
     of explanation: Explanation, resting: [OperationID], in history: History,

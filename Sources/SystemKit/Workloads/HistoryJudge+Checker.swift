@@ -21,6 +21,8 @@ extension HistoryJudge {
       let (seen, origins) = view(history)
       var assessment = try checker.check(seen)
       for place in assessment.anomalies.indices {
+        // Its words count the operations of the view.
+        assessment.anomalies[place].cycle = []
         assessment.anomalies[place].operations = assessment.anomalies[place].operations.map {
           origins[$0.position]
         }

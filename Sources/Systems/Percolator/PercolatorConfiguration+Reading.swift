@@ -28,6 +28,7 @@ extension PercolatorConfiguration {
   static let options: [ConfigurationOption<PercolatorConfiguration>] = [
     .choice("commit", \.commit),
     .choice("overdraft", \.overdraft),
+    .flag("require_serializable", \.requiresSerializability),
     .integer("range", \.range, in: 1...1_000_000),
     .duration("resend", \.resend, atLeast: .milliseconds(1)),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),

@@ -13,7 +13,7 @@ struct OutputSchemaTests {
     "zoo \(failing) --starts 1 --for 1s",
     "check history.edn --model register", "doctor checkers once --runs 5", "museum", "--version",
     "list faults", "list rules", "list models", "list checkers", "list formats",
-    "list protocols dynamo",
+    "list protocols dynamo", "check skew.edn", "check skew.edn --consistency read-committed",
   ])
   func `records are as the schema says`(line: String) throws {
     let workbench = try Workbench()
@@ -24,6 +24,7 @@ struct OutputSchemaTests {
       {:process 1 :type :ok :f :read :value nil}
       """
     try workbench.write(history, to: "history.edn")
+    try workbench.write(CheckIsolationTests.skew, to: "skew.edn")
     #expect(!(try workbench.orrery("\(line) --json").lines.isEmpty))
   }
 

@@ -22,6 +22,8 @@ struct JepsenEvents {
   private(set) var nemesisEvents: [NemesisEvent] = []
   /// The first invocation that is marked `:final?`, by its place among the events of clients.
   private(set) var firstFinalEvent: Int?
+  /// Where values go if they are not to be kept with their operations.
+  var packed: PackedTransactions?
 
   init(of source: SourceText, in notation: JepsenNotation, options: HistoryReadingOptions) {
     self.source = source
@@ -38,6 +40,7 @@ struct JepsenEvents {
       addForeign(event, at: time)
       return
     }
+    guard packed == nil else { return try pack(event, of: process, at: time) }
     let value =
       try event.value.map { place throws(HistoryError) in
         try notation.value(at: place, of: source)
@@ -62,6 +65,35 @@ struct JepsenEvents {
         message: "unknown type \(notation.spelling(other.prefix(40)))",
         fix: "use \(names) or \(notation.spelling("info"))")
     }
+  }
+
+  /// Adds an event of a regular transaction, and throws for any other.
+  private mutating func pack(
+    _ event: JepsenEvent, of process: ProcessID, at time: Instant?
+  ) throws(HistoryError) {
+    func isKeyword(_ word: StaticString, at place: Int?) -> Bool {
+      guard let place, place + word.utf8CodeUnitCount < source.bytes.count else { return false }
+      let end = place + word.utf8CodeUnitCount
+      return source.has(word, in: place..<end) && source.bytes[end].endsAtom
+    }
+    if let value = event.value, event.key == nil, isKeyword(":txn", at: event.function) {
+      if isKeyword(":invoke", at: event.type) {
+        let invocation = Invocation(process: process, function: "txn")
+        try builder.invoke(invocation, at: event.offset, of: source, time: time)
+        if packed?.invoke(at: value, of: source) == true { return }
+      } else {
+        let isOK = isKeyword(":ok", at: event.type)
+        let isFailure = !isOK && isKeyword(":fail", at: event.type)
+        let outcome: Completion = isOK ? .ok(.none) : isFailure ? .fail : .info
+        if isOK || isFailure || isKeyword(":info", at: event.type),
+          let id = builder.close(process, as: outcome, at: event.offset, time: time),
+          packed?.complete(id, isOK: isOK, at: value, of: source) == true
+        {
+          return
+        }
+      }
+    }
+    throw HistoryError(line: 1, column: 1, message: "this cannot be packed", fix: "read it whole")
   }
 
   /// Counts an event of no client, and keeps it if it is the nemesis'.

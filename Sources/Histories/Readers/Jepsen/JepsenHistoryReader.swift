@@ -6,11 +6,12 @@ struct JepsenHistoryReader {
   private var waiting: [JepsenEvent] = []
 
   static func read(
-    _ bytes: [UInt8], options: HistoryReadingOptions
+    _ bytes: [UInt8], options: HistoryReadingOptions, packing: PackedTransactions? = nil
   ) throws(HistoryError) -> HistoryFile {
     let reader = EDNReader(bytes)
     var history = JepsenHistoryReader(
       reader: reader, events: JepsenEvents(of: reader.source, in: .edn, options: options))
+    history.events.packed = packing
     try history.readAll()
     return HistoryFile(history.events, format: .edn)
   }

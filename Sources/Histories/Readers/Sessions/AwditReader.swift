@@ -9,7 +9,7 @@ struct AwditReader {
     var file = AwditReader(source: SourceText(bytes))
     while try file.takeLine() {}
     file.endTransaction()
-    return file.history.file(.awdit)
+    return file.history.file(.awdit, of: file.source)
   }
 
   /// Reads the next line; false at the end.
@@ -46,6 +46,7 @@ struct AwditReader {
         at: start, message: "this is neither a read nor a write of a number",
         fix: "write w 1 5 or r 1 5, ----- between transactions, ===== between sessions")
     }
+    if transaction.accesses.isEmpty { transaction.offset = start }
     transaction.accesses.append(
       SessionHistory.Access(
         isWrite: name == "w", variable: .integer(variable), value: .integer(value)))

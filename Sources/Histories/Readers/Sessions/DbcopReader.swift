@@ -20,7 +20,7 @@ struct DbcopReader {
     var file = DbcopReader(source: SourceText(bytes))
     try file.readSessions()
     file.history.readZerosAsInitial()
-    return file.history.file(.dbcop)
+    return file.history.file(.dbcop, of: file.source)
   }
 
   private mutating func readSessions() throws(HistoryError) {
@@ -54,7 +54,7 @@ struct DbcopReader {
       source.skipSpace()
     }
     return SessionHistory.Transaction(
-      accesses: accesses, isCommitted: !source.skip(UInt8(ascii: "!")))
+      accesses: accesses, isCommitted: !source.skip(UInt8(ascii: "!")), offset: start)
   }
 
   private mutating func access() throws(HistoryError) -> SessionHistory.Access {

@@ -8,6 +8,8 @@ struct PlumeReader {
   /// The place of each session and transaction; looked up, never iterated.
   private var sessions: [Int64: Int] = [:]
   private var transactions: [Int64: (session: Int, place: Int)] = [:]
+  /// The numbers of the line at hand.
+  private var numbers: [Int64] = []
 
   static func read(_ bytes: [UInt8]) throws(HistoryError) -> HistoryFile {
     var file = PlumeReader(source: SourceText(bytes))
@@ -17,13 +19,13 @@ struct PlumeReader {
       try file.addLine()
     }
     file.history.readZerosAsInitial()
-    return file.history.file(.plume)
+    return file.history.file(.plume, of: file.source)
   }
 
   private mutating func addLine() throws(HistoryError) {
     let start = source.offset
     let name = source.take { $0.isLetter }
-    var numbers: [Int64] = []
+    numbers.removeAll(keepingCapacity: true)
     var separator = UInt8(ascii: "(")
     while numbers.count < 4, source.skip(separator) {
       source.skipSpace()
@@ -45,7 +47,7 @@ struct PlumeReader {
     let access = SessionHistory.Access(
       isWrite: name == "w", variable: .integer(numbers[0]), value: .integer(numbers[1]))
     if numbers[3] == -1 {
-      history.sessions[session].append(.init(accesses: [access], isCommitted: false))
+      history.sessions[session].append(.init(accesses: [access], isCommitted: false, offset: start))
     } else if let known = transactions[numbers[3]] {
       guard known.session == session else {
         throw source.error(
@@ -55,7 +57,7 @@ struct PlumeReader {
       history.sessions[session][known.place].accesses.append(access)
     } else {
       transactions[numbers[3]] = (session, history.sessions[session].count)
-      history.sessions[session].append(.init(accesses: [access]))
+      history.sessions[session].append(.init(accesses: [access], offset: start))
     }
   }
 }

@@ -17,6 +17,8 @@ struct SessionHistory {
   struct Transaction {
     var accesses: [Access] = []
     var isCommitted = true
+    /// Where it begins in its file.
+    var offset: Int = 0
   }
 
   var sessions: [[Transaction]] = []
@@ -40,7 +42,8 @@ struct SessionHistory {
   }
 
   /// The history of all sessions.
-  func file(_ format: HistoryFormat) -> HistoryFile {
+  func file(_ format: HistoryFormat, of source: SourceText) -> HistoryFile {
+    var offsets: ContiguousArray<Int> = []
     var history = History()
     var unfinished = sessions.indices.filter { !sessions[$0].isEmpty }
     var round = 0
@@ -62,10 +65,13 @@ struct SessionHistory {
           history.complete(id, as: .fail, partialResult: result)
         }
       }
+      offsets += open.map(\.transaction.offset) + open.map(\.transaction.offset)
       round += 1
       unfinished.removeAll { sessions[$0].count == round }
     }
-    return HistoryFile(history, format: format, hasRealTimeOrder: false)
+    var file = HistoryFile(history, format: format, hasRealTimeOrder: false)
+    file.places = EventPlaces(source: source, offsets: offsets, notation: nil)
+    return file
   }
 
   private func value(of transaction: Transaction, withReads: Bool) -> Value {

@@ -5,7 +5,7 @@ extension CheckCommand {
     _ path: String, for context: CommandContext, options: [String], picture: String? = nil
   ) throws(CommandFailure) -> ExitCode {
     var words = ["check", path] + options
-    for option in [OptionName<String>.model, .checker] {
+    for option in [OptionName<String>.model, .checker, .consistency] {
       if let value = context.arguments[option] { words += ["--\(option.text)", value] }
     }
     guard case .command(let arguments, _)? = try? ArgumentParser.parse(words) else {

@@ -35,7 +35,9 @@ final class CheckJob: Sendable {
 
   /// Reads and judges the history, and lays out the result.
   func run() throws(CommandFailure) -> CheckOutput {
-    let file = try read()
+    let bytes = try CheckInputs.read(input)
+    if try judgePacked(bytes) { return layout.output(of: known) }
+    let file = try read(bytes)
     if let format = arguments[.export].flatMap(HistoryWriter.Format.init) {
       note(step: "exporting") { $0.file = file }
       return layout.export(file, as: format)
@@ -57,6 +59,25 @@ final class CheckJob: Sendable {
     return layout.output(of: known)
   }
 
+  /// Judges regular transactions without making values of them; false if the file is anything else.
+  private func judgePacked(_ bytes: [UInt8]) throws(CommandFailure) -> Bool {
+    let others = [OptionName<String>.model, .checker, .export, .format, .key, .order, .rename]
+    let isAsked = arguments[.consistency] != nil
+    guard others.allSatisfy({ arguments[$0] == nil }), !layout.draws,
+      var file = HistoryReader.readPacked(bytes, takesWrites: isAsked),
+      isAsked || file.packed?.hasAppends == true
+    else { return false }
+    let criterion = try Criterion(for: file, ofTest: nil, arguments: arguments)
+    note(step: "judging") { ($0.file, $0.criterion) = (file, criterion) }
+    guard let assessment = criterion.judge(packed: file, within: limits()) else {
+      note(step: "reading") { ($0.file, $0.criterion) = (nil, nil) }
+      return false
+    }
+    file.unpack(assessment.anomalies.flatMap(\.operations))
+    note(step: "reporting on") { ($0.file, $0.assessment) = (file, assessment) }
+    return true
+  }
+
   private func note(step: String, _ change: (inout Knowledge) -> Void) {
     knowledge.withLock { known in
       known.step = step
@@ -72,9 +93,8 @@ final class CheckJob: Sendable {
       bytes: max(memory / 8, (memory - WatchedWork.heldBytes) / 4 * 3))
   }
 
-  private func read() throws(CommandFailure) -> HistoryFile {
+  private func read(_ bytes: [UInt8]) throws(CommandFailure) -> HistoryFile {
     let format = arguments[.format].flatMap(HistoryFormat.init)
-    let bytes = try CheckInputs.read(input)
     let options = try options()
     do throws(HistoryError) {
       return try HistoryReader.readFile(bytes, format: format, options: options)
@@ -114,13 +134,16 @@ final class CheckJob: Sendable {
 
   /// An operation that the model does not know, with its place in the file.
   private func complaint(_ error: SpecificationError, about file: HistoryFile) -> CommandFailure {
-    let place = file.places.flatMap {
-      EventLocator($0).place(ofEvent: error.operation.invokedAt)
+    let locator = file.places.map(EventLocator.init)
+    let place = locator?.place(ofEvent: error.operation.invokedAt)
+    let message = error.message.replacing(/transaction at event (\d+)$/) { match in
+      let line = Int(match.1).flatMap { locator?.place(ofEvent: $0)?.line }
+      return line.map { "transaction at line \($0)" } ?? String(match.0)
     }
     let position = place?.line.map { "\(input.name):\($0):\(place?.column ?? 1)" } ?? input.name
     let call = error.operation.invocation
     return CommandFailure(
-      badInput: Self.complaint("\(call.words()): \(error.message)", fix: error.fix, at: position))
+      badInput: Self.complaint("\(call.words()): \(message)", fix: error.fix, at: position))
   }
 
   private static func complaint(_ message: String, fix: String, at place: String) -> String {

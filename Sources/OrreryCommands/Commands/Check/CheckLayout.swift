@@ -28,7 +28,7 @@ struct CheckLayout: Sendable {
 
   private let context: CommandContext
   private let name: String
-  private let draws: Bool
+  let draws: Bool
 
   init(_ context: CommandContext, name: String, draws: Bool) {
     (self.context, self.name, self.draws) = (context, name, draws)
@@ -103,8 +103,12 @@ struct CheckLayout: Sendable {
     var words =
       [Program.name, "check"]
       + context.arguments.words.map { $0.hasPrefix("-") && $0 != "-" ? "./\($0)" : $0 }
-    if let model = report.model { words += ["--model", model] }
-    if report.checker != ModelProperty.linearizable.rawValue, report.checker != "history" {
+    if let model = report.model, report.isolation == nil { words += ["--model", model] }
+    if report.isolation != nil {
+      for option in [OptionName<String>.checker, .consistency] {
+        if let value = context.arguments[option] { words += ["--\(option.text)", value] }
+      }
+    } else if report.checker != ModelProperty.linearizable.rawValue, report.checker != "history" {
       words += ["--checker", report.checker]
     }
     for option in [OptionName<String>.format, .key, .order, .rename, .loneCompletions] {

@@ -16,6 +16,8 @@ struct Criterion: Sendable {
   /// How the property was chosen, if the command line did not say it all.
   private(set) var notices: [String] = []
   private let kind: Kind
+  /// The isolation checker whose survey of all levels goes with the verdict of a model.
+  private var survey: Checker?
 
   /// The model's name.
   var model: String? { if case .property(_, let model) = kind { model.name } else { nil } }
@@ -32,6 +34,15 @@ struct Criterion: Sendable {
       notices.append(
         "the checker is chosen as Maelstrom does for its workload \(workload.name); "
           + "--checker or --model chooses another")
+    }
+    if let isolation = try IsolationChoice.checker(for: file, arguments: arguments) {
+      // Registers that a model can judge keep its verdict, which also takes repeated values.
+      let isOpen = arguments[.checker] == nil && arguments[.consistency] == nil
+      if isOpen, isolation == "rw-register", (try? Self.model(nil, for: file)) != nil {
+        survey = Checkers.named(isolation)
+      } else if !isOpen || notices.isEmpty {
+        (name, notices) = (isolation, [])
+      }
     }
     if let event = file.firstFinalEvent, name.prefix(while: { $0 != "?" }) == "convergence",
       !name.contains("from="), !name.contains("quiet="), Checkers.named(name) != nil
@@ -64,17 +75,35 @@ struct Criterion: Sendable {
   ) throws(SpecificationError) -> Assessment {
     switch kind {
     case .property(let property, let model):
-      try property.judge(history, model: model, limits: limits)
+      guard let levels = try? survey?.check(history, limits: limits),
+        levels.outcome == .valid || levels.outcome == .invalid
+      else { return try property.judge(history, model: model, limits: limits) }
+      // The verdict is known; the model adds its order or its explanation if it finds one soon.
+      let other = try property.judge(history, model: model, limits: .forOneRun)
+      if other.outcome != levels.outcome, [.valid, .invalid].contains(other.outcome) {
+        return other
+      }
+      var both = levels
+      (both.linearization, both.explanation) = (other.linearization, other.explanation)
+      return both
     case .checker(let checker):
-      try checker.check(history, limits: limits).supported(byReadsOf: history)
+      return try checker.check(history, limits: limits).supported(byReadsOf: history)
     }
+  }
+
+  /// Judges a packed file; nil if it has to be read whole.
+  func judge(packed file: HistoryFile, within limits: SearchLimits) -> Assessment? {
+    guard case .checker(let checker) = kind else { return nil }
+    return IsolationCheck(checker)?.assess(packed: file, limits: limits)
   }
 
   /// Adds to the assessment of an invalid history the smallest part that shows why.
   func explain(
     _ assessment: Assessment, in history: History
   ) throws(SpecificationError) -> Assessment {
-    guard case .property(let property, let model) = kind else { return assessment }
+    guard case .property(let property, let model) = kind,
+      assessment.isolation == nil || assessment.explanation != nil
+    else { return assessment }
     return try property.explain(assessment, history: history, model: model)
   }
 

@@ -18,15 +18,10 @@ extension TransactionTable {
   private mutating func add(
     _ operation: Operation, list: inout [UInt32]
   ) throws(SpecificationError) {
-    let transaction = Int32(transactions.count)
-    invoke(process: operation.invocation.process.number, at: operation.invokedAt)
+    _ = begin(operation)
     var (value, isAnswered) = (operation.invocation.input, false)
-    switch operation.completion {
-    case .ok(let result):
-      if case .list = result { (value, isAnswered) = (result, true) }
-      complete(transaction, as: .ok, at: operation.completedAt)
-    case .fail: complete(transaction, as: .failed, at: operation.completedAt)
-    case .info: complete(transaction, as: .unknown, at: nil)
+    if case .ok(.list(let result)) = operation.completion {
+      (value, isAnswered) = (.list(result), true)
     }
     guard case .list(let steps) = value else {
       guard value == .none, operation.invocation.function == "txn" else {

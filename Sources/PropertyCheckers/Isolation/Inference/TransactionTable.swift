@@ -15,11 +15,11 @@ struct TransactionTable {
   }
 
   struct Transaction {
-    var steps: Range<Int32> = 0..<0
-    var process: Int32
-    var invokedAt: Int32
-    var completedAt: Int32 = .max
-    var outcome: Outcome = .unknown
+    var steps: Range<Int32>
+    let process: Int32
+    let invokedAt: Int32
+    let completedAt: Int32
+    var outcome: Outcome
 
     var isCommitted: Bool { outcome == .ok || outcome == .observed }
   }
@@ -106,23 +106,27 @@ struct TransactionTable {
 
   // MARK: Building
 
-  /// Adds a transaction without steps, in the order of invocation.
-  mutating func invoke(process: Int64, at event: Int) {
+  /// Adds the next operation as a transaction; the steps that are added next are its own.
+  mutating func begin(_ operation: Operation) -> Int32 {
     // The table keeps the key with all bits set for itself, and -1 is a likelier process than this.
-    let name = UInt64(bitPattern: process) ^ 1 << 63
-    let number = processes[name] ?? UInt32(processCount)
-    if number == processCount {
-      processes[name] = number
+    let name = UInt64(bitPattern: operation.invocation.process.number) ^ 1 << 63
+    let process = processes[name] ?? UInt32(processCount)
+    if process == processCount {
+      processes[name] = process
       processCount += 1
     }
-    transactions.append(Transaction(process: Int32(number), invokedAt: Int32(event)))
-  }
-
-  /// Says how a transaction ended; the steps that are added next are its own.
-  mutating func complete(_ transaction: Int32, as outcome: Outcome, at event: Int?) {
-    transactions[Int(transaction)].outcome = outcome
-    transactions[Int(transaction)].completedAt = event.map { Int32($0) } ?? .max
-    transactions[Int(transaction)].steps = Int32(steps.count)..<Int32(steps.count)
+    let outcome: Outcome =
+      switch operation.completion {
+      case .ok: .ok
+      case .fail: .failed
+      case .info: .unknown
+      }
+    transactions.append(
+      Transaction(
+        steps: Int32(steps.count)..<Int32(steps.count), process: Int32(process),
+        invokedAt: Int32(operation.invokedAt),
+        completedAt: outcome == .ok ? Int32(clamping: operation.end) : .max, outcome: outcome))
+    return Int32(transactions.count - 1)
   }
 
   mutating func number(ofKey code: UInt32) -> Int32 {
@@ -207,6 +211,9 @@ struct ValueCodes {
   /// The code of `nil`.
   static var none: UInt32 { 1 }
 
+  /// The code of a whole number below 2^31.
+  static func code(ofSmall number: UInt32) -> UInt32 { number << 1 }
+
   private var others: Numbering<Value> = Numbering()
 
   init() { _ = others.number(of: .none) }
@@ -217,7 +224,8 @@ struct ValueCodes {
 
   mutating func code(of value: Value) -> UInt32 {
     switch value {
-    case .integer(let number) where number >= 0 && number < 1 << 31: UInt32(number) << 1
+    case .integer(let number) where number >= 0 && number < 1 << 31:
+      Self.code(ofSmall: UInt32(number))
     case .none: Self.none
     default: others.number(of: value) << 1 | 1
     }

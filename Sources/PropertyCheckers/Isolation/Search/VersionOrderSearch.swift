@@ -28,6 +28,7 @@ struct VersionOrderSearch {
   private var variables: NumberTable = NumberTable()
   /// How many edges there were before each applied literal.
   private var edgeCounts: [Int] = []
+  /// The cycles of the latest conflicts.
   private var lastCycles: [[AcyclicGraph.Edge]] = []
   private var scanned: Int = 0
 
@@ -144,15 +145,17 @@ struct VersionOrderSearch {
         table[step].transaction, before: writer, reason: reason, literal: literal, in: execution,
         count: count)
       guard let cycle = graph.add(edge) else { continue }
-      lastCycles = lastCycles.suffix(1) + [cycle]
+      lastCycles = lastCycles.suffix(7) + [cycle]
       return cycle.map(\.literal).filter { $0 >= 0 }
     }
     return nil
   }
 
-  /// The last two cycles mostly refute the two orders of one pair; one with an `rw` shows the read.
+  /// The last cycle, or one with an `rw` that refuted the opposite choice: that one shows the read.
   private func witness() -> Cycle {
-    let cycles = lastCycles.map { edges in
+    let last = lastCycles[lastCycles.count - 1].filter { $0.literal >= 0 }.map { $0.literal >> 1 }
+    let related = lastCycles.filter { $0.contains { last.contains($0.literal >> 1) } }
+    let cycles = related.map { edges in
       let between = edges.filter { $0.source >> 1 != $0.target >> 1 }.map {
         Cycle.Hop(
           source: $0.source >> 1, target: $0.target >> 1, reason: $0.reason,

@@ -8,21 +8,24 @@ extension AnomalyWording {
 
   /// A cycle of inferred dependencies.
   func anomaly(_ cycle: Cycle) -> Anomaly {
-    let meaning =
-      switch cycle.kind {
-      case .g0: "a write cycle"
-      case .g1c: "circular information flow"
-      case .single: cycle.order == .data ? "read skew" : "a stale read"
-      case .nonadjacent: "a long fork"
-      case .g2: "write skew"
-      }
-    // The everyday names describe only the smallest cycles of their classes.
-    let isTypical = cycle.kind <= .g1c || cycle.hops.count == (cycle.kind == .nonadjacent ? 4 : 2)
+    anomaly(
+      cycle, named: cycle.name,
+      headline: "\(subject(of: cycle))\(commonName(of: cycle).map { " (\($0))" } ?? "")")
+  }
+
+  /// Most everyday names describe only the smallest cycles of their classes.
+  private func commonName(of cycle: Cycle) -> String? {
     let kinds = cycle.hops.map(\.reason.kind)
-    let isSkew = cycle.kind != .single || !kinds.contains(.ww)
-    let isOneKey = cycle.order == .data && keys(of: cycle).count == 1
-    let gloss = isTypical && (cycle.kind <= .g1c || isSkew && !isOneKey) ? " (\(meaning))" : ""
-    return anomaly(cycle, named: cycle.name, headline: "\(subject(of: cycle))\(gloss)")
+    let spansKeys = cycle.order == .data && keys(of: cycle).count > 1
+    return switch cycle.kind {
+    case .g0: "a write cycle"
+    case .g1c: "circular information flow"
+    case .single where kinds.count == 2 && cycle.order != .data: "a stale read"
+    case .single where kinds.count == 2 && spansKeys && kinds.contains(.wr): "read skew"
+    case .nonadjacent where kinds.count == 4 && spansKeys && !kinds.contains(.ww): "a long fork"
+    case .g2 where kinds.count == 2 && spansKeys: "write skew"
+    case .single, .nonadjacent, .g2: nil
+    }
   }
 
   /// One of the cycles that a search met when it found that every version order has some.

@@ -10,6 +10,8 @@ struct ActiveBranch: Sendable {
   var isWorking = false
   /// Whether it was told that others are before it.
   var hasWaited = false
+  /// The versions that it read when it got its locks, where their writers are known.
+  var versions: [AccountVersion] = []
 }
 
 /// Strict two-phase locking: a transaction has all locks of its branch or none, and keeps them to the end.
@@ -50,6 +52,10 @@ extension Participant {
     }
     effects.note(granting(branch.work, to: transaction))
     active[transaction]?.isWorking = true
+    let writers = log.state.writers
+    active[transaction]?.versions = branch.work.reads.compactMap { account in
+      writers[account].map { AccountVersion(account: account, writer: $0) }
+    }
     if let branch = active[transaction] { report(branch, of: transaction, &effects) }
   }
 

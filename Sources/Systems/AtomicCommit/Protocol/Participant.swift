@@ -193,6 +193,7 @@ extension Participant {
     guard let branch = active[transaction], branch.id == id else { return .no }
     drop(transaction, &effects)
     guard !branch.work.additions.isEmpty else {
+      effects.observe(.validated(transaction, reads: branch.versions))
       proveLeadership(&effects)
       return .readOnly
     }

@@ -48,6 +48,9 @@ struct Store: DurableState {
   /// The latest life of a coordinator that was heard of: any earlier leader leads no longer.
   private(set) var life: UInt64 = 0
 
+  /// Who wrote each account last, as far as the records since the last snapshot say; only for rules.
+  private(set) var writers: SortedMap<UInt64, TransactionID> = SortedMap()
+
   /// How many ends are remembered; a participant that asks about an earlier one asks the coordinator.
   private let memory: Int
 
@@ -98,7 +101,10 @@ struct Store: DurableState {
     case .messages(let messages): queue = MessageQueue(messages: messages)
     case .ended(let transaction, let decision):
       if decision == .commit {
-        for change in inDoubt[transaction]?.changes ?? [] { carryOut(change) }
+        for change in inDoubt[transaction]?.changes ?? [] {
+          carryOut(change)
+          if queue == nil { writers[change.account] = transaction }
+        }
       }
       inDoubt[transaction] = nil
       ended[transaction] = decision

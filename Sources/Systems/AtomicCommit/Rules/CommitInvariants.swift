@@ -27,6 +27,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
   private var underWayAtHeal = SortedMap<NodeID, [TransactionID]>()
   /// The commitments that coordinators had to tell of when all faults had ended.
   private var owedAtHeal: [TransactionID] = []
+  private var serializability: SerializabilityGhost
   var counts = RuleCounts<CommitRule>()
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
@@ -34,10 +35,12 @@ struct CommitInvariants: Invariants, RuleKeeper {
     doubtBound = configuration.first.doubtBound
     queue = configuration.first.queue
     groups = configuration.first.groups
+    serializability = SerializabilityGhost(groups: groups, queue: queue)
   }
 
   mutating func observeSend(of message: CommitMessage, from sender: NodeID, to recipient: NodeID) {
     guard case .transaction(let transaction, let word) = message else { return }
+    serializability.observeSend(of: word, about: transaction, from: sender, to: recipient)
     switch word {
     case .vote(.yes), .ready, .decision(.commit), .acknowledgement:
       claims.append(Claim(transaction: transaction, word: word))
@@ -55,8 +58,10 @@ struct CommitInvariants: Invariants, RuleKeeper {
   mutating func observe(
     _ deed: CommitObservation, by node: NodeID
   ) throws(InvariantViolation) {
-    let node = groups.participant(at: node)
+    let (member, node) = (node, groups.participant(at: node))
     switch deed {
+    case .validated(let transaction, let reads):
+      serializability.validate(reads, of: transaction, at: member)
     case .prepared(let transaction, let position):
       transactions[transaction, default: .init()].prepared[node] = position
     case .ready(let transaction, let position):
@@ -87,6 +92,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    serializability.forget(at: node, behind: journalEnd)
     for transaction in transactions.keys {
       transactions[transaction]?.forget(at: node, behind: journalEnd)
     }
@@ -116,6 +122,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
         "a transaction is under way since before the faults healed",
         detail: "\(left) is still unresolved at \(node) long after the heal, and holds its locks")
     }
+    try serializability.judge(counts: &counts)
     guard let owed = owedAtHeal.first(where: isOwed) else { return }
     throw CommitRule.resolved.broken(
       "a coordinator has not made sure that everybody knows of a commitment",
@@ -193,6 +200,10 @@ extension CommitInvariants {
         "a participant decided otherwise than before",
         detail: "\(node) \(decision) \(transaction) after it had \(earlier.decision) it")
     }
+    // A one-phase commit of an operation that was done before ends without having prepared a change.
+    if decision == .commit, transactions[transaction]?.prepared[node] != nil {
+      serializability.commit(transaction, at: Writing(node: node, position: position))
+    }
     transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
       decision: decision, position: position)
     if node == queue {
@@ -222,18 +233,8 @@ extension CommitInvariants {
   }
 }
 
-/// Promises and locks.
+/// Promises.
 extension CommitInvariants {
-  private mutating func judge(
-    _ transaction: TransactionID, givingWayTo other: TransactionID, at node: NodeID
-  ) throws(InvariantViolation) {
-    counts[.oldestFirst] += 1
-    guard transaction < other else { return }
-    throw CommitRule.oldestFirst.broken(
-      "a transaction gave way to a younger one",
-      detail: "\(transaction) was wounded at \(node) by the younger \(other)")
-  }
-
   private mutating func judge(
     _ waiting: [TransactionID], blockedBy transaction: TransactionID, at node: NodeID,
     for span: Nanoseconds
@@ -279,21 +280,6 @@ extension CommitInvariants {
     case .decision(let decision), .acknowledgement(let decision):
       ghost.ended[node].flatMap { $0.decision == decision ? $0.position : nil }
     default: nil
-    }
-  }
-
-  private mutating func judge(
-    _ locked: [(transaction: TransactionID, work: Work)], at node: NodeID
-  ) throws(InvariantViolation) {
-    for (place, holder) in locked.enumerated().dropFirst() {
-      counts[.locked] += 1
-      guard let other = locked[..<place].first(where: { $0.work.conflicts(with: holder.work) })
-      else { continue }
-      throw CommitRule.locked.broken(
-        "two transactions under way have touched the same account",
-        detail:
-          "\(holder.transaction) and \(other.transaction) both hold conflicting locks at \(node)"
-      )
     }
   }
 }

@@ -19,6 +19,8 @@ enum CommitObservation: Sendable {
   case gaveWay(TransactionID, to: TransactionID)
   /// These have locked at a participant what they touch, and no other transaction has.
   case locked([(transaction: TransactionID, work: Work)])
+  /// A participant found a branch that only read still holding its locks; it had read these.
+  case validated(TransactionID, reads: [AccountVersion])
   /// A coordinator settled what a user is told.
   case answered(Answer, at: JournalPosition)
 }
@@ -26,7 +28,7 @@ enum CommitObservation: Sendable {
 /// The rules of atomic commit; AC1 to AC4 are those of Bernstein, Hadzilacos and Goodman, chapter 7.
 enum CommitRule: Int, RuleName {
   case sameDecision, finalDecision, unanimous, truthful, durable, locked, resolved, bounded
-  case inTurn, oldestFirst
+  case inTurn, oldestFirst, serializable
 
   var rule: Rule {
     switch self {
@@ -110,6 +112,14 @@ enum CommitRule: Int, RuleName {
           """
           Under wound-wait the oldest transaction always proceeds. If younger ones could take its \
           locks, two transactions could abort each other for ever.
+          """)
+    case .serializable:
+      Rule(
+        "serializable", "the dependency graph of the committed transactions has no cycle",
+        because:
+          """
+          Strict two-phase locking promises this across participants. In a cycle, an audit sees \
+          a transfer at one account and misses it, or an earlier one, at another.
           """)
     }
   }

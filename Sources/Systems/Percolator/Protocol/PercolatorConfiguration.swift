@@ -46,6 +46,8 @@ struct PercolatorConfiguration: ValidatedConfiguration {
   var retention = Nanoseconds.milliseconds(300)
   /// How wrong clocks may be, where coordinators take timestamps from them; nil where an oracle gives them out.
   var clockError: Nanoseconds?
+  /// Whether the rule `serializable` is enforced even where write skew is possible.
+  var requiresSerializability: Bool = false
   /// Known bugs that are switched on.
   var defects: PercolatorDefects = []
 

@@ -13,7 +13,7 @@ enum PercolatorObservation: Sendable {
 /// The rules of transactions with snapshot isolation, in the order in which reports list them.
 enum PercolatorRule: Int, RuleName {
   case timestampsGrow, oneFate, allLocked, firstCommitter, commitsAfterReads, snapshots, truthful,
-    durable, locksEnd
+    durable, locksEnd, snapshotIsolation, serializable
 
   var rule: Rule {
     switch self {
@@ -85,6 +85,23 @@ enum PercolatorRule: Int, RuleName {
           """
           The coordinator of a lock may never return. Unless another node resolves the lock, its \
           key stays blocked.
+          """)
+    case .snapshotIsolation:
+      Rule(
+        "snapshot-isolation",
+        "the isolation checker finds no anomaly that snapshot isolation forbids",
+        because:
+          """
+          This is the promise that the other rules serve, judged without them and without the \
+          order of timestamps: only by which versions each transaction read and installed.
+          """)
+    case .serializable:
+      Rule(
+        "serializable", "the dependency graph of the committed transactions has no cycle",
+        because:
+          """
+          Snapshot isolation is serializable as long as transactions write every key that they \
+          rely on. Otherwise two of them can each miss the other's write: write skew.
           """)
     }
   }

@@ -40,10 +40,15 @@ struct PercolatorRules: Invariants, RuleKeeper {
   private var pending = SortedMap<NodeID, [(record: Columns.Record, until: JournalPosition)]>()
   /// What was said in the event that is judged.
   private var claims: [Claim] = []
+  private var isolation: IsolationGhost = IsolationGhost()
+  private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<PercolatorRule>()
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     shards = configuration.first.shards
+    if configuration.first.overdraft == .joint, !configuration.first.requiresSerializability {
+      caveats.waive([PercolatorRule.serializable], by: configuration.first.waiver)
+    }
   }
 
   mutating func observeSend(
@@ -117,6 +122,10 @@ struct PercolatorRules: Invariants, RuleKeeper {
         detail:
           "transaction \(transaction) still holds its lock on \(key.description) long after the heal"
       )
+    }
+    try isolation.judge(isSerializable: caveats.waivers.isEmpty, counts: &counts) {
+      [transactions] in
+      transactions[$0]?.wanted.isEmpty == false
     }
   }
 }
@@ -210,6 +219,7 @@ extension PercolatorRules {
         already been served without that write
         """)
     versions[key, default: []].append(time)
+    isolation.install(key, at: time, by: start)
   }
 }
 
@@ -229,6 +239,7 @@ extension PercolatorRules {
           \(newest.map { "version \($0)" } ?? "no version")
           """)
       lastRead[key] = max(lastRead[key] ?? start, start)
+      isolation.read(key, at: version?.time, by: start)
     case .locked:
       try judge(claim, of: node, isOnDisk: transactions[start]?.locked.contains(key) ?? false)
     case .ended(let fate):

@@ -1,0 +1,20 @@
+import Checking
+import Determinism
+package import Histories
+
+extension HistoryFile {
+  /// The isolation checker for the history's micro-operations; nil if it is not one of transactions.
+  package var transactionWorkload: String? {
+    if let packed { return packed.hasAppends ? "list-append" : "rw-register" }
+    if [.dbcop, .awdit, .plume].contains(format) { return "rw-sessions" }
+    var hasRegisters = false
+    for operation in history.operations where operation.invocation.function == "txn" {
+      for step in operation.invocation.input.elements ?? [] {
+        let name = step.elements?.first?.word
+        if name == "append" { return "list-append" }
+        hasRegisters = hasRegisters || name == "r" || name == "w"
+      }
+    }
+    return hasRegisters ? "rw-register" : nil
+  }
+}
