@@ -59,6 +59,15 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
+  /// The value of a key that must be present; it is neither copied nor moved, however large it is.
+  public subscript(existing key: Key) -> Value {
+    _read { yield values[position(ofExisting: key)] }
+    _modify { yield &values[position(ofExisting: key)] }
+  }
+
+  /// Whether a key has a value.
+  public func contains(key: Key) -> Bool { isPresent(key, at: lowerBound(of: key)) }
+
   /// The positions in `keys` and `values` of the entries within a range; O(log n).
   public func positions(in range: Range<Key>) -> Range<Int> {
     lowerBound(of: range.lowerBound)..<lowerBound(of: range.upperBound)
@@ -68,6 +77,12 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   public mutating func removeAll() {
     keys.removeAll(keepingCapacity: true)
     values.removeAll(keepingCapacity: true)
+  }
+
+  private func position(ofExisting key: Key) -> Int {
+    let position = lowerBound(of: key)
+    precondition(isPresent(key, at: position), "the key is present")
+    return position
   }
 
   private func isPresent(_ key: Key, at position: Int) -> Bool {

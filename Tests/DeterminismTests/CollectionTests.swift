@@ -45,6 +45,15 @@ struct SortedMapTests {
     value = step.isMultiple(of: 3) ? nil : (value ?? 0) + step
   }
 
+  @Test func `ranges and present keys are found in place`() {
+    var map = SortedMap<Int, Int>()
+    for key in [2, 4, 6] { map[key] = key * 10 }
+    map[existing: 4] += 1
+    #expect(map[existing: 4] == 41 && map.contains(key: 6) && !map.contains(key: 5))
+    #expect(map.positions(in: 3..<6) == 1..<2 && map.positions(in: 2..<7) == 0..<3)
+    #expect(map.positions(in: 7..<9).isEmpty && map.positions(in: 4..<4).isEmpty)
+  }
+
   @Test(arguments: seeds(0..<30))
   func `every operation agrees with a plain list of pairs`(seed: UInt64) {
     var dice = Dice(seed: seed)

@@ -35,7 +35,7 @@ struct ConflictTracker: Sendable {
   }
 
   mutating func lock(_ range: Range<UInt64>, for id: TransactionID) {
-    if entries[id]?.reads.contains(range) == false { entries[id]?.reads.append(range) }
+    if !entries[existing: id].reads.contains(range) { entries[existing: id].reads.append(range) }
   }
 
   mutating func unlock(_ id: TransactionID) { entries[id]?.reads = [] }
@@ -73,6 +73,10 @@ struct ConflictTracker: Sendable {
     return entry.readers.compactMap { entries[$0]?.commit == nil ? overwrite($0, at: csn) : nil }
   }
 
+  func isDoomed(_ id: TransactionID) -> Bool {
+    entries.contains(key: id) && entries[existing: id].isDoomed
+  }
+
   mutating func doom(_ id: TransactionID) { entries[id]?.isDoomed = true }
 
   mutating func forget(_ id: TransactionID) { entries[id] = nil }
@@ -80,7 +84,10 @@ struct ConflictTracker: Sendable {
   /// Forgets the committed transactions that no present or future one is concurrent with.
   mutating func forgetCommitted(visible horizon: UInt64) {
     let oldest = entries.values.reduce(horizon) { $1.commit == nil ? min($0, $1.snapshot) : $0 }
-    for (id, entry) in entries where entry.commit ?? .max <= oldest { entries[id] = nil }
+    for place in entries.keys.indices.reversed()
+    where entries.values[place].commit ?? .max <= oldest {
+      entries[entries.keys[place]] = nil
+    }
   }
 
   private mutating func overwrite(_ pivot: TransactionID, at csn: UInt64) -> DangerousStructure? {

@@ -7,10 +7,10 @@ extension Server {
   mutating func commit(_ id: TransactionID, _ effects: inout Effects<Message>)
     throws(StorageFailure)
   {
-    let writes = Array(transactions[id]?.writes.values ?? [])
+    let writes = Array(transactions[existing: id].writes.values)
     // Without concurrency control the writes are logged already, and the commit waits for them.
     guard !writes.isEmpty || concurrency == .none else {
-      effects.note("commits \(id), which wrote nothing")
+      effects.note("\(self.id) commits \(id), which wrote nothing")
       settleConflicts(of: id, at: nil, &effects)
       effects.observe(.ended(id, nil, at: effects.now))
       return end(id, as: .committed(csn: 0), &effects)
@@ -18,12 +18,12 @@ extension Server {
     let record = CommitRecord(csn: lastCommit + 1, writes: writes)
     let session = CatalogRow.session(id, csn: record.csn).row
     let ticket = try log(record, by: id, with: [session], &effects)
-    transactions[id]?.isCommitting = true
+    transactions[existing: id].isCommitting = true
     pending.append(PendingCommit(transaction: id, csn: record.csn, ticket: ticket))
     sender.add(record, ticket: ticket)
     if concurrency == .none { visible = Snapshot(csn: record.csn) }
     effects.mark("commit-logged")
-    effects.note("logs \(id) as commit \(record.csn): \(writes.sentence)")
+    effects.note("\(self.id) logs \(id) as commit \(record.csn): \(writes.sentence)")
     effects.observe(.logged(id, csn: record.csn, until: storage.position(of: ticket)))
     settleConflicts(of: id, at: record.csn, &effects)
   }
@@ -68,7 +68,8 @@ extension Server {
       pending.removeAll { $0.csn == commit.csn }
       visible.add(commit.csn)
       let id = commit.transaction
-      effects.note("makes commit \(commit.csn) of \(id) visible: the snapshot is \(visible.text)")
+      effects.note(
+        "\(self.id) makes commit \(commit.csn) of \(id) visible: the snapshot is \(visible.text)")
       effects.observe(.ended(id, nil, at: effects.now))
       end(id, as: .committed(csn: commit.csn), &effects)
     }
@@ -87,13 +88,10 @@ extension Server {
         }
       }
     }
-    let pruned = versions.vacuum(through: horizon)
-    if !pruned.isEmpty {
-      effects.mark("versions-vacuumed")
-      effects.note(
-        pruned.reduce("vacuums the versions before commit \(horizon)") {
-          "\($0 as Sentence)\(about: Subject("key", name: $1))"
-        })
+    if versions.vacuum(through: horizon) { effects.mark("versions-vacuumed") }
+    for (other, transaction) in transactions {
+      guard let own = transaction.snapshot?.view.horizon, own < horizon else { continue }
+      effects.note("\(id) vacuums up to commit \(horizon), past the snapshot \(own) of \(other)")
     }
     conflicts.forgetCommitted(visible: visible.horizon)
     effects.observe(.vacuumed(at: effects.now))

@@ -11,7 +11,7 @@ extension Server {
     let (id, range) = (request.transaction, request.statement.range)
     let ranges = predicate(of: request.statement, finding: rows)
     guard concurrency == .ssi else {
-      transactions[id]?.reads += ranges
+      transactions[existing: id].reads += ranges
       return
     }
     let isAbsentKey = rows.isEmpty && range == range.lowerBound.alone

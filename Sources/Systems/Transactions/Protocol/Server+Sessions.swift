@@ -19,9 +19,12 @@ extension Server {
       return repeatOutcome(.aborted(.connectionLost), for: request, &effects)
     }
     if id == session?.transaction {
-      guard let last = transactions[id]?.request.index, request.index >= last else { return }
+      let last = transactions[existing: id].request.index
+      guard request.index >= last else { return }
       if request.index == last {
-        if let answer = transactions[id]?.answer { effects.send(.answer(answer), to: id.client) }
+        if let answer = transactions[existing: id].answer {
+          effects.send(.answer(answer), to: id.client)
+        }
         return
       }
     } else {
@@ -50,8 +53,8 @@ extension Server {
     _ request: StatementRequest, _ effects: inout Effects<Message>
   ) throws(StorageFailure) {
     let id = request.transaction
-    transactions[id]?.request = request
-    transactions[id]?.answer = nil
+    transactions[existing: id].request = request
+    transactions[existing: id].answer = nil
     effects.observe(.admitted(request, at: effects.now))
     guard options.backendDelay > .zero else { return try execute(id, &effects) }
     // Failing early only saves work: `execute` checks again, atomically with the statement.

@@ -7,7 +7,7 @@ extension Server {
   mutating func execute(
     _ id: TransactionID, isResumed: Bool = false, _ effects: inout Effects<Message>
   ) throws(StorageFailure) {
-    guard let request = transactions[id]?.request else { preconditionFailure("\(id) is open") }
+    let request = transactions[existing: id].request
     if let reason = obstacle(to: id, isResumed: isResumed, &effects) {
       return abort(id, for: reason, &effects)
     }
@@ -22,12 +22,13 @@ extension Server {
   func obstacle(
     to id: TransactionID, isResumed: Bool = false, _ effects: inout Effects<Message>
   ) -> AbortReason? {
-    guard let transaction = transactions[id], let snapshot = transaction.snapshot?.view,
-      transaction.request.statement != .rollback
+    let statement = transactions[existing: id].request.statement
+    guard let snapshot = transactions[existing: id].snapshot?.view, statement != .rollback
     else { return nil }
-    if conflicts.entries[id]?.isDoomed == true { return .serializationFailure }
-    let isCommit = transaction.request.statement == .commit
-    let validates = isCommit && concurrency == .optimistic && !transaction.writes.isEmpty
+    if conflicts.isDoomed(id) { return .serializationFailure }
+    let isCommit = statement == .commit
+    let validates =
+      isCommit && concurrency == .optimistic && !transactions[existing: id].writes.isEmpty
     guard !isCommit || validates else { return nil }
     if snapshot.horizon < versions.vacuumHorizon,
       !(isResumed && defects.contains(.checksHorizonBeforeDelay))
@@ -35,7 +36,7 @@ extension Server {
       return .snapshotTooOld
     }
     guard validates, !(isResumed && defects.contains(.validatesBeforeDelay)) else { return nil }
-    for range in transaction.reads {
+    for range in transactions[existing: id].reads {
       guard let (key, version) = versions.versions(in: range, hiddenFrom: snapshot).first else {
         continue
       }
@@ -53,7 +54,7 @@ extension Server {
     try load(statement.range, &effects)
     let snapshot = snapshot(for: id, now: effects.now)
     var rows = versions.rows(in: statement.range, at: snapshot)
-    for row in transactions[id]?.writes.values ?? [] where statement.range.contains(row.key) {
+    for row in transactions[existing: id].writes.values where statement.range.contains(row.key) {
       rows.apply(row)
     }
     let (result, change) = statement.evaluate(on: rows)
@@ -64,32 +65,46 @@ extension Server {
         return abort(id, for: .writeConflict, &effects)
       }
       effects.note("retries the statement of \(id) at snapshot \(visible.csn)")
-      transactions[id]?.snapshot = (visible, effects.now)
+      transactions[existing: id].snapshot = (visible, effects.now)
       return try access(request, &effects)
     }
     guard acquire(wanted, for: request, &effects) else { return }
-    effects.note(
-      "runs \(statement.sentence) for \(id) at snapshot \(snapshot.text): \(result.sentence)")
+    effects.note(account(of: request, at: snapshot, returning: result))
     if statement.reads { trackRead(request, finding: rows, at: snapshot, &effects) }
     if let change { try write(change, by: id, &effects) }
-    guard conflicts.entries[id]?.isDoomed != true else {
+    guard !conflicts.isDoomed(id) else {
       return abort(id, for: .serializationFailure, &effects)
     }
     let answer = answer(request, with: result, at: snapshot)
-    transactions[id]?.answer = answer
-    transactions[id]?.idleSince = effects.now
+    transactions[existing: id].answer = answer
+    transactions[existing: id].idleSince = effects.now
     effects.send(.answer(answer), to: id.client)
+  }
+
+  /// The note of a statement, with the commits in its range that its snapshot hides.
+  private func account(
+    of request: StatementRequest, at snapshot: Snapshot, returning result: StatementResult
+  ) -> Sentence {
+    let (id, statement) = (request.transaction, request.statement)
+    let hidden = versions.versions(in: statement.range, hiddenFrom: snapshot)
+    let writers = statement.reads ? hidden.compactMap(\.version.writer) : []
+    let missed: Sentence =
+      writers.isEmpty ? "" : "; it does not see what \(writers.sentence(joinedBy: ", ")) committed"
+    return """
+      \(self.id) runs \(statement.sentence) for \(id) at snapshot \(snapshot.text): \
+      \(result.sentence)\(missed)
+      """
   }
 
   /// A transaction's snapshot is taken by its first statement, before that waits for any lock.
   private mutating func snapshot(for id: TransactionID, now: LocalTime) -> Snapshot {
-    guard concurrency.keepsSnapshot, let transaction = transactions[id] else { return visible }
-    if let snapshot = transaction.snapshot {
+    guard concurrency.keepsSnapshot else { return visible }
+    if let snapshot = transactions[existing: id].snapshot {
       return defects.contains(.snapshotPerStatement) ? visible : snapshot.view
     }
-    transactions[id]?.snapshot = (visible, now)
+    transactions[existing: id].snapshot = (visible, now)
     if concurrency == .ssi {
-      conflicts.begin(id, at: visible.horizon, isReadOnly: transaction.isReadOnly)
+      conflicts.begin(id, at: visible.horizon, isReadOnly: transactions[existing: id].isReadOnly)
     }
     return visible
   }
@@ -118,7 +133,8 @@ extension Server {
   private func hasWriteConflict(
     _ id: TransactionID, in ranges: [Range<UInt64>], _ effects: inout Effects<Message>
   ) -> Bool {
-    guard concurrency.isFirstUpdaterWins, let snapshot = transactions[id]?.snapshot?.view else {
+    guard concurrency.isFirstUpdaterWins, let snapshot = transactions[existing: id].snapshot?.view
+    else {
       return false
     }
     for range in ranges {
@@ -163,7 +179,7 @@ extension Server {
       sender.add(record, ticket: try log(record, by: id, &effects))
       return visible = Snapshot(csn: record.csn)
     }
-    transactions[id]?.writes[change.key] = change
+    transactions[existing: id].writes[change.key] = change
     guard concurrency == .ssi else { return }
     for reader in conflicts.readers(of: change.key, concurrentWith: id) {
       addAntidependency(from: reader, to: id, on: change.key, &effects)

@@ -49,7 +49,7 @@ struct VersionStore: Sendable {
 
   /// Adds rows from storage; a chain that is loaded already is at least as new.
   mutating func load(_ rows: [Row]) {
-    for row in rows where chains[row.key] == nil {
+    for row in rows where !chains.contains(key: row.key) {
       chains[row.key] = [Version(csn: 0, value: row.value, writer: nil)]
     }
   }
@@ -82,16 +82,16 @@ struct VersionStore: Sendable {
     return hidden
   }
 
-  /// Drops what no snapshot from a horizon on needs, and returns the keys that lost a version.
-  mutating func vacuum(through horizon: UInt64) -> [UInt64] {
+  /// Drops what no snapshot from a horizon on needs, and returns whether a key lost a version.
+  mutating func vacuum(through horizon: UInt64) -> Bool {
     vacuumHorizon = max(vacuumHorizon, horizon)
-    var (kept, pruned) = (SortedMap<UInt64, [Version]>(), [UInt64]())
+    var (kept, isPruned) = (SortedMap<UInt64, [Version]>(), false)
     for (key, chain) in zip(chains.keys, chains.values) {
       let oldest = chain.lastIndex { $0.csn <= horizon }
-      if oldest ?? 0 > 0 { pruned.append(key) }
+      if oldest ?? 0 > 0 { isPruned = true }
       if oldest != chain.count - 1 { kept[key] = Array(chain[(oldest ?? 0)...]) }
     }
     chains = kept
-    return pruned
+    return isPruned
   }
 }

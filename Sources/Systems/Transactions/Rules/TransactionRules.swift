@@ -67,8 +67,8 @@ struct TransactionRules: Invariants, RuleKeeper {
     case .recovered(let csn): if node == store.primary { try recover(at: csn) }
     case .admitted(let request, let now): try admit(request, at: node, now: now)
     case .blocked(let id):
-      open[server][id]?.isBlocked = true
-      open[server][id]?.hasBlocked = true
+      open[server][existing: id].isBlocked = true
+      open[server][existing: id].hasBlocked = true
     case .logged(let id, let csn, let position):
       guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
       let readStale = transaction.concurrency == .ssi && transaction.hasStaleRead(in: history)
@@ -77,7 +77,7 @@ struct TransactionRules: Invariants, RuleKeeper {
       commits[id.client]?.removeFirst(superseded)
       commits[id.client, default: []].append((id.number, csn))
       positions[csn] = position
-      open[server][id]?.csn = csn
+      open[server][existing: id].csn = csn
     case .ended(let id, let reason, let now):
       guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
       open[server][id] = nil
@@ -132,14 +132,15 @@ struct TransactionRules: Invariants, RuleKeeper {
     throws(InvariantViolation)
   {
     let (id, server) = (request.transaction, node.denseIndex)
-    if open[server][id] == nil {
+    if !open[server].contains(key: id) {
       let known = node == store.primary ? acknowledged : 0
       let settled = open[server].values.reduce(known) { min($0, ($1.csn ?? .max) - 1) }
       open[server][id] = ObservedTransaction(
         server: node, concurrency: store.concurrency(at: node), began: now, acknowledged: known,
         baseline: settled, lastAdmitted: now)
     }
-    let (count, epoch) = (open[server][id]?.statements.count ?? 0, open[server][id]?.epoch)
+    let count = open[server][existing: id].statements.count
+    let epoch = open[server][existing: id].epoch
     try require(
       .statementsRunOnce, that: request.index == count && (count == 0 || request.epoch == epoch),
       otherwise: "a statement does not continue its transaction",
@@ -147,7 +148,7 @@ struct TransactionRules: Invariants, RuleKeeper {
         \(node) runs statement \(request.index + 1) of \(id), begun in incarnation \(request.epoch), \
         after \(count) statements of it in this incarnation
         """)
-    open[server][id]?.admit(request.statement, now: now)
+    open[server][existing: id].admit(request.statement, now: now)
   }
 
   private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
@@ -203,14 +204,14 @@ struct TransactionRules: Invariants, RuleKeeper {
       detail:
         "\(id) got snapshot \(snapshot.text) after commit \(transaction.acknowledged) was acknowledged"
     )
-    open[server][id]?.isAnswered = true
-    open[server][id]?.isBlocked = false
-    open[server][id]?.epoch = answer.epoch
-    if transaction.statements.count == 1 { open[server][id]?.baseline = snapshot.horizon }
+    open[server][existing: id].isAnswered = true
+    open[server][existing: id].isBlocked = false
+    open[server][existing: id].epoch = answer.epoch
+    if transaction.statements.count == 1 { open[server][existing: id].baseline = snapshot.horizon }
     guard transaction.concurrency != .none else {
       return history.add(change.map { [$0] } ?? [], at: snapshot.csn + 1)
     }
     exposed = max(exposed, snapshot.csn)
-    if let change { open[server][id]?.writes[change.key] = change }
+    if let change { open[server][existing: id].writes[change.key] = change }
   }
 }
