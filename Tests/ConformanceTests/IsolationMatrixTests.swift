@@ -49,6 +49,37 @@ import Testing
     }
   }
 
+  @Test(arguments: [("mixed", "serializable"), ("bank", "no-read-skew")])
+  func `reads alone establish nothing`(workload: String, property: String) throws {
+    let outcome = try Repository.run(
+      "transactions/steady",
+      with: [
+        "clients.workload": workload, "clients.read_only": "100",
+        "phases": "{chaos: '100ms', quiet: '100ms'}",
+      ]
+    ).outcome
+    #expect(try outcome.result(of: property).status == .unknown)
+  }
+
+  @Test func `twins of the server break a rule instead of trapping`() throws {
+    let twins = "{script: [{at: '100ms', for: '300ms', do: 'twins', node: 'n1'}]}"
+    let finding = try Repository.run("transactions/steady", with: ["faults": twins]).outcome.finding
+    #expect(finding != nil)
+  }
+
+  @Test func `a replica gets a base backup while writes are ahead of a slow disk`() throws {
+    let options = "{concurrency: 'none', wal_keep_commits: 0, vacuum_interval: '5ms'}"
+    let outcome = try Repository.run(
+      "transactions/steady",
+      with: [
+        "system.roles.replica": "1", "system.options": options, "disk": "{sync: '20ms'}",
+        "clients.count": "16", "network": "{loss: 0.1}",
+        "phases": "{chaos: '500ms', quiet: '500ms'}",
+      ]
+    ).outcome
+    #expect(try outcome.result(of: "replica-catches-up").standing == .held)
+  }
+
   @Test func `a level that is not promised is never reported as held`() throws {
     let outcome = try Repository.run(
       "transactions/steady", with: ["system.roles.replica": "1", "phases.chaos": "100ms"]

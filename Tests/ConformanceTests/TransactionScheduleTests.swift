@@ -81,7 +81,7 @@ import Text
     ("none", ["1 row updated", "key 1 = 11", "aborted: rollback", "committed"]),
     (
       "2pl",
-      ["1 row updated", "blocked until step 3: key 1 = 10", "aborted: rollback", "committed"]
+      ["1 row updated", "answered after step 3: key 1 = 10", "aborted: rollback", "committed"]
     ),
     ("optimistic", ["1 row updated", "key 1 = 10", "aborted: rollback", "committed"]),
   ])
@@ -92,6 +92,13 @@ import Text
     #expect(try run(steps, under: concurrency).steps == expected)
   }
 
+  @Test func `a schedule whose client crashes is not judged, and does not run twice`() throws {
+    let crash = "{script: [{at: '50ms', for: '5ms', do: 'crash', node: 'n3'}]}"
+    let record = try Repository.run("transactions/schedule", with: ["faults": crash])
+    #expect(record.history.operations.count == 3)
+    #expect(try record.outcome.result(of: "serializable").status == .unknown)
+  }
+
   @Test func `a writer that waits is not passed by a later reader, but by a lock upgrade`() throws {
     let steps = [
       "T1 read 1", "T2 write 1 12", "T3 read 1", "T1 write 1 11", "T1 commit", "T2 commit",
@@ -99,7 +106,8 @@ import Text
     ]
     #expect(
       try run(steps, under: "2pl").steps[1...3] == [
-        "blocked until step 5: 1 row updated", "blocked until step 6: key 1 = 12", "1 row updated",
+        "answered after step 5: 1 row updated", "answered after step 6: key 1 = 12",
+        "1 row updated",
       ])
   }
 
@@ -110,6 +118,8 @@ import Text
     (["T1 read 18446744073709551615", "T1 commit"], "not a step"),
     (["T1 read 1"], "must end T1"), (["T1 commit", "T1 read 1"], "must end T1"),
     (["T4 commit"], "set count to 4"), ([], "must not be empty"),
+    (["T33 commit"], "not a step"),
+    (Array(repeating: "T1 read 1", count: 49) + ["T1 commit"], "do not fit into the run"),
   ])
   func `a malformed schedule is refused`(steps: [String], message: String) {
     let error = #expect(throws: ScenarioError.self) { try run(steps, under: "ssi") }

@@ -47,14 +47,14 @@ public struct HistoryJudge: Sendable {
     return judge
   }
 
-  /// The same judge, with the first anomaly amended, such as by the subjects that a story is to follow.
-  public func amending(_ amend: @escaping @Sendable (inout Anomaly, History) -> Void)
+  /// The same judge, with its assessment amended, such as by the subjects that a story is to follow.
+  public func amending(_ amend: @escaping @Sendable (inout Assessment, History) -> Void)
     -> HistoryJudge
   {
     var judge = self
     judge.examine = { [examine] (history) throws(SpecificationError) in
       var assessment = try examine(history)
-      if !assessment.anomalies.isEmpty { amend(&assessment.anomalies[0], history) }
+      amend(&assessment, history)
       return assessment
     }
     return judge

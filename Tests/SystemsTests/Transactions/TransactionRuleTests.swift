@@ -8,6 +8,7 @@ import Testing
 private struct StoreObserver {
   static let (primary, replica) = (NodeID(0), NodeID(1))
 
+  let configuration: TransactionCluster.Configuration
   var rules: TransactionRules
   var machine: TransactionCluster
   var synced = JournalPosition(100)
@@ -21,7 +22,7 @@ private struct StoreObserver {
       replicas: [Self.replica], initialRows: [Row(key: 1, value: .number(10))])
     let clients = TransactionClient.Configuration(
       workload: TransactionWorkload(kind: .mixed), store: store, clients: .first(5))
-    let configuration = TransactionCluster.Configuration(
+    configuration = TransactionCluster.Configuration(
       [Self.primary, Self.replica], play: store, others: clients)
     rules = TransactionRules(configuration: configuration, nodeCount: 5)
     machine = try TransactionCluster(
@@ -195,13 +196,21 @@ private struct StoreObserver {
     #expect(found == "vacuum-catches-up")
   }
 
-  @Test(arguments: [(0, "replica-catches-up"), (1, nil)])
-  func `a replica ends with the commits before the heal`(csn: UInt64, rule: String?) throws {
+  @Test(arguments: [(300, false, "replica-catches-up"), (299, false, nil), (300, true, nil)])
+  func `a replica that can poll ends with the commits before the heal`(
+    milliseconds: Int64, crashes: Bool, rule: String?
+  ) throws {
     let found = try broken {
+      let node = StoreObserver.replica
+      let replica = try TransactionCluster(
+        id: node, configuration: $0.configuration, recovery: .firstStart)
       try $0.commit()
       $0.rules.observeHeal()
-      $0.rules.observeSend(
-        of: .fetch(after: csn), from: StoreObserver.replica, to: StoreObserver.primary)
+      for now in [$0.now, $0.now + .milliseconds(milliseconds)] {
+        try $0.rules.observe(.vacuumed(at: now), by: node)
+        try $0.rules.observe(replica, at: node, synced: .start)
+      }
+      if crashes { $0.rules.observeCrash(of: node, journalEnd: .start) }
       try $0.rules.observeEnd()
     }
     #expect(found == rule)

@@ -6,22 +6,23 @@ import ProtocolKit
 struct ProgramSource: Sendable {
   private let workload: TransactionWorkload
   private let place: Int
+  private let isRestarted: Bool
   /// Values are unique among all clients and their restarts.
   private var valueCount: Int64
 
   init(_ workload: TransactionWorkload, place: Int, incarnation: Int) {
-    (self.workload, self.place) = (workload, place)
+    (self.workload, self.place, isRestarted) = (workload, place, incarnation > 0)
     valueCount = Int64(incarnation) * 10_000_000
   }
 
-  /// The next transaction; nil for a client without a part in the schedule.
+  /// The next transaction; nil for a client without a part in the schedule, or that crashed in it.
   mutating func next(_ draw: Draw, now: LocalTime) -> Program? {
     let isIdle = workload.isReadOnlyAfterHeal && now >= workload.healsAt
     let isReadOnly = isIdle || draw.purpose(1).below(100) < workload.readOnly
     let details = draw.purpose(2)
     var program: Program
     switch workload.kind {
-    case .schedule: return scheduled()
+    case .schedule: return isRestarted ? nil : scheduled()
     case .listAppend, .rwRegister, .mixed: program = random(details, now: now, reads: isReadOnly)
     case .counter: program = counter(details, reads: isReadOnly)
     case .bank: program = bank(details, reads: isReadOnly)

@@ -10,7 +10,7 @@ struct Schedule: Sendable {
   }
 
   static let syntax: String =
-    "write Tn and then one of: read KEY, read LOW..HIGH (either with \"for update\"), "
+    "write T1 to T32 and then one of: read KEY, read LOW..HIGH (either with \"for update\"), "
     + "write KEY N, increment KEY N, cas KEY OLD NEW, delete KEY, commit, rollback"
 
   var steps: [Step] = []
@@ -23,6 +23,14 @@ struct Schedule: Sendable {
 
   /// The places of one client's steps.
   func places(of client: Int) -> [Int] { steps.indices.filter { steps[$0].client == client } }
+
+  /// The last step needs an interval for its answer. Dividing cannot overflow.
+  func complaint(within run: Nanoseconds) -> ConfigurationComplaint? {
+    guard run.count / interval.count <= steps.count else { return nil }
+    return ConfigurationComplaint(
+      "steps", text: "do not fit into the run: there are \(steps.count), one every \(interval)",
+      hint: "lengthen phases.chaos, or shorten interval")
+  }
 
   func complaint(clients: Int) -> ConfigurationComplaint? {
     guard let highest = steps.map(\.client).max() else {
@@ -48,7 +56,7 @@ extension Schedule.Step {
   init?(_ text: String) {
     var words = text.split(separator: " ")
     guard words.count >= 2, words[0].first == "T", let number = Int(words[0].dropFirst()),
-      number >= 1
+      (1...32).contains(number)
     else { return nil }
     let forUpdate = words[1] == "read" && words.suffix(2) == ["for", "update"]
     if forUpdate { words.removeLast(2) }

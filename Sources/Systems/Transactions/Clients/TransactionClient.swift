@@ -162,7 +162,7 @@ struct TransactionClient: StateMachine {
   ) {
     let step = workload.schedule.places(of: client.place)[request.index] + 1
     let latest = Int(effects.now.nanoseconds / workload.schedule.interval.count)
-    let wait = latest > step ? ", blocked until step \(latest)" : ""
+    let wait = latest > step ? ", answered after step \(latest)" : ""
     effects.note("step \(step)\(wait): \(answer.result.sentence)")
   }
 }

@@ -16,6 +16,9 @@ extension TransactionWorkload {
       return workload
     }
     healsAt = LocalTime(nanoseconds: 0) + scenario.world.chaos
+    if kind == .schedule {
+      try scenario.refuse(schedule.complaint(within: scenario.world.chaos + scenario.world.quiet))
+    }
   }
 
   private var options: [Option] {
@@ -25,7 +28,7 @@ extension TransactionWorkload {
       .integer("keys", \.keys, in: 1...200),
       .integer("read_only", \.readOnly, in: 0...100),
       .flag("read_only_after_heal", \.isReadOnlyAfterHeal),
-      .integer("rollbacks", \.rollbacks, in: 0...100),
+      .integer("rollbacks", \.rollbacks, in: 0...90),
       .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
       .duration("statement_think", \.statementThink),
       .duration("timeout", \.timeout, atLeast: .milliseconds(1)),

@@ -24,40 +24,41 @@ enum ApplicationChecks {
     return verdict(exercised: !increments.isEmpty, by: "increment")
   }
 
-  /// Adds to a wrong audit the last transfers that committed while it ran.
-  @Sendable static func addTransfers(to anomaly: inout Anomaly, in history: History) {
-    guard let id = anomaly.operations.first else { return }
-    let audit = history.operations[id.position]
-    let concurrent = history.operations.indices.filter { place in
-      let other = history.operations[place]
-      return other.invocation.function == "transfer" && other.completion != .fail
-        && other.invokedAt < audit.completedAt ?? .max
-        && other.completedAt ?? .max > audit.invokedAt
-    }.suffix(3)
+  /// Audits prove nothing without a transfer; a wrong one gets the last transfers that ran with it.
+  @Sendable static func addTransfers(to assessment: inout Assessment, in history: History) {
+    let operations = history.operations
+    let transfers = operations.indices.filter {
+      operations[$0].invocation.function == "transfer" && operations[$0].completion != .fail
+    }
+    guard let audit = assessment.anomalies.first?.operations.first?.position else {
+      if transfers.isEmpty { assessment = verdict(exercised: false, by: "transfer") }
+      return
+    }
+    let concurrent = transfers.filter { operations[$0].overlaps(operations[audit]) }.suffix(3)
     guard !concurrent.isEmpty else { return }
-    anomaly.operations += concurrent.map(OperationID.init)
-    anomaly.text +=
-      ". The audit T\(id.position) read the accounts while "
+    assessment.anomalies[0].operations += concurrent.map(OperationID.init)
+    assessment.anomalies[0].text +=
+      ". The audit T\(audit) read the accounts while "
       + "\(Sentence.list(concurrent.map { "T\($0)" })) moved money between them"
   }
 
   /// A shift with no doctor on call.
   static func emptyShifts(in history: History) -> Assessment {
     check(history, act: "leave", anomaly: "write-skew", allowed: 1...2) { key, culprits in
-      "no doctor of keys \(key) and \(key + 1) is on call. \(culprits) each found two on call, "
-        + "and took a different one off"
+      "no doctor of keys \(key) and \(key + 1) is on call. A doctor leaves only after finding both on "
+        + "call; the last to do so concurrently were \(culprits)"
     }
   }
 
   /// A room with two bookings.
   static func doubleBookings(in history: History) -> Assessment {
     check(history, act: "book", anomaly: "phantom", allowed: 0...1) { key, culprits in
-      "the room of keys \(key) to \(key + 7) is booked twice. \(culprits) each found no booking "
-        + "in that range, and inserted one"
+      "the room of keys \(key) to \(key + 7) is booked twice. A client books only after finding that "
+        + "range empty; the last to do so concurrently were \(culprits)"
     }
   }
 
-  /// Finds the first transaction that saw a forbidden count, and the last two acts before it.
+  /// Finds the first transaction that saw a forbidden count, and the last concurrent acts before it.
   private static func check(
     _ history: History, act: String, anomaly name: String, allowed: ClosedRange<Int64>,
     text: (_ key: Int64, _ culprits: String) -> String
@@ -72,10 +73,13 @@ enum ApplicationChecks {
       guard let key = operation.invocation.key.integer,
         let seen = operation.output?.elements?.dropFirst().first?.integer, !allowed.contains(seen)
       else { continue }
-      let culprits = acts.filter {
-        operations[$0].invocation.key == .integer(key)
-          && operations[$0].invokedAt < operation.completedAt ?? .max
-      }.suffix(2)
+      let own = acts.filter { operations[$0].invocation.key == .integer(key) && $0 != place }
+      // What the observer saw is most likely older than the observer itself.
+      let candidates = own.filter { $0 < place }.reversed() + own.filter { $0 > place }.prefix(4)
+      let pairs = candidates.lazy.compactMap { later in
+        own.last { $0 < later && operations[$0].overlaps(operations[later]) }.map { [$0, later] }
+      }
+      let culprits = pairs.first ?? Array(own.prefix(2))
       let anomaly = Anomaly(
         name, operations: (culprits + [place]).map(OperationID.init),
         text: text(key, Sentence.list(culprits.map { "T\($0)" })))
@@ -86,5 +90,11 @@ enum ApplicationChecks {
 
   private static func verdict(exercised: Bool, by function: String) -> Assessment {
     Assessment(exercised ? .valid : .unknown(advice: "no \(function) committed"))
+  }
+}
+
+extension Operation {
+  fileprivate func overlaps(_ other: Operation) -> Bool {
+    invokedAt < other.completedAt ?? .max && other.invokedAt < completedAt ?? .max
   }
 }

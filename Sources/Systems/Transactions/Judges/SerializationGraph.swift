@@ -56,7 +56,11 @@ struct SerializationGraph {
     let cycles = edges.indices.lazy.filter { blocked[$0] }.compactMap { start in
       shortestCycle(through: start) { edges[$0].map(\.target).filter { blocked[$0] } }
     }
-    guard let cycle = cycles.first else { return Assessment(.valid) }
+    guard let cycle = cycles.first else {
+      let isExercised = edges.contains { !$0.isEmpty }
+      return Assessment(
+        isExercised ? .valid : .unknown(advice: "no committed transaction depends on another"))
+    }
     let links = zip(cycle, cycle.dropFirst() + [cycle[0]]).compactMap { source, target in
       let parallel = edges[source].filter { $0.target == target }
       return (parallel.first { $0.kind != "rw" } ?? parallel.first).map { (source, $0) }

@@ -67,8 +67,9 @@ struct TransactionJudges {
   /// The judges, with anomalies that lead a story to the statements of their transactions.
   var all: [HistoryJudge] {
     judges.map { judge in
-      judge.amending { anomaly, history in
-        anomaly.subjects += anomaly.operations.map(history.transaction(at:))
+      judge.amending { assessment, history in
+        guard let operations = assessment.anomalies.first?.operations else { return }
+        assessment.anomalies[0].subjects += operations.map(history.transaction(at:))
       }
     }
   }
@@ -80,7 +81,7 @@ struct TransactionJudges {
     let judge: HistoryJudge
     switch workload.kind {
     case .listAppend, .rwRegister: return Level.allCases.map(elleJudge)
-    case .mixed, .schedule: return hasLocks ? [graphJudge] : []
+    case .mixed, .schedule: return [graphJudge]
     case .counter:
       let isSafe = hasSnapshots || protection == .forUpdate && hasLocks
       judge = HistoryJudge(
@@ -109,7 +110,16 @@ struct TransactionJudges {
 
   private var graphJudge: HistoryJudge {
     HistoryJudge(Level.serializable.rawValue, isPromised: level?.implies(.serializable) == true) {
-      SerializationGraph($0).assessment
+      [concurrency, kind = workload.kind] history in
+      guard concurrency != .none else {
+        return Assessment(.unknown(advice: "without concurrency control there is no commit order"))
+      }
+      let assessment = SerializationGraph(history).assessment
+      guard kind == .schedule, assessment.outcome != .invalid else { return assessment }
+      // A schedule asks about one outcome, which is serializable also if its transactions are independent.
+      let isWhole = history.operations.allSatisfy { $0.completion != .info }
+      return Assessment(
+        isWhole ? .valid : .unknown(advice: "a transaction of the schedule did not end"))
     }.waived(by: waiver)
   }
 

@@ -77,7 +77,8 @@ extension Server {
 
   mutating func vacuum(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.vacuum, after: options.vacuumInterval)
-    var horizon = visible.horizon
+    // A base backup reads at the last flush, which is behind only without concurrency control.
+    var horizon = isLeading ? min(visible.horizon, sender.flushed) : visible.horizon
     for (id, transaction) in transactions {
       if transaction.answer != nil, effects.now - transaction.idleSince >= options.idleTimeout {
         abort(id, for: .idleTimeout, &effects)

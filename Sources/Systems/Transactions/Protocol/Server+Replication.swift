@@ -34,8 +34,6 @@ extension Server {
     if sender.flushed - csn <= sender.retained.count {
       return effects.send(.wal(sender.retained.suffix(Int(sender.flushed - csn))), to: replica)
     }
-    // Vacuum follows visibility, which is ahead of the flush only without concurrency control.
-    guard sender.flushed >= versions.vacuumHorizon else { return }
     try load(Row.table, &effects)
     let rows = versions.rows(in: Row.table, at: Snapshot(csn: sender.flushed))
     effects.send(.baseBackup(CommitRecord(csn: sender.flushed, writes: rows)), to: replica)

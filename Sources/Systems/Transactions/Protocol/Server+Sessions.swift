@@ -15,13 +15,13 @@ extension Server {
         isForgotten ? .aborted(.connectionLost) : outcome, for: request, &effects)
     }
     // A late duplicate of the first statement can begin the same transaction after a restart.
-    guard request.index == 0 || request.epoch == epoch else {
+    let next = id == session?.transaction ? transactions[existing: id].request.index + 1 : 0
+    guard request.index == 0 || request.epoch == epoch && request.index <= next else {
       return repeatOutcome(.aborted(.connectionLost), for: request, &effects)
     }
     if id == session?.transaction {
-      let last = transactions[existing: id].request.index
-      guard request.index >= last else { return }
-      if request.index == last {
+      guard request.index >= next - 1 else { return }
+      if request.index < next {
         if let answer = transactions[existing: id].answer {
           effects.send(.answer(answer), to: id.client)
         }
@@ -37,7 +37,6 @@ extension Server {
     _ request: StatementRequest, after session: Session?, _ effects: inout Effects<Message>
   ) {
     let id = request.transaction
-    precondition(request.index == 0, "a transaction begins with its first statement")
     precondition(isLeading || request.isReadOnly, "a replica serves only read-only transactions")
     if let previous = session?.transaction,
       transactions[previous]?.isCommitting == false

@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import StorageEngines
 
 extension Server: StateViewProvider {
   /// Open transactions with their locks, as `pg_stat_activity` and `pg_locks` show them, and version chains.
@@ -8,6 +9,7 @@ extension Server: StateViewProvider {
       ("concurrency", concurrency.rawValue), ("last commit", "\(lastCommit)"),
       ("visible", visible.text), ("vacuum horizon", "\(versions.vacuumHorizon)"),
     ]
+    facts += storage.engine?.stateView.facts ?? []
     facts += transactions.map { ("\($0.key)", activity(of: $0.key, in: $0.value)) }
     let rows = versions.chains.map { key, chain -> StateView.Fact in
       let texts = chain.map { "\($0.value?.description ?? "deleted") @\($0.csn)" }

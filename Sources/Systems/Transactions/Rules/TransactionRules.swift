@@ -22,8 +22,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   private var acknowledged: UInt64 = 0
   /// The last commit that a client or a replica has learnt of.
   private var exposed: UInt64 = 0
-  private var exposedAtHeal: UInt64 = 0
-  private var applied: SortedMap<NodeID, UInt64> = SortedMap()
+  private var replicas: ReplicaProgress = ReplicaProgress()
   /// The answers of this event; they are judged after its observations.
   private var answers: [StatementAnswer] = []
   /// The vacuum of this event, and whether no transaction was open during it.
@@ -56,7 +55,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     case .answer(let answer): answers.append(answer)
     case .wal(let records): exposed = max(exposed, records.last?.csn ?? 0)
     case .baseBackup(let table): exposed = max(exposed, table.csn)
-    case .fetch(let csn): applied[sender] = csn
+    case .fetch: break
     case .request(let request): latest[sender] = request.transaction.number
     }
   }
@@ -67,10 +66,11 @@ struct TransactionRules: Invariants, RuleKeeper {
     case .recovered(let csn): if node == store.primary { try recover(at: csn) }
     case .admitted(let request, let now): try admit(request, at: node, now: now)
     case .blocked(let id):
+      _ = try admitted(id, at: node)
       open[server][existing: id].isBlocked = true
       open[server][existing: id].hasBlocked = true
     case .logged(let id, let csn, let position):
-      guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
+      let transaction = try admitted(id, at: node)
       let readStale = transaction.concurrency == .ssi && transaction.hasStaleRead(in: history)
       history.add(transaction.writes.values, at: csn, readStale: readStale)
       let superseded = commits[id.client]?.lastIndex { $0.csn <= exposed } ?? 0
@@ -79,7 +79,7 @@ struct TransactionRules: Invariants, RuleKeeper {
       positions[csn] = position
       open[server][existing: id].csn = csn
     case .ended(let id, let reason, let now):
-      guard let transaction = open[server][id] else { preconditionFailure("\(id) was admitted") }
+      let transaction = try admitted(id, at: node)
       open[server][id] = nil
       tally.ended += 1
       if transaction.hasBlocked { tally.blocked += 1 }
@@ -107,21 +107,29 @@ struct TransactionRules: Invariants, RuleKeeper {
         detail: "\(node) exposed commit \(csn) before its journal record was synced")
       positions[csn] = nil
     }
+    if !store.replicas.isEmpty, let server = machine.first {
+      replicas.see(server, pollingAt: vacuum?.at)
+    }
     guard let (now, wasIdle) = vacuum.take(), let server = machine.first else { return }
     try judgeWaits(at: node)
     try judgeIdle(at: node, now: now)
-    if wasIdle { try judgeVacuum(of: server) }
+    if wasIdle, !server.isLeading || server.sender.flushed == server.lastCommit {
+      try judgeVacuum(of: server)
+    }
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     open[node.denseIndex].removeAll()
+    replicas.crash(node)
   }
 
-  mutating func observeHeal() { exposedAtHeal = exposed }
+  mutating func observeHeal() { replicas.heal(at: exposed) }
 
   mutating func observeEnd() throws(InvariantViolation) {
     for replica in store.replicas {
-      let (csn, wanted) = (applied[replica] ?? 0, exposedAtHeal)
+      guard let (csn, wanted) = replicas.due(of: replica, following: store.primary) else {
+        continue
+      }
       try require(
         .replicaCatchesUp, that: csn >= wanted, otherwise: "a replica stayed behind",
         detail: "\(replica) ends at commit \(csn); commit \(wanted) preceded the heal")
@@ -149,6 +157,15 @@ struct TransactionRules: Invariants, RuleKeeper {
         after \(count) statements of it in this incarnation
         """)
     open[server][existing: id].admit(request.statement, now: now)
+  }
+
+  /// Twins of one server can both end a transaction.
+  private func admitted(_ id: TransactionID, at node: NodeID) throws(InvariantViolation)
+    -> ObservedTransaction
+  {
+    if let transaction = open[node.denseIndex][id] { return transaction }
+    throw TransactionRule.statementsRunOnce.broken(
+      "a transaction went on after its end", detail: "\(node) goes on with \(id), which has ended")
   }
 
   private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
