@@ -28,7 +28,7 @@ struct RandomTransactions: Sendable {
   var count: ClosedRange<Int> = 3...6
   var keys: Int = 2
   /// How often a history has a read that no store would give, and how often that is an invention.
-  var spoiltPercent: Int = 20
+  var spoiltPercent: Int = 30
   var garbagePercent: Int = 3
   /// How often a transaction's client does not hear that it committed.
   var crashPercent: Int = 10
@@ -36,10 +36,17 @@ struct RandomTransactions: Sendable {
   func make(seed: UInt64) -> [Transaction] {
     var random = SplitMix(seed: seed)
     var value = 0
+    // Long forks and write skew need transactions that read every key and write at most one.
+    let isShaped = random.chance(50)
     var all = (0..<count.lowerBound + random.below(count.count)).map { _ in
-      let accesses = (0...random.below(4)).map { _ in
+      var steps = (0...random.below(4)).map { _ in (random.chance(45), random.below(keys)) }
+      if isShaped {
+        let reads = random.chance(70) ? (0..<keys).map { (false, $0) } : []
+        steps = reads + (reads.isEmpty || random.chance(45) ? [(true, random.below(keys))] : [])
+      }
+      let accesses = steps.map { isWrite, key in
         value += 1
-        return Access(isWrite: random.chance(45), key: random.below(keys), values: [value])
+        return Access(isWrite: isWrite, key: key, values: [value])
       }
       let hasCrashed = random.chance(crashPercent)
       return Transaction(
@@ -64,7 +71,7 @@ struct RandomTransactions: Sendable {
       let snapshot = style == 0 ? reader : max(0, reader - random.below(4))
       var sees = all.indices.map { $0 < snapshot }
       for (place, access) in all[reader].accesses.enumerated() where !access.isWrite {
-        if style == 4 || style == 3 && all[reader].accesses[..<place].allSatisfy(\.isWrite) {
+        if style == 4 || style >= 2 && all[reader].accesses[..<place].allSatisfy(\.isWrite) {
           sees = all.indices.map { $0 != reader && random.chance($0 < reader ? 55 : 4) }
         }
         let own = Transaction(accesses: Array(all[reader].accesses[..<place])).writes(

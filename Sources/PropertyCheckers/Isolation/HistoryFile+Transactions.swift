@@ -1,10 +1,10 @@
 import Checking
 import Determinism
-package import Histories
+public import Histories
 
 extension HistoryFile {
   /// The isolation checker for the history's micro-operations; nil if it is not one of transactions.
-  package var transactionWorkload: String? {
+  public var transactionWorkload: String? {
     if let packed { return packed.hasAppends ? "list-append" : "rw-register" }
     if [.dbcop, .awdit, .plume].contains(format) { return "rw-sessions" }
     var hasRegisters = false

@@ -1,12 +1,20 @@
-package import Checking
-package import Histories
+public import Checking
+public import Histories
 
 /// An isolation checker with its options, for callers that know more than a `Checker` can be told.
-package struct IsolationCheck: Sendable {
+public struct IsolationCheck: Sendable {
   /// The values of the option `keys`, one for each `TransactionOrder`.
   static var keyOrders: [String] { ["any", "sequential", "linearizable"] }
 
-  package var assumptions: VersionAssumptions = VersionAssumptions()
+  /// The transactions in the order in which the database installed their writes to registers.
+  ///
+  /// If a database tells this order, the history must fit it, and no search is needed.
+  public var commitOrder: [OperationID] {
+    get { assumptions.commitOrder }
+    set { assumptions.commitOrder = newValue }
+  }
+
+  private var assumptions: VersionAssumptions = VersionAssumptions()
   private let datatype: TransactionTable.Datatype
   private let definitions: IsolationDefinitions
   /// Nil for a survey of all levels.
@@ -25,7 +33,7 @@ package struct IsolationCheck: Sendable {
   }
 
   /// The check that a checker makes; nil if it is no isolation checker.
-  package init?(_ checker: Checker) {
+  public init?(_ checker: Checker) {
     guard Checkers.isolationCheckers.contains(where: { $0.name == checker.name }) else {
       return nil
     }
@@ -33,7 +41,7 @@ package struct IsolationCheck: Sendable {
   }
 
   /// Examines a history.
-  package func assess(
+  public func assess(
     _ history: History, limits: SearchLimits = .standard
   ) throws(SpecificationError) -> Assessment {
     assess(try TransactionTable(history, of: datatype), limits: limits)

@@ -170,7 +170,8 @@ extension CheckText {
     let (word, subject) = isolation.headline(report.verdict.rawValue)
     verdict(word, about: subject, style: isolation.isMixed ? .ok : style)
     if isolation.isMixed, !isolation.violated.isEmpty {
-      let failing = Sentence.list(isolation.violated + ["every stronger level"])
+      let stronger = isolation.violated == [isolation.level] ? [] : ["every stronger level"]
+      let failing = Sentence.list(isolation.violated + stronger)
       verdict("fails", about: failing, style: .failure)
     }
     if isolation.isMixed, !isolation.undecided.isEmpty {

@@ -34,6 +34,13 @@ public struct IsolationReport: Encodable, Sendable {
     }
   }
 
+  /// The verdict as the heading of a page.
+  func title(_ verdict: String) -> String {
+    guard isMixed else { return "\(headline(verdict).word), \(headline(verdict).subject)" }
+    return "holds at \(Sentence.list(strongest))"
+      + (violated.isEmpty ? "" : ", fails at \(Sentence.list(violated))")
+  }
+
   /// The note for a history that passes because its clients took turns.
   static func notice(about file: HistoryFile) -> String? {
     var latest = -1

@@ -18,9 +18,9 @@ public struct HistoryPage {
   ) {
     let subject = report.model.map { "\(report.checker), model \($0)" } ?? report.checker
     let name = PrintableText(report.file ?? "history").description
-    let levels = report.isolation?.headline(report.verdict.rawValue)
     let headline =
-      levels.map { "\($0.word), \($0.subject)" } ?? "\(report.verdict), \(PrintableText(subject))"
+      report.isolation?.title(report.verdict.rawValue)
+      ?? "\(report.verdict), \(PrintableText(subject))"
     html =
       HTMLPage(
         title: name, headline: "\(name): \(headline)",

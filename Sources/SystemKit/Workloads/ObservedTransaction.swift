@@ -62,13 +62,14 @@ extension [ObservedTransaction] {
     return .list([.keyword(name), .integer(Int64(truncatingIfNeeded: version.key)), value])
   }
 
-  /// The checker's words with the transactions' own names.
+  /// The checker's words with the transactions' own names, and values called versions.
   private func detail(of anomaly: Anomaly) -> Sentence {
-    let text = anomaly.text.replacing(/\bT(\d+)/) { match in
+    let versioned = anomaly.text.replacing(#/(= |write of )(\d)/#) { "\($0.1)version \($0.2)" }
+    let text = versioned.replacing(/\bT(\d+)/) { match in
       Int(match.1).map { self[$0].name.description } ?? String(match.0)
     }
     return Sentence(
-      "\(anomaly.name): \(text). The values are version numbers",
+      "\(anomaly.name): \(text)",
       about: anomaly.operations.map { self[$0.position].name }
         + anomaly.subjects.filter { $0.kind == "key" })
   }

@@ -56,7 +56,7 @@ struct IsolationConformanceTests {
     if row.path.contains("rw-010") { name += "&initial=1" }
     var check = try #require(Checkers.named(name).flatMap(IsolationCheck.init))
     let ranks = words(after: ":transaction-order {", in: row).compactMap { Int($0) }
-    check.assumptions.commitOrder = stride(from: 0, to: ranks.count, by: 2)
+    check.commitOrder = stride(from: 0, to: ranks.count, by: 2)
       .sorted { ranks[$0 + 1] < ranks[$1 + 1] }.map { OperationID(ranks[$0]) }
     return try check.assess(history)
   }
@@ -97,7 +97,9 @@ struct IsolationConformanceTests {
     where !["empty-transaction-graph", "cycle-search-timeout"].contains(expected)
       && !expected.hasSuffix("cycle-exists")
     {
-      #expect(names.contains(expected), "\(row.detail): \(names)")
+      // Elle does not look for process order where it has real time; that variant is the more severe.
+      let sharper = expected.replacing("-realtime", with: "-process")
+      #expect(names.contains(expected) || names.contains(sharper), "\(row.detail): \(names)")
     }
     for refuted in Self.words(after: "not #{", in: row) {
       #expect(try Self.assess(history, of: row, at: refuted).outcome == .invalid, "\(refuted)")
@@ -111,8 +113,13 @@ struct IsolationConformanceTests {
       ? "G1a"
       : row.model.contains("g1b")
         ? "G1b" : row.detail.contains("future") ? "future-read" : "internal"
-    let assessment = try Self.assess(Self.history(of: row), of: row, at: "serializable")
-    let count = assessment.facts.first { $0.name == "\(name)-count" }?.value.integer ?? 0
+    // Elle's internal cases are independent transactions, and two of them append the same value.
+    let whole = try Self.history(of: row)
+    let parts =
+      name == "internal"
+      ? whole.operations.indices.map { whole.selecting([OperationID($0)]) } : [whole]
+    let facts = try parts.flatMap { try Self.assess($0, of: row, at: "serializable").facts }
+    let count = facts.filter { $0.name == "\(name)-count" }.compactMap(\.value.integer).reduce(0, +)
     #expect(count == row.detail.ranges(of: "{:mop").count)
   }
 

@@ -51,22 +51,28 @@ struct Criterion: Sendable {
       notices.append("reads count from the first one that is marked :final?")
     }
     checker = name
-    if let property = ModelProperty(rawValue: name) {
-      kind = .property(property, try Self.model(arguments[.model], for: file))
-      if property == .linearizable, !file.hasRealTimeOrder {
-        throw CommandFailure(
-          "\(Program.name) check: this history (\(file.format.rawValue)) has no real-time order, "
-            + "which linearizability requires\n  choose another property with --checker, or, for "
-            + "completions alone, add\n  --lone-completions instantaneous\n", code: .usage)
-      }
-    } else {
+    kind = try Self.kind(named: name, for: file, arguments: arguments)
+  }
+
+  private static func kind(
+    named name: String, for file: HistoryFile, arguments: ParsedArguments
+  ) throws(CommandFailure) -> Kind {
+    guard let property = ModelProperty(rawValue: name) else {
       guard arguments[.model] == nil else {
         throw CommandFailure(
           "\(Program.name) check: --checker \(name) takes no model\n  leave --model out\n",
           code: .usage)
       }
-      kind = .checker(try Self.checker(name))
+      return .checker(try Self.checker(name))
     }
+    let model = try Self.model(arguments[.model], for: file)
+    if property == .linearizable, !file.hasRealTimeOrder {
+      throw CommandFailure(
+        "\(Program.name) check: this history (\(file.format.rawValue)) has no real-time order, "
+          + "which linearizability requires\n  choose another property with --checker, or, for "
+          + "completions alone, add\n  --lone-completions instantaneous\n", code: .usage)
+    }
+    return .property(property, model)
   }
 
   /// Judges a history within limits.

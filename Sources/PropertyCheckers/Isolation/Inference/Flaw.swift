@@ -43,7 +43,7 @@ struct Flaws {
 
   func count(of kind: Flaw.Kind) -> Int { counts[kind.rawValue] }
 
-  mutating func add(_ kind: Flaw.Kind, _ flaw: @autoclosure () -> Flaw) {
+  mutating func add(_ kind: Flaw.Kind, shown flaw: @autoclosure () -> Flaw) {
     counts[kind.rawValue] += 1
     if counts[kind.rawValue] <= Self.mostKept { kept[kind.rawValue].append(flaw()) }
   }

@@ -13,13 +13,13 @@ extension Observations {
     for branch in table.branches.indices { blemishes.append(trace(branch, seenIn: &seenIn)) }
     for branch in table.branches where branch.rival >= 0 {
       let rival = table.branches[Int(branch.rival)].read
-      flaws.add(.incompatibleOrder, Flaw(step: branch.read, others: [rival]))
+      flaws.add(.incompatibleOrder, shown: Flaw(step: branch.read, others: [rival]))
     }
     for number in 0..<Int32(table.steps.count) where !table[number].isWrite {
       let read = table[number]
       for blemish in blemishes[Int(read.value)] where blemish.place < read.length {
         let element = table.branches[Int(read.value)].elements[blemish.place]
-        flaws.add(blemish.kind, Flaw(step: number, others: blemish.appends, value: element))
+        flaws.add(blemish.kind, shown: Flaw(step: number, others: blemish.appends, value: element))
       }
       checkInternally(number)
       traceEnd(of: number)
@@ -84,12 +84,12 @@ extension Observations {
     var rest = table.elements(of: table[number])
     while earlier >= 0, table[earlier].isWrite {
       guard rest.popLast() == table[earlier].value else {
-        return flaws.add(.missedOwnWrite, Flaw(step: number, others: [earlier]))
+        return flaws.add(.missedOwnWrite, shown: Flaw(step: number, others: [earlier]))
       }
       earlier = table[earlier].previous
     }
     if earlier >= 0, rest != table.elements(of: table[earlier]) {
-      flaws.add(.nonRepeatableRead, Flaw(step: number, others: [earlier]))
+      flaws.add(.nonRepeatableRead, shown: Flaw(step: number, others: [earlier]))
     }
   }
 
@@ -100,7 +100,9 @@ extension Observations {
       let write = appends[Int(read.value)][place]
       guard write >= 0 else { return }
       guard table[write].transaction != read.transaction else { continue }
-      if !table[write].isFinal { flaws.add(.intermediateRead, Flaw(step: number, others: [write])) }
+      if !table[write].isFinal {
+        flaws.add(.intermediateRead, shown: Flaw(step: number, others: [write]))
+      }
       if table.owner(of: write).isCommitted { table[number].source = write }
       return
     }
@@ -113,7 +115,7 @@ extension Observations {
     var earlier = table[append].previous
     while earlier >= 0 {
       if !table[earlier].isWrite, read(table[earlier], contains: table[append]) {
-        return flaws.add(.futureRead, Flaw(step: earlier, others: [append]))
+        return flaws.add(.futureRead, shown: Flaw(step: earlier, others: [append]))
       }
       earlier = table[earlier].previous
     }

@@ -54,7 +54,7 @@ struct Observations {
       if updaters[version] == Step.nothing {
         updaters[version] = step.previous
       } else {
-        flaws.add(.lostUpdate, Flaw(step: step.previous, others: [updaters[version]]))
+        flaws.add(.lostUpdate, shown: Flaw(step: step.previous, others: [updaters[version]]))
       }
     }
   }
@@ -79,9 +79,9 @@ struct Observations {
       if step.isWrite || step.previous < 0 { ownWrites[key] = step.isWrite ? number : Step.nothing }
       guard !step.isWrite else { continue }
       if ownWrites[key] >= 0, table[ownWrites[key]].value != step.value {
-        flaws.add(.missedOwnWrite, Flaw(step: number, others: [ownWrites[key]]))
+        flaws.add(.missedOwnWrite, shown: Flaw(step: number, others: [ownWrites[key]]))
       } else if ownWrites[key] < 0, step.previous >= 0, table[step.previous].value != step.value {
-        flaws.add(.nonRepeatableRead, Flaw(step: number, others: [step.previous]))
+        flaws.add(.nonRepeatableRead, shown: Flaw(step: number, others: [step.previous]))
       }
       if let write = table.write(of: step.value, to: step.key) {
         trace(number, to: write)
@@ -89,22 +89,24 @@ struct Observations {
         initials[key] = step.value
         table[number].source = Step.initial
       } else {
-        flaws.add(.garbageRead, Flaw(step: number, value: step.value))
+        flaws.add(.garbageRead, shown: Flaw(step: number, value: step.value))
       }
     }
   }
 
   private mutating func trace(_ read: Int32, to write: Int32) {
     if table[write].transaction == table[read].transaction {
-      if write > read { flaws.add(.futureRead, Flaw(step: read, others: [write])) }
+      if write > read { flaws.add(.futureRead, shown: Flaw(step: read, others: [write])) }
       return
     }
     observe(write)
     if table.owner(of: write).outcome == .failed {
-      flaws.add(.abortedRead, Flaw(step: read, others: [write]))
+      flaws.add(.abortedRead, shown: Flaw(step: read, others: [write]))
     } else if table[write].isFinal {
       table[read].source = write
     }
-    if !table[write].isFinal { flaws.add(.intermediateRead, Flaw(step: read, others: [write])) }
+    if !table[write].isFinal {
+      flaws.add(.intermediateRead, shown: Flaw(step: read, others: [write]))
+    }
   }
 }

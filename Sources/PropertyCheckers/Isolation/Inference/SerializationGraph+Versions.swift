@@ -13,7 +13,9 @@ extension SerializationGraph {
   private mutating func add(
     _ earlier: Int32, overwrittenBy later: Int32, in table: TransactionTable
   ) {
-    add(table[earlier].transaction, before: table[later].transaction, Dependency(.ww, step: later))
+    add(
+      table[earlier].transaction, before: table[later].transaction,
+      for: Dependency(.ww, step: later))
   }
 
   /// Reads spell out the version order of a list; appends that nobody read come after all that.
@@ -33,7 +35,7 @@ extension SerializationGraph {
       guard place == read.length, place < observed.appends[Int(read.value)].count else { continue }
       let next = observed.appends[Int(read.value)][place]
       guard next >= 0, table.owner(of: next).isCommitted else { continue }
-      add(read.transaction, before: table[next].transaction, Dependency(.rw, step: number))
+      add(read.transaction, before: table[next].transaction, for: Dependency(.rw, step: number))
     }
     addUnreadAppends(observed, after: last)
   }

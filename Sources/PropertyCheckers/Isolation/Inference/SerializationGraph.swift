@@ -34,7 +34,7 @@ struct SerializationGraph {
 
   init(transactionCount: Int) { graph = ReasonGraph(operationCount: transactionCount) }
 
-  mutating func add(_ source: Int32, before target: Int32, _ reason: Dependency) {
+  mutating func add(_ source: Int32, before target: Int32, for reason: Dependency) {
     if source != target { graph.addEdge(Int(source), target: Int(target), reason: reason) }
   }
 
@@ -42,7 +42,9 @@ struct SerializationGraph {
   mutating func addReads(of table: TransactionTable) {
     for number in 0..<Int32(table.steps.count) where table[number].source >= 0 {
       let read = table[number]
-      add(table[read.source].transaction, before: read.transaction, Dependency(.wr, step: number))
+      add(
+        table[read.source].transaction, before: read.transaction, for: Dependency(.wr, step: number)
+      )
     }
   }
 
@@ -54,7 +56,8 @@ struct SerializationGraph {
       for read in reads {
         for write in writes {
           add(
-            table[read].transaction, before: table[write].transaction, Dependency(.rw, step: read))
+            table[read].transaction, before: table[write].transaction,
+            for: Dependency(.rw, step: read))
         }
       }
       return
@@ -66,8 +69,8 @@ struct SerializationGraph {
       let (reader, reason) = (table[read].transaction, Dependency(.rw, step: read))
       let below = writers.partitioningIndex { $0 >= reader }
       let above = below < writers.count && writers[below] == reader ? below + 1 : below
-      if below > 0 { add(reader, before: down[below - 1], reason) }
-      if above < writers.count { add(reader, before: up[above], reason) }
+      if below > 0 { add(reader, before: down[below - 1], for: reason) }
+      if above < writers.count { add(reader, before: up[above], for: reason) }
     }
   }
 
@@ -76,8 +79,8 @@ struct SerializationGraph {
     var helpers: [Int32] = []
     for writer in writers {
       let helper = Int32(graph.addHelper())
-      add(helper, before: writer, Dependency(.rw))
-      if let last = helpers.last { add(helper, before: last, Dependency(.rw)) }
+      add(helper, before: writer, for: Dependency(.rw))
+      if let last = helpers.last { add(helper, before: last, for: Dependency(.rw)) }
       helpers.append(helper)
     }
     return helpers
@@ -102,11 +105,11 @@ struct SerializationGraph {
     let reason = Dependency(.process)
     for (number, transaction) in table.transactions.enumerated() where transaction.isCommitted {
       let earlier = latest[Int(transaction.process)]
-      if earlier >= 0 { add(earlier, before: Int32(number), reason) }
+      if earlier >= 0 { add(earlier, before: Int32(number), for: reason) }
       guard transaction.outcome == .ok else { continue }
       let helper = Int32(graph.addHelper())
-      add(Int32(number), before: helper, reason)
-      if earlier >= 0 { add(earlier, before: helper, reason) }
+      add(Int32(number), before: helper, for: reason)
+      if earlier >= 0 { add(earlier, before: helper, for: reason) }
       latest[Int(transaction.process)] = helper
     }
   }
@@ -122,16 +125,16 @@ struct SerializationGraph {
     var (now, isOpen): (Int32, Bool) = (-1, false)
     for (event, number) in events.enumerated() where number >= 0 {
       guard table.transactions[Int(number)].invokedAt != event else {
-        if now >= 0 { add(now, before: number, reason) }
+        if now >= 0 { add(now, before: number, for: reason) }
         isOpen = false
         continue
       }
       if !isOpen {
         let next = Int32(graph.addHelper())
-        if now >= 0 { add(now, before: next, reason) }
+        if now >= 0 { add(now, before: next, for: reason) }
         (now, isOpen) = (next, true)
       }
-      add(number, before: now, reason)
+      add(number, before: now, for: reason)
     }
   }
 }

@@ -1,7 +1,7 @@
-package import Histories
+import Histories
 
 /// What is known about the version order of registers beyond what the history shows.
-package struct VersionAssumptions: Sendable {
+struct VersionAssumptions: Sendable {
   typealias Step = TransactionTable.Step
 
   /// Two writes to one key in version order.
@@ -11,14 +11,11 @@ package struct VersionAssumptions: Sendable {
   }
 
   /// The order that each key by itself is taken to respect: Elle's sequential or linearizable keys.
-  package var keys: TransactionOrder = .data
+  var keys: TransactionOrder = .data
   /// The transactions in the order in which the database installed their writes, if it tells.
-  package var commitOrder: [OperationID] = []
+  var commitOrder: [OperationID] = []
   /// What registers hold before their first write.
-  package var initial: InitialValues = InitialValues(Value.none)
-
-  /// Assumes nothing but that registers begin as `nil`.
-  package init() {}
+  var initial: InitialValues = InitialValues(Value.none)
 
   /// Each version that a transaction read, with the transaction's own last write to the key.
   static func writesFollowingReads(in table: TransactionTable) -> [Pair] {
@@ -50,7 +47,7 @@ package struct VersionAssumptions: Sendable {
         pairs.append(Pair(earlier: old, later: new))
       } else if !isCyclic[Int(table[old].key)] {
         isCyclic[Int(table[old].key)] = true
-        observed.flaws.add(.cyclicVersions, Flaw(step: later, others: [earlier]))
+        observed.flaws.add(.cyclicVersions, shown: Flaw(step: later, others: [earlier]))
       }
     }
     let edges = (pairs + Self.writesFollowingReads(in: table)).map {
@@ -60,7 +57,8 @@ package struct VersionAssumptions: Sendable {
     for component in graph.cyclicComponents() where !isCyclic[Int(table.steps[component[0]].key)] {
       let cycle = graph.cycle(in: component).map { Int32($0) }
       isCyclic[Int(table[cycle[0]].key)] = true
-      observed.flaws.add(.cyclicVersions, Flaw(step: cycle[0], others: Array(cycle.dropFirst())))
+      observed.flaws.add(
+        .cyclicVersions, shown: Flaw(step: cycle[0], others: Array(cycle.dropFirst())))
     }
     return pairs.filter { !isCyclic[Int(table[$0.earlier].key)] }
   }

@@ -4,7 +4,9 @@ extension Saturation {
 
   /// The committed transactions as chains in session order, and the writers of each key by chain.
   private struct Chains {
-    /// The chain of each transaction. One with an unknown outcome precedes nothing in its session,
+    /// The chain of each transaction.
+    ///
+    /// One with an unknown outcome precedes nothing in its session,
     /// so that it is a chain of its own.
     var chain: [Int32]
     /// The transaction before each in its session, or -1.

@@ -34,7 +34,7 @@ struct Saturation {
   mutating func require(_ writer: Int32, visibleTo read: Int32) {
     let source = table[read].source
     if source >= 0 {
-      graph.add(writer, before: table[source].transaction, Dependency(.implied, step: read))
+      graph.add(writer, before: table[source].transaction, for: Dependency(.implied, step: read))
     } else if missed == nil {
       missed = (writer, read)
     }
