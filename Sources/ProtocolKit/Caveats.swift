@@ -1,3 +1,5 @@
+public import Determinism
+
 /// What the counts of rules do not show: which rules a configuration waives, what it has lost, and what it costs.
 public struct Caveats: Hashable, Sendable {
   /// A rule that was not enforced for the whole run.
@@ -8,12 +10,27 @@ public struct Caveats: Hashable, Sendable {
     public let setting: String
   }
 
+  /// When a loss came to light, and what was lost.
+  public struct LossEvidence: Hashable, Sendable {
+    /// What was lost, with the subjects that a story is to follow.
+    public let detail: Sentence
+    /// The true instant.
+    public let instant: Instant
+
+    /// Creates the evidence of a loss.
+    public init(_ detail: Sentence, at instant: Instant) {
+      (self.detail, self.instant) = (detail, instant)
+    }
+  }
+
   /// The rules that were not enforced; they are reported as not promised.
   public private(set) var waivers: [Waiver] = []
   /// The slugs of rules about a role that the cluster does not have; they are not reported.
   public var absent: [String] = []
   /// Losses of acknowledged data that the configuration allows, each as a clause.
   public var losses: [String] = []
+  /// The evidence of the first of `losses`; without it a story starts from the end of the run.
+  public var lossEvidence: LossEvidence?
   /// Whether the rules would report such a loss.
   public var watchesLosses: Bool = false
 
@@ -42,6 +59,7 @@ public struct Caveats: Hashable, Sendable {
     both.waivers += right.waivers
     both.absent += right.absent
     both.losses += right.losses
+    if left.losses.isEmpty { both.lossEvidence = right.lossEvidence }
     both.metrics += right.metrics
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both

@@ -57,7 +57,8 @@ extension Judgement {
       return violate(
         .always, property: name, how: "acknowledged data was lost", detail: loss,
         evidence: Evidence(
-          detail: Sentence(loss),
+          detail: caveats.lossEvidence?.detail ?? Sentence(loss),
+          instant: caveats.lossEvidence?.instant,
           rationale: "The settings allow this loss, and the scenario asks that none happens."))
     }
     let canTell = (caveats.watchesLosses || judges.watchesLosses) && !wasCutShort

@@ -7,14 +7,19 @@ extension HistoryFile {
   public var transactionWorkload: String? {
     if let packed { return packed.hasAppends ? "list-append" : "rw-register" }
     if [.dbcop, .awdit, .plume].contains(format) { return "rw-sessions" }
-    var hasRegisters = false
+    var (hasReads, hasWrites, readsLists) = (false, false, false)
     for operation in history.operations where operation.invocation.function == "txn" {
       for step in operation.invocation.input.elements ?? [] {
         let name = step.elements?.first?.word
         if name == "append" { return "list-append" }
-        hasRegisters = hasRegisters || name == "r" || name == "w"
+        (hasReads, hasWrites) = (hasReads || name == "r", hasWrites || name == "w")
+      }
+      guard !hasWrites else { continue }
+      for step in operation.output?.elements ?? [] {
+        if case .list? = step.elements?.last { readsLists = true }
       }
     }
-    return hasRegisters ? "rw-register" : nil
+    guard hasReads || hasWrites else { return nil }
+    return readsLists && !hasWrites ? "list-append" : "rw-register"
   }
 }

@@ -31,7 +31,7 @@ struct IsolationAnalysis {
     assumptions: VersionAssumptions, limits: SearchLimits
   ) {
     (self.definitions, self.limits) = (definitions, limits)
-    var observed = Observations(table, initial: assumptions.initial)
+    var observed = Observations(table, assuming: assumptions)
     assumed = assumptions.pairs(in: &observed)
     self.observed = observed
   }

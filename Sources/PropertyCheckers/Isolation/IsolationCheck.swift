@@ -26,6 +26,7 @@ public struct IsolationCheck: Sendable {
     definitions = name == "rw-sessions" ? .sessions : .adya
     level = IsolationLevel(rawValue: options.word("consistency"))
     hasRealTime = definitions == .adya && options.word("real-time") == "known"
+    assumptions.hasRealTime = hasRealTime
     if datatype == .register { assumptions.initial = options.initialValues("initial") }
     if name == "rw-register", let place = Self.keyOrders.firstIndex(of: options.word("keys")) {
       assumptions.keys = TransactionOrder.allCases[place]

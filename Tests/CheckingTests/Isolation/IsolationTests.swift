@@ -42,6 +42,23 @@ struct IsolationTests {
       try examine("list-append?consistency=serializable", transactions).anomalies.first == first)
   }
 
+  @Test(
+    arguments: [("list-append", "[:append 1 1]", "[1]"), ("rw-register", "[:w 1 1]", "1")],
+    [true, false])
+  func `a value that is read before its retry begins is an aborted read`(
+    kind: (checker: String, write: String, result: String), isEarly: Bool
+  ) throws {
+    let (write, read) = ("txn [\(kind.write)]", "txn [[:r 1 \(kind.result)]]")
+    let race = ["1 ok \(read)", "0 invoke \(write)"]
+    let lines =
+      ["0 invoke \(write)", "0 fail \(write)", "1 invoke \(read)"]
+      + (isEarly ? race : race.reversed())
+      + ["0 ok \(write)"]
+    let found = try Examination(
+      "\(kind.checker)?consistency=read-committed", lines.joined(separator: "\n"))
+    #expect(found.anomalies == (isEarly ? ["G1a 0 1"] : []))
+  }
+
   @Test func `the cycle is the shortest, not the first`() throws {
     let ring = (0..<5).map { "[:r \($0) []] [:append \(($0 + 1) % 5) 1]" }
     let triangle = (0..<3).map { "[:r \(10 + $0) []] [:append \(10 + ($0 + 1) % 3) 1]" }

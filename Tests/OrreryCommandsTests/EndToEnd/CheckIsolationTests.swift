@@ -50,6 +50,26 @@ import Testing
     #expect(try workbench.orrery("check -", input: repeated).output.contains("valid  linearizable"))
   }
 
+  @Test func `a pipe gets the strongest levels, and a register history its anomalies`() throws {
+    let plain = try workbench.orrery("check - --plain", input: Self.skew).output
+    #expect(plain.hasSuffix("\tlist-append\tinvalid\tstrong-snapshot-isolation\n"))
+    let explained = try workbench.orrery("check - --explain", input: Self.registers).output
+    #expect(explained.contains("G2-item") && !explained.contains("nil-reads"))
+  }
+
+  @Test func `reads of lists alone are no garbage, and a read of zero gets a hint`() throws {
+    let history = { (result: String) in
+      """
+      {:process 0, :type :invoke, :f :txn, :value [[:r 1 nil]]}
+      {:process 0, :type :ok, :f :txn, :value [[:r 1 \(result)]]}
+
+      """
+    }
+    let command = "check - --consistency serializable"
+    #expect(try workbench.orrery(command, input: history("[]")).code == 2)
+    #expect(try workbench.orrery(command, input: history("0")).output.contains("initial=0"))
+  }
+
   @Test func `sessions are judged by their own definitions`() throws {
     let input = "[x:=1] [x==?]\n"
     #expect(try workbench.orrery("check - --consistency read-committed", input: input).code == 0)

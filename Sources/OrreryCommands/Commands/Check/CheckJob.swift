@@ -47,7 +47,9 @@ final class CheckJob: Sendable {
     let criterion = try Criterion(for: file, ofTest: name, arguments: arguments)
     note(step: "judging") { $0.criterion = criterion }
     do throws(SpecificationError) {
-      var assessment = try criterion.judge(file.history, within: limits())
+      var assessment = try criterion.judge(file.history, within: limits()) { verdict in
+        note(step: "looking for a linearization of") { $0.assessment = verdict }
+      }
       if layout.explains, assessment.outcome == .invalid {
         note(step: "looking for the smallest part of") { $0.assessment = assessment }
         assessment = try criterion.explain(assessment, in: file.history)

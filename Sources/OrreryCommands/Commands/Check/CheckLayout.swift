@@ -58,9 +58,16 @@ struct CheckLayout: Sendable {
       assessment.linearization = nil
       assessment.anomalies = Array(assessment.anomalies.prefix(Self.mostLateAnomalies))
     }
+    if assessment.anomalies.first?.name == "garbage-read", file.transactionWorkload != "list-append"
+    {
+      notices.append(
+        "registers are taken to start as nil; if they start as 0, add --checker "
+          + "'\(file.transactionWorkload ?? "rw-register")?initial=0'")
+    }
     var report = CheckReport(
       assessment, of: file, checker: known.criterion?.checker ?? "history",
-      model: known.criterion?.model, notices: notices, triesHints: stop == nil)
+      model: known.criterion?.model, notices: notices,
+      triesHints: stop == nil && assessment.isolation == nil)
     report.file = name
     let title = name + (known.file.map { " (\($0.format.rawValue))" } ?? "")
     var output = CheckOutput()
@@ -86,7 +93,11 @@ struct CheckLayout: Sendable {
   private func text(of report: CheckReport, title: String) -> String {
     guard !context.options.wantsJSON else { return "\(InertLine(StableJSON.line(report)))\n" }
     guard !context.options.wantsPlain else {
-      let fields = [name, report.model ?? report.checker, report.verdict.rawValue]
+      var fields = [name, report.model ?? report.checker, report.verdict.rawValue]
+      // A history that a model judges keeps its three fields.
+      if report.model == nil, let levels = report.isolation?.strongest {
+        fields.append(levels.joined(separator: ","))
+      }
       return fields.map { InertLine($0).description }.joined(separator: "\t") + "\n"
     }
     let hint = "--explain shows a minimal counterexample"

@@ -75,9 +75,9 @@ struct Criterion: Sendable {
     return .property(property, model)
   }
 
-  /// Judges a history within limits.
+  /// Judges a history within limits; `interim` gets a verdict that stands if the rest is cut short.
   func judge(
-    _ history: History, within limits: SearchLimits
+    _ history: History, within limits: SearchLimits, interim: (Assessment) -> Void
   ) throws(SpecificationError) -> Assessment {
     switch kind {
     case .property(let property, let model):
@@ -85,6 +85,7 @@ struct Criterion: Sendable {
         levels.outcome == .valid || levels.outcome == .invalid
       else { return try property.judge(history, model: model, limits: limits) }
       // The verdict is known; the model adds its order or its explanation if it finds one soon.
+      interim(levels)
       let other = try property.judge(history, model: model, limits: .forOneRun)
       if other.outcome != levels.outcome, [.valid, .invalid].contains(other.outcome) {
         return other
@@ -110,7 +111,11 @@ struct Criterion: Sendable {
     guard case .property(let property, let model) = kind,
       assessment.isolation == nil || assessment.explanation != nil
     else { return assessment }
-    return try property.explain(assessment, history: history, model: model)
+    let explained = try property.explain(assessment, history: history, model: model)
+    guard assessment.isolation != nil else { return explained }
+    var both = assessment
+    both.explanation = explained.explanation
+    return both
   }
 
   private static func checker(_ name: String) throws(CommandFailure) -> Checker {

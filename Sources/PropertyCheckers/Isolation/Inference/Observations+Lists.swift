@@ -24,9 +24,7 @@ extension Observations {
       checkInternally(number)
       traceEnd(of: number)
     }
-    for number in 0..<Int32(table.steps.count) where table[number].isWrite {
-      checkFuture(of: number)
-    }
+    findFutureReads()
   }
 
   /// Whether a read returned an append to its key.
@@ -109,15 +107,18 @@ extension Observations {
     table[number].source = Step.initial
   }
 
-  /// No earlier read of a transaction may contain its append.
-  private mutating func checkFuture(of append: Int32) {
-    guard table[append].length >= 0 else { return }
-    var earlier = table[append].previous
-    while earlier >= 0 {
-      if !table[earlier].isWrite, read(table[earlier], contains: table[append]) {
-        return flaws.add(.futureRead, shown: Flaw(step: earlier, others: [append]))
+  /// No earlier read of a transaction may contain its append; the longest one has all that others do.
+  private mutating func findFutureReads() {
+    var longest = [Int32](repeating: Step.nothing, count: table.keyCount)
+    for number in 0..<Int32(table.steps.count) {
+      let step = table[number]
+      if step.previous < 0 { longest[Int(step.key)] = Step.nothing }
+      let earlier = longest[Int(step.key)]
+      if !step.isWrite {
+        if earlier < 0 || table[earlier].length < step.length { longest[Int(step.key)] = number }
+      } else if earlier >= 0, step.length >= 0, read(table[earlier], contains: step) {
+        flaws.add(.futureRead, shown: Flaw(step: earlier, others: [number]))
       }
-      earlier = table[earlier].previous
     }
   }
 }

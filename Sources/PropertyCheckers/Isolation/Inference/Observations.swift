@@ -9,10 +9,15 @@ struct Observations {
   /// For each branch the appends of its elements; `nothing` for a repeated or unwritten element.
   var appends: [[Int32]] = []
 
-  /// Traces the reads; `initial` says what registers hold before their first write.
-  init(_ table: consuming TransactionTable, initial: InitialValues) {
+  /// Traces the reads.
+  init(_ table: consuming TransactionTable, assuming assumptions: VersionAssumptions) {
     self.table = table
-    if self.table.datatype == .list { traceLists() } else { traceRegisters(initial: initial) }
+    if self.table.datatype == .list {
+      traceLists()
+    } else {
+      traceRegisters(initial: assumptions.initial)
+    }
+    if assumptions.hasRealTime, self.table.hasRetries { findReadsBeforeRetries() }
     findLostUpdates()
   }
 
@@ -41,6 +46,30 @@ struct Observations {
     let writer = Int(table[write].transaction)
     if table.transactions[writer].outcome == .unknown {
       table.transactions[writer].outcome = .observed
+    }
+  }
+
+  /// A value is credited to its retry. A read that ended before the retry began saw the failed attempt.
+  private mutating func findReadsBeforeRetries() {
+    // For each prefix of a branch, its append whose retry began last.
+    let retries = appends.map { branch in
+      var latest = Step.nothing
+      return branch.map { write in
+        if write >= 0, table.failedAttempt(before: write) != nil { latest = max(latest, write) }
+        return latest
+      }
+    }
+    for number in 0..<Int32(table.steps.count) where !table[number].isWrite {
+      let read = table[number]
+      let write =
+        table.datatype == .register
+        ? table.write(of: read.value, to: read.key)
+        : retries[Int(read.value)].prefix(Int(read.length)).last
+      guard let write, write >= 0, let failed = table.failedAttempt(before: write),
+        table.owner(of: number).completedAt < table.owner(of: write).invokedAt
+      else { continue }
+      flaws.add(
+        .abortedRead, shown: Flaw(step: number, others: [failed], value: table[write].value))
     }
   }
 

@@ -26,7 +26,8 @@ extension TransactionTable {
     guard case .list(let steps) = value else {
       guard value == .none, operation.invocation.function == "txn" else {
         throw SpecificationError(
-          operation, message: "this is no transaction", fix: "give it a list of \(examples)")
+          operation, message: "this is no transaction",
+          fix: "give it a list of \(examples), or leave the operation out of the history")
       }
       return
     }
@@ -62,7 +63,9 @@ extension TransactionTable {
       operation,
       message: "\(step.excerpt) is no micro-operation of "
         + (datatype == .list ? "list-append" : "rw-register"),
-      fix: "use only \(examples) in one history")
+      fix: step.elements == nil
+        ? "if values are pairs of a key and a transaction, add --key independent"
+        : "use only \(examples) in one history")
   }
 
   private mutating func addWrite(

@@ -68,6 +68,9 @@ struct TransactionTable {
   private var keyCodes: [UInt32] = []
   private var keyNumbers: NumberTable = NumberTable()
   private var writes: NumberTable = NumberTable()
+  /// For a write that repeats the value of a failed one, that failed write.
+  private var failedAttempts: NumberTable = NumberTable()
+  private(set) var hasRetries: Bool = false
   /// The latest step and the latest write on each key.
   private var latest: [(step: Int32, write: Int32)] = []
 
@@ -92,6 +95,11 @@ struct TransactionTable {
   /// The step that wrote a value to a key.
   func write(of value: UInt32, to key: Int32) -> Int32? {
     writes[UInt64(key) << 32 | UInt64(value)].map { Int32($0) }
+  }
+
+  /// The failed write whose value a retry repeats.
+  func failedAttempt(before write: Int32) -> Int32? {
+    hasRetries ? failedAttempts[UInt64(write)].map { Int32($0) } : nil
   }
 
   /// The elements that a read of a list returned.
@@ -151,6 +159,7 @@ struct TransactionTable {
       // A retry may repeat the values of an attempt that failed.
       if owner(of: step).outcome == .failed { return nil }
       guard owner(of: earlier).outcome == .failed else { return earlier }
+      (failedAttempts[UInt64(step)], hasRetries) = (UInt32(earlier), true)
     }
     writes[UInt64(key) << 32 | UInt64(value)] = UInt32(step)
     return nil

@@ -14,6 +14,8 @@ struct VersionAssumptions: Sendable {
   var keys: TransactionOrder = .data
   /// The transactions in the order in which the database installed their writes, if it tells.
   var commitOrder: [OperationID] = []
+  /// Whether the order of events is real time.
+  var hasRealTime: Bool = false
   /// What registers hold before their first write.
   var initial: InitialValues = InitialValues(Value.none)
 
@@ -93,10 +95,13 @@ struct VersionAssumptions: Sendable {
     for key in 0..<Int32(table.keyCount) {
       // The accesses that no later one is known to follow yet.
       var frontier: [Int32] = []
+      // Sequential keys order only the accesses of one process, so each process starts afresh.
+      let group = { (step: Int32) in keys == .realtime ? 0 : table.owner(of: step).process }
       let ordered = accesses[key].sorted {
-        (table[$0].transaction, $0) < (table[$1].transaction, $1)
+        (group($0), table[$0].transaction, $0) < (group($1), table[$1].transaction, $1)
       }
       for step in ordered {
+        if frontier.last.map(group) != group(step) { frontier.removeAll() }
         let now = table.owner(of: step)
         let earlier = frontier.filter { precedes(table.owner(of: $0), now) }
         pairs += earlier.map { ($0, step) }

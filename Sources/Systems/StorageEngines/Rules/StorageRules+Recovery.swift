@@ -9,10 +9,12 @@ extension StorageRules {
     let isDamaged = !files.damaged.isEmpty
     wasDamaged = wasDamaged || isDamaged
     if engine.sequence < promised { noteHeavyDamage(in: files) }
-    if let durabilityWaiver, engine.sequence < promised, losses.isEmpty {
+    if let durabilityWaiver, engine.sequence < promised, loss == nil {
       let count = promised - engine.sequence
       let lost = "\(count) acknowledged \(count == 1 ? "batch" : "batches")"
-      losses = ["\(node) restarted without \(lost) (\(durabilityWaiver))"]
+      let first = Subject.batch(engine.sequence + 1)
+      loss = Caveats.LossEvidence(
+        "\(node) restarted without \(lost), from batch \(first) on (\(durabilityWaiver))", at: now)
     }
     var io = StorageIO(files.cached)
     // On a damaged disk it is for the clients' reads to show what the engine serves.
@@ -77,7 +79,7 @@ extension StorageRules {
   ) throws(InvariantViolation) {
     counts[.refusal] += 1
     let (sequence, model, promised) = (recovered.sequence, model, promised)
-    if durabilityWaiver == nil {
+    if durabilityWaiver == nil, promised > 0 {
       try require(
         .durable, that: sequence >= promised, otherwise: "recovery lacks an acknowledged batch",
         detail: "\(who) lacks batch \(Subject.batch(sequence + 1)); "

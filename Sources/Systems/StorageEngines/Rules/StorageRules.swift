@@ -14,6 +14,7 @@ struct StorageRules: Invariants, RuleKeeper {
   }
 
   static var watchesMachines: Bool { false }
+  static var watchesClocks: Bool { true }
 
   var counts: RuleCounts<StorageRule> = RuleCounts()
   let configuration: StorageConfiguration
@@ -29,7 +30,8 @@ struct StorageRules: Invariants, RuleKeeper {
   private var hasFailed: Bool = false
   var wasDamaged: Bool = false
   var isHeavilyDamaged: Bool = false
-  var losses: [String] = []
+  var loss: Caveats.LossEvidence?
+  private(set) var now: Instant = .start
   var eventsUntilAudit: Int = 0
   var amplification: Amplification = Amplification()
 
@@ -53,11 +55,16 @@ struct StorageRules: Invariants, RuleKeeper {
     if !configuration.survivesTornPages {
       caveats.waive([StorageRule.refusal], by: "full_page_writes: false")
     }
-    (caveats.losses, caveats.watchesLosses, caveats.metrics) = (losses, true, amplification.metrics)
+    (caveats.losses, caveats.lossEvidence) = (loss.map { [$0.detail.text] } ?? [], loss)
+    (caveats.watchesLosses, caveats.metrics) = (true, amplification.metrics)
     return caveats
   }
 
   mutating func observe(_ machine: StorageServer, at node: NodeID, synced: JournalPosition) {}
+
+  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
+    now = clocks.instant
+  }
 
   mutating func observeSend(of message: StorageMessage, from sender: NodeID, to client: NodeID) {
     if case .reply(let id, let answer) = message { replies.append((id, answer, client)) }
