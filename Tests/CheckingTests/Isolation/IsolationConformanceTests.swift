@@ -137,7 +137,7 @@ struct IsolationConformanceTests {
     let stamps = lines.compactMap { $0.firstMatch(of: /:index (\d+)/).flatMap { Int($0.1) } }
     let indices = history.operations.enumerated().map { stamps[order == .realtime ? $1.end : $0] }
     let observed = Observations(
-      try TransactionTable(history, of: .list), initial: InitialValues(.none))
+      try TransactionTable(history, of: .list), assuming: VersionAssumptions())
     var graph = SerializationGraph(observed, assumed: [])
     graph.include(order, of: observed.table)
     let edges = graph.graph.edges.filter { !row.model.contains("ww-") || $0.reason.kind == .ww }
