@@ -1,6 +1,7 @@
 import Checking
 import Exploration
 import Histories
+import PropertyCheckers
 import Reporting
 import Terminal
 
