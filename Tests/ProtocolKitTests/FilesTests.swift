@@ -167,6 +167,9 @@ struct FilesTests {
     try files.write([3, 3], to: "b", at: 2)
     #expect(try files.read("b") == [1, 1, 3, 3])
     #expect(FilesOnDisk(files).damaged == ["a", "b"])
+    files.create("a")
+    try files.remove("b")
+    #expect(FilesOnDisk(files).damaged == ["a", "b"], "a power loss can bring them back")
   }
 
   @Test func `a misdirected write is missing where it belongs and overwrites another`() throws {

@@ -11,13 +11,18 @@ public struct FilesOnDisk: Sendable {
   }
 
   /// The files that bit rot, a latent sector error or a misdirected write has hit.
+  ///
+  /// A file that was removed or replaced counts for as long as a power loss can bring it back.
   public var damaged: [String] {
-    cached.directory.cached.filter { cached[$0.value].damageCount > 0 }.map(\.key)
+    let replaced = cached.directory.durable.keys.filter { cached.directory.cached[$0] == nil }
+    return (cached.names + replaced).filter { damageCount(of: $0) > 0 }
   }
 
   /// How many sectors of a file such faults have hit.
   public func damageCount(of name: String) -> Int {
-    cached.directory.cached[name].map { cached[$0].damageCount } ?? 0
+    [cached.directory.cached[name], cached.directory.durable[name]].reduce(0) { most, inode in
+      max(most, inode.map { cached[$0].damageCount } ?? 0)
+    }
   }
 
   /// Whether a sync is under way, or its result has not reached the process yet.

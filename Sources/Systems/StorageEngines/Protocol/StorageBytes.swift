@@ -48,7 +48,9 @@ extension [UInt8] {
   }
 }
 
-/// Where a block belongs. Its checksum covers that, so a misdirected write is not valid elsewhere.
+/// Where a block belongs.
+///
+/// Its checksum covers that, so a misdirected write is not valid elsewhere.
 struct BlockPlace {
   let file: Int
   let offset: Int

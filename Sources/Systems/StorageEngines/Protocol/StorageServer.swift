@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// A key-value server on one engine. An answer waits until all that it rests on is durable.
+/// A key-value server on one engine, whose answers wait until all that they rest on is durable.
 ///
 /// Each batch also stores its request number under a key of its client, so a retry is not applied twice.
 struct StorageServer: StateMachine {

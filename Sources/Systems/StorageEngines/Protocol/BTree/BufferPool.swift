@@ -46,8 +46,10 @@ struct BufferPool: Sendable {
       }
       let file = Subject.file(Self.fileName)
       io.note(
-        "uses page \(Subject.page(number)) of \(file) with LSN \(page.lsn); it wrote LSN \(expected)"
-      )
+        "uses page \(Subject.page(number)) of \(file) with LSN \(page.lsn), "
+          + Sentence(
+            "last changed in batch \(expected)",
+            about: [.batch(expected)] + (page.isLeaf ? page.entries.map { .key($0.key) } : [])))
     }
     frames[number] = Frame(page: page, written: page.lsn, lastUse: clock)
     return page
