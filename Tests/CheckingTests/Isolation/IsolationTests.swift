@@ -55,6 +55,24 @@ struct IsolationTests {
     #expect(anomaly.subjects.contains(Subject("key", name: 10)))
   }
 
+  @Test func `process order skips transactions, and does not begin at an unknown outcome`() throws {
+    for (ending, anomalies) in [("ok", ["G-single-item-process 0 2"]), ("info", [])] {
+      let found = try Examination(
+        "list-append?consistency=strong-session-serializable",
+        """
+        0 invoke txn [[:append 1 1]]
+        0 \(ending) txn [[:append 1 1]]
+        0 invoke txn [[:append 2 1]]
+        0 ok txn [[:append 2 1]]
+        0 invoke txn [[:r 1 nil]]
+        0 ok txn [[:r 1 []]]
+        1 invoke txn [[:r 1 nil]]
+        1 ok txn [[:r 1 [1]]]
+        """)
+      #expect(found.anomalies == anomalies)
+    }
+  }
+
   @Test func `many readers and writers of one key take few edges, and none leads to itself`() throws
   {
     let readers = [String](repeating: "[:r 1 nil]", count: 200)

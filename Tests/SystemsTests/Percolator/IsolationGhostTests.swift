@@ -1,6 +1,7 @@
 import Determinism
 import ProtocolKit
 import Testing
+import Workloads
 
 @testable import Percolator
 
@@ -19,6 +20,19 @@ struct IsolationGhostTests {
     } catch {
       return error.property
     }
+  }
+
+  @Test func `an abandoned attempt at a change is no read-only transaction`() throws {
+    var (ghost, counts) = (IsolationGhost(), RuleCounts<PercolatorRule>())
+    let receipt = Key.receipt(of: UserID(1))
+    ghost.install(Key(0), at: Timestamp(3), by: Timestamp(1))
+    // A refused transfer misses that write, and a second attempt sees it but misses the refusal.
+    ghost.read(Key(0), at: nil, by: Timestamp(2))
+    ghost.install(receipt, at: Timestamp(5), by: Timestamp(2))
+    ghost.read(Key(0), at: Timestamp(3), by: Timestamp(4))
+    ghost.read(receipt, at: nil, by: Timestamp(4))
+    try ghost.judge(isSerializable: true, counts: &counts) { $0 < Timestamp(4) }
+    #expect(counts[.serializable] == 1)
   }
 
   @Test func `a lost update breaks snapshot isolation, and write skew only serializability`() {

@@ -32,9 +32,31 @@ extension EDNReader {
 
   private mutating func skipElements(until closing: UInt8, depth: Int) throws(HistoryError) {
     let start = source.offset
+    if closing == UInt8(ascii: "]"), depth == 0, let end = endOfPlainVector() {
+      source.offset = end
+      return
+    }
     source.offset += 1
     while try skipForm(depth: depth + 1) {}
     try close(closing, openedAt: start)
+  }
+
+  /// Where the next vector ends if it holds only words, numbers and vectors, as transactions do.
+  private func endOfPlainVector() -> Int? {
+    source.bytes.withUnsafeBufferPointer { bytes in
+      var depth = 0
+      for place in source.offset..<bytes.count {
+        let byte = bytes[place]
+        if byte == UInt8(ascii: "[") { depth += 1 }
+        if byte == UInt8(ascii: "]") { depth -= 1 }
+        if depth == 0 { return place + 1 }
+        // A bit each for space, digits and colon; above 64, for small letters and the two brackets.
+        let plain: UInt64 = byte < 64 ? 0x07FF_0001_0000_0000 : 0x07FF_FFFE_2800_0000
+        guard byte < 128, plain >> UInt64(byte & 63) & 1 == 1, depth < SourceText.maximumDepth
+        else { return nil }
+      }
+      return nil
+    }
   }
 
   /// Passes a string in its quotes, whatever its escapes mean.

@@ -20,13 +20,19 @@ struct IsolationGhost: Sendable {
     transactions[start]?.writes.append((key.number, version.number))
   }
 
-  /// Judges the transactions that installed a version or never tried to.
+  /// Judges the transactions that installed a version, and those that only read.
+  ///
+  /// One that read a receipt is an attempt at a change. Unless it commits, it is no part of the
+  /// history, and with it there would be a read-only anomaly that no client can see.
   func judge(
     isSerializable: Bool, counts: inout RuleCounts<PercolatorRule>,
     hasPrewritten: (Timestamp) -> Bool
   ) throws(InvariantViolation) {
-    let committed = transactions.filter { !$0.value.writes.isEmpty || !hasPrewritten($0.key) }.map(
-      \.value)
+    let committed = transactions.filter { entry in
+      let isChange =
+        hasPrewritten(entry.key) || entry.value.reads.contains { Key($0.key).user != nil }
+      return !isChange || !entry.value.writes.isEmpty
+    }.map(\.value)
     let rules: [PercolatorRule] = [.snapshotIsolation] + (isSerializable ? [.serializable] : [])
     // The stronger level implies the weaker, which needs a check of its own only to take the blame.
     if isSerializable, case .holds = committed.isolation(at: PercolatorRule.serializable.rule.slug)
