@@ -1,6 +1,7 @@
 import Catalog
 import Exploration
 import Foundation
+import Histories
 import Scenarios
 import Simulation
 import SystemKit
