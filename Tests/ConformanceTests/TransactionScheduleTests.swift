@@ -8,7 +8,7 @@ import SystemKit
 import Testing
 import Text
 
-/// Fixed interleavings. `scripts/try-postgres` records the outcomes in `schedules.txt` from PostgreSQL.
+/// Fixed interleavings; `scripts/try-postgres` records the outcomes in `schedules.txt` from PostgreSQL.
 @Suite struct TransactionScheduleTests {
   private struct Entry {
     let title: String

@@ -49,7 +49,7 @@ struct Observations {
     }
   }
 
-  /// A value is credited to its retry. A read that ended before the retry began saw the failed attempt.
+  /// A value is credited to its retry; a read that ended before the retry began saw the failed attempt.
   private mutating func findReadsBeforeRetries() {
     // For each prefix of a branch, its append whose retry began last.
     let retries = appends.map { branch in

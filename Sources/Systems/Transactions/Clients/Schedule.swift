@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// A fixed interleaving of statements. Transaction `Tn` is run by the nth client.
+/// A fixed interleaving of statements; transaction `Tn` is run by the nth client.
 struct Schedule: Sendable {
   struct Step: Sendable {
     /// The client's place, from zero.
@@ -24,7 +24,7 @@ struct Schedule: Sendable {
   /// The places of one client's steps.
   func places(of client: Int) -> [Int] { steps.indices.filter { steps[$0].client == client } }
 
-  /// The last step needs an interval for its answer. Dividing cannot overflow.
+  /// The last step needs an interval for its answer; dividing cannot overflow.
   func complaint(within run: Nanoseconds) -> ConfigurationComplaint? {
     guard run.count / interval.count <= steps.count else { return nil }
     return ConfigurationComplaint(

@@ -4,7 +4,7 @@ import Histories
 
 /// The invariants of the application workloads, judged on committed transactions.
 enum ApplicationChecks {
-  /// Two increments that return one value both started from the same one. O(n log n).
+  /// Two increments that return one value both started from the same one, found in O(n log n).
   static func lostUpdates(in history: History) -> Assessment {
     var increments = SortedMap<Int64, ChunkedMap<Int64, Int>>()
     for (place, operation) in history.operations.enumerated() {

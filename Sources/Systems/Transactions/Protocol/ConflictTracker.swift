@@ -49,7 +49,7 @@ struct ConflictTracker: Sendable {
     }.map { entries.keys[$0] }
   }
 
-  /// Records that a writer overwrote what a reader read. One of the two is still running.
+  /// Records that a writer overwrote what a reader read; one of the two is still running.
   mutating func addEdge(from reader: TransactionID, to writer: TransactionID)
     -> DangerousStructure?
   {

@@ -39,7 +39,7 @@ extension RowValue: BinaryCodable, Visitable, CustomStringConvertible {
   }
 }
 
-/// A key with its value. In a write set, no value is a delete.
+/// A key with its value; in a write set, no value is a delete.
 struct Row: Hashable, Sendable {
   let key: UInt64
   let value: RowValue?

@@ -7,7 +7,7 @@ struct WalSender: Sendable {
   private var unflushed: [(record: CommitRecord, ticket: UInt64)] = []
   /// The last durable commits, without gaps.
   private(set) var retained: [CommitRecord] = []
-  /// The last durable commit. Later ones are not sent, since a power loss may undo them.
+  /// The last durable commit; later ones are not sent, since a power loss may undo them.
   private(set) var flushed: UInt64
 
   init(after csn: UInt64 = 0) { flushed = csn }

@@ -129,7 +129,7 @@ extension Server {
     }
   }
 
-  /// First-updater-wins. A writer that is not visible yet still holds its lock, and is waited for.
+  /// First-updater-wins; a writer that is not visible yet still holds its lock, and is waited for.
   private func hasWriteConflict(
     _ id: TransactionID, in ranges: [Range<UInt64>], _ effects: inout Effects<Message>
   ) -> Bool {

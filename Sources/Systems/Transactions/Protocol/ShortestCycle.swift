@@ -1,6 +1,6 @@
 import Determinism
 
-/// A shortest cycle through a vertex, beginning with it; nil if there is none. Breadth-first.
+/// A shortest cycle through a vertex, beginning with it; nil if there is none.
 func shortestCycle<Vertex: Comparable & Sendable>(
   through start: Vertex, successors: (Vertex) -> [Vertex]
 ) -> [Vertex]? {

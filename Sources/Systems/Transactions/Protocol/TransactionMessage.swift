@@ -30,7 +30,7 @@ struct TransactionID: Comparable, Sendable, Visitable, SentenceSubject {
   var subject: Subject { Self.subject(ofOperation: operation) }
 }
 
-/// A statement on the wire. A client resends it until it is answered.
+/// A statement on the wire; a client resends it until it is answered.
 struct StatementRequest: Sendable {
   let transaction: TransactionID
   /// Its place in the transaction; the first statement begins it.

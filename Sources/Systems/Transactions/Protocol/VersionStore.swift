@@ -4,7 +4,7 @@ import Determinism
 struct Snapshot: Hashable, Sendable, Visitable {
   /// The newest of them.
   var csn: UInt64 = 0
-  /// Older commits that it does not see, ascending. Empty if commits become visible in log order.
+  /// Older commits that it does not see, ascending; empty if commits become visible in log order.
   var inProgress: [UInt64] = []
 
   /// It sees every commit up to this one.

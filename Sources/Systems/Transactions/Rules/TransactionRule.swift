@@ -1,6 +1,6 @@
 import ProtocolKit
 
-/// What a transactional store owes under every concurrency control. Isolation is judged on the history.
+/// What a transactional store owes under every concurrency control; isolation is judged on the history.
 enum TransactionRule: Int, RuleName {
   case statementsRunOnce, readsMatchCommits, snapshotsAreFresh, commitsAreDurable, outcomeStands
   case abortHasCause, waitHasCause, deadlocksAreDetected, idleTransactionsEnd
