@@ -30,8 +30,9 @@ struct StoryRoots {
       } else {
         places += cluster.servers.compactMap(notable.last).filter { !places.contains($0) }
       }
-    } else if evidence.instant != nil {
-      let last = events.count - 1
+    } else if let instant = evidence.instant {
+      // A run goes on after a loss that its settings allow.
+      let last = events.lastIndex { $0.instant <= instant } ?? events.count - 1
       let others = (cluster.servers + cluster.clients).filter { $0 != events[last].node }
       let named = others.filter { evidence.detail.subjects.contains($0.subject) }
       let onTopic = (cluster.servers + cluster.clients).compactMap(notable.lastOnTopic).sorted()
