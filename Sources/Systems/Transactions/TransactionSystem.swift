@@ -20,9 +20,9 @@ extension System {
       "idle-timeout", "versions-vacuumed", "base-backup-restored",
     ] + StorageEngine.marks
   ) { (scenario, defects) throws(ScenarioError) in
-    let workload = try TransactionWorkload(scenario)
     var options = StoreOptions()
     try scenario.system.read(StoreOptions.all, into: &options)
+    let workload = try TransactionWorkload(scenario)
     try scenario.refuse(options.complaint(about: workload))
     options.defects = TransactionDefects(named: defects)
     let store = StoreConfiguration(

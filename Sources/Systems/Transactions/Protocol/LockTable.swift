@@ -20,10 +20,17 @@ struct LockTable: Sendable {
   private(set) var queue: [Lock] = []
 
   /// Grants a lock, or queues the request and returns false.
+  ///
+  /// A request goes ahead of the first one that waits for its owner: behind it, it would deadlock.
   mutating func acquire(_ lock: Lock) -> Bool {
     if held.contains(where: { $0.covers(lock) }) { return true }
-    guard blockers(of: lock, behind: queue.count).isEmpty else {
-      queue.append(lock)
+    let place =
+      queue.firstIndex { waiter in
+        waiter.conflicts(with: lock)
+          && held.contains { $0.owner == lock.owner && $0.conflicts(with: waiter) }
+      } ?? queue.count
+    guard blockers(of: lock, behind: place).isEmpty else {
+      queue.insert(lock, at: place)
       return false
     }
     held.append(lock)
@@ -49,13 +56,11 @@ struct LockTable: Sendable {
     return blockers(of: queue[place], behind: place)
   }
 
-  /// A request passes those that wait for its owner: queueing behind them would be a deadlock.
   private func blockers(of lock: Lock, behind place: Int) -> [TransactionID] {
     var owners: [TransactionID] = []
     for other in held where other.conflicts(with: lock) { owners.append(other.owner) }
     for earlier in queue[..<place] where earlier.conflicts(with: lock) {
-      let waitsForOwner = held.contains { $0.owner == lock.owner && $0.conflicts(with: earlier) }
-      if !waitsForOwner { owners.append(earlier.owner) }
+      owners.append(earlier.owner)
     }
     return owners
   }
