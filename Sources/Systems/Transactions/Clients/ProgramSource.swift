@@ -9,6 +9,8 @@ struct ProgramSource: Sendable {
   private let isRestarted: Bool
   /// Values are unique among all clients and their restarts.
   private var valueCount: Int64
+  /// The client's committed writes; it goes idle only after a few, so that a run has some to judge.
+  var commitCount: Int = 0
 
   init(_ workload: TransactionWorkload, place: Int, incarnation: Int) {
     (self.workload, self.place, isRestarted) = (workload, place, incarnation > 0)
@@ -17,7 +19,7 @@ struct ProgramSource: Sendable {
 
   /// The next transaction; nil for a client without a part in the schedule, or that crashed in it.
   mutating func next(_ draw: Draw, now: LocalTime) -> Program? {
-    let isIdle = workload.isReadOnlyAfterHeal && now >= workload.healsAt
+    let isIdle = workload.isReadOnlyAfterHeal && now >= workload.healsAt && commitCount >= 5
     let isReadOnly = isIdle || draw.purpose(1).below(100) < workload.readOnly
     let details = draw.purpose(2)
     var program: Program
