@@ -73,6 +73,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("Scenarios", ["Text", "Simulation", "ProtocolKit", "Determinism"]),
   ("Traces", ["Simulation", "Determinism"]),
   ("Terminal", []),
+  ("Supervisor", ["CSupervisor", "Determinism"]),
   (
     "SystemKit",
     [
@@ -87,7 +88,14 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Histories", "Determinism",
     ]
   ),
-  ("Catalog", ["SystemKit"]),
+  (
+    "Maelstrom",
+    [
+      "Supervisor", "SystemKit", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
+      "Simulation", "ProtocolKit", "Histories", "Determinism",
+    ]
+  ),
+  ("Catalog", ["Maelstrom", "SystemKit"]),
   (
     "Reporting",
     [
@@ -100,7 +108,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     [
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
-      "ProtocolKit", "Determinism",
+      "ProtocolKit", "Determinism", "Maelstrom", "Supervisor",
     ]
   ),
 ]
@@ -258,6 +266,7 @@ let familyTargets: [Target] = built.map {
 }
 
 let otherTargets: [Target] = [
+  .target(name: "CSupervisor"),
   .executableTarget(
     name: "orrery",
     dependencies: ["Catalog", "OrreryCommands"],

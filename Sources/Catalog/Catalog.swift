@@ -1,3 +1,4 @@
+import Maelstrom
 public import SystemKit
 
 #if WITH_AtomicCommit
@@ -152,6 +153,7 @@ public enum OrreryCatalog {
         family.provide([.storageEngine], benchmarks: StorageBenchmarks.all)
       #endif
     },
+    SystemFamily("Maelstrom", protocols: ["maelstrom"]) { $0.provide([.maelstrom]) },
   ]
 
   /// Every system of this build; reading it loads all families.

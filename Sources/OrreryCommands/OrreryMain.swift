@@ -30,6 +30,7 @@ public enum OrreryMain {
     let product = Product(families: families, folder: scenarios)
     let code = run(Array(CommandLine.arguments.dropFirst()), of: product)
     ChildProcess.killRemaining()
+    ProgramPermission.cleanUp()
     exit(code.rawValue)
   }
 
@@ -55,6 +56,7 @@ public enum OrreryMain {
   ) -> ExitCode {
     do throws(CommandFailure) {
       if let directory = options.directory { try enter(directory) }
+      try ProgramPermission.grant(options.allowed)
       var arguments = arguments
       arguments.positionals = try arguments.positionals.map(KeptFindings.run)
       let context = CommandContext(
@@ -91,6 +93,7 @@ public enum OrreryMain {
     case "replay": try ReplayCommand(context: context).run()
     case "explain": try ExplainCommand(context: context).run()
     case "study": try StudyCommand(context: context).run()
+    case "maelstrom": try MaelstromCommand(context: context).run()
     case "check": try CheckCommand(context: context).run()
     case "doctor": try DoctorCommand(context: context).run()
     case "new": try NewCommand(context: context).run()

@@ -1,5 +1,7 @@
+import Exploration
 import Foundation
 import Scenarios
+import Simulation
 import SystemKit
 import Terminal
 import Text
@@ -39,8 +41,15 @@ struct Product: Sendable {
     return Product(families: families, folder: place, isFolderGiven: options.scenarios != nil)
   }
 
-  /// Finds a scenario by its path or by its name, reads it and prepares it.
+  /// Finds a scenario by its path or by its name, reads it and prepares it to be run.
   func scenario(_ reference: String) throws(CommandFailure) -> ScenarioFile {
+    let file = try scenarioToInspect(reference)
+    try ProgramPermission.require(for: file)
+    return file
+  }
+
+  /// The same for a scenario that is not to be run, which needs no permission to start its program.
+  func scenarioToInspect(_ reference: String) throws(CommandFailure) -> ScenarioFile {
     try limits.watch("setting up \(reference)") {
       Result { () throws(CommandFailure) in try ScenarioFile(reference, of: self) }
     }
@@ -69,8 +78,28 @@ struct Product: Sendable {
     return runnable
   }
 
+  /// The same without those whose programs are not allowed; says on stderr how many these are.
+  func allowedScenarios() -> [String] {
+    let all = runnableScenarios()
+    let allowed = all.filter { !startsForbiddenProgram($0) }
+    if allowed.count < all.count {
+      let skipped = TextLayout.counted(all.count - allowed.count, noun: "scenario")
+      StandardError.write("\(Program.name): skipping \(skipped) whose command no --allow names\n")
+    }
+    return allowed
+  }
+
   /// The names of the same scenarios.
-  func runnableScenarioNames() -> [String] { runnableScenarios().map(name) }
+  func allowedScenarioNames() -> [String] { allowedScenarios().map(name) }
+
+  private func startsForbiddenProgram(_ path: String) -> Bool {
+    // Few files have the word, and looking for it is far cheaper than reading a scenario.
+    let word = Data(Scenario.maelstromProtocol.utf8)
+    guard FileManager.default.contents(atPath: path)?.range(of: word) != nil,
+      let programs = try? scenarioToInspect(path).experiment.programs
+    else { return false }
+    return !ProgramPermission.allows(programs.command)
+  }
 
   /// The protocol of each readable scenario in a subfolder.
   func protocols(inFolder name: String) -> [String] {

@@ -124,6 +124,11 @@ public struct Effects<Message: WireMessage>: Sendable {
     requests.addPreemption()
   }
 
+  /// Makes this event the last of the run, for a workload that knows when it is done.
+  package mutating func endRun() {
+    requests.addEnd()
+  }
+
   /// Records that the protocol reached a place worth knowing about.
   public mutating func mark(_ place: StaticString) {
     requests.add(mark: place)

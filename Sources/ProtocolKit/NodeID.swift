@@ -27,7 +27,7 @@ public struct NodeID: Hashable, Comparable, Sendable, DenseKey {
 
 extension NodeID: CustomStringConvertible {
   /// The name that people use: `n1` is the first node.
-  public var description: String { "n\(index + 1)" }
+  public var description: String { NodeNaming.current.name(of: self) }
 }
 
 extension NodeID: SentenceSubject {

@@ -37,6 +37,11 @@ public struct Requests: Sendable {
   /// Whether a client was refused in favour of a competitor.
   public private(set) var isPreempted = false
 
+  /// Whether nothing is to happen after this event.
+  public private(set) var endsRun: Bool = false
+
+  mutating func addEnd() { (isEmpty, endsRun) = (false, true) }
+
   mutating func addPreemption() { (isEmpty, isPreempted) = (false, true) }
 
   @inline(never)
@@ -92,7 +97,7 @@ public struct Requests: Sendable {
 
   /// Forgets all requests, keeping their storage.
   mutating func removeAll() {
-    (isEmpty, isPreempted) = (true, false)
+    (isEmpty, isPreempted, endsRun) = (true, false, false)
     while !timers.isEmpty { timers.removeLast() }
     if !journal.isEmpty { journal.removeAll(keepingCapacity: true) }
     if !clientEvents.isEmpty { clientEvents.removeAll(keepingCapacity: true) }

@@ -51,6 +51,8 @@ public struct RunReport: Encodable, Hashable, Sendable {
     public var contract: String
     /// The fault that went beyond it, or null.
     public var breach: String?
+    /// Why the seed does not repeat this run of an external program; absent if it does.
+    public var replay_obstacle: ReplayObstacle?
   }
 
   /// The version of this schema.
@@ -159,6 +161,7 @@ extension RunReport.FindingReport {
     detail = finding.detail
     contract = finding.breach == nil ? "inside" : "outside"
     breach = finding.breach
+    replay_obstacle = finding.replayObstacle
   }
 }
 

@@ -152,7 +152,9 @@ enum FaultSection {
     let every = try everyValue.duration()
     guard every > .zero else { throw everyValue.failure("every must be greater than zero") }
     let lasts = try section.required("lasts", example: #"["100ms", "500ms"]"#).durationRange()
-    return FaultProfile.Rhythm(
+    var rhythm = FaultProfile.Rhythm(
       every: every, shortest: lasts.lowerBound, longest: lasts.upperBound)
+    rhythm.first = try section.optional("first")?.duration()
+    return rhythm
   }
 }

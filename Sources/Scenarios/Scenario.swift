@@ -13,6 +13,9 @@ public struct Scenario: Sendable {
     case finding([String], within: Int)
   }
 
+  /// The protocol of external programs, whose clusters have Maelstrom's shape and names.
+  package static let maelstromProtocol: String = "maelstrom"
+
   /// The name by which findings, lists and golden runs refer to it.
   public internal(set) var name: String
   /// What it shows, in one sentence.
@@ -196,6 +199,9 @@ extension Scenario {
 extension Scenario.System {
   /// Who is there, with the clients that their section counts; the rest of it belongs to the workload.
   fileprivate func cluster(with clients: StrictValue) throws(ScenarioError) -> ClusterShape {
+    guard (try? protocolValue.string()) != Scenario.maelstromProtocol else {
+      return ClusterShape(maelstrom: roles.map { ($0.name, $0.groups) })
+    }
     var section = try clients.peek()
     let count: Int = try section.required("count", example: "2").integer(in: 1...32)
     let idle: Int = try section.optional("idle")?.integer(in: 0...16) ?? 0

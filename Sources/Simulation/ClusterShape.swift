@@ -29,6 +29,8 @@ public struct ClusterShape: Hashable, Sendable {
   public let servers: [NodeID]
   /// The clients, in order.
   public let clients: [NodeID]
+  /// What scenarios call the nodes.
+  package private(set) var naming: NodeNaming = .numbered
 
   /// Numbers the nodes of roles with groups of these sizes; empty groups are left out.
   public init(_ sizes: [(role: String, groups: [Int])]) {
@@ -49,6 +51,14 @@ public struct ClusterShape: Hashable, Sendable {
   /// Creates a cluster of servers in one group, and clients.
   public init(serverCount: Int, clientCount: Int) {
     self.init([(Self.serverRole, [serverCount]), (Self.clientRole, [clientCount])])
+  }
+
+  /// Creates a cluster as Maelstrom has it: one node for all clients, one for all services, then the servers.
+  ///
+  /// Random partitions leave the first two connected to everyone.
+  package init(maelstrom servers: [(role: String, groups: [Int])]) {
+    self.init([(Self.clientRole, [2])] + servers)
+    naming = .maelstrom
   }
 
   /// The number of nodes.
@@ -81,16 +91,17 @@ public struct ClusterShape: Hashable, Sendable {
     let groups = roles.filter { $0.groups.count > 1 }.flatMap { role in
       role.groups.enumerated().map { ("\(role.name)/\($0 + 1)", $1.nodes) }
     }
-    return roles.filter { !$0.groups.isEmpty }.map { ($0.name, $0.nodes) } + groups
-      + [("all", everyone)] + everyone.map { ($0.description, [$0]) }
+    let named = roles.filter { !$0.groups.isEmpty && (naming == .numbered || $0.nodes != clients) }
+    return named.map { ($0.name, $0.nodes) } + groups
+      + [("all", everyone)] + everyone.map { (naming.name(of: $0), [$0]) }
   }
 
   /// Whether a node has any role but that of a client.
   func isServer(_ node: NodeID) -> Bool { servers.contains(node) }
 
-  /// Everyone but some, in order.
+  /// Everyone whom a partition can separate but some, in order.
   func nodes(apartFrom group: [NodeID]) -> [NodeID] {
-    roles.flatMap(\.nodes).filter { !group.contains($0) }
+    (naming == .maelstrom ? servers : roles.flatMap(\.nodes)).filter { !group.contains($0) }
   }
 }
 
@@ -98,6 +109,7 @@ extension ClusterShape: CustomStringConvertible {
   /// Who has which role, such as `server n1 to n3, client n4`.
   public var description: String {
     let parts = roles.compactMap { role -> String? in
+      guard naming == .numbered || role.nodes != clients else { return "client, service" }
       guard let first = role.nodes.first, let last = role.nodes.last else { return nil }
       return "\(role.name) \(first)" + (first == last ? "" : " to \(last)")
     }

@@ -1,22 +1,25 @@
 import Determinism
 import Exploration
+import ProtocolKit
 import Scenarios
 import Simulation
 import Text
 
 extension Scenario {
   /// The worlds of a scenario once it is known what its nodes are told.
-  func simulation(
-    of deployment: Deployment, judges: [HistoryJudge], waitingFunctions: [String]
-  ) throws(ScenarioError) -> SimulationExperiment {
+  func simulation(of setup: Setup<some StateMachine>) throws(ScenarioError) -> SimulationExperiment
+  {
+    let judges = setup.judges
     let asked = try checks.judges(among: judges)
     var bench = ScenarioJudges(
-      histories: asked, progress: checks.progress, goals: checks.goals, forbidden: checks.forbidden,
-      waitingFunctions: waitingFunctions)
+      histories: asked, progress: checks.progress && setup.judgesProgress, goals: checks.goals,
+      forbidden: checks.forbidden, waitingFunctions: setup.waitingFunctions)
     bench.unasked = judges.filter { judge in !asked.contains { $0.property == judge.property } }
     (bench.failsOnLoss, bench.maxOutage) = (checks.failsOnLoss, checks.maxOutage)
+    var world = worldConfiguration
+    world.linkExceptions = setup.links + world.linkExceptions
     return SimulationExperiment(
-      name: name, world: worldConfiguration, deployment: deployment,
+      name: name, world: world, deployment: setup.deployment,
       profile: profile, script: script, interventions: interventions, judges: bench)
   }
 

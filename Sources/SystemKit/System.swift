@@ -90,10 +90,7 @@ public struct System: Sendable {
     self.judges = judges
     self.marks = marks
     simulate = { (scenario, defects) throws(ScenarioError) in
-      let setup = try setUp(scenario, defects)
-      return try scenario.simulation(
-        of: setup.deployment, judges: setup.judges,
-        waitingFunctions: setup.waitingFunctions)
+      try scenario.simulation(of: setUp(scenario, defects))
     }
   }
 
@@ -165,13 +162,14 @@ extension Experiment {
     self.init(
       name: fixed.name, goals: fixed.judges.goals, owedEvidence: fixed.owedEvidence,
       futures: { variant($0).experiment.futures(seed: $0, from: $1) },
-      study: { variant($0).experiment.study(seed: $0) },
+      study: { fixed.programs == nil ? variant($0).experiment.study(seed: $0) : nil },
       run: { seed, recording, omissions in
         let (experiment, drawn) = variant(seed)
         var record = experiment.run(seed: seed, recording: recording, without: omissions)
         record.outcome.drawn = drawn
         return record
       })
+    programs = fixed.programs
   }
 }
 
@@ -184,6 +182,10 @@ public struct Setup<Machine: StateMachine>: Sendable {
   /// The functions that may wait for another client however long it takes, such as `acquire`: progress
   /// does not owe them an end.
   public var waitingFunctions: [String]
+  /// Links that differ from the scenario's network unless its own exceptions say otherwise.
+  package var links: [LinkException] = []
+  /// Whether clients go on asking after the faults have healed, which `progress` needs.
+  package var judgesProgress: Bool = true
 
   /// Creates a setup.
   ///
@@ -198,7 +200,7 @@ public struct Setup<Machine: StateMachine>: Sendable {
   }
 
   @usableFromInline
-  init(_ deployment: Deployment, judges: [HistoryJudge], waitingFunctions: [String]) {
+  package init(_ deployment: Deployment, judges: [HistoryJudge], waitingFunctions: [String]) {
     self.deployment = deployment
     self.judges = judges
     self.waitingFunctions = waitingFunctions

@@ -80,7 +80,7 @@ import Text
     let byHand = FaultKind.allCases.map { $0.scripted.map(\.name) }.filter { !$0.contains("after") }
     let drawn = FaultKind.allCases.flatMap { kind in
       ["faults.\(kind.rawValue)"]
-        + (["every", "lasts", "victims"] + kind.drawn.map(\.name)).map {
+        + (["every", "lasts", "first", "victims"] + kind.drawn.map(\.name)).map {
           "faults.\(kind.rawValue).\($0)"
         }
     }

@@ -13,6 +13,10 @@ extension Ablation {
     var limits = limits
     limits.events = min(
       limits.events, max(Search.leastEvents, record.outcome.events * Search.eventsPerEvent))
+    if experiment.programs != nil {
+      limits.runs = min(limits.runs, Search.programRuns)
+      limits.events = min(limits.events, Search.programEvents)
+    }
     var search = Search(
       suspects: Suspects(record, since: since),
       laboratory: Laboratory(
@@ -33,6 +37,9 @@ private struct Search {
   /// The budget grows with the finding's run, so that a short one is explained soon in a debug build too.
   static let eventsPerEvent: UInt64 = 1_000
   static let leastEvents: UInt64 = 200_000
+  /// An event of an external program costs a thousand times as much, and its runs cannot be forked.
+  static let programRuns: Int = 24
+  static let programEvents: UInt64 = 40_000
   /// How many faults are tested singly at the most, and how many runs delta debugging may take.
   private static let mostSingles: Int = 10
   private static let mostRemovals: Int = 60

@@ -30,7 +30,8 @@ public struct ScenarioUnderTest: Sendable {
     let seed = question.seed
     switch question.matter {
     case .outcome(let defect):
-      return .outcome((defect.map(plant) ?? experiment).run(seed: seed).outcome)
+      let experiment = defect.map(plant) ?? experiment
+      return .outcome(experiment.verifyingReplay(of: experiment.run(seed: seed).outcome))
     case .outcomeOf(let text):
       return read(text).map { .outcome($0.run(seed: seed).outcome) } ?? .refused
     case .digests:
@@ -52,8 +53,6 @@ public struct ScenarioUnderTest: Sendable {
 extension Experiment {
   /// The event of a number, counted from one, of a seed's run.
   public func event(_ number: UInt64, ofSeed seed: UInt64) -> EventFields {
-    let events = run(seed: seed, recording: .events).recorder.events
-    let place = Int(number) - 1
-    return events.indices.contains(place) ? EventFields(events[place]) : .none
+    run(seed: seed, recording: .events).recorder.fields(of: number)
   }
 }

@@ -13,6 +13,9 @@ public struct Experiment: Sendable {
   /// The names of the evidence that a campaign must show: every trouble that is configured.
   public let owedEvidence: [String]
 
+  /// The external programs that it runs, if any; such runs have no futures, and cannot be studied.
+  package var programs: ExternalPrograms?
+
   private let runWorld: @Sendable (UInt64, RecordingLevel, Omissions) -> RunRecord
   private let runFutures: @Sendable (UInt64, Turn) -> [RunRecord]
   private let openStudy: @Sendable (UInt64) -> StudiedRun?

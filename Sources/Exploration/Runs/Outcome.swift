@@ -97,7 +97,7 @@ public struct Outcome: Codable, Hashable, Sendable {
   /// How long it was to exist, if it was stopped because clients had seen something impossible.
   public let stoppedEarlyOf: Nanoseconds?
   /// The violation, if there is one.
-  public let finding: Finding?
+  public internal(set) var finding: Finding?
   /// What happened in which order, in outline: numbers that are equal for equal behaviours of a scenario.
   @AsOneText public var behaviours: [UInt32] = []
   /// What the seed drew of the values that its scenario varies, as settings write them.

@@ -32,6 +32,9 @@ public struct SimulationExperiment: Sendable {
     self.judges = judges
   }
 
+  /// The external programs that it runs, if any.
+  package var programs: ExternalPrograms? { deployment.programs }
+
   /// The names of the evidence that a campaign must show: every trouble that is configured.
   public var owedEvidence: [String] {
     let kinds = FaultKind.allCases.filter { kind in
@@ -79,6 +82,7 @@ public struct SimulationExperiment: Sendable {
   /// The first future keeps its chance. The world is run up to the event once, without a record, and
   /// every future begins with a copy of it.
   public func futures(seed: UInt64, from turn: Turn) -> [RunRecord] {
+    guard programs == nil else { return [] }
     var past = world(seed: seed, recording: .none)
     guard (try? past.run(before: turn.event)) != nil else { return [] }
     return (0..<UInt64(turn.count)).map { number in
@@ -113,7 +117,10 @@ public struct SimulationExperiment: Sendable {
   }
 
   /// The run of a seed before its first event, to be studied.
-  public func study(seed: UInt64) -> StudiedRun { StudiedRun(of: self, seed: seed) }
+  public func study(seed: UInt64) -> StudiedRun {
+    precondition(programs == nil, "a world with processes in it cannot be copied")
+    return StudiedRun(of: self, seed: seed)
+  }
 
   /// Runs a world on to its end or to a horizon, unless something is wrong before, and judges it.
   func complete(

@@ -13,7 +13,9 @@ enum Invocation: Sendable {
 /// Reads a command line by the table of verbs.
 struct ArgumentParser {
   /// What other tools call some options.
-  private static let synonyms = ["shard": "part", "budget": "for", "shrink-budget": "shrink"]
+  private static let synonyms = [
+    "shard": "part", "budget": "for", "shrink-budget": "shrink", "test-count": "runs",
+  ]
 
   private let table: CommandTable
   private var remaining: ArraySlice<String>
@@ -21,6 +23,7 @@ struct ArgumentParser {
   private var positionals: [ParsedValue] = []
   private var flags: [String] = []
   private var values: [String: ParsedValue] = [:]
+  private var allowed: [String] = []
   /// The words so far but for the change of folder, which must not happen twice.
   private var wordsInFolder: [String] = []
 
@@ -99,6 +102,7 @@ struct ArgumentParser {
     guard let text = attached ?? nextValue() else {
       throw failure("--\(name) needs a value", hint: "such as --\(option.usage.dropFirst(2))")
     }
+    guard name != OptionName.allow.text else { return allowed.append(text) }
     if values[name] != nil { throw failure("--\(name) is given twice") }
     values[name] = try value(of: text, kind: kind, for: "--\(name)")
   }
@@ -174,7 +178,8 @@ struct ArgumentParser {
     return GlobalOptions(
       isQuiet: isGiven("quiet"),
       wantsJSON: isGiven("json"), wantsPlain: isGiven("plain"), wantsASCII: isGiven("ascii"),
-      color: color, directory: text(of: "directory"), scenarios: text(of: "scenarios"))
+      color: color, directory: text(of: "directory"), scenarios: text(of: "scenarios"),
+      allowed: allowed)
   }
 
   private func text(of option: String) -> String? {

@@ -11,6 +11,8 @@ struct GlobalOptions: Equatable, Sendable {
   var directory: String?
   /// The folder in which scenarios are looked up by name, if not the usual one.
   var scenarios: String?
+  /// The commands that scenarios may start, each as a shell would take it.
+  var allowed: [String] = []
 
   static let specifications: [OptionSpecification] = [
     .flag(.quiet, letter: "q", help: "Print results only, without progress or hints."),
@@ -23,6 +25,8 @@ struct GlobalOptions: Equatable, Sendable {
     .value(
       .directory, letter: "C", "DIR", .text, help: "Change to this directory first."),
     .value(.scenarios, "DIR", .text, help: "Look up scenario names in this directory."),
+    .value(
+      .allow, "COMMAND", .text, help: "Let a scenario start exactly this command; may be repeated."),
     .flag(.help, letter: "h", help: "Show help for a verb, or an overview."),
     .flag(.version, help: "Print the version."),
   ]

@@ -20,6 +20,12 @@ extension OptionName<Int> {
   static let memory = OptionName("memory")
   static let runMemory = OptionName("run-memory")
   static let futures = OptionName("futures")
+  static let nodeCount = OptionName("node-count")
+  static let timeLimit = OptionName("time-limit")
+  static let latency = OptionName("latency")
+  static let keyCount = OptionName("key-count")
+  static let maxTxnLength = OptionName("max-txn-length")
+  static let maxWritesPerKey = OptionName("max-writes-per-key")
 
   private init(_ text: String) {
     self.init(text: text) { if case .integer(let number) = $0 { number } else { nil } }
@@ -89,6 +95,17 @@ extension OptionName<String> {
   static let color = OptionName("color")
   static let directory = OptionName("directory")
   static let scenarios = OptionName("scenarios")
+  static let allow = OptionName("allow")
+  static let workload = OptionName("workload")
+  static let bin = OptionName("bin")
+  static let rate = OptionName("rate")
+  static let concurrency = OptionName("concurrency")
+  static let latencyDist = OptionName("latency-dist")
+  static let nemesis = OptionName("nemesis")
+  static let nemesisInterval = OptionName("nemesis-interval")
+  static let topology = OptionName("topology")
+  static let availability = OptionName("availability")
+  static let consistencyModels = OptionName("consistency-models")
 
   private init(_ text: String) {
     self.init(text: text) { if case .text(let text) = $0 { text } else { nil } }
@@ -103,5 +120,9 @@ enum FlagName: String, Sendable {
   case inProcess = "in-process"
   case noStory = "no-story"
   case noDiagram = "no-diagram"
+  case logStderr = "log-stderr"
+  case logNetSend = "log-net-send"
+  case logNetRecv = "log-net-recv"
+  case realTime = "real-time"
   case quiet, json, plain, ascii, help, version
 }

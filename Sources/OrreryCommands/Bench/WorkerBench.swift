@@ -70,7 +70,7 @@ struct WorkerBench {
         "\(number)/\(count)",
       ]
       do throws(ProcessError) {
-        children.append(try ChildProcess.spawnSelf(words))
+        children.append(try ChildProcess.spawnSelf(words + ProgramPermission.options))
       } catch {
         throw CommandFailure("\(Program.name) bench: \(error)\n", code: .internalError)
       }

@@ -43,6 +43,12 @@ struct CommandContext {
 
   /// The run that the command line names: one by its seed, or the one that a capsule keeps.
   func run(at place: Int = 0) throws(CommandFailure) -> (file: ScenarioFile, run: RunReference) {
+    let (file, run) = try namedRun(at: place)
+    try file.requireReplay()
+    return (file, run)
+  }
+
+  private func namedRun(at place: Int) throws(CommandFailure) -> (ScenarioFile, RunReference) {
     if case .runReference(let run) = arguments.positionals[place] {
       return (try product.scenario(run.scenario), run)
     }

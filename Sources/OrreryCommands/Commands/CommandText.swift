@@ -2,9 +2,10 @@ import Terminal
 
 /// Commands that output suggests, ready to be pasted into a shell.
 enum CommandText {
-  /// This program with some arguments.
+  /// This program with some arguments, and with the permissions that this command has.
   static func line(_ arguments: [String]) -> String {
-    ([Program.name] + arguments).map { ShellWord($0).description }.joined(separator: " ")
+    ([Program.name] + arguments + ProgramPermission.options).map { ShellWord($0).description }
+      .joined(separator: " ")
   }
 
   /// A scenario or a file as an argument that cannot be taken for an option.

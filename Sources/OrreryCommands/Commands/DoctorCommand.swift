@@ -5,6 +5,7 @@ import Foundation
 import Reporting
 import Scenarios
 import Simulation
+import Supervisor
 import Terminal
 
 /// `orrery doctor`: whether this machine is fit, and the simulator deterministic on it.
@@ -39,8 +40,8 @@ struct DoctorCommand {
             + "  \(hint ?? "one of \(known.joined(separator: ", "))")\n", code: .usage)
       }
     }
-    var examinations = [build, cores]
-    let paths = context.product.runnableScenarios()
+    var examinations = [build, cores, programs]
+    let paths = context.product.allowedScenarios()
     examinations.append(
       paths.isEmpty
         ? Examination(status: .warn, text: "no scenarios below \(context.product.folder)/ here")
@@ -58,7 +59,7 @@ struct DoctorCommand {
   ) throws(CommandFailure) -> ExitCode {
     Interrupt.install()
     var files: [ScenarioFile] = []
-    for reference in references.isEmpty ? context.product.runnableScenarios()[...] : references {
+    for reference in references.isEmpty ? context.product.allowedScenarios()[...] : references {
       files.append(try context.product.scenario(reference))
     }
     let runs = UInt64(context.arguments[.runs] ?? 20)
@@ -160,6 +161,14 @@ struct DoctorCommand {
       status: .ok,
       text: "\(machine.activeProcessorCount) cores, "
         + "\(machine.physicalMemory >> 30) GiB of memory")
+  }
+
+  private var programs: Examination {
+    guard let obstacle = Supervision.obstacle else {
+      return Examination(status: .ok, text: "external programs run on virtual time, and replay")
+    }
+    return Examination(
+      status: .warn, text: "external programs run in real time, and do not replay: \(obstacle)")
   }
 
   /// A few seeds of one scenario in all surroundings.

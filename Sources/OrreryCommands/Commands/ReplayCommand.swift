@@ -104,6 +104,11 @@ struct ReplayCommand {
       context.print("  another process   \(divergence.other?.text ?? "")")
       context.print("  differs in        \(fields.joined(separator: ", "))")
     }
+    guard hasChanged || file.experiment.programs == nil else {
+      let cause = "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
+      for line in TextLayout.wrap(cause, width: 76) { context.hint("  " + line) }
+      return code
+    }
     context.hint(
       hasChanged
         ? """

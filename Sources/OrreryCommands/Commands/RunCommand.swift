@@ -20,10 +20,11 @@ struct RunCommand {
       return try runInChild(file, seed: seed)
     }
     let record = file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
-    let story = try StoryTelling(context).story(of: record.outcome, in: file)
+    let outcome = file.experiment.verifyingReplay(of: record.outcome)
+    let story = try StoryTelling(context).story(of: outcome, in: file)
     if wantsLog { EventLog(context).write(record) }
-    show(record.outcome, story: story, file: file)
-    return Self.code(of: record.outcome.verdict)
+    show(outcome, story: story, file: file)
+    return outcome.finding?.replayObstacle?.code ?? Self.code(of: outcome.verdict)
   }
 
   /// The code that tells what a run showed.
@@ -53,7 +54,7 @@ struct RunCommand {
         servers: file.scenario(of: outcome.seed).cluster.serverCount)
       text.write()
       story.map { StoryTelling(context).show($0, seed: outcome.seed) }
-      text.writeNextStep()
+      text.writeNextStep(unless: outcome.finding?.replayObstacle?.lines ?? file.realTimeNotice)
     }
   }
 }

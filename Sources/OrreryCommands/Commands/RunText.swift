@@ -9,6 +9,8 @@ struct RunText {
   private let context: CommandContext
   private let reference: String
   private let servers: Int
+  /// Further facts, shown after the metrics.
+  var figures: [(label: String, items: [String])] = []
 
   init(_ outcome: Outcome, in context: CommandContext, reference: String, servers: Int) {
     self.outcome = outcome
@@ -65,6 +67,7 @@ struct RunText {
     for (place, metric) in (outcome.metrics ?? []).enumerated() {
       line(place == 0 ? "metrics" : "", items: ["\(metric.name): \(metric.words)"])
     }
+    for figure in figures { line(figure.label, items: figure.items) }
   }
 
   private var milliseconds: String {
@@ -150,8 +153,13 @@ struct RunText {
     }
   }
 
-  /// Suggests commands to go on with.
-  func writeNextStep() {
+  /// Suggests commands to go on with, unless some paragraphs say why the run cannot be replayed.
+  func writeNextStep(unless obstacle: [String]?) {
+    if let obstacle {
+      let lines = obstacle.flatMap { TextLayout.wrap($0, width: width - 2) }.map { "  " + $0 }
+      return (context.options.wantsPlain ? StandardError.write : StandardOutput.write)(
+        "\n" + lines.joined(separator: "\n") + "\n")
+    }
     let replay = CommandText.replay(reference, seed: outcome.seed)
     guard outcome.finding != nil else { return context.hint("\n  replay   \(replay)") }
     context.hint("\n  replay   \(replay)")

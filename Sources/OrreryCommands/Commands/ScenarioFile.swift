@@ -40,8 +40,15 @@ struct ScenarioFile {
       let system = try product.families.system(of: scenario)
       return (scenario, system, try system.experiment(for: scenario))
     }
+    adoptNodeNames()
     let warnings = scenario.warnings.joined(separator: "\n")
     if !warnings.isEmpty { DeprecationWarnings.show(warnings, about: path) }
+  }
+
+  /// Makes nodes describe themselves as this scenario names them, until another one does the same.
+  func adoptNodeNames() {
+    let naming = scenario.cluster.naming
+    if NodeNaming.current != naming { NodeNaming.current = naming }
   }
 
   /// Refuses a file of a later format version, and nothing else.

@@ -22,7 +22,7 @@ struct StoryTelling {
   func story(
     of outcome: Outcome, in file: ScenarioFile, isTested: Bool = true
   ) throws(CommandFailure) -> Story? {
-    guard isWanted, outcome.finding != nil else { return nil }
+    guard isWanted, let finding = outcome.finding, finding.replayObstacle == nil else { return nil }
     return try story(of: outcome.seed, in: file, isTested: isTested)
   }
 
@@ -38,6 +38,7 @@ struct StoryTelling {
   private static func work(
     on seed: UInt64, in file: ScenarioFile, isTested: Bool
   ) throws(CommandFailure) -> Story? {
+    file.adoptNodeNames()
     // Without some fault, what is done by hand would meet other events than it was meant for.
     let isRepeatable = file.scenario.interventions.isEmpty
     var worker = isTested && isRepeatable ? try SoleWorker(in: ProcessWorkers([file])) : nil

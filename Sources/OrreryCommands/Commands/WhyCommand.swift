@@ -16,6 +16,7 @@ struct WhyCommand {
   func run() throws(CommandFailure) -> ExitCode {
     Interrupt.install()
     let (file, run) = try context.run()
+    try file.requireSnapshots(for: "why")
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file]))
     // A run that kills its process leaves nothing to ask about.

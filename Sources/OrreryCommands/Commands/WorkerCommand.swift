@@ -13,10 +13,11 @@ struct WorkerCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
-    var scenarios: [ScenarioUnderTest] = []
+    var files: [ScenarioFile] = []
     for reference in context.arguments.words {
-      scenarios.append(try context.product.scenario(reference).underTest)
+      files.append(try context.product.scenario(reference))
     }
+    let scenarios = files.map(\.underTest)
     if let count = context.arguments[.runs] {
       runAlone(scenarios[0].experiment, count: UInt64(count))
       return .clean
@@ -32,6 +33,7 @@ struct WorkerCommand {
         throw CommandFailure(
           "\(Program.name) worker: cannot understand \"\(line)\"\n", code: .usage)
       }
+      files[question.scenario].adoptNodeNames()
       let answer = scenarios[question.scenario].answer(question)
       StandardOutput.writeVerbatim(StableJSON.line(answer) + "\n\n")
     }

@@ -66,7 +66,7 @@ struct ProcessWorkers: WorkerPool {
   ) {
     limits = files.first?.limits ?? WorkLimits()
     let folder = files.first.map { ["--scenarios", $0.folder] } ?? []
-    words = ["worker"] + files.map(\.reference) + folder
+    words = ["worker"] + files.map(\.reference) + folder + ProgramPermission.options
     self.surroundings = surroundings
     self.interruption = interruption
     setenv("SWIFT_BACKTRACE", Backtrace.setting, 1)

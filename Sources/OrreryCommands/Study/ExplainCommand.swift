@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import ProtocolKit
 import Reporting
@@ -63,7 +64,14 @@ struct ExplainCommand {
 
   /// Every event of a story as logs have it, with the rules that had something to decide.
   private func show(_ story: Story, of reference: RunReference, in file: ScenarioFile) {
-    guard var run = file.experiment.study(seed: reference.seed) else { return }
+    guard var run = file.experiment.study(seed: reference.seed) else {
+      let events = file.experiment.run(seed: reference.seed, recording: .events).recorder.events
+      context.print("\n" + context.palette.apply(.bold, to: "EVERY STEP"))
+      for event in events where story.happened.contains(where: { $0.event == event.id.number }) {
+        for line in EventLog.lines(event) { context.print(line) }
+      }
+      return
+    }
     context.print(
       "\n" + context.palette.apply(.bold, to: "EVERY STEP, AND THE RULES THAT IT TESTED"))
     var tested: [String] = []

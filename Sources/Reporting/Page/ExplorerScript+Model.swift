@@ -43,7 +43,7 @@ extension ExplorerScript {
       else if (below > 0) pane.scrollTop += Math.min(below, above);
     }
 
-    const lossPattern = /^(lost.*?): (n\d+) -> (n\d+)  (.*)$/;
+    const lossPattern = /^(lost.*?): (\w+) -> (\w+)  (.*)$/;
 
     /// The listed events of a run, by their numbers.
     class Events {

@@ -107,7 +107,7 @@ struct CutSampler {
   private func domain(_ draw: Draw) -> (group: [NodeID], others: [NodeID]) {
     var group = draw.purpose(2).element(of: separableDomains) ?? []
     for (number, client) in cluster.clients.enumerated()
-    where !domains.contains(where: { $0.contains(client) }) {
+    where bystanders.contains(client) && !domains.contains(where: { $0.contains(client) }) {
       if draw.purpose(16 + UInt64(number)).happens(.percent(50)) { group.append(client) }
     }
     return (group.sorted(), cluster.nodes(apartFrom: group))

@@ -11,6 +11,8 @@ public struct FaultProfile: Hashable, Sendable {
     public let shortest: Nanoseconds
     /// The longest it lasts.
     public let longest: Nanoseconds
+    /// The span from the start within which it begins for the first time; nil for a gap like any other.
+    public var first: Nanoseconds?
 
     /// Creates a rhythm.
     public init(every: Nanoseconds, shortest: Nanoseconds, longest: Nanoseconds) {

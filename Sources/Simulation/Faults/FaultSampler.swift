@@ -52,7 +52,9 @@ struct FaultSampler {
     var begins = Instant.start
     for ordinal in UInt64(0)..<10_000 {
       let draw = randomness.draw(.faultPlan, kind.key, ordinal)
-      begins = begins + draw.purpose(1).exponential(mean: every)
+      let gap = draw.purpose(1)
+      let first = ordinal == 0 ? entry.rhythm.first : nil
+      begins = begins + (first.map { gap.between(.zero, $0) } ?? gap.exponential(mean: every))
       let end = Instant.start + span
       guard begins < end else { return }
       let bounds = entry.rhythm.shortest...entry.rhythm.longest

@@ -7,15 +7,45 @@ public import ProtocolKit
 public struct Deployment: Sendable {
   /// The rules that are checked after every event.
   public let rules: [Rule]
+  /// The external programs behind the machines, if there are any; such a world cannot be copied.
+  package let programs: ExternalPrograms?
   let makeMachines: @Sendable (_ nodeCount: Int, _ isNarrated: Bool) -> any AnyMachines
 
   /// Creates the deployment of machines of one type.
   public init<Machine: StateMachine>(
     of machine: Machine.Type, told configuration: Machine.Configuration
   ) {
-    rules = Machine.Rules.rules
+    (rules, programs) = (Machine.Rules.rules, nil)
     makeMachines = { nodeCount, isNarrated in
       Machines<Machine>(configuration, nodeCount: nodeCount, isNarrated: isNarrated)
     }
   }
+
+  /// Creates the deployment of machines that run programs; each world gets a configuration of its own.
+  package init<Machine: StateMachine>(
+    of machine: Machine.Type, running programs: ExternalPrograms,
+    told configuration: @escaping @Sendable () -> Machine.Configuration
+  ) {
+    (rules, self.programs) = (Machine.Rules.rules, programs)
+    makeMachines = { nodeCount, isNarrated in
+      Machines<Machine>(configuration(), nodeCount: nodeCount, isNarrated: isNarrated)
+    }
+  }
+}
+
+/// The programs that the servers of a world run.
+package struct ExternalPrograms: Sendable {
+  /// The program and its arguments.
+  package let command: [String]
+  private let obstacle: @Sendable () -> String?
+
+  /// Describes programs; the reason is evaluated only when it is asked for.
+  package init(
+    command: [String], realTimeReason: @autoclosure @escaping @Sendable () -> String?
+  ) {
+    (self.command, obstacle) = (command, realTimeReason)
+  }
+
+  /// Why they run in real time, where no seed repeats a run; nil if they run on virtual time.
+  package var realTimeReason: String? { obstacle() }
 }

@@ -10,6 +10,9 @@ extension JSON5Value {
     JSON5Value(made: .integer(Int128(clamping: number)))
   }
 
+  /// A number with a fraction, as it is written.
+  package static func decimal(_ text: String) -> JSON5Value { JSON5Value(made: .decimal(text)) }
+
   /// True or false.
   public static func flag(_ flag: Bool) -> JSON5Value { JSON5Value(made: .boolean(flag)) }
 

@@ -65,8 +65,9 @@ struct CampaignHeader: Codable {
     return review
   }
 
-  /// The command that repeats it.
+  /// The command that repeats it, or a comment of the shell that says why none does.
   func replay(_ group: CampaignResult.Group) -> String {
+    if let obstacle = group.example.replayObstacle { return "# \(obstacle.lines[0])" }
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
       return CommandText.replay(run.scenario, seed: run.seed)

@@ -80,7 +80,8 @@ struct CampaignText {
     }
     let breach = example.breach.map { "outside the contract: \($0)" } ?? ""
     for part in TextLayout.wrap(breach, width: width - 12) { context.print("            " + part) }
-    context.print("            \(replay(group))")
+    let obstacle = example.replayObstacle?.lines.flatMap { TextLayout.wrap($0, width: width - 12) }
+    for line in obstacle ?? [replay(group)] { context.print("            " + line) }
     let others = group.exemplars.map(\.seed).filter { $0 != example.seed }.prefix(3)
     guard !others.isEmpty else { return }
     context.print("            other seeds: \(others.map(SeedText.format).joined(separator: " "))")
@@ -165,7 +166,8 @@ struct CampaignText {
 
   /// Suggests a command to go on with.
   func writeNextStep() {
-    guard let first = result.groups.first(where: { !$0.example.isExhaustion }) else { return }
+    let first = result.groups.first { !$0.example.isExhaustion && $0.example.replayObstacle == nil }
+    guard let first else { return }
     context.hint("\nTo see every event of the run:\n  \(replay(first)) --log | less")
   }
 

@@ -38,6 +38,9 @@ struct FuzzCommand {
     let capsules = CapsuleFile.kept(of: header.scenarios, in: context.product)
     let results = try prepareOutputs(header, of: files, goingOnWith: earlier)
     announce(header)
+    if let notice = files.compactMap(\.realTimeNotice).first {
+      StandardError.write(notice[0] + "\n")
+    }
     var preflight = CampaignPreflight(context: context)
     let goesOn = try preflight.run(files, seeds: extent.seeds, capsules: capsules)
     var sample = DeterminismSample(every: verifyEvery)
@@ -59,9 +62,11 @@ struct FuzzCommand {
     }
     if let mismatch { review.checks.append(tell(mismatch, files: files)) }
     try CampaignOutputs(context).write(review, of: header)
+    let divergences = review.result.groups.compactMap(\.example.replayObstacle?.code)
     let regressions = FindingsPolicy(context) == .none ? [] : preflight.kept.map(\.state.code)
     return .worst(
-      [code(of: review, since: baseline), mismatch == nil ? .clean : .nondeterminism] + regressions)
+      [code(of: review, since: baseline), mismatch == nil ? .clean : .nondeterminism] + regressions
+        + divergences)
   }
 
   private func review(
@@ -130,7 +135,7 @@ struct FuzzCommand {
         return reason != nil
       },
       receive: { outcome, run in
-        sample.add(outcome, of: run)
+        if files[run.scenario].realTimeNotice == nil { sample.add(outcome, of: run) }
         guard let group = standing.add(outcome, of: run) else { return }
         let replay = header.replay(group)
         results?.save(CampaignReport.FindingRecord(group, replay: replay), in: standing)
@@ -156,7 +161,7 @@ struct FuzzCommand {
   private func openFiles() throws(CommandFailure) -> [ScenarioFile] {
     let stopsEarly = context.arguments.has(.earlyStop)
     let isAll = context.arguments.has(.all)
-    let words = isAll ? context.product.runnableScenarioNames() : context.arguments.words
+    let words = isAll ? context.product.allowedScenarioNames() : context.arguments.words
     if isAll, words.isEmpty {
       throw CommandFailure(badInput: "\(Program.name) fuzz: \(context.product.whereabouts)\n")
     }

@@ -32,7 +32,7 @@ enum CapsuleFile {
     guard ScenarioFile.isFolder(GoldenFile.folder) else { return [] }
     let names = scenarios.map { $0.prefix { $0 != "?" } }
     return ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
-      guard let scenario = try? product.scenario(path).scenario else { return true }
+      guard let scenario = try? product.scenarioToInspect(path).scenario else { return true }
       return scenario.capsule != nil && names.contains(scenario.name.prefix { $0 != "?" })
     }
   }

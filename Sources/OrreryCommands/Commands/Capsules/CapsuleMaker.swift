@@ -29,6 +29,8 @@ struct CapsuleMaker {
 
   /// Makes a run small; nil if it breaks nothing.
   func capsule(of run: RunReference, in file: ScenarioFile) throws(CommandFailure) -> Result? {
+    try file.requireReplay()
+    file.adoptNodeNames()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file], interruption: .deferred))
     let whole = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]

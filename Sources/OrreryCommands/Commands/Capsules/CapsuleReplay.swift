@@ -95,10 +95,12 @@ struct CapsuleReplay {
   func examine(_ path: String) throws(CommandFailure) -> Result {
     let file: ScenarioFile
     do throws(CommandFailure) {
-      file = try context.product.scenario(path)
+      file = try context.product.scenarioToInspect(path)
     } catch {
       return try Self.stale(path, because: error)
     }
+    try ProgramPermission.require(for: file)
+    try file.requireReplay()
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
         badInput: "\(Program.name): \(path) is not a capsule\n"

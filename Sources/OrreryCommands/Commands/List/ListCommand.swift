@@ -100,7 +100,7 @@ struct ListCommand {
   private func listScenarios() throws(CommandFailure) {
     var all: [ScenarioFile] = []
     for path in context.product.runnableScenarios() {
-      all.append(try context.product.scenario(path))
+      all.append(try context.product.scenarioToInspect(path))
     }
     let files = try selected(from: all) { file in
       let folders = file.scenario.name.split(separator: "/").dropLast()

@@ -68,7 +68,7 @@ struct ZooCommand {
       + (context.arguments[.family] ?? "").split(separator: ",").map(String.init)
     // A folder that is named is not skipped: its scenarios say why this build cannot run them.
     let scenarios =
-      families.isEmpty ? context.product.runnableScenarioNames() : context.product.scenarioNames
+      families.isEmpty ? context.product.allowedScenarioNames() : context.product.scenarioNames
     let all = scenarios.filter { $0.contains("/defects/") }
     for family in families where !all.contains(where: { $0.hasPrefix(family) }) {
       let names = all.compactMap { $0.split(separator: "/").first.map(String.init) }

@@ -1,0 +1,70 @@
+import Determinism
+import Simulation
+
+/// Why a seed does not repeat a run of external programs.
+public struct ReplayObstacle: Codable, Hashable, Sendable {
+  /// Whether the programs ran in real time, so that nobody expected it to.
+  public let isRealTime: Bool
+  /// The reason, or the likely cause of a difference, as a clause.
+  public let cause: String
+  /// The first event in which two runs differed, in the one and in the other; empty if none is known.
+  public let difference: [String]
+
+  private enum CodingKeys: String, CodingKey {
+    case isRealTime = "real_time"
+    case cause, difference
+  }
+
+  /// The likely cause of a difference between two runs of supervised programs.
+  package static func likelyCause(ofDifferenceIn fields: [String]) -> String {
+    fields == ["content"]
+      ? "a node put something into a message that is not simulated, such as rdrand "
+        + "(C++ random_device), a thread ID, its directory's name, a file's time or /proc"
+      : "a node acted on something that is not simulated, such as a file outside its working "
+        + "directory (a cache, a log), rdrand, a thread ID or /proc"
+  }
+}
+
+extension Experiment {
+  /// The same outcome; a finding of external programs is run again, and says so if that run differs.
+  package func verifyingReplay(of outcome: Outcome) -> Outcome {
+    guard let programs, outcome.finding != nil else { return outcome }
+    var outcome = outcome
+    let obstacle =
+      programs.realTimeReason.map { ReplayObstacle(isRealTime: true, cause: $0, difference: []) }
+      ?? divergence(from: outcome)
+    outcome.finding?.replayObstacle = obstacle
+    return outcome
+  }
+
+  /// The first run kept no events, so the place of a difference is looked for between further runs.
+  private func divergence(from outcome: Outcome) -> ReplayObstacle? {
+    let second = run(seed: outcome.seed, recording: .events)
+    let isAlike = second.outcome.finding?.signature == outcome.finding?.signature
+    guard second.outcome.digest != outcome.digest || !isAlike else { return nil }
+    for _ in 0..<3 {
+      let other = run(seed: outcome.seed, recording: .events).recorder
+      guard
+        let number = DeterminismComparison.firstDivergence(
+          second.recorder.digests, Array(other.digests))
+      else { continue }
+      let (here, there) = (second.recorder.fields(of: number), other.fields(of: number))
+      return ReplayObstacle(
+        isRealTime: false,
+        cause: ReplayObstacle.likelyCause(ofDifferenceIn: here.differences(from: there)),
+        difference: [here.text, there.text])
+    }
+    return ReplayObstacle(
+      isRealTime: false,
+      cause: "only the first run differs, so it probably left a file outside its working directory",
+      difference: [])
+  }
+}
+
+extension TraceRecorder {
+  /// The event of a number, counted from one.
+  func fields(of number: UInt64) -> EventFields {
+    let place = Int(number) - 1
+    return events.indices.contains(place) ? EventFields(events[place]) : .none
+  }
+}

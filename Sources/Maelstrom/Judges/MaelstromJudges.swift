@@ -1,0 +1,141 @@
+import Checking
+import Determinism
+import Exploration
+import Histories
+import PropertyCheckers
+import SystemKit
+
+extension System.Judge {
+  fileprivate static let echo: Self = Self("echo", summary: "every echo is answered with its text")
+  fileprivate static let uniqueIDs: Self = Self("unique-ids", summary: "no ID is returned twice")
+  fileprivate static let set: Self = Self(
+    "set-full", summary: "every acknowledged element appears in the last reads, and no other")
+  fileprivate static let counter: Self = Self(
+    "counter", summary: "final reads return the sum of the acknowledged and of some unknown adds")
+  fileprivate static let linearizable: Self = Self(
+    "linearizable", summary: "each key behaves as one compare-and-set register")
+  fileprivate static let log: Self = Self(
+    "log", summary: "offsets are unique and in order, and every acknowledged message is polled")
+  fileprivate static let isolation: Self = Self(
+    "isolation", summary: "the transactions satisfy every level in consistency_models")
+  fileprivate static let stats: Self = Self(
+    "stats", summary: "every kind of operation succeeds at least once; otherwise it is unknown")
+  fileprivate static let okFraction: Self = Self(
+    "ok-fraction", summary: "at least the share availability of all operations succeeds")
+
+  /// The properties of all workloads.
+  static let maelstrom: [Self] = [
+    .echo, .uniqueIDs, .set, .counter, .linearizable, .log, .isolation, .stats, .okFraction,
+  ]
+}
+
+/// The checkers behind Maelstrom's verdict.
+extension WorkloadOptions {
+  var judges: [HistoryJudge] {
+    [workloadJudge, Self.stats] + (availability.map { [Self.okFraction(atLeast: $0)] } ?? [])
+  }
+
+  private var workloadJudge: HistoryJudge {
+    switch workload {
+    case .echo: HistoryJudge(.echo, by: "echo").amending(Self.demandAnswers)
+    case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
+    case .broadcast, .growOnlySet: HistoryJudge(.set, by: "set-full", needsWholeRun: true)
+    case .growOnlyCounter, .counter: Self.counter
+    case .register:
+      HistoryJudge(System.Judge.linearizable.name, isPrefixClosed: true) {
+        (history) throws(SpecificationError) in
+        Assessment(try LinearizabilityChecker(RegisterSpecification()).check(history))
+      }
+    case .kafka: HistoryJudge(.log, by: "log", needsWholeRun: true).amending(Self.demandPolls)
+    case .listAppend: isolation(by: "list-append")
+    case .readWriteRegister: isolation(by: "rw-register")
+    }
+  }
+
+  private static func checker(_ name: String) -> Checker {
+    guard let checker = Checkers.named(name) else { preconditionFailure("no checker \(name)") }
+    return checker
+  }
+
+  private static var counter: HistoryJudge {
+    HistoryJudge(System.Judge.counter.name, needsWholeRun: true) {
+      (history) throws(SpecificationError) in
+      let first = history.operations.first { $0.invocation.input == CounterWorkload.finalMark }
+      let event = first?.invokedAt ?? history.eventCount
+      return try checker("convergence?agreement=optional&from=\(event)").check(history)
+    }
+  }
+
+  /// The first level that is violated, or else the first that is undecided.
+  private func isolation(by name: String) -> HistoryJudge {
+    let checkers = consistencyModels.map { Self.checker("\(name)?consistency=\($0)") }
+    return HistoryJudge(System.Judge.isolation.name) { (history) throws(SpecificationError) in
+      var all: [Assessment] = []
+      for checker in checkers { all.append(try checker.check(history)) }
+      return all.first { $0.outcome == .invalid } ?? all.first { $0.outcome != .valid } ?? all[0]
+    }
+  }
+
+  @Sendable private static func demandAnswers(of assessment: inout Assessment, in history: History)
+  {
+    let place = history.operations.firstIndex { $0.completedAt != nil && !$0.hasSucceeded }
+    guard let place else { return }
+    let text = "the echo of \(history.operations[place].invocation.input) timed out or failed"
+    assessment.outcome = .invalid
+    assessment.anomalies.append(Anomaly("no-echo", operations: [OperationID(place)], text: text))
+  }
+
+  /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.
+  @Sendable private static func demandPolls(of assessment: inout Assessment, in history: History) {
+    guard assessment.outcome != .invalid,
+      case .list(let keys)? = assessment.facts.first(where: { $0.name == "unseen" })?.value,
+      case .list(let entry)? = keys.first
+    else { return }
+    let send = history.operations.lastIndex { operation in
+      guard operation.hasSucceeded, case .list(let steps) = operation.invocation.input,
+        case .list(let parts)? = steps.first
+      else { return false }
+      return parts.starts(with: [.keyword("send"), entry[0]])
+    }
+    assessment.outcome = .invalid
+    assessment.anomalies.insert(
+      Anomaly(
+        "unseen", key: entry[0], operations: send.map { [OperationID($0)] } ?? [],
+        text: "no poll returned \(entry[1]) of the acknowledged messages of key \(entry[0])"), at: 0
+    )
+  }
+
+  private static var stats: HistoryJudge {
+    HistoryJudge(System.Judge.stats.name, needsWholeRun: true) { history in
+      var succeeded = SortedMap<String, Bool>()
+      for operation in history.operations where operation.invocation.function != "crash" {
+        let function = operation.invocation.function
+        succeeded[function] = operation.hasSucceeded || succeeded[function] == true
+      }
+      let never = succeeded.filter { !$0.value }.map(\.key)
+      return Assessment(
+        never.isEmpty
+          ? .valid : .unknown(advice: "no \(Sentence.list(never, with: "or")) succeeded"))
+    }
+  }
+
+  private static func okFraction(atLeast share: Ratio) -> HistoryJudge {
+    HistoryJudge(System.Judge.okFraction.name, needsWholeRun: true) { history in
+      // A consumer's own restart asks nothing of the nodes.
+      let all = history.operations.enumerated().filter { $1.invocation.function != "crash" }
+      let others = all.filter { !$1.hasSucceeded }
+      let count = all.count - others.count
+      guard
+        UInt128(count) * UInt128(share.denominator) < UInt128(all.count) * UInt128(share.numerator)
+      else { return Assessment(.valid) }
+      let text = "only \(count) of \(all.count) operations succeeded"
+      let first = others.prefix(1).map { OperationID($0.offset) }
+      return Assessment(
+        .invalid, anomalies: [Anomaly("unavailable", operations: first, text: text)])
+    }
+  }
+}
+
+extension Operation {
+  var hasSucceeded: Bool { if case .ok = completion { true } else { false } }
+}

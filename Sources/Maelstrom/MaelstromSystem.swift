@@ -1,0 +1,108 @@
+import Determinism
+import Exploration
+import ProtocolKit
+import Scenarios
+import Simulation
+public import SystemKit
+import Text
+
+private typealias Cluster = Roles3<Clients, Services, ProgramNode>
+
+extension System {
+  /// Programs in any language that speak Maelstrom's protocol on stdin and stdout.
+  public static var maelstrom: System {
+    System(
+      Scenario.maelstromProtocol, of: Cluster.self,
+      summary: "Your program in any language, as a Maelstrom node on virtual time.",
+      workloads: WorkloadOptions.Name.allCases.map(\.rawValue), judges: Judge.maelstrom
+    ) { (scenario, _) throws(ScenarioError) in try scenario.maelstromSetup() }
+  }
+}
+
+extension Scenario {
+  /// The faults that act on processes and links; the others need the simulated disk, marks or copies.
+  private static let processFaults: [FaultKind] = [
+    .cut, .clog, .crash, .crashLoop, .rollingRestart, .pause, .slowNode,
+  ]
+  private static let clockFaults: [FaultKind] = [
+    .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
+  ]
+
+  fileprivate func maelstromSetup() throws(ScenarioError) -> Setup<Cluster> {
+    let workload = try WorkloadOptions(of: self)
+    var read = ProgramOptions()
+    try system.read(ProgramOptions.all, into: &read)
+    let options = read
+    try refuseFaults(beyond: options)
+    try refuseShortRun(for: workload)
+    let directory = Directory(servers: cluster.servers, clientCount: workload.count)
+    let timeLimit = LocalTime(nanoseconds: 0) + world.chaos
+    let programs = ExternalPrograms(
+      command: options.command, realTimeReason: options.realTimeReason)
+    let deployment = Deployment(of: Cluster.self, running: programs) {
+      let session = Session(options: options, directory: directory, workload: workload)
+      return Cluster.Configuration(
+        [Directory.clientHost],
+        play: Clients.Configuration(session: session, options: workload, timeLimit: timeLimit),
+        and: [Directory.serviceHost], play: session, others: session)
+    }
+    var setup = Setup<Cluster>(deployment, judges: workload.judges, waitingFunctions: [])
+    (setup.links, setup.judgesProgress) = (reliableLinks, false)
+    return setup
+  }
+
+  /// As in Maelstrom, clients are next to their nodes and services a latency away, and nothing is lost.
+  private var reliableLinks: [LinkException] {
+    var local = LinkConditions(
+      delay: .uniform(shortest: .microseconds(100), longest: .microseconds(300)))
+    local.order = .fifo
+    let everyone = cluster.clients + cluster.servers
+    return [(Directory.serviceHost, world.links.calm), (Directory.clientHost, local)].flatMap {
+      [
+        LinkException(from: [$0], to: everyone, conditions: $1),
+        LinkException(from: everyone, to: [$0], conditions: $1),
+      ]
+    }
+  }
+
+  private func refuseFaults(beyond options: ProgramOptions) throws(ScenarioError) {
+    let place = system.protocolValue
+    let kinds = profile.entries.map(\.parameters.kind) + script.entries.map(\.fault.kind)
+    if let kind = kinds.first(where: { !(Self.processFaults + Self.clockFaults).contains($0) }) {
+      let names = Self.processFaults.map(\.rawValue).joined(separator: ", ")
+      throw place.failure(
+        "the fault \(kind.rawValue) cannot happen to an external program",
+        hint: "use \(names) or a clock fault")
+    }
+    let victims =
+      profile.entries.flatMap(\.victims)
+      + script.entries.filter { ![.cut, .clog].contains($0.fault.kind) }.flatMap(\.fault.victims)
+    guard !victims.contains(where: cluster.clients.contains) else {
+      throw place.failure("faults cannot hit client or service", hint: "name nodes, or server")
+    }
+    guard interventions.isEmpty else {
+      throw place.failure("a run of external programs has no interventions", hint: "use faults")
+    }
+    let changesClocks =
+      kinds.contains(where: Self.clockFaults.contains) || world.driftMost > 0
+      || world.wallOffsetMost > .zero || world.clockSync != nil
+    guard changesClocks, let reason = options.realTimeReason else { return }
+    throw place.failure("clocks cannot be skewed in real time", hint: reason)
+  }
+
+  /// The run ends when the clients are done, so `quiet` is only a bound; it must not cut them short.
+  private func refuseShortRun(for workload: WorkloadOptions) throws(ScenarioError) {
+    if let named = checks.eventually?.first(where: { (try? $0.string()) == Checks.progressName }) {
+      throw named.failure(
+        "progress is not judged for Maelstrom's workloads", hint: "set clients.availability")
+    }
+    // The clients' own clock may run slow by a tenth.
+    let slack = world.driftMost > 0 ? (world.chaos + workload.windDown) / 8 : .zero
+    let needed = workload.windDown + slack + .seconds(1)
+    guard world.quiet < needed else { return }
+    throw clients.failure(
+      "phases.quiet is too short for the last operations of this workload",
+      hint:
+        "make it at least \(DurationText.format(needed)); the run ends when the clients are done")
+  }
+}

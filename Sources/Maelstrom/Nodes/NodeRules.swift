@@ -1,0 +1,90 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+import Text
+
+/// What every program owes, whatever the workload.
+enum NodeRule: Int, RuleName {
+  case initializes, keepsRunning, withinLimits, wellFormed
+
+  var rule: Rule {
+    switch self {
+    case .initializes:
+      Rule(
+        "node-initializes", "a node answers init, and topology if it gets one, within 10 s",
+        because: "A node that does not answer init cannot be tested. The usual cause is a stdout "
+          + "that is not flushed after each line.")
+    case .keepsRunning:
+      Rule(
+        "node-keeps-running", "a node runs until it is killed",
+        because: "An exit or a fatal signal that no fault caused is a crash of the program itself.")
+    case .withinLimits:
+      Rule(
+        "node-within-limits", "a node stays within its limits on output, memory and computing",
+        because: "A node that spins, floods or grows without bound would keep the run from ending.")
+    case .wellFormed:
+      Rule(
+        "well-formed-messages",
+        "each line on stdout is a message to a known name, and each reply fits its request",
+        because: "Stdout is the network, with one JSON message on each line; logs go to stderr.")
+    }
+  }
+}
+
+/// Reports what the session has counted; the machines throw the violations, since only they see them.
+struct NodeRules: Invariants {
+  static var rules: [Rule] { NodeRule.allCases.map(\.rule) }
+  static var watchesMachines: Bool { false }
+
+  private let session: Session
+
+  init(configuration: Session, nodeCount: Int) {
+    session = configuration
+  }
+
+  var exercised: [Int] { session.counts.values }
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    caveats.metrics = session.figures.metrics
+    return caveats
+  }
+
+  func observe(_ machine: ProgramNode, at node: NodeID, synced: JournalPosition) {}
+
+  func observeCrash(of node: NodeID, journalEnd: JournalPosition) { session.kill(node) }
+}
+
+/// A violation by a node, before its name and its stderr are added.
+struct Misbehaviour: Error {
+  let rule: NodeRule
+  /// What happened, the same for alike cases; it follows "a node".
+  let kind: String
+  /// What happened this time; it follows the node's name.
+  let detail: String
+}
+
+extension Misbehaviour {
+  init(_ failure: ProgramFailure, limits: ProgramLimits) {
+    let limited = { (kind: String, detail: String) in (NodeRule.withinLimits, kind, detail) }
+    let spin = DurationText.format(Nanoseconds(limits.spin))
+    (rule, kind, detail) =
+      switch failure {
+      case .notStarted, .notAllowed: (.initializes, "could not be started", failure.description)
+      case .exited: (.keepsRunning, "exited", failure.description)
+      case .killed: (.keepsRunning, "died of a signal", failure.description)
+      case .spins:
+        limited("spins", "computed for more than \(spin) without a system call (spin_limit)")
+      case .blocks:
+        limited("blocks outside the simulation", "\(failure) for more than \(spin) (spin_limit)")
+      case .floodsOutput:
+        limited(
+          "floods its output",
+          "wrote more than \(limits.output) MiB, or \((limits.output << 20) / ProgramLimits.leastLineBytes) "
+            + "lines, in one second (output_mib)")
+      case .exceedsMemory:
+        limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
+      case .exceedsThreads: limited("has too many threads", failure.description)
+      }
+  }
+}

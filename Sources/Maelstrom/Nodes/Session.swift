@@ -1,0 +1,86 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+
+/// The processes of one run, and what is counted about it.
+///
+/// The machines of one world share it. That world is never copied, and one thread runs it.
+final class Session: @unchecked Sendable {
+  let options: ProgramOptions
+  let directory: Directory
+  /// What a node is sent after `init`, if anything.
+  let topology: Topology?
+  /// Whether the values of the workload are elements that must reach every node.
+  let spreadsElements: Bool
+  var figures: Figures = Figures()
+  var counts: RuleCounts<NodeRule> = RuleCounts()
+  var logs: SortedMap<NodeID, StandardErrorLog> = SortedMap()
+  /// The nodes that run and have not answered their set-up messages.
+  var booting: [NodeID] = []
+  private var programs: [(any ExternalProgram)?]
+  private var directories: WorkingDirectories?
+  private var pin: ProcessorPin?
+  private lazy var clock: RealTimeClock = RealTimeClock()
+  private var deliveries: Int = 0
+
+  init(options: ProgramOptions, directory: Directory, workload: WorkloadOptions) {
+    (self.options, self.directory) = (options, directory)
+    topology = workload.workload == .broadcast ? workload.topology : nil
+    spreadsElements = [.broadcast, .growOnlySet].contains(workload.workload)
+    programs = Array(repeating: nil, count: directory.nodes.count + 2)
+  }
+
+  /// The programs end before their directories are removed.
+  deinit { end() }
+
+  /// Starts the program of a node, in the directory that its earlier lives had.
+  func start(_ node: NodeID, seed: UInt64) throws(ProgramFailure) {
+    let directories = if let directories { directories } else { try WorkingDirectories() }
+    self.directories = directories
+    let launch = Launch(
+      command: options.command,
+      directory: directories.directory(of: NodeNaming.maelstrom.name(of: node)),
+      limits: options.limits)
+    if pin == nil, options.realTimeReason == nil { pin = ProcessorPin() }
+    let switching = UInt128(options.switching.numerator) * 1_000_000
+    programs[node.denseIndex] =
+      options.realTimeReason == nil
+      ? try launch.supervised(
+        seed: seed, switching: UInt64(switching / UInt128(options.switching.denominator)))
+      : try launch.unsupervised(by: clock)
+    booting.append(node)
+  }
+
+  func feed(_ packet: Packet, to node: NodeID) {
+    programs[node.denseIndex]?.feed(packet.line(numbered: deliveries))
+    deliveries += 1
+  }
+
+  func run(_ node: NodeID, at now: LocalTime, wallClock: LocalTime) -> ProgramStep? {
+    programs[node.denseIndex]?.run(at: now.nanoseconds, wallClock: wallClock.nanoseconds)
+  }
+
+  func kill(_ node: NodeID) {
+    programs[node.denseIndex].take()?.kill()
+    booting.removeAll { $0 == node }
+  }
+
+  /// Sends a message on its way, and counts it.
+  func send(_ packet: Packet, with effects: inout Effects<Packet>) {
+    guard let host = directory.host(of: packet.destination) else {
+      preconditionFailure("a message has a known destination")
+    }
+    figures.count(packet)
+    effects.send(packet, to: host)
+  }
+
+  func violation(_ misbehaviour: Misbehaviour, by node: NodeID) -> InvariantViolation {
+    let log = logs[node] ?? StandardErrorLog()
+    return misbehaviour.rule.broken(
+      "a node \(misbehaviour.kind)", detail: "\(node) \(misbehaviour.detail); \(log.words)")
+  }
+
+  func end() {
+    for place in programs.indices { kill(NodeID(place)) }
+  }
+}

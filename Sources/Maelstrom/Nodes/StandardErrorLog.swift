@@ -1,0 +1,38 @@
+import Determinism
+import ProtocolKit
+
+/// The last lines of a node's stderr, for findings.
+struct StandardErrorLog: Sendable {
+  /// What stands between the name of a node and a line in the notes of its events.
+  static let label: String = " stderr at "
+  private static let mostKept: Int = 64
+  private static let mostTold: Int = 6
+  /// Go and Rust name the error first, and a long stack follows.
+  private static let headlines: [String] = ["panic", "fatal error", "thread '", "Exception in"]
+
+  private var lines: [String] = []
+
+  mutating func add(_ line: String) {
+    if lines.count == Self.mostKept { lines.removeFirst() }
+    lines.append(line.clipped(to: 200))
+  }
+
+  /// The note by which a line appears beside its event.
+  static func note(_ line: String, of node: NodeID, at time: Int64) -> Sentence {
+    let numbers = Mentions.numbers(in: line.clipped(to: Packet.mostShown)).prefix(32)
+    return Sentence(
+      "\(node)\(label)\(Instant.start + Nanoseconds(time)): \(line)",
+      about: [node.subject] + numbers.map { Subject("value", name: $0) })
+  }
+
+  /// The end of a finding's detail.
+  var words: String {
+    let lines = lines.map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
+    guard !lines.isEmpty else { return "its stderr is empty" }
+    let headline = lines.dropLast(Self.mostTold).last {
+      Self.headlines.contains(where: $0.hasPrefix)
+    }
+    let told = (headline.map { [$0, "..."] } ?? []) + lines.suffix(Self.mostTold)
+    return "its stderr ends with [\(told.joined(separator: " | "))]"
+  }
+}

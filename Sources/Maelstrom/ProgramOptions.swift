@@ -1,0 +1,62 @@
+import Determinism
+import ProtocolKit
+import Scenarios
+import Supervisor
+import SystemKit
+import Text
+
+/// The section `system.options`: which program the nodes run, and how.
+struct ProgramOptions: ValidatedConfiguration {
+  enum Mode: String, CaseIterable {
+    /// On virtual time if the machine allows it.
+    case auto
+    case realTime = "real-time"
+  }
+
+  var command: [String] = []
+  var mode: Mode = .auto
+  /// How likely a system call lets another thread run.
+  var switching: Ratio = .percent(10)
+  var limits: ProgramLimits = ProgramLimits()
+
+  /// Why the programs run in real time; nil if they are supervised.
+  var realTimeReason: String? {
+    mode == .realTime ? "the scenario asks for real time" : Supervision.obstacle
+  }
+
+  var complaint: ConfigurationComplaint? {
+    guard command.first?.isEmpty ?? true || command.contains(where: { $0.utf8.contains(0) }) else {
+      return nil
+    }
+    return ConfigurationComplaint(
+      "command", text: "must name a program", hint: #"such as command: ["./node", "an-argument"]"#)
+  }
+
+  private var spinLimit: Nanoseconds {
+    get { Nanoseconds(limits.spin) }
+    set { limits.spin = newValue.count }
+  }
+
+  static let all: [ConfigurationOption<ProgramOptions>] = [
+    ConfigurationOption("command") { (value, options) throws(ScenarioError) in
+      options.command = try value.list { (word) throws(ScenarioError) in try word.string() }
+    },
+    .choice("mode", \.mode),
+    ConfigurationOption("thread_switching") { (value, options) throws(ScenarioError) in
+      options.switching = try value.share()
+    } written: { _ in
+      JSON5Value.decimal("0.1")
+    },
+    .integer("memory_mib", \.limits.memory, in: 1...1 << 20),
+    .integer("output_mib", \.limits.output, in: 1...1 << 12),
+    .duration("spin_limit", \.spinLimit, atLeast: .milliseconds(100)),
+  ]
+}
+
+extension StrictValue {
+  /// A number from 0 to 1.
+  func share() throws(ScenarioError) -> Ratio {
+    let (numerator, denominator) = try probability()
+    return Ratio(numerator, in: denominator)
+  }
+}

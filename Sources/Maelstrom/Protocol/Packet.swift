@@ -1,0 +1,66 @@
+import Determinism
+import Histories
+import ProtocolKit
+
+/// A message of Maelstrom's protocol.
+struct Packet: WireMessage {
+  /// The most characters of a body or a line that a log shows.
+  static let mostShown: Int = 1_000
+
+  /// The names that the message bears; a node may forward one under the name of its first sender.
+  let source: String
+  let destination: String
+  /// A JSON object.
+  let text: String
+
+  init(from source: String, to destination: String, body: JSON) {
+    (self.source, self.destination, text) = (source, destination, body.line)
+  }
+
+  var body: JSON {
+    guard let body = try? JSON(parsing: text) else { preconditionFailure("a body is JSON") }
+    return body
+  }
+
+  var wireSize: Int { text.utf8.count + 32 }
+
+  /// The line that a node reads; `number` tells the messages of a run apart.
+  func line(numbered number: Int) -> String {
+    #"{"id":\#(number),"src":"\#(source)","dest":"\#(destination)","body":\#(text)}"#
+  }
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    visitor.visit(source)
+    visitor.visit(destination)
+    visitor.visit(text)
+  }
+
+  /// The type, the client or service that takes part, and the other fields.
+  var description: String {
+    let body = body
+    let parties = [("from", source), ("to", destination)].filter { !$1.hasPrefix("n") }
+    let head = [body["type"]?.string ?? "message"] + parties.map { "(\($0) \($1))" }
+    let fields = (body.members ?? []).filter { $0.key != "type" }
+      .map { "\($0.key) \($0.value.line.replacing("\"", with: "'"))" }
+    return (head + [fields.joined(separator: ", ")].filter { !$0.isEmpty }).joined(separator: " ")
+      .clipped(to: Self.mostShown)
+  }
+}
+
+extension JSON {
+  /// The body of a message.
+  static func body(_ type: String, with fields: [(key: String, value: JSON)] = []) -> JSON {
+    .object([("type", .text(type))] + fields)
+  }
+
+  /// The same object with one more member.
+  func adding(_ key: String, value: JSON) -> JSON { .object((members ?? []) + [(key, value)]) }
+}
+
+extension String {
+  /// At most so many Unicode scalars, and a sign if there were more.
+  func clipped(to count: Int) -> String {
+    let start = unicodeScalars.prefix(count)
+    return start.endIndex == endIndex ? self : String(start) + "..."
+  }
+}

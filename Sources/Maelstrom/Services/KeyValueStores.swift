@@ -1,0 +1,110 @@
+import Determinism
+import Histories
+
+/// Values by the canonical text of their keys.
+typealias KeyValueState = SortedMap<String, JSON>
+
+/// A request to one of the key-value services; keys and values are any JSON.
+struct KeyValueRequest {
+  private let body: JSON
+  private let type: String
+  let key: String
+
+  /// Nil for anything but `read`, `write` and `cas`.
+  init?(_ body: JSON) {
+    guard let type = body["type"]?.string, ["read", "write", "cas"].contains(type) else {
+      return nil
+    }
+    (self.body, self.type, key) = (body, type, (body["key"] ?? .null).value.description)
+  }
+
+  /// The reply, and the value to store, when the key has some value.
+  func outcome(on current: JSON?, mayCreate: Bool = true) -> (reply: JSON, written: JSON?) {
+    guard type != "write" else { return (.body("write_ok"), body["value"] ?? .null) }
+    let swap = (JSON.body("cas_ok"), body["to"] ?? .null)
+    guard let current else {
+      let creates = type == "cas" && body["create_if_not_exists"]?.value == .boolean(true)
+      return creates && mayCreate
+        ? swap : (ErrorCode.keyDoesNotExist.body("key does not exist"), nil)
+    }
+    guard type == "cas" else { return (.body("read_ok", with: [("value", current)]), nil) }
+    let expected = body["from"] ?? .null
+    let text = "current value \(current.line) is not \(expected.line)"
+    return current.value == expected.value ? swap : (ErrorCode.preconditionFailed.body(text), nil)
+  }
+
+  func apply(to state: inout KeyValueState) -> JSON {
+    let (reply, written) = outcome(on: state[key])
+    if let written { state[key] = written }
+    return reply
+  }
+}
+
+/// `seq-kv`: a request that changes nothing may see any state since the last that its client saw.
+struct SequentialStore: Sendable {
+  private static let keptStates: Int = 32
+
+  /// The latest states, oldest first.
+  private var states: [KeyValueState] = [KeyValueState()]
+  private var latest: Int = 0
+  private var seen: SortedMap<String, Int> = SortedMap()
+
+  mutating func answer(_ request: KeyValueRequest, of client: String, by draw: Draw) -> JSON {
+    let mostBehind = min(latest - (seen[client] ?? 0), states.count - 1)
+    let behind = Int(draw.below(UInt64(mostBehind + 1)))
+    let old = states[states.count - 1 - behind][request.key]
+    let (reply, written) = request.outcome(on: old)
+    if written == nil || written?.value == old?.value {
+      seen[client] = latest - behind
+      return reply
+    }
+    var state = states[states.count - 1]
+    defer {
+      states = states.suffix(Self.keptStates - 1) + [state]
+      latest += 1
+      seen[client] = latest
+    }
+    return request.apply(to: &state)
+  }
+}
+
+/// `lww-kv`: two replicas with Lamport clocks; each request reaches either, and they sync now and then.
+struct LastWriteWinsStore: Sendable {
+  private struct Version {
+    /// The Lamport time, with the replica to break ties.
+    let stamp: Int
+    let value: JSON
+  }
+
+  private struct Replica {
+    var clock: Int = 0
+    var versions: SortedMap<String, Version> = SortedMap()
+    /// The writes that the other replica has not got yet.
+    var unsent: [(key: String, version: Version)] = []
+  }
+
+  private var replicas: [Replica] = [Replica(), Replica()]
+
+  mutating func answer(_ request: KeyValueRequest, by draw: Draw) -> JSON {
+    if draw.purpose(1).happens(.percent(50)) { sync(from: Int(draw.purpose(2).below(2))) }
+    let place = Int(draw.purpose(3).below(2))
+    let (reply, written) = request.outcome(
+      on: replicas[place].versions[request.key]?.value, mayCreate: false)
+    guard let written else { return reply }
+    replicas[place].clock += 1
+    let version = Version(stamp: replicas[place].clock * 2 + place, value: written)
+    replicas[place].versions[request.key] = version
+    replicas[place].unsent.append((request.key, version))
+    return reply
+  }
+
+  private mutating func sync(from source: Int) {
+    let target = 1 - source
+    for (key, version) in replicas[source].unsent
+    where version.stamp > replicas[target].versions[key]?.stamp ?? 0 {
+      replicas[target].versions[key] = version
+    }
+    replicas[source].unsent = []
+    replicas[target].clock = max(replicas[target].clock, replicas[source].clock)
+  }
+}

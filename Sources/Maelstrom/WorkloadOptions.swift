@@ -1,0 +1,140 @@
+import Determinism
+import PropertyCheckers
+import ProtocolKit
+import Scenarios
+import Simulation
+import SystemKit
+import Text
+
+/// The section `clients`: a workload, with the defaults of Maelstrom's flags.
+struct WorkloadOptions: ValidatedConfiguration {
+  enum Name: String, CaseIterable {
+    case echo
+    case uniqueIDs = "unique-ids"
+    case broadcast
+    case growOnlySet = "g-set"
+    case growOnlyCounter = "g-counter"
+    case counter = "pn-counter"
+    case register = "lin-kv"
+    case kafka
+    case listAppend = "txn-list-append"
+    case readWriteRegister = "txn-rw-register"
+
+    /// Whether clients read once more after the cluster has recovered.
+    var hasFinalPhase: Bool {
+      [.broadcast, .growOnlySet, .growOnlyCounter, .counter, .kafka].contains(self)
+    }
+
+    var isTransactional: Bool { self == .listAppend || self == .readWriteRegister }
+  }
+
+  /// For how long final operations may begin.
+  static let finalTime: Nanoseconds = .seconds(10)
+
+  var workload: Name
+  /// Maelstrom's concurrency.
+  var count: Int = 1
+  /// So many operations begin in each span `per`, on average.
+  var rate: Int = 5
+  var per: Nanoseconds = .seconds(1)
+  var timeout: Nanoseconds
+  var recovery: Nanoseconds = .seconds(10)
+  var availability: Ratio?
+  var topology: Topology = .grid
+  var consistencyModels: [String] = ["strong-serializable"]
+  var keyCount: Int = 10
+  var maxTransactionLength: Int = 4
+  var maxWritesPerKey: Int = 16
+
+  init(of scenario: Scenario) throws(ScenarioError) {
+    var section = try scenario.clients.peek()
+    workload = try section.required("workload").choice(of: "workload")
+    timeout = .seconds(workload == .register ? 1 : 5)
+    var options = self
+    try scenario.clients.object { (section) throws(ScenarioError) in
+      _ = try (section.required("workload"), section.required("count", example: "5"))
+      try section.read(Self.known(to: options.workload), into: &options)
+    }
+    self = options
+  }
+
+  /// The mean time between two operations; nil if there are none.
+  var interval: Nanoseconds? { rate == 0 ? nil : per / Int64(rate) }
+
+  var complaint: ConfigurationComplaint? {
+    guard interval ?? .seconds(1) < .microseconds(1) else { return nil }
+    return ConfigurationComplaint("rate", text: "must not exceed a million operations a second")
+  }
+
+  /// How long after the time limit the last operation may end; a poll and its commit are two requests.
+  var windDown: Nanoseconds {
+    let operation = timeout * (workload == .kafka ? 2 : 1)
+    guard workload.hasFinalPhase else { return operation }
+    return operation * 2 + recovery + (workload == .kafka ? Self.finalTime : .zero)
+  }
+
+  func makeWorkload(nodeCount: Int) -> any Workload {
+    switch workload {
+    case .echo: EchoWorkload()
+    case .uniqueIDs: UniqueIDWorkload()
+    case .broadcast: SetWorkload.broadcast
+    case .growOnlySet: SetWorkload.growOnly
+    case .growOnlyCounter: CounterWorkload(deltas: 0..<5)
+    case .counter: CounterWorkload(deltas: -5..<5)
+    case .register: RegisterWorkload(nodeCount: nodeCount, workerCount: count)
+    case .kafka: KafkaWorkload(self)
+    case .listAppend: TransactionWorkload(writing: "append", options: self)
+    case .readWriteRegister: TransactionWorkload(writing: "w", options: self)
+    }
+  }
+
+  /// The keys that mean something to a workload.
+  static func known(to workload: Name) -> [ConfigurationOption<WorkloadOptions>] {
+    var options: [ConfigurationOption<WorkloadOptions>] = [
+      .integer("count", \.count, in: 1...1_024), .integer("rate", \.rate, in: 0...1_000_000_000),
+      Self.span("per", \.per), Self.span("timeout", \.timeout),
+      ConfigurationOption("availability") { (value, options) throws(ScenarioError) in
+        options.availability = try value.share()
+      },
+    ]
+    if workload.hasFinalPhase { options.append(Self.span("recovery", \.recovery)) }
+    if workload == .broadcast { options.append(.choice("topology", \.topology)) }
+    if workload.isTransactional || workload == .kafka {
+      options.append(.integer("key_count", \.keyCount, in: 1...10_000))
+      options.append(.integer("max_writes_per_key", \.maxWritesPerKey, in: 1...1_000_000))
+    }
+    guard workload.isTransactional else { return options }
+    return options + [
+      .integer("max_txn_length", \.maxTransactionLength, in: 1...1_000), Self.models,
+    ]
+  }
+
+  /// A positive span that a run can last.
+  private static func span(
+    _ name: String, _ path: any WritableKeyPath<WorkloadOptions, Nanoseconds> & Sendable
+  ) -> ConfigurationOption<WorkloadOptions> {
+    ConfigurationOption(name) { (value, options) throws(ScenarioError) in
+      options[keyPath: path] = try value.duration()
+      guard options[keyPath: path] > .zero else {
+        throw value.failure("\(name) must be greater than zero")
+      }
+    } written: {
+      .duration($0[keyPath: path])
+    }
+  }
+
+  private static var models: ConfigurationOption<WorkloadOptions> {
+    ConfigurationOption("consistency_models") { (value, options) throws(ScenarioError) in
+      let names = IsolationLevel.allCases.map(\.rawValue) + IsolationLevel.aliases.map(\.name)
+      options.consistencyModels = try value.list { (model) throws(ScenarioError) in
+        let name = try model.choice(of: "level", among: names)
+        return IsolationLevel(named: name)?.rawValue ?? name
+      }
+      guard options.consistencyModels.isEmpty else { return }
+      throw value.failure(
+        "consistency_models must name a level", hint: #"such as ["serializable"]"#)
+    } written: {
+      .list($0.consistencyModels.map(JSON5Value.text))
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import Determinism
+import Histories
+
+/// `echo`.
+struct EchoWorkload: Workload {
+  func request(of worker: Int, by draw: Draw) -> Request {
+    let text = "Please echo \(draw.below(128))"
+    return Request(
+      function: "echo", input: .text(text),
+      course: .message(.body("echo", with: [("echo", .text(text))])))
+  }
+
+  func interpret(
+    _ reply: JSON, to request: Request, of worker: Int
+  ) throws(MalformedReply) -> Interpretation {
+    .result(try reply.field("echo", as: "a value") { $0.value })
+  }
+}
+
+/// `unique-ids`.
+struct UniqueIDWorkload: Workload {
+  func request(of worker: Int, by draw: Draw) -> Request {
+    Request(function: "generate", course: .message(.body("generate")))
+  }
+
+  func interpret(
+    _ reply: JSON, to request: Request, of worker: Int
+  ) throws(MalformedReply) -> Interpretation {
+    .result(try reply.field("id", as: "a value") { $0.value })
+  }
+}
+
+/// `broadcast` and `g-set`, which differ in their words alone.
+struct SetWorkload: Workload {
+  static let broadcast: SetWorkload = SetWorkload(
+    function: "broadcast", elementField: "message", readField: "messages")
+  static let growOnly: SetWorkload = SetWorkload(
+    function: "add", elementField: "element", readField: "value")
+
+  let function: String
+  let elementField: String
+  let readField: String
+  var next: Int64 = 0
+
+  mutating func request(of worker: Int, by draw: Draw) -> Request {
+    guard draw.happens(.percent(50)) else { return .read }
+    defer { next += 1 }
+    return Request(
+      function: function, input: .integer(next),
+      course: .message(.body(function, with: [(elementField, .integer(next))])))
+  }
+
+  func finalRequest(of worker: Int, after count: Int) -> (Request, delay: Nanoseconds)? {
+    count == 0 ? (.read, .zero) : nil
+  }
+
+  func interpret(
+    _ reply: JSON, to request: Request, of worker: Int
+  ) throws(MalformedReply) -> Interpretation {
+    guard request.isReadOnly else { return .result(.none) }
+    return .result(.list(try reply.field(readField, as: "a list") { $0.elements }.map(\.value)))
+  }
+}
+
+/// `g-counter` and `pn-counter`.
+struct CounterWorkload: Workload {
+  /// The input of the reads after recovery, the only ones that are judged.
+  static let finalMark: Value = .keyword("final")
+
+  let deltas: Range<Int64>
+
+  func request(of worker: Int, by draw: Draw) -> Request {
+    // Maelstrom's g-counter drops the negative half of pn-counter's additions.
+    guard draw.below(UInt64(10 + deltas.count)) >= 10 else { return .read }
+    let delta = deltas.lowerBound + Int64(draw.purpose(1).below(UInt64(deltas.count)))
+    return Request(
+      function: "add", input: .integer(delta),
+      course: .message(.body("add", with: [("delta", .integer(delta))])))
+  }
+
+  func finalRequest(of worker: Int, after count: Int) -> (Request, delay: Nanoseconds)? {
+    var read = Request.read
+    read.input = Self.finalMark
+    return count == 0 ? (read, .zero) : nil
+  }
+
+  func interpret(
+    _ reply: JSON, to request: Request, of worker: Int
+  ) throws(MalformedReply) -> Interpretation {
+    guard request.isReadOnly else { return .result(.none) }
+    return .result(.integer(try reply.field("value", as: "an integer") { $0.integer }))
+  }
+}
+
+extension Request {
+  fileprivate static var read: Request {
+    Request(function: "read", course: .message(.body("read")), isReadOnly: true)
+  }
+}

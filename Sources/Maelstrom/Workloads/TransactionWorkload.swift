@@ -1,0 +1,53 @@
+import Determinism
+import Histories
+
+/// `txn-list-append` and `txn-rw-register`.
+struct TransactionWorkload: Workload {
+  /// `append` or `w`.
+  private let write: String
+  private let mostSteps: Int
+  private var keys: KeyPool
+
+  init(writing write: String, options: WorkloadOptions) {
+    (self.write, mostSteps, keys) = (write, options.maxTransactionLength, KeyPool(options))
+  }
+
+  mutating func request(of worker: Int, by draw: Draw) -> Request {
+    let steps = (0...draw.below(UInt64(mostSteps))).map { number -> [Value] in
+      guard draw.purpose(2 * number + 1).happens(.percent(50)) else {
+        return [.keyword("r"), .integer(keys.keyToRead(by: draw.purpose(2 * number + 2))), .none]
+      }
+      let (key, value) = keys.write(by: draw.purpose(2 * number + 2))
+      return [.keyword(write), .integer(key), .integer(value)]
+    }
+    let input = Value.list(steps.map(Value.list))
+    return Request(
+      function: "txn", input: input,
+      course: .message(
+        .body("txn", with: [("txn", .list(steps.map { .list($0.map(JSON.scalar)) }))]))
+    )
+  }
+
+  func interpret(
+    _ reply: JSON, to request: Request, of worker: Int
+  ) throws(MalformedReply) -> Interpretation {
+    guard case .list(let asked) = request.input else { preconditionFailure("a list of steps") }
+    let form = "the steps of the request, with the results of its reads,"
+    return .result(
+      try reply.field("txn", as: form) { transaction in
+        guard let answered = transaction.elements, answered.count == asked.count else { return nil }
+        let steps = zip(asked, answered).compactMap(completed)
+        return steps.count == asked.count ? .list(steps) : nil
+      })
+  }
+
+  /// A step with its result; nil if the reply has another step in its place.
+  private func completed(_ step: Value, by answer: JSON) -> Value? {
+    guard case .list(let asked) = step, let parts = answer.elements, parts.count == 3,
+      parts[0].string.map(Value.keyword) == asked[0], parts[1].value == asked[1]
+    else { return nil }
+    guard asked[0] == .keyword("r") else { return parts[2].value == asked[2] ? step : nil }
+    let result = write == "w" ? parts[2].value : parts[2].elements.map { .list($0.map(\.value)) }
+    return result.map { .list([asked[0], asked[1], $0]) }
+  }
+}

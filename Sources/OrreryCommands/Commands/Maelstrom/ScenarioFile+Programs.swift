@@ -1,0 +1,40 @@
+import Exploration
+import Simulation
+
+/// What cannot be done with a scenario of external programs.
+extension ScenarioFile {
+  /// Why none of its runs can be replayed, in paragraphs; nil unless its programs run in real time.
+  var realTimeNotice: [String]? {
+    experiment.programs?.realTimeReason.map(ReplayObstacle.lines(inRealTimeBecause:))
+  }
+
+  /// Refuses to repeat a run in real time.
+  func requireReplay() throws(CommandFailure) {
+    guard let notice = realTimeNotice else { return }
+    throw CommandFailure("\(Program.name): \(notice[0])\n", code: .inconclusive)
+  }
+
+  /// Refuses a verb that goes back in a run by copying its world.
+  func requireSnapshots(for verb: String) throws(CommandFailure) {
+    guard experiment.programs != nil else { return }
+    throw CommandFailure(
+      "\(Program.name) \(verb): it needs snapshots of the nodes, and a process has none\n"
+        + "  explain, report, shrink and replay --log work on external programs\n", code: .usage)
+  }
+}
+
+extension ReplayObstacle {
+  fileprivate static func lines(inRealTimeBecause reason: String) -> [String] {
+    ["NOT REPLAYABLE: the nodes run in real time (\(reason))"]
+  }
+
+  /// What stands in place of a replay command, in paragraphs; the first can stand alone.
+  var lines: [String] {
+    guard !isRealTime else { return Self.lines(inRealTimeBecause: cause) }
+    return ["NOT REPLAYABLE: the same seed gave another run; likely cause: \(cause)"]
+      + zip(["first difference: ", "in another run: "], difference).map(+)
+  }
+
+  /// The exit code, unless that of the violation stands.
+  var code: ExitCode? { isRealTime ? nil : .nondeterminism }
+}

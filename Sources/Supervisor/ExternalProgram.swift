@@ -1,0 +1,88 @@
+import Glibc
+
+/// A running program that reads lines on stdin and writes lines on stdout and stderr.
+///
+/// Times are nanoseconds on the monotonic clock of the program's node. All calls come from one thread.
+package protocol ExternalProgram: AnyObject {
+  /// Queues a line for stdin.
+  func feed(_ line: String)
+
+  /// Lets the program do what it can at an instant, at which the node's wall clock shows `wallClock`.
+  func run(at now: Int64, wallClock: Int64) -> ProgramStep
+
+  /// Kills the program and every process that it started; later calls do nothing.
+  func kill()
+}
+
+/// What a program did in one call of `run`.
+package struct ProgramStep: Sendable {
+  /// The complete lines of stdout.
+  package var output: [String] = []
+  /// The lines of stderr, each with the time at which it was completed.
+  package var errors: [(time: Int64, text: String)] = []
+  /// When the program has to run again even without input; nil if only input can wake it.
+  package var wake: Int64?
+  /// Why the program is gone, if it is.
+  package var failure: ProgramFailure?
+}
+
+/// How a program ended, or which limit it exceeded; the program is dead in either case.
+package enum ProgramFailure: Error, Hashable, Sendable {
+  /// A call such as `execve` failed with an errno.
+  case notStarted(call: String, code: Int32)
+  /// `AllowedCommands` does not have the command.
+  case notAllowed
+  case exited(code: Int32)
+  case killed(signal: Int32)
+  /// A thread used the processor for too long without a system call.
+  case spins
+  /// A thread waits in a system call that the supervisor does not simulate.
+  case blocks(call: String)
+  case floodsOutput
+  case exceedsMemory
+  case exceedsThreads
+}
+
+/// What a program may use.
+package struct ProgramLimits: Hashable, Sendable {
+  /// The most threads of all its processes together.
+  package static let threads: Int = 2_000
+  /// What a line of output counts at least, so that floods of short lines end soon too.
+  package static let leastLineBytes: Int = 1_024
+
+  /// The anonymous resident memory of all its processes, in MiB.
+  package var memory: Int = 1_024
+  /// The output on stdout and stderr within one second of its clock, in MiB.
+  package var output: Int = 64
+  /// The processor time of a thread between two system calls, in nanoseconds.
+  package var spin: Int64 = 3_000_000_000
+
+  /// Creates the default limits.
+  package init() {}
+}
+
+extension ProgramFailure {
+  /// The end of a process, from the status that `waitpid` gives.
+  init(waitStatus status: Int32) {
+    self = status & 0x7f == 0 ? .exited(code: status >> 8 & 0xff) : .killed(signal: status & 0x7f)
+  }
+}
+
+extension ProgramFailure: CustomStringConvertible {
+  /// What the program did, as the rest of a sentence about it.
+  package var description: String {
+    switch self {
+    case .notStarted(let call, let code):
+      "could not be started: \(call) failed (\(String(cString: strerror(code))))"
+        + (call == "execve" && [ENOENT, ENOEXEC].contains(code) ? "; check its #! line" : "")
+    case .notAllowed: "was not started, because no --allow names its command"
+    case .exited(let code): "exited with code \(code)"
+    case .killed(let signal): "died of signal \(signal) (\(String(cString: strsignal(signal))))"
+    case .spins: "computed without a system call"
+    case .blocks(let call): "waited in system call \(call), which is not simulated,"
+    case .floodsOutput: "wrote too much"
+    case .exceedsMemory: "used too much memory"
+    case .exceedsThreads: "had more than \(ProgramLimits.threads) threads"
+    }
+  }
+}

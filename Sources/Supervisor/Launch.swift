@@ -1,0 +1,99 @@
+import CSupervisor
+import Glibc
+
+/// Everything that decides how a program starts.
+package struct Launch: Sendable {
+  /// The variables that a program inherits; others differ between shells, and would change its run.
+  private static let inheritedNames: [String] = [
+    "PATH", "HOME", "USER", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "CLASSPATH", "VIRTUAL_ENV",
+    "GODEBUG", "GOGC", "GOMEMLIMIT", "GOTRACEBACK",
+  ]
+  private static let inheritedPrefixes: [String] = [
+    "PYTHON", "PYENV_", "RUBY", "RBENV_", "GEM_", "BUNDLE_", "NODE_", "JAVA_", "RUST_",
+  ]
+  /// Both keep a runtime from writing files that the next run would find.
+  private static let defaults: [String] = [
+    "PYTHONDONTWRITEBYTECODE=1", "JAVA_TOOL_OPTIONS=-XX:-UsePerfData",
+  ]
+
+  /// The program and its arguments, as the user wrote them.
+  package let command: [String]
+  /// The program's working directory.
+  package let directory: String
+  package let limits: ProgramLimits
+
+  /// Creates a launch.
+  package init(command: [String], directory: String, limits: ProgramLimits) {
+    (self.command, self.directory, self.limits) = (command, directory, limits)
+  }
+
+  /// The absolute path of a program: relative to the current directory if it has a slash, else on `PATH`.
+  package static func path(ofProgram word: String) -> String? {
+    guard !word.contains("/") else { return isFile(word) ? absolute(word) : nil }
+    let folders = getenv("PATH").map { String(cString: $0) }?.split(separator: ":") ?? []
+    return folders.map { "\($0)/\(word)" }.first { isFile($0) && access($0, X_OK) == 0 }
+      .map(absolute)
+  }
+
+  /// The words for `execve`; since the directory changes, arguments such as `node.py` are made absolute.
+  ///
+  /// One without a dot or a slash is left alone: `broadcast` may be a subcommand although a file has that name.
+  private var words: [String] {
+    [Self.path(ofProgram: command[0]) ?? command[0]]
+      + command.dropFirst().map { $0.contains(where: "./".contains) && Self.isFile($0) ? Self.absolute($0) : $0 }
+  }
+
+  private var environment: [String] {
+    let all = sequence(first: environ) { $0 + 1 }.prefix { $0.pointee != nil }
+      .compactMap { $0.pointee.map { String(cString: $0) } }
+    let name = { (entry: String) in String(entry.prefix { $0 != "=" }) }
+    let inherited = all.filter { entry in
+      Self.inheritedNames.contains(name(entry))
+        || Self.inheritedPrefixes.contains(where: entry.hasPrefix)
+    }
+    let unset = Self.defaults.filter { !inherited.map(name).contains(name($0)) }
+    return (inherited + unset + ["TZ=UTC0", "TMPDIR=\(directory)"]).sorted()
+  }
+
+  /// Starts the program in a process group, zero for its own; with a filter it is traced.
+  func spawn(streams: [Int32], group: pid_t, filter: [UInt]?) throws(ProgramFailure) -> pid_t {
+    let (words, environment) = (words.map { strdup($0) }, environment.map { strdup($0) })
+    defer { for text in words + environment { free(text) } }
+    var step: UnsafePointer<CChar>?
+    let identifier = orrery_spawn(
+      self.words[0], words + [nil], environment + [nil], directory, streams, group, filter,
+      UInt16(filter?.count ?? 0), &step)
+    guard let step else { return identifier }
+    throw .notStarted(call: String(cString: step), code: -identifier)
+  }
+
+  private static func isFile(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+  }
+
+  /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
+  private static func absolute(_ path: String) -> String {
+    guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
+    defer { free(directory) }
+    return "\(String(cString: directory))/\(path.trimmingPrefix("./"))"
+  }
+}
+
+extension Launch {
+  /// Starts the program on virtual time; `seed` decides its randomness and the order of its threads.
+  ///
+  /// At each system call another thread is drawn with the probability `switching`, in parts per million.
+  package func supervised(
+    seed: UInt64, switching: UInt64
+  ) throws(ProgramFailure) -> any ExternalProgram {
+    guard AllowedCommands.all.contains(command) else { throw .notAllowed }
+    return try SupervisedProgram(self, seed: seed, switching: switching)
+  }
+
+  /// Starts the program as an ordinary process, whose `run` waits for real time by a clock.
+  package func unsupervised(by clock: RealTimeClock) throws(ProgramFailure) -> any ExternalProgram {
+    guard AllowedCommands.all.contains(command) else { throw .notAllowed }
+    return try RealTimeProgram(self, clock: clock)
+  }
+}

@@ -1,0 +1,35 @@
+import Glibc
+
+/// Keeps the calling thread, and the programs that it starts, on one processor while it lives.
+///
+/// Only one of them runs at a time, and waking a thread on another processor costs several times as much.
+package final class ProcessorPin {
+  private let thread: Int = Kernel.getThread(0, 0)
+  private var original: [UInt64] = Array(repeating: 0, count: 16)
+  /// A lock on the processor's directory in sysfs, by which concurrent runs choose different ones.
+  private var claim: Descriptor?
+
+  /// Pins to the current processor, or to the next one if another run has claimed that.
+  package init() {
+    var current: Int32 = 0
+    withUnsafeMutablePointer(to: &current) { _ = Kernel.getProcessor(Int(bitPattern: $0), 0) }
+    original.withUnsafeMutableBytes { _ = Kernel.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress)) }
+    let allowed = (0..<1_024).map { ($0 + Int(current)) % 1_024 }
+      .filter { original[$0 / 64] >> ($0 % 64) & 1 != 0 }
+    guard let processor = allowed.first(where: claim(processor:)) ?? allowed.first else { return }
+    var mask = original.map { _ in UInt64(0) }
+    mask[processor / 64] = 1 << (processor % 64)
+    setAffinity(to: mask)
+  }
+
+  deinit { setAffinity(to: original) }
+
+  private func claim(processor: Int) -> Bool {
+    claim = Descriptor(owning: open("/sys/devices/system/cpu/cpu\(processor)", O_RDONLY | O_CLOEXEC))
+    return claim.map { flock($0.number, LOCK_EX | LOCK_NB) == 0 } ?? false
+  }
+
+  private func setAffinity(to mask: [UInt64]) {
+    mask.withUnsafeBytes { _ = Kernel.setAffinity(thread, $0.count, Int(bitPattern: $0.baseAddress)) }
+  }
+}

@@ -1,0 +1,118 @@
+import Glibc
+
+/// Holds a simulation back so that its time does not pass faster than real time.
+package final class RealTimeClock {
+  private let origin: ContinuousClock.Instant = .now
+  fileprivate var programs: [RealTimeProgram] = []
+
+  /// Starts the clock at zero.
+  package init() {}
+
+  /// Sleeps until an instant; a program whose `run` is overdue belongs to a paused node, and is stopped.
+  fileprivate func wait(until now: Int64) {
+    for program in programs where program.due < now { program.suspend() }
+    let (seconds, attoseconds) = (origin + .nanoseconds(now) - .now).components
+    guard seconds > 0 || attoseconds > 0 else { return }
+    var span = timespec(tv_sec: Int(seconds), tv_nsec: Int(attoseconds / 1_000_000_000))
+    var rest = timespec()
+    while nanosleep(&span, &rest) != 0, errno == EINTR { span = rest }
+  }
+}
+
+/// An ordinary process, whose pipes are polled: the fallback where supervision is impossible.
+final class RealTimeProgram: ExternalProgram {
+  /// Kills its process group when its stdin ends, which it does however we die.
+  private static let guardScript: String = "trap '' HUP; read line; kill -s KILL 0"
+  private static let intervals: ClosedRange<Int64> = 250_000...5_000_000
+
+  private let clock: RealTimeClock
+  private let limits: ProgramLimits
+  private var streams: Streams
+  private let lifeline: Descriptor
+  /// The guard, which leads the process group; zero once all are dead.
+  private var group: pid_t
+  private var identifier: pid_t = 0
+  private var lastActivity: Int64?
+  private var isSuspended: Bool = false
+  /// When `run` is to be called again.
+  fileprivate private(set) var due: Int64 = .max
+
+  init(_ launch: Launch, clock: RealTimeClock) throws(ProgramFailure) {
+    (self.clock, limits) = (clock, launch.limits)
+    streams = try Streams(limits: launch.limits)
+    let pipe = try Descriptor.pipe()
+    lifeline = pipe.writing
+    group = try Launch(
+      command: ["/bin/sh", "-c", Self.guardScript], directory: "/", limits: limits
+    )
+    .spawn(streams: Array(repeating: pipe.reading.number, count: 3), group: 0, filter: nil)
+    identifier = try streams.connect(to: launch, group: group, filter: nil)
+    clock.programs.append(self)
+  }
+
+  deinit { kill() }
+
+  func feed(_ line: String) {
+    streams.feed(line)
+    lastActivity = nil
+  }
+
+  func run(at now: Int64, wallClock: Int64) -> ProgramStep {
+    guard group != 0 else { return ProgramStep() }
+    due = .max
+    clock.wait(until: now)
+    if isSuspended { Glibc.kill(-group, SIGCONT) }
+    isSuspended = false
+    _ = streams.flushInput()
+    do throws(ProgramFailure) {
+      try collect(at: now)
+    } catch {
+      kill()
+      return streams.takeStep(at: now, failure: error)
+    }
+    var step = streams.takeStep(at: now, failure: nil)
+    let since = step.output.isEmpty ? lastActivity ?? now : now
+    lastActivity = since
+    due = now + min(max((now - since) / 4, Self.intervals.lowerBound), Self.intervals.upperBound)
+    step.wake = due
+    return step
+  }
+
+  /// Reads all output; the exit is looked for first, so that no last words are missed.
+  private func collect(at now: Int64) throws(ProgramFailure) {
+    var status: Int32 = 0
+    let hasEnded = waitpid(identifier, &status, WNOHANG) == identifier
+    if hasEnded { identifier = 0 }
+    for (stream, descriptor) in streams.outputs.enumerated() {
+      while descriptor.ready(for: POLLIN) & POLLIN != 0 {
+        let bytes = [UInt8](unsafeUninitializedCapacity: 1 << 16) {
+          $1 = max(0, read(descriptor.number, $0.baseAddress, $0.count))
+        }
+        try streams.add(bytes[...], to: stream, at: now)
+      }
+    }
+    if hasEnded { throw ProgramFailure(waitStatus: status) }
+    guard ProcessFile("statm", of: identifier).anonymousBytes <= limits.memory << 20 else {
+      throw .exceedsMemory
+    }
+  }
+
+  fileprivate func suspend() {
+    guard !isSuspended else { return }
+    isSuspended = true
+    Glibc.kill(-group, SIGSTOP)
+    Glibc.kill(group, SIGCONT)
+  }
+
+  func kill() {
+    guard group != 0 else { return }
+    Glibc.kill(-group, SIGKILL)
+    for child in [group, identifier] where child != 0 {
+      // It may have left the group.
+      Glibc.kill(child, SIGKILL)
+      while waitpid(child, nil, 0) < 0, errno == EINTR {}
+    }
+    group = 0
+    clock.programs.removeAll { $0 === self }
+  }
+}

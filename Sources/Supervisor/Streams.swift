@@ -1,0 +1,118 @@
+import Glibc
+
+/// A file descriptor that is closed with its owner.
+final class Descriptor {
+  let number: Int32
+
+  init(owning number: Int32) {
+    self.number = number
+  }
+
+  deinit { close(number) }
+
+  /// A new pipe.
+  static func pipe() throws(ProgramFailure) -> (reading: Descriptor, writing: Descriptor) {
+    var ends: [Int32] = [-1, -1]
+    guard Glibc.pipe(&ends) == 0 else { throw .notStarted(call: "pipe", code: errno) }
+    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+    return (Descriptor(owning: ends[0]), Descriptor(owning: ends[1]))
+  }
+
+  var status: stat {
+    var status = stat()
+    fstat(number, &status)
+    return status
+  }
+
+  var isBlocking: Bool { fcntl(number, F_GETFL) & O_NONBLOCK == 0 }
+
+  /// Which of some `poll` events it has now, with errors and hang-ups.
+  func ready(for events: Int32) -> Int32 {
+    var request = pollfd(fd: number, events: Int16(truncatingIfNeeded: events), revents: 0)
+    while poll(&request, 1, 0) < 0, errno == EINTR {}
+    return Int32(request.revents)
+  }
+}
+
+/// The three pipes of a program, the input that it has not taken yet, and its output split into lines.
+struct Streams {
+  private let input: (reading: Descriptor, writing: Descriptor)
+  /// Our ends of stdout and stderr.
+  let outputs: [Descriptor]
+  /// The program's ends of the same, until it has started.
+  private var theirs: [Descriptor]
+  private var backlog: ArraySlice<UInt8> = []
+  private var partialLines: [[UInt8]] = [[], []]
+  private let limit: Int
+  /// The second of the program's clock in which it wrote last, and how much.
+  private var written: (second: Int64, bytes: Int) = (0, 0)
+  /// The lines so far.
+  var step: ProgramStep = ProgramStep()
+
+  /// We keep the reading end of stdin open, so that writing to a dead program raises no SIGPIPE.
+  init(limits: ProgramLimits) throws(ProgramFailure) {
+    input = try Descriptor.pipe()
+    let (output, errors) = (try Descriptor.pipe(), try Descriptor.pipe())
+    (outputs, theirs) = ([output.reading, errors.reading], [output.writing, errors.writing])
+    for end in outputs + [input.writing] { _ = fcntl(end.number, F_SETFL, O_NONBLOCK) }
+    limit = limits.output << 20
+  }
+
+  /// Starts the program with the other ends.
+  mutating func connect(
+    to launch: Launch, group: pid_t, filter: [UInt]?
+  ) throws(ProgramFailure) -> pid_t {
+    defer { theirs = [] }
+    return try launch.spawn(
+      streams: ([input.reading] + theirs).map(\.number), group: group, filter: filter)
+  }
+
+  mutating func feed(_ line: String) {
+    backlog += line.utf8
+    backlog.append(UInt8(ascii: "\n"))
+  }
+
+  /// Moves as much input into the pipe as fits; false if nothing did.
+  mutating func flushInput() -> Bool {
+    guard !backlog.isEmpty else { return false }
+    let count = backlog.withUnsafeBytes { write(input.writing.number, $0.baseAddress, $0.count) }
+    guard count > 0 else { return false }
+    backlog = count == backlog.count ? [] : backlog.dropFirst(count)
+    return true
+  }
+
+  /// Takes what the program wrote to stdout (0) or stderr (1); throws if that exceeds the limit.
+  mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: Int64)
+    throws(ProgramFailure)
+  {
+    let second = time / 1_000_000_000
+    written = (second, (written.second == second ? written.bytes : 0) + bytes.count)
+    var rest = bytes
+    while let end = rest.firstIndex(of: UInt8(ascii: "\n")), written.bytes <= limit {
+      partialLines[stream] += rest[..<end]
+      written.bytes += max(0, ProgramLimits.leastLineBytes - partialLines[stream].count)
+      endLine(of: stream, at: time)
+      rest = rest[(end + 1)...]
+    }
+    partialLines[stream] += rest
+    guard max(written.bytes, partialLines[stream].count) <= limit else { throw .floodsOutput }
+  }
+
+  private mutating func endLine(of stream: Int, at time: Int64) {
+    let text = String(decoding: partialLines[stream], as: UTF8.self)
+    partialLines[stream].removeAll(keepingCapacity: true)
+    if stream == 0 { step.output.append(text) } else { step.errors.append((time, text)) }
+  }
+
+  /// The lines since the last call; the last words of a program need no line break.
+  mutating func takeStep(at time: Int64, failure: ProgramFailure?) -> ProgramStep {
+    if failure == .floodsOutput {
+      (step.output, step.errors) = ([], step.errors.suffix(100))
+    } else if failure != nil, !partialLines[1].isEmpty {
+      endLine(of: 1, at: time)
+    }
+    step.failure = failure
+    defer { step = ProgramStep() }
+    return step
+  }
+}

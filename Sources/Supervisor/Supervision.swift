@@ -1,0 +1,31 @@
+import CSupervisor
+import Glibc
+
+/// Whether programs can run on virtual time on this machine.
+package enum Supervision {
+  /// Why they cannot, as a clause; nil if they can.
+  ///
+  /// Found once, by supervising a shell that exits at once.
+  package static let obstacle: String? = {
+    guard orrery_can_supervise != 0 else { return "supervision needs Linux on x86-64" }
+    let launch = Launch(command: ["/bin/sh", "-c", "exit 7"], directory: "/", limits: .init())
+    do throws(ProgramFailure) {
+      let program = try SupervisedProgram(launch, seed: 0, switching: 0)
+      var step = program.run(at: 0, wallClock: 0)
+      while let wake = step.wake { step = program.run(at: wake, wallClock: wake) }
+      return step.failure == .exited(code: 7) ? nil : "a supervised shell did not run to its end"
+    } catch {
+      guard case .notStarted(let call, let code) = error else { return "\(error)" }
+      return "\(call) failed (\(String(cString: strerror(code)))): \(remedy(for: call))"
+    }
+  }()
+
+  private static func remedy(for call: String) -> String {
+    let container = "in Docker, add --security-opt seccomp=unconfined"
+    return switch call {
+    case "ptrace": "Orrery must not be traced itself, or forbidden to trace; \(container)"
+    case "pidfd_open", "pidfd_getfd": "that needs Linux 5.6; \(container)"
+    default: container
+    }
+  }
+}

@@ -1,0 +1,159 @@
+import Determinism
+import Glibc
+
+/// Running one thread to its next stop, and following the births and deaths on the way.
+extension SupervisedProgram {
+  /// `__WALL`: threads too.
+  private static var allChildren: Int32 { 0x4000_0000 }
+
+  /// The next stop or death of any thread of the program; nil if none is left.
+  func nextStop() -> (identifier: pid_t, status: Int32)? {
+    var status: Int32 = 0
+    while true {
+      let identifier = waitpid(-group, &status, Self.allChildren)
+      if identifier > 0 { return (identifier, status) }
+      guard errno == EINTR else { return nil }
+    }
+  }
+
+  /// Takes over the child that has just called exec.
+  func adoptFirstProcess() throws(ProgramFailure) {
+    let thread = TracedThread(group, of: addProcess(group, parent: nil))
+    threads.append(thread)
+    if let status = nextStop()?.status, !Self.isStop(status) {
+      threads = []
+      throw ProgramFailure(waitStatus: status)
+    }
+    thread.trace(.setOptions, data: TraceEvent.options)
+    _ = try thread.process.copy(of: 0)
+    prepareImage(of: thread)
+  }
+
+  private static func isStop(_ status: Int32) -> Bool { status & 0xff == 0x7f }
+
+  private func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedProcess {
+    processCount += 1
+    processes.append(TracedProcess(identifier, virtual: processCount, parent: parent))
+    return processes[processes.count - 1]
+  }
+
+  /// Lets a thread run until it stops where another may be scheduled, or ends.
+  func resume(_ thread: TracedThread) {
+    let isExiting = thread.call?.kind == .exit
+    (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
+    if let address = thread.process.clockAddress {
+      let now = clock.reading(of: .monotonic)
+      thread.write([ProgramImage.fastReadings, now, clock.reading(of: .wall) - now], at: address)
+    }
+    watchdog.beginTurn(of: thread.identifier)
+    thread.trace(.resume)
+    while let (identifier, status) = nextStop() {
+      guard Self.isStop(status) else {
+        bury(identifier, status: status)
+        guard identifier == thread.identifier else { continue }
+        return isExiting ? wakeJoiners(in: thread.process) : awaitEnd(of: thread.process)
+      }
+      let event = TraceEvent(rawValue: status >> 16)
+      if event == .exec { return replaceImage(of: thread.process) }
+      guard identifier == thread.identifier else {
+        earlyStops.append(identifier)
+        continue
+      }
+      guard let event else {
+        deliver(status >> 8 & 0xff, to: thread)
+        continue
+      }
+      return event == .seccomp ? trap(thread) : adoptChild(of: thread, by: event)
+    }
+    preconditionFailure("a thread vanished without a status")
+  }
+
+  private func trap(_ thread: TracedThread) {
+    thread.transferRegisters(.getRegisters)
+    let kind = SystemCall(rawValue: thread.registers.call)
+    thread.call = kind.map { TracedThread.Call(kind: $0) }
+    clock.charge(isPolling: kind?.isPolling ?? false)
+  }
+
+  /// Passes a signal on, unless it stops the process or stands for a read of the time-stamp counter.
+  private func deliver(_ signal: Int32, to thread: TracedThread) {
+    let isSwallowed =
+      signal == SIGSEGV
+      ? emulateTimeStamp(of: thread) : [SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU].contains(signal)
+    thread.trace(.resume, data: isSwallowed ? 0 : Int(signal))
+  }
+
+  private func emulateTimeStamp(of thread: TracedThread) -> Bool {
+    thread.transferRegisters(.getRegisters)
+    let code = thread.read(3, of: UInt8.self, at: thread.registers.instruction) ?? []
+    guard code.starts(with: [0x0f, 0x31]) || code == [0x0f, 0x01, 0xf9] else { return false }
+    clock.charge(isPolling: true)
+    thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: code[1] == 1 ? 3 : 2)
+    thread.transferRegisters(.setRegisters)
+    return true
+  }
+
+  private func adoptChild(of parent: TracedThread, by event: TraceEvent) {
+    let identifier = parent.eventMessage
+    while !earlyStops.contains(identifier), let (other, status) = nextStop() {
+      guard Self.isStop(status) else {
+        bury(other, status: status)
+        if other == identifier { return }
+        continue
+      }
+      earlyStops.append(other)
+    }
+    earlyStops.removeAll { $0 == identifier }
+    let process = event == .clone ? parent.process : addProcess(identifier, parent: parent.process)
+    threads.append(TracedThread(identifier, of: process))
+    if event == .vfork { (parent.wait, parent.isRunnable) = (.vfork(child: identifier), false) }
+    if threads.count > ProgramLimits.threads { failure = .exceedsThreads }
+  }
+
+  /// After exec a process has one thread, whichever made the call.
+  private func replaceImage(of process: TracedProcess) {
+    for thread in threads where thread.process === process { thread.isRunnable = false }
+    threads.removeAll { $0.process === process }
+    threads.append(TracedThread(process.identifier, of: process))
+    prepareImage(of: threads[threads.count - 1])
+    release(process)
+  }
+
+  private func prepareImage(of thread: TracedThread) {
+    let image = ProgramImage(thread: thread)
+    thread.process.clockAddress = image.prepare(randomBytes: randomBytes(count: 16))
+  }
+
+  /// Waits until every thread of a dying process is gone, so that its end is one step.
+  func awaitEnd(of process: TracedProcess) {
+    while !process.hasEnded, let (identifier, status) = nextStop() {
+      if !Self.isStop(status) { bury(identifier, status: status) }
+    }
+  }
+
+  /// The kernel reports the first thread of a process last.
+  private func bury(_ identifier: pid_t, status: Int32) {
+    guard let place = threads.firstIndex(where: { $0.identifier == identifier }) else { return }
+    let thread = threads.remove(at: place)
+    thread.isRunnable = false
+    let process = thread.process
+    guard identifier == process.identifier else { return }
+    process.hasEnded = true
+    release(process)
+    guard let parent = process.parent else {
+      failure = failure ?? ProgramFailure(waitStatus: status)
+      return
+    }
+    noteSignal(to: parent)
+    processes.removeAll { $0.hasEnded && $0 !== process && Glibc.kill($0.identifier, 0) != 0 }
+  }
+
+  /// What follows when a process gives up its memory and descriptors, by exec or by its end.
+  private func release(_ process: TracedProcess) {
+    process.forgetFile(nil)
+    hasChanged = true
+    for thread in threads where thread.wait == .vfork(child: process.identifier) {
+      thread.isRunnable = true
+    }
+  }
+}

@@ -1,0 +1,148 @@
+import Determinism
+import Glibc
+
+/// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.
+///
+/// A call that would wait is held at its seccomp stop, so the program is quiescent exactly when no thread
+/// is runnable. Time passes only by the cost of calls and between two calls of `run`.
+final class SupervisedProgram: ExternalProgram {
+  /// The draws of a program are keyed by one of these and their ordinal.
+  enum Purpose: UInt64 {
+    case schedule, randomBytes, processIdentifier
+  }
+
+  /// Every thread that has not ended, in the order of creation.
+  var threads: [TracedThread] = []
+  /// The first process, and every other that lives or that its parent may still wait for.
+  var processes: [TracedProcess] = []
+  var streams: Streams
+  var clock: VirtualClock = VirtualClock()
+  var failure: ProgramFailure?
+  /// Whether threads that wait for a `change` have to look again.
+  var hasChanged: Bool = false
+  /// New threads whose first stop came before their parent's event.
+  var earlyStops: [pid_t] = []
+  var futexTickets: Int = 0
+  var processCount: pid_t = 0
+
+  /// The first process, which leads the process group of all.
+  let group: pid_t
+  let watchdog: Watchdog
+  let outputInodes: [ino_t]
+  private let limits: ProgramLimits
+  private let randomness: Randomness
+  private let switching: Ratio
+  private var drawCounts: [UInt64] = [0, 0, 0]
+  private var current: TracedThread?
+  private var isDead: Bool = false
+
+  init(_ launch: Launch, seed: UInt64, switching: UInt64) throws(ProgramFailure) {
+    (limits, randomness) = (launch.limits, Randomness(seed: seed))
+    self.switching = Ratio(switching, in: 1_000_000)
+    streams = try Streams(limits: limits)
+    outputInodes = streams.outputs.map(\.status.st_ino)
+    group = try streams.connect(to: launch, group: 0, filter: SystemCall.filter)
+    watchdog = Watchdog(group: group, limits: limits)
+    processCount = 5_000_000 + pid_t(draw(.processIdentifier).below(1_000_000))
+    try adoptFirstProcess()
+  }
+
+  deinit { kill() }
+
+  func draw(_ purpose: Purpose) -> Draw {
+    drawCounts[Int(purpose.rawValue)] += 1
+    return randomness.draw(.nodeChoice, purpose.rawValue, drawCounts[Int(purpose.rawValue)])
+  }
+
+  func feed(_ line: String) { streams.feed(line) }
+
+  func run(at now: Int64, wallClock: Int64) -> ProgramStep {
+    guard !isDead else { return ProgramStep() }
+    clock.catchUp(with: now, wallClock: wallClock)
+    if streams.flushInput() { hasChanged = true }
+    let wake = TimeStampTrap.sharing(runThreads)
+    watchdog.beginTurn(of: 0)
+    if failure == nil, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
+    if failure != nil { kill() }
+    var step = streams.takeStep(at: clock.now, failure: watchdog.verdict ?? failure)
+    if failure == nil { step.wake = wake }
+    return step
+  }
+
+  private var residentBytes: Int {
+    processes.reduce(0) { $0 + ($1.hasEnded ? 0 : $1.memory.anonymousBytes) }
+  }
+
+  /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
+  private func runThreads() -> Int64? {
+    while failure == nil {
+      guard !clock.isFarAhead else { return clock.now }
+      let deadline = wakeThreads()
+      if let thread = nextThread() {
+        guard takeTurn(of: thread) else { return clock.now }
+      } else if streams.flushInput() {
+        hasChanged = true
+      } else if deadline.map({ clock.skip(to: $0) }) != true {
+        clock.noteIdleness()
+        return deadline
+      }
+    }
+    return nil
+  }
+
+  /// Makes runnable the threads whose waits may be over; returns the earliest deadline that is left.
+  private func wakeThreads() -> Int64? {
+    var earliest = ringAlarms()
+    for thread in threads where !thread.isRunnable {
+      let deadline = thread.call?.deadline ?? .max
+      thread.isRunnable = deadline <= clock.now || hasChanged && thread.wait == .change
+      if !thread.isRunnable { earliest = min(earliest, deadline) }
+    }
+    hasChanged = false
+    return earliest == .max ? nil : earliest
+  }
+
+  private func nextThread() -> TracedThread? {
+    let count = threads.count(where: \.isRunnable)
+    guard count > 1 else {
+      current = threads.first(where: \.isRunnable)
+      return current
+    }
+    let draw = draw(.schedule)
+    if let current, current.isRunnable, !draw.happens(switching) { return current }
+    current = draw.purpose(1).element(of: threads.filter(\.isRunnable))
+    return current
+  }
+
+  /// Decides a thread's call, and lets it run to its next one; false if the world must catch up first.
+  ///
+  /// A call is decided just before its thread runs, so what was ready then still is.
+  private func takeTurn(of thread: TracedThread) -> Bool {
+    switch thread.call.map({ handle($0, of: thread) }) ?? .execute {
+    case .postpone: return false
+    case .hold(let wait):
+      (thread.wait, thread.isRunnable) = (wait, false)
+      thread.call?.hasWaited = true
+      return true
+    case .answer(let result):
+      (thread.registers.call, thread.registers.result) = (-1, result)
+      thread.transferRegisters(.setRegisters)
+    case .execute: break
+    }
+    if thread.call?.kind == .yield { current = nil }
+    resume(thread)
+    return true
+  }
+
+  func kill() {
+    guard !isDead else { return }
+    isDead = true
+    watchdog.dismiss()
+    // Without a thread that we have not reaped, the number of the group may be somebody else's.
+    if !threads.isEmpty {
+      Glibc.kill(-group, SIGKILL)
+      while nextStop() != nil {}
+    }
+    (threads, processes, current) = ([], [], nil)
+  }
+}

@@ -1,0 +1,71 @@
+import FoundationEssentials
+import Glibc
+import Synchronization
+
+/// A temporary directory with one subdirectory for each node of a run; removed with its owner.
+///
+/// Its owner holds a lock on it, so that those of killed processes can be told apart and removed later.
+package final class WorkingDirectories {
+  private static let prefix: String = "orrery-nodes-"
+  private static var parent: String {
+    getenv("TMPDIR").map { String(cString: $0) }.flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/tmp"
+  }
+  private static let isSwept: Bool = {
+    removeAbandoned()
+    return true
+  }()
+  private static let own: Mutex<[String]> = Mutex([])
+
+  private let root: String
+  private let lock: Descriptor
+
+  /// Creates the directory; all have names of one length, which keeps the memory layout of programs alike.
+  package init() throws(ProgramFailure) {
+    precondition(Self.isSwept)
+    while true {
+      var name = Array("\(Self.parent)/\(Self.prefix)XXXXXX".utf8CString)
+      let made = name.withUnsafeMutableBufferPointer { name in
+        name.baseAddress.flatMap { mkdtemp($0) }.map { String(cString: $0) }
+      }
+      guard let made else { throw .notStarted(call: "mkdtemp", code: errno) }
+      let number = open(made, O_RDONLY | O_CLOEXEC)
+      guard number >= 0 || errno == ENOENT else { throw .notStarted(call: "open", code: errno) }
+      let descriptor = Descriptor(owning: number)
+      flock(number, LOCK_EX)
+      // Another process may have taken it for abandoned before it was locked.
+      guard access(made, F_OK) == 0 else { continue }
+      (root, lock) = (made, descriptor)
+      Self.own.withLock { $0.append(made) }
+      return
+    }
+  }
+
+  deinit {
+    try? FileManager.default.removeItem(atPath: root)
+    Self.own.withLock { [root] in $0.removeAll { $0 == root } }
+  }
+
+  /// The path of a node's directory, which is empty at first.
+  package func directory(of node: String) -> String {
+    mkdir("\(root)/\(node)", 0o700)
+    return "\(root)/\(node)"
+  }
+
+  /// Removes the directories of runs that were given up, here or in a killed process; call before exit.
+  package static func removeAll() {
+    for path in own.withLock({ $0 }) { try? FileManager.default.removeItem(atPath: path) }
+    removeAbandoned()
+  }
+
+  private static func removeAbandoned() {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
+    for name in names where name.hasPrefix(prefix) && name.count == prefix.count + 6 {
+      let path = "\(parent)/\(name)"
+      let lock = Descriptor(owning: open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC))
+      guard flock(lock.number, LOCK_EX | LOCK_NB) == 0, lock.status.st_uid == getuid() else {
+        continue
+      }
+      withExtendedLifetime(lock) { try? FileManager.default.removeItem(atPath: path) }
+    }
+  }
+}

@@ -1,0 +1,161 @@
+#!/usr/bin/env python3
+"""An echo node that calls the function named by its argument before each reply, and sends what that returns.
+
+Some of the functions misbehave. The others use the operating system, and assert what they should see of it.
+"""
+import json
+import os
+import select
+import signal
+import sys
+import threading
+import time
+
+
+def silent():
+    time.sleep(1e6)
+
+
+def garbage():
+    print("hello \x1b[2J", flush=True)
+
+
+def stranger():
+    print(json.dumps({"src": "n0", "dest": "n99", "body": {}}), flush=True)
+
+
+def exits():
+    os._exit(3)
+
+
+def aborts():
+    os.abort()
+
+
+def spins():
+    while True:
+        pass
+
+
+def floods():
+    while True:
+        print("again", file=sys.stderr)
+
+
+def floods_one_line():
+    while True:
+        os.write(1, b"x" * 65536)
+
+
+def grows():
+    hoard = []
+    while True:
+        hoard.append(b"x" * 1000000)
+
+
+def blocks():
+    os.mkfifo("pipe")
+    open("pipe")
+
+
+def leaks():
+    return threading.get_native_id()
+
+
+def lingers():
+    if os.fork() == 0:
+        time.sleep(1e6)
+    while True:
+        time.sleep(0.001)
+
+
+def randomness():
+    with open("/dev/urandom", "rb") as device:
+        return [os.urandom(8).hex(), device.read(8).hex(), hash("text"), id(object()), os.getpid()]
+
+
+def clocks():
+    before = time.monotonic()
+    time.sleep(2)
+    assert 2 <= time.monotonic() - before < 2.01
+    while time.monotonic() < before + 2.5:
+        pass
+    while time.monotonic() < before + 3:
+        select.select([], [], [], 0)
+    return [time.time(), time.process_time()]
+
+
+def threads():
+    order, start = [], threading.Barrier(4)
+
+    def work(number):
+        start.wait()
+        for _ in range(5):
+            order.append(number)
+            time.sleep(0)
+
+    workers = [threading.Thread(target=work, args=(number,)) for number in range(4)]
+    for worker in workers:
+        worker.start()
+    for worker in workers:
+        worker.join()
+    assert len(order) == 20 and not threading.Event().wait(0.5)
+    return order
+
+
+def children():
+    import subprocess
+    data = b"0123456789\n" * 30000
+    assert subprocess.run("cat | cat; sleep 1 & wait", shell=True, input=data, capture_output=True).stdout == data
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        child = subprocess.Popen(["sleep", "1000"])
+        time.sleep(0.1)
+        child.send_signal(number)
+        assert child.wait() == -number
+    return time.monotonic()
+
+
+def alarms():
+    rings, before = [], time.monotonic()
+    signal.signal(signal.SIGALRM, lambda *_: rings.append(time.monotonic() - before))
+    signal.setitimer(signal.ITIMER_REAL, 0.25, 0.5)
+    time.sleep(1)
+    signal.pause()
+    signal.alarm(0)
+    assert [round(ring, 2) for ring in rings] == [0.25, 0.75, 1.25], rings
+    return rings
+
+
+def event_loop():
+    import asyncio
+
+    async def main():
+        await asyncio.gather(asyncio.sleep(1), asyncio.to_thread(time.sleep, 1))
+        return time.monotonic()
+
+    return asyncio.run(main())
+
+
+def isolation():
+    import socket
+    for attempt, refusal in ((socket.socket, PermissionError), (lambda: os.kill(1, 0), ProcessLookupError)):
+        try:
+            attempt()
+        except refusal:
+            continue
+        raise AssertionError(attempt)
+
+
+def wall_clock():
+    print(f"wall {time.time() - time.monotonic():.1f}", file=sys.stderr)
+
+
+act = globals()[sys.argv[1]] if sys.argv[1] != "malformed" else None
+for line in sys.stdin:
+    request = json.loads(line)
+    body = request["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if act and (body["type"] == "echo" or act is silent):
+        print("about to act", file=sys.stderr, flush=True)
+        reply.update(echo="wrong" if act is leaks else body.get("echo"), extra=act())
+    print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)
