@@ -194,6 +194,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "WorkloadsTests",
     ["Workloads", "Consensus", "ProtocolKit", "Histories", "Determinism", "TestKit"]
   ),
+  ("MaelstromTests", ["Maelstrom", "ProtocolKit", "Histories", "Determinism"]),
   ("TextTests", ["Text", "Determinism"]),
   ("ScenariosTests", ["Scenarios", "Text", "Simulation", "ProtocolKit", "Determinism"]),
   ("TracesTests", ["Traces", "Determinism"]),
@@ -221,7 +222,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryCommandsTests",
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
-      "TestKit",
+      "Supervisor", "TestKit",
     ]
   ),
 ]

@@ -41,7 +41,7 @@ struct WorkloadOptions: ValidatedConfiguration {
   var recovery: Nanoseconds = .seconds(10)
   var availability: Ratio?
   var topology: Topology = .grid
-  var consistencyModels: [String] = ["strong-serializable"]
+  var consistencyModels: [IsolationLevel] = [.strictSerializable]
   var keyCount: Int = 10
   var maxTransactionLength: Int = 4
   var maxWritesPerKey: Int = 16
@@ -127,14 +127,13 @@ struct WorkloadOptions: ValidatedConfiguration {
     ConfigurationOption("consistency_models") { (value, options) throws(ScenarioError) in
       let names = IsolationLevel.allCases.map(\.rawValue) + IsolationLevel.aliases.map(\.name)
       options.consistencyModels = try value.list { (model) throws(ScenarioError) in
-        let name = try model.choice(of: "level", among: names)
-        return IsolationLevel(named: name)?.rawValue ?? name
-      }
+        IsolationLevel(named: try model.choice(of: "level", among: names))
+      }.compactMap(\.self)
       guard options.consistencyModels.isEmpty else { return }
       throw value.failure(
         "consistency_models must name a level", hint: #"such as ["serializable"]"#)
     } written: {
-      .list($0.consistencyModels.map(JSON5Value.text))
+      .list($0.consistencyModels.map { .text($0.rawValue) })
     }
   }
 }

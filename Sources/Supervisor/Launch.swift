@@ -40,7 +40,9 @@ package struct Launch: Sendable {
   /// One without a dot or a slash is left alone: `broadcast` may be a subcommand although a file has that name.
   private var words: [String] {
     [Self.path(ofProgram: command[0]) ?? command[0]]
-      + command.dropFirst().map { $0.contains(where: "./".contains) && Self.isFile($0) ? Self.absolute($0) : $0 }
+      + command.dropFirst().map {
+        $0.contains(where: "./".contains) && Self.isFile($0) ? Self.absolute($0) : $0
+      }
   }
 
   private var environment: [String] {

@@ -13,7 +13,9 @@ package final class ProcessorPin {
   package init() {
     var current: Int32 = 0
     withUnsafeMutablePointer(to: &current) { _ = Kernel.getProcessor(Int(bitPattern: $0), 0) }
-    original.withUnsafeMutableBytes { _ = Kernel.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress)) }
+    original.withUnsafeMutableBytes {
+      _ = Kernel.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress))
+    }
     let allowed = (0..<1_024).map { ($0 + Int(current)) % 1_024 }
       .filter { original[$0 / 64] >> ($0 % 64) & 1 != 0 }
     guard let processor = allowed.first(where: claim(processor:)) ?? allowed.first else { return }
@@ -25,11 +27,14 @@ package final class ProcessorPin {
   deinit { setAffinity(to: original) }
 
   private func claim(processor: Int) -> Bool {
-    claim = Descriptor(owning: open("/sys/devices/system/cpu/cpu\(processor)", O_RDONLY | O_CLOEXEC))
+    claim = Descriptor(
+      owning: open("/sys/devices/system/cpu/cpu\(processor)", O_RDONLY | O_CLOEXEC))
     return claim.map { flock($0.number, LOCK_EX | LOCK_NB) == 0 } ?? false
   }
 
   private func setAffinity(to mask: [UInt64]) {
-    mask.withUnsafeBytes { _ = Kernel.setAffinity(thread, $0.count, Int(bitPattern: $0.baseAddress)) }
+    mask.withUnsafeBytes {
+      _ = Kernel.setAffinity(thread, $0.count, Int(bitPattern: $0.baseAddress))
+    }
   }
 }

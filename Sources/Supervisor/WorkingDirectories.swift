@@ -23,7 +23,8 @@ package final class WorkingDirectories {
   package init() throws(ProgramFailure) {
     precondition(Self.isSwept)
     while true {
-      var name = Array("\(Self.parent)/\(Self.prefix)XXXXXX".utf8CString)
+      var name = Array(
+        "\(Self.parent)/\(Self.prefix)\(String(repeating: "X", count: 6))".utf8CString)
       let made = name.withUnsafeMutableBufferPointer { name in
         name.baseAddress.flatMap { mkdtemp($0) }.map { String(cString: $0) }
       }

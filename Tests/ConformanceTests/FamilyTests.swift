@@ -18,7 +18,8 @@ import Text
   @Test func `the catalog names every family by its folder`() throws {
     let folders = try FileManager.default.contentsOfDirectory(
       atPath: Repository.root.appending(path: "Sources/Systems").path)
-    #expect(OrreryCatalog.families.map(\.name).sorted() == folders.sorted())
+    // The one that runs external programs has no protocol of its own, and is a library.
+    #expect(OrreryCatalog.families.map(\.name).sorted() == (folders + ["Maelstrom"]).sorted())
   }
 
   @Test func `a scenario loads its own family and nothing else`() throws {

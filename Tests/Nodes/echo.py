@@ -146,6 +146,18 @@ def isolation():
         raise AssertionError(attempt)
 
 
+def timestamps():
+    stamps = []
+    for number in (1, 2):
+        print(json.dumps({"src": "n0", "dest": "lin-tso", "body": {"type": "ts", "msg_id": number}}), flush=True)
+        stamps.append(json.loads(sys.stdin.readline())["body"]["ts"])
+    assert stamps[1] == stamps[0] + 1
+
+
+def refuses():
+    return {"type": "error", "code": int(sys.argv[2])}
+
+
 def wall_clock():
     print(f"wall {time.time() - time.monotonic():.1f}", file=sys.stderr)
 
@@ -158,4 +170,5 @@ for line in sys.stdin:
     if act and (body["type"] == "echo" or act is silent):
         print("about to act", file=sys.stderr, flush=True)
         reply.update(echo="wrong" if act is leaks else body.get("echo"), extra=act())
+        reply.update(reply["extra"] if act is refuses else {})
     print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)

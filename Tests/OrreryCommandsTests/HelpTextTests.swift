@@ -54,6 +54,8 @@ struct HelpTextTests {
               --ascii                    Draw with ASCII characters only.
           -C, --directory DIR            Change to this directory first.
               --scenarios DIR            Look up scenario names in this directory.
+              --allow COMMAND            Let a scenario start exactly this command; may
+                                         be repeated.
           -h, --help                     Show help for a verb, or an overview.
               --version                  Print the version.
 

@@ -4,6 +4,7 @@ enum Laws {
   static let systemImports: [String: Set<String>] = [
     "Benchmarks": ["Foundation"], "Traces": ["FoundationEssentials"],
     "Reporting": ["FoundationEssentials"], "Terminal": ["Glibc", "Synchronization"],
+    "Supervisor": ["FoundationEssentials", "Glibc", "Synchronization"],
     "OrreryCommands": [
       "Dispatch", "Foundation", "FoundationEssentials", "Glibc", "Synchronization",
     ],

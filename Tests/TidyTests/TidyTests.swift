@@ -5,7 +5,7 @@ import Testing
 struct TidyTests {
   /// The modules in which nothing may differ from run to run.
   private static let core: Set<String> = [
-    "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads",
+    "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Maelstrom",
   ]
 
   private let graph = PackageGraph(manifest: Repository.file("Package.swift")?.text ?? "")
@@ -37,6 +37,7 @@ struct TidyTests {
       "Text": ["Determinism"],
       "Scenarios": ["Text", "Simulation", "ProtocolKit", "Determinism"],
       "Traces": ["Simulation", "Determinism"], "Terminal": [],
+      "Supervisor": ["CSupervisor", "Determinism"],
     ]
     for (module, dependencies) in architecture {
       #expect(graph.dependencies[module] == dependencies, "\(module) in Package.swift")
@@ -74,7 +75,7 @@ struct TidyTests {
   }
 
   @Test func `no order of a hash table can reach behaviour`() {
-    let modules = ["Simulation", "ProtocolKit", "Workloads", "Exploration"]
+    let modules = ["Simulation", "ProtocolKit", "Workloads", "Exploration", "Maelstrom"]
     for file in Repository.sources where file.isOfFamily || modules.contains(file.module) {
       expectNone(Laws.hashedCollections(in: file.code), file)
     }

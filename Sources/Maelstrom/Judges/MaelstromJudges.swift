@@ -39,7 +39,9 @@ extension WorkloadOptions {
     switch workload {
     case .echo: HistoryJudge(.echo, by: "echo").amending(Self.demandAnswers)
     case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
-    case .broadcast, .growOnlySet: HistoryJudge(.set, by: "set-full", needsWholeRun: true)
+    case .broadcast, .growOnlySet:
+      HistoryJudge(.set, by: "set-full", needsWholeRun: true, of: History.worstFinalReadLast)
+        .amending(Self.demandFinalRead)
     case .growOnlyCounter, .counter: Self.counter
     case .register:
       HistoryJudge(System.Judge.linearizable.name, isPrefixClosed: true) {
@@ -68,7 +70,7 @@ extension WorkloadOptions {
 
   /// The first level that is violated, or else the first that is undecided.
   private func isolation(by name: String) -> HistoryJudge {
-    let checkers = consistencyModels.map { Self.checker("\(name)?consistency=\($0)") }
+    let checkers = consistencyModels.map { Self.checker("\(name)?consistency=\($0.rawValue)") }
     return HistoryJudge(System.Judge.isolation.name) { (history) throws(SpecificationError) in
       var all: [Assessment] = []
       for checker in checkers { all.append(try checker.check(history)) }
@@ -83,6 +85,16 @@ extension WorkloadOptions {
     let text = "the echo of \(history.operations[place].invocation.input) timed out or failed"
     assessment.outcome = .invalid
     assessment.anomalies.append(Anomaly("no-echo", operations: [OperationID(place)], text: text))
+  }
+
+  @Sendable private static func demandFinalRead(
+    of assessment: inout Assessment, in history: History
+  ) {
+    let end = history.operations.last?.invocationTime
+    guard assessment.outcome == .valid,
+      !history.operations.contains(where: { $0.invocationTime == end && $0.hasSucceeded })
+    else { return }
+    assessment.outcome = .unknown(advice: "no node answered the final read")
   }
 
   /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.

@@ -31,19 +31,22 @@ public struct MaelstromResults: Encodable, Sendable {
     }
   }
 
+  let replayable: Bool
   let operations: Int
   let ok: Int
   let messages: Messages
   let elements: Elements?
 
   /// Takes the figures of a run of the protocol `maelstrom`.
-  public init(_ record: RunRecord) {
+  public init(_ record: RunRecord, isReplayable: Bool) {
+    replayable = isReplayable
     let total = { (name: String) in record.metrics.first { $0.name == name }?.total ?? 0 }
     let (all, servers) = (total(Figures.allMessages), total(Figures.serverMessages))
     messages = Messages(all: all, clients: all - servers, servers: servers)
     (operations, ok) = (record.history.operations.count, record.outcome.operations.ok)
     let isOfSet = record.outcome.properties.contains { $0.name == "set-full" }
-    let assessment = isOfSet ? try? Checkers.named("set-full")?.examine(record.history) : nil
+    let history = isOfSet ? History.worstFinalReadLast(in: record.history).history : nil
+    let assessment = history.flatMap { try? Checkers.named("set-full")?.examine($0) }
     elements = assessment.map { Elements(facts: $0.facts) }
   }
 

@@ -58,7 +58,12 @@ struct SetWorkload: Workload {
     _ reply: JSON, to request: Request, of worker: Int
   ) throws(MalformedReply) -> Interpretation {
     guard request.isReadOnly else { return .result(.none) }
-    return .result(.list(try reply.field(readField, as: "a list") { $0.elements }.map(\.value)))
+    // Maelstrom takes the list as a set, so an element may be in it twice.
+    var distinct = Numbering<Value>()
+    for element in try reply.field(readField, as: "a list", read: \.elements) {
+      _ = distinct.number(of: element.value)
+    }
+    return .result(.list(Array(distinct.elements)))
   }
 }
 

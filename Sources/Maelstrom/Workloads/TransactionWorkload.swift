@@ -47,7 +47,10 @@ struct TransactionWorkload: Workload {
       parts[0].string.map(Value.keyword) == asked[0], parts[1].value == asked[1]
     else { return nil }
     guard asked[0] == .keyword("r") else { return parts[2].value == asked[2] ? step : nil }
-    let result = write == "w" ? parts[2].value : parts[2].elements.map { .list($0.map(\.value)) }
-    return result.map { .list([asked[0], asked[1], $0]) }
+    guard write == "w" else {
+      return parts[2].elements.map { .list([asked[0], asked[1], .list($0.map(\.value))]) }
+    }
+    // Nobody writes zero. It is what Go's maps give for a missing key, and Maelstrom lets it pass.
+    return .list([asked[0], asked[1], parts[2].value == .integer(0) ? .none : parts[2].value])
   }
 }

@@ -104,10 +104,15 @@ struct ReplayCommand {
       context.print("  another process   \(divergence.other?.text ?? "")")
       context.print("  differs in        \(fields.joined(separator: ", "))")
     }
+    hint(about: fields, hasChanged: hasChanged, file: file, seed: seed)
+    return code
+  }
+
+  private func hint(about fields: [String], hasChanged: Bool, file: ScenarioFile, seed: UInt64) {
     guard hasChanged || file.experiment.programs == nil else {
       let cause = "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
       for line in TextLayout.wrap(cause, width: 76) { context.hint("  " + line) }
-      return code
+      return
     }
     context.hint(
       hasChanged
@@ -120,7 +125,6 @@ struct ReplayCommand {
           common causes: a Dictionary or Set iterated in a handler, a clock or generator from outside
           the simulator.
         """)
-    return code
   }
 
   private func tell(_ outcome: Outcome, expected: Digest) -> ExitCode {

@@ -28,7 +28,9 @@ struct StoryRoots {
         // What comes after the impossible answer led to nothing.
         places.removeAll { events[$0].instant > end }
       } else {
-        places += cluster.servers.compactMap(notable.last).filter { !places.contains($0) }
+        // What an external program logged last need have nothing to do with the matter.
+        let last = cluster.naming == .maelstrom ? notable.lastOnTopic : notable.last
+        places += cluster.servers.compactMap(last).filter { !places.contains($0) }
       }
     } else if let instant = evidence.instant {
       // A run goes on after a loss that its settings allow.

@@ -54,7 +54,9 @@ struct ProgramImage {
     thread.transferRegisters(.getRegisters)
     let start = thread.registers.stack
     var words: [Int] = []
-    let readOne = { words.append(thread.read(1, of: Int.self, at: start + 8 * words.count)?[0] ?? 0) }
+    let readOne = {
+      words.append(thread.read(1, of: Int.self, at: start + 8 * words.count)?[0] ?? 0)
+    }
     // The number of arguments; arguments and environment, each ended by zero; then pairs up to a zero key.
     readOne()
     while words.dropFirst().count(where: { $0 == 0 }) < 2 { readOne() }

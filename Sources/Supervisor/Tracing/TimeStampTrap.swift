@@ -13,6 +13,8 @@ enum TimeStampTrap {
     let (setMode, enabled, trapping) = (26, 1, 2)
     var (blocked, before) = (sigset_t(), sigset_t())
     sigfillset(&blocked)
+    // Each stop raises SIGCHLD, which the kernel drops unless it is blocked.
+    sigdelset(&blocked, SIGCHLD)
     pthread_sigmask(SIG_SETMASK, &blocked, &before)
     Kernel.control(setMode, trapping)
     defer {

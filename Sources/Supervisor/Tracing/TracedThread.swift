@@ -78,7 +78,8 @@ final class TracedThread {
     Swift.stride(from: 0, to: code.count, by: 8).allSatisfy { offset in
       let bytes = (code[offset...] + repeatElement(0xcc, count: 7)).prefix(8)
       let word = bytes.reversed().reduce(0) { $0 &<< 8 | Int($1) }
-      return Kernel.ptrace(TraceRequest.pokeText.rawValue, Int(identifier), address + offset, word) == 0
+      return Kernel.ptrace(TraceRequest.pokeText.rawValue, Int(identifier), address + offset, word)
+        == 0
     }
   }
 

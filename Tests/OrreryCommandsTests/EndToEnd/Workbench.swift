@@ -74,7 +74,7 @@ final class Workbench {
   /// Starts a command line.
   func start(
     _ line: String, input: String = "", by program: URL = program,
-    environment: [String: String] = [:]
+    environment: [String: String] = [:], followedBy words: [String] = []
   ) throws -> RunningCommand {
     commands += 1
     let names = ["in", "out", "err"].map { "command-\(commands).\($0)" }
@@ -82,7 +82,7 @@ final class Workbench {
     for name in names.dropFirst() { try write("", to: name) }
     let process = Process()
     process.executableURL = program
-    process.arguments = line.split(separator: " ").map(String.init)
+    process.arguments = line.split(separator: " ").map(String.init) + words
     process.environment = ProcessInfo.processInfo.environment.merging(environment) { $1 }
     process.currentDirectoryURL = folder
     process.standardInput = try FileHandle(forReadingFrom: folder.appending(path: names[0]))

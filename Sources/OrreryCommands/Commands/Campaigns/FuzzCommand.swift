@@ -37,10 +37,7 @@ struct FuzzCommand {
     let baseline = try Baseline(context)
     let capsules = CapsuleFile.kept(of: header.scenarios, in: context.product)
     let results = try prepareOutputs(header, of: files, goingOnWith: earlier)
-    announce(header)
-    if let notice = files.compactMap(\.realTimeNotice).first {
-      StandardError.write(notice[0] + "\n")
-    }
+    announce(header, of: files)
     var preflight = CampaignPreflight(context: context)
     let goesOn = try preflight.run(files, seeds: extent.seeds, capsules: capsules)
     var sample = DeterminismSample(every: verifyEvery)
@@ -62,11 +59,9 @@ struct FuzzCommand {
     }
     if let mismatch { review.checks.append(tell(mismatch, files: files)) }
     try CampaignOutputs(context).write(review, of: header)
-    let divergences = review.result.groups.compactMap(\.example.replayObstacle?.code)
     let regressions = FindingsPolicy(context) == .none ? [] : preflight.kept.map(\.state.code)
     return .worst(
-      [code(of: review, since: baseline), mismatch == nil ? .clean : .nondeterminism] + regressions
-        + divergences)
+      [code(of: review, since: baseline), mismatch == nil ? .clean : .nondeterminism] + regressions)
   }
 
   private func review(
@@ -187,6 +182,9 @@ struct FuzzCommand {
 
   private func code(of review: CampaignReview, since baseline: Baseline?) -> ExitCode {
     if let interrupted = Interrupt.exitCode { return interrupted }
+    if let code = review.result.groups.compactMap(\.example.replayObstacle?.code).first {
+      return code
+    }
     if FindingsPolicy(context).isBroken(by: review.result, since: baseline) { return .violation }
     return review.isInconclusive || !review.omissions.isEmpty ? .inconclusive : .clean
   }
@@ -228,7 +226,10 @@ struct FuzzCommand {
       "determinism", of: file.path, failure: "a run differed in another process", replay: replay)
   }
 
-  private func announce(_ header: CampaignHeader) {
+  private func announce(_ header: CampaignHeader, of files: [ScenarioFile]) {
+    if let notice = files.compactMap(\.realTimeNotice).first {
+      StandardError.write(notice[0] + "\n")
+    }
     if context.options.wantsJSON { context.print(StableJSON.line(header)) }
     guard !context.options.isQuiet else { return }
     let names = header.scenarios.joined(separator: " ")

@@ -1,5 +1,7 @@
+import Exploration
 import Foundation
 import Scenarios
+import Simulation
 
 /// The files that keep runs as capsules, beside the golden runs.
 enum CapsuleFile {
@@ -32,7 +34,12 @@ enum CapsuleFile {
     guard ScenarioFile.isFolder(GoldenFile.folder) else { return [] }
     let names = scenarios.map { $0.prefix { $0 != "?" } }
     return ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
-      guard let scenario = try? product.scenarioToInspect(path).scenario else { return true }
+      guard let file = try? product.scenarioToInspect(path) else { return true }
+      // Tests of different programs share their workload's name.
+      guard file.experiment.programs.map({ ProgramPermission.allows($0.command) }) ?? true else {
+        return false
+      }
+      let scenario = file.scenario
       return scenario.capsule != nil && names.contains(scenario.name.prefix { $0 != "?" })
     }
   }

@@ -99,7 +99,6 @@ struct CapsuleReplay {
     } catch {
       return try Self.stale(path, because: error)
     }
-    try ProgramPermission.require(for: file)
     try file.requireReplay()
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(

@@ -49,7 +49,8 @@ struct MaelstromRun {
       file.experiment.verifyingReplay(of: record.outcome)
     }
     let story = try story(of: outcome)
-    let results = MaelstromResults(record)
+    let results = MaelstromResults(
+      record, isReplayable: outcome.finding?.replayObstacle == nil && file.realTimeNotice == nil)
     let json = StableJSON.line(Document(report: RunReport(outcome, story: story), results: results))
     try OutputFile.write(json + "\n", to: "\(folder)/results.json")
     if context.options.wantsJSON {

@@ -8,8 +8,9 @@ extension ScenarioFile {
     experiment.programs?.realTimeReason.map(ReplayObstacle.lines(inRealTimeBecause:))
   }
 
-  /// Refuses to repeat a run in real time.
+  /// Refuses to repeat a run of a program that is not allowed, or that runs in real time.
   func requireReplay() throws(CommandFailure) {
+    try ProgramPermission.require(for: self)
     guard let notice = realTimeNotice else { return }
     throw CommandFailure("\(Program.name): \(notice[0])\n", code: .inconclusive)
   }

@@ -1,0 +1,103 @@
+import Foundation
+import Testing
+
+/// Who may start a program, and when a replay is promised.
+@Suite(.enabled(if: Workbench.canSupervise)) struct ProgramReplayTests {
+  private let node = "store.py unique-ids memory"
+  private let flags = "-w unique-ids --node-count 2 --time-limit 1 --rate 10"
+
+  @Test(arguments: [
+    "run test.json5", "fuzz test.json5 --runs 1", "replay test.json5@1",
+    "replay kept.capsule.json5",
+    "explain test.json5@1", "shrink test.json5@1", "report test.json5@1",
+    "worker test.json5 --runs 1",
+    "compare test.json5 --vary clients.count=1,2", "doctor determinism test.json5",
+    "run test.json5 --allow /usr/bin/touch",
+  ])
+  func `a file starts no program by itself`(line: String) throws {
+    let bench = try Workbench()
+    let mark = bench.folder.appending(path: "started").path
+    try #require(
+      try bench.orrery("maelstrom test --bin /usr/bin/touch \(mark) -o test.json5").code == 0)
+    let capsule =
+      #"capsule: { seed: "0x1", property: "a", kind: "a", digest: "0", events: 1, from: "a" },"#
+    try bench.write(
+      bench.read("test.json5").replacing("orrery: 1,", with: "orrery: 1, \(capsule)"),
+      to: "kept.capsule.json5")
+    let result = try bench.orrery(line)
+    #expect(
+      result.code == 64 && result.errors.contains("--allow '/usr/bin/touch \(mark)'"),
+      "\(result.errors)")
+    #expect(!FileManager.default.fileExists(atPath: mark))
+  }
+
+  @Test func `a variation cannot swap the allowed command, and listing needs no permission`() throws
+  {
+    let bench = try Workbench.withNodes()
+    let mark = bench.folder.appending(path: "started").path
+    try bench.saveEcho("exits")
+    let varies = #"varies: { "system.options.command": [["/usr/bin/touch", "\#(mark)"]] },"#
+    try bench.edit("test.json5", "orrery: 1,", "orrery: 1, \(varies)")
+    let result = try bench.orrery("run test.json5 --json", allowing: "echo.py exits")
+    #expect(try result.value("finding.detail", as: String.self)?.contains("no --allow") == true)
+    try FileManager.default.createDirectory(
+      at: bench.folder.appending(path: "own"), withIntermediateDirectories: true)
+    try bench.write(bench.read("test.json5"), to: "own/test.json5")
+    #expect(try bench.orrery("list --scenarios own").output.contains("maelstrom/echo"))
+    #expect(try bench.orrery("doctor --scenarios own").errors.contains("skipping 1 scenario"))
+    #expect(!FileManager.default.fileExists(atPath: mark))
+  }
+
+  @Test func `a campaign's finding replays by the printed command, and other verbs take it`() throws
+  {
+    let bench = try Workbench.withNodes()
+    let campaign = try bench.test(node, "\(flags) --runs 2 --seed 1 --no-story")
+    #expect(campaign.code == 1)
+    let match = try #require(campaign.output.firstMatch(of: /orrery replay (\S+) --allow '(.*)'\n/))
+    #expect(match.2 == "\(Workbench.python) \(node)")
+    let replay = try bench.orrery("replay \(match.1) --no-story", allowing: node)
+    #expect(replay.code == 1 && replay.output.contains("reproduced: unique-ids"))
+    let steps = try bench.orrery("explain \(match.1) --depth steps", allowing: node)
+    #expect(steps.output.contains(/EVERY STEP\n[\s\S]*n0 -> client  generate_ok/))
+    #expect(
+      try bench.orrery("report \(match.1) --no-story -o -", allowing: node).output.contains(
+        "\"n0\""))
+    for verb in ["study", "why"] {
+      let refusal = try bench.orrery("\(verb) \(match.1)", allowing: node)
+      #expect(refusal.code == 64 && refusal.errors.contains("needs snapshots"))
+    }
+  }
+
+  @Test(arguments: ["", "--runs 2"])
+  func `a finding that differs when it is run again promises no replay`(runs: String) throws {
+    let result = try Workbench.withNodes()
+      .test("echo.py leaks", "-w echo --node-count 1 --time-limit 1 \(runs)")
+    let text = result.output.replacing(/\s+/, with: " ")
+    #expect(result.code == 3)
+    #expect(
+      text.contains(/NOT REPLAYABLE.*thread ID.*first difference: #\d+.*extra \d+ in another run/))
+    #expect(!text.contains("--log"))
+  }
+
+  @Test func `without ptrace the nodes run in real time, are checked, and do not replay`() throws {
+    let bench = try Workbench.withNodes()
+    let confined = { (line: String) in
+      try bench.start(
+        "no_ptrace.py \(Workbench.program.path) \(line)", by: URL(fileURLWithPath: Workbench.python)
+      ).result()
+    }
+    let result = try confined(
+      "maelstrom test -w unique-ids --node-count 2 --time-limit 8 --bin \(Workbench.python) \(node)"
+    )
+    #expect(
+      result.code == 1 && result.output.contains("unique-ids: duplicated"), "\(result.output)")
+    #expect(result.output.contains("NOT REPLAYABLE: the nodes run in real time (ptrace failed"))
+    #expect(!result.output.contains("orrery replay"))
+    let folder = try #require(result.output.firstMatch(of: /files +(\S+)\/0x/)?.1)
+    let doctor = try confined("doctor --scenarios nowhere")
+    #expect(doctor.output.contains("warn  external programs run in real time"))
+    let override = "\(folder).json5?system.options.mode=real-time@1"
+    let refusal = try bench.orrery("replay \(override)", allowing: node)
+    #expect(refusal.code == 2 && refusal.errors.contains("NOT REPLAYABLE"))
+  }
+}
