@@ -45,7 +45,12 @@ public struct SimulationExperiment: Sendable {
     let drifts = world.driftMost > 0 ? [FaultEvidence.Effect.timersShifted.name] : []
     // No run can pay these, so a campaign with such a domain is inconclusive.
     let domains = profile.unreachableDomains(in: world.cluster).map { "\($0) of the domain \($1)" }
-    return kinds.map(\.evidence) + world.links.owedEvidence + drifts + domains
+    let owed = kinds.map(\.evidence) + world.links.owedEvidence + drifts + domains
+    guard programs != nil else { return owed }
+    // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
+    let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
+    return owed.filter { $0 != ordered.name }
+      .map { $0 == cut.name ? FaultEvidence.Effect.linksCut.name : $0 }
   }
 
   /// The world of a seed before its first event.

@@ -24,6 +24,11 @@ import Testing
     #expect(try wrong.value("maelstrom.replayable") == true)
   }
 
+  @Test func `a campaign is conclusive although the nodes send each other nothing`() throws {
+    let flags = "-w unique-ids \(small) --nemesis partition --runs 2"
+    #expect(try Workbench.withNodes().test("store.py unique-ids lin-kv", flags).code == 0)
+  }
+
   @Test func `the consistency model decides, and so does the service`() throws {
     let bench = try Workbench.withNodes()
     let flags = "-w txn-rw-register \(small) --consistency-models read-uncommitted,read-committed"
