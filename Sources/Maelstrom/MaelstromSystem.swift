@@ -34,19 +34,20 @@ extension Scenario {
     try system.read(ProgramOptions.all, into: &read)
     let options = read
     try refuseFaults(beyond: options)
-    try refuseShortRun(for: workload)
+    let (timeLimit, slack) = (world.chaos, try spareTime(after: workload))
     let directory = Directory(servers: cluster.servers, clientCount: workload.count)
-    let timeLimit = LocalTime(nanoseconds: 0) + world.chaos
     let programs = ExternalPrograms(
       command: options.command, realTimeReason: options.realTimeReason)
     let deployment = Deployment(of: Cluster.self, running: programs) {
       let session = Session(options: options, directory: directory, workload: workload)
       return Cluster.Configuration(
         [Directory.clientHost],
-        play: Clients.Configuration(session: session, options: workload, timeLimit: timeLimit),
+        play: Clients.Configuration(
+          session: session, options: workload, timeLimit: timeLimit, slack: slack),
         and: [Directory.serviceHost], play: session, others: session)
     }
-    var setup = Setup<Cluster>(deployment, judges: workload.judges, waitingFunctions: [])
+    var setup = Setup<Cluster>(
+      deployment, judges: workload.judges(of: directory), waitingFunctions: [])
     (setup.links, setup.judgesProgress) = (reliableLinks, false)
     return setup
   }
@@ -90,8 +91,8 @@ extension Scenario {
     throw place.failure("clocks cannot be skewed in real time", hint: reason)
   }
 
-  /// The run ends when the clients are done, so `quiet` is only a bound; it must not cut them short.
-  private func refuseShortRun(for workload: WorkloadOptions) throws(ScenarioError) {
+  /// What is left of `quiet` once the clients have had their time; it must not cut them short.
+  private func spareTime(after workload: WorkloadOptions) throws(ScenarioError) -> Nanoseconds {
     if let named = checks.eventually?.first(where: { (try? $0.string()) == Checks.progressName }) {
       throw named.failure(
         "progress is not judged for Maelstrom's workloads", hint: "set clients.availability")
@@ -99,7 +100,7 @@ extension Scenario {
     // The clients' own clock may run slow by a tenth.
     let slack = world.driftMost > 0 ? (world.chaos + workload.windDown) / 8 : .zero
     let needed = workload.windDown + slack + .seconds(1)
-    guard world.quiet < needed else { return }
+    guard world.quiet < needed else { return (world.quiet - needed) * 7 / 8 }
     throw clients.failure(
       "phases.quiet is too short for the last operations of this workload",
       hint:

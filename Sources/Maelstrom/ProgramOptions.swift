@@ -34,7 +34,7 @@ struct ProgramOptions: ValidatedConfiguration {
 
   private var spinLimit: Nanoseconds {
     get { Nanoseconds(limits.spin) }
-    set { limits.spin = newValue.count }
+    set { limits.spin = min(newValue, .seconds(86_400)).count }
   }
 
   static let all: [ConfigurationOption<ProgramOptions>] = [

@@ -30,11 +30,13 @@ package struct ProgramStep: Sendable {
 package enum ProgramFailure: Error, Hashable, Sendable {
   /// A call such as `execve` failed with an errno.
   case notStarted(call: String, code: Int32)
+  /// A call of the supervisor failed later, probably for want of descriptors.
+  case lostControl(call: String, code: Int32)
   /// `AllowedCommands` does not have the command.
   case notAllowed
   case exited(code: Int32)
   case killed(signal: Int32)
-  /// A thread used the processor for too long without a system call.
+  /// A thread used the processor for too long without a system call, or the program without rest.
   case spins
   /// A thread waits in a system call that the supervisor does not simulate.
   case blocks(call: String)
@@ -75,10 +77,12 @@ extension ProgramFailure: CustomStringConvertible {
     case .notStarted(let call, let code):
       "could not be started: \(call) failed (\(String(cString: strerror(code))))"
         + (call == "execve" && [ENOENT, ENOEXEC].contains(code) ? "; check its #! line" : "")
+    case .lostControl(let call, let code):
+      "could not be supervised any longer: \(call) failed (\(String(cString: strerror(code))))"
     case .notAllowed: "was not started, because no --allow names its command"
     case .exited(let code): "exited with code \(code)"
     case .killed(let signal): "died of signal \(signal) (\(String(cString: strsignal(signal))))"
-    case .spins: "computed without a system call"
+    case .spins: "computed without waiting"
     case .blocks(let call): "waited in system call \(call), which is not simulated,"
     case .floodsOutput: "wrote too much"
     case .exceedsMemory: "used too much memory"

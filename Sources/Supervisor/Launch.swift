@@ -35,14 +35,19 @@ package struct Launch: Sendable {
       .map(absolute)
   }
 
-  /// The words for `execve`; since the directory changes, arguments such as `node.py` are made absolute.
+  /// The words for `execve`.
+  private var words: [String] {
+    [Self.path(ofProgram: command[0]) ?? command[0]] + command.dropFirst().map(Self.anchored)
+  }
+
+  /// Makes an argument absolute if it is a path, or a list of paths, since the directory changes.
   ///
   /// One without a dot or a slash is left alone: `broadcast` may be a subcommand although a file has that name.
-  private var words: [String] {
-    [Self.path(ofProgram: command[0]) ?? command[0]]
-      + command.dropFirst().map {
-        $0.contains(where: "./".contains) && Self.isFile($0) ? Self.absolute($0) : $0
-      }
+  private static func anchored(_ argument: String) -> String {
+    let parts = argument.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    guard argument.contains(where: "./".contains), parts.allSatisfy({ access($0, F_OK) == 0 })
+    else { return argument }
+    return parts.map(absolute).joined(separator: ":")
   }
 
   private var environment: [String] {

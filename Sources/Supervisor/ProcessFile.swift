@@ -4,16 +4,36 @@ import Glibc
 struct ProcessFile {
   private let descriptor: Descriptor?
 
-  init(_ name: String, of identifier: pid_t) {
-    let number = open("/proc/\(identifier)/task/\(identifier)/\(name)", O_RDONLY | O_CLOEXEC)
+  /// A file about a thread, or about the whole process that it belongs to.
+  init(_ name: String, of identifier: pid_t, isOfProcess: Bool = false) {
+    let task = isOfProcess ? "" : "/task/\(identifier)"
+    let number = open("/proc/\(identifier)\(task)/\(name)", O_RDONLY | O_CLOEXEC)
     descriptor = number < 0 ? nil : Descriptor(owning: number)
   }
 
-  var text: String {
+  var text: String { text(from: 0) }
+
+  private func text(from offset: Int) -> String {
     guard let descriptor else { return "" }
-    return String(unsafeUninitializedCapacity: 4_096) {
-      max(0, pread(descriptor.number, $0.baseAddress, $0.count, 0))
+    return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 4_096) { buffer in
+      let count = max(0, pread(descriptor.number, buffer.baseAddress, buffer.count, offset))
+      return String(decoding: buffer[..<count], as: UTF8.self)
     }
+  }
+
+  /// The file and the offset in it behind an address of shared memory, if this is `maps`.
+  func sharedPlace(of address: Int) -> (file: Substring, offset: Int)? {
+    var all = ""
+    while case let part = text(from: all.utf8.count), !part.isEmpty { all += part }
+    for fields in all.split(separator: "\n").map({ $0.split(separator: " ") })
+    where fields.count > 4 && fields[1].last == "s" {
+      let numbers = (fields[0].split(separator: "-") + [fields[2]]).compactMap {
+        Int($0, radix: 16)
+      }
+      guard numbers.count == 3, numbers[0] <= address, address < numbers[1] else { continue }
+      return (fields[3] + " " + fields[4], numbers[2] + address - numbers[0])
+    }
+    return nil
   }
 
   /// The resident memory that no file backs, in bytes, if this is `statm`.
@@ -24,10 +44,12 @@ struct ProcessFile {
   }
 
   /// Whether the thread sleeps in the kernel, and its processor time in nanoseconds, if this is `stat`.
+  ///
+  /// The time includes that of the children that its process has reaped.
   var activity: (isAsleep: Bool, processorTime: Int64) {
     let fields = (text.split(separator: ")").last ?? "").split(separator: " ")
-    guard fields.count > 12 else { return (false, 0) }
-    let ticks = (Int64(fields[11]) ?? 0) + (Int64(fields[12]) ?? 0)
+    guard fields.count > 14 else { return (false, 0) }
+    let ticks = fields[11...14].reduce(0) { $0 + (Int64($1) ?? 0) }
     return (fields[0] == "S", ticks * 1_000_000_000 / Int64(sysconf(Int32(_SC_CLK_TCK))))
   }
 

@@ -22,7 +22,10 @@ package final class RealTimeClock {
 /// An ordinary process, whose pipes are polled: the fallback where supervision is impossible.
 final class RealTimeProgram: ExternalProgram {
   /// Kills its process group when its stdin ends, which it does however we die.
-  private static let guardScript: String = "trap '' HUP; read line; kill -s KILL 0"
+  ///
+  /// It first reads the program's ID, because a wrapper such as `timeout` starts a group of its own.
+  private static let guardScript: String =
+    "trap '' HUP PIPE; read program; read line; kill -s KILL -- -$program $program; kill -s KILL 0"
   private static let intervals: ClosedRange<Int64> = 250_000...5_000_000
 
   private let clock: RealTimeClock
@@ -47,6 +50,8 @@ final class RealTimeProgram: ExternalProgram {
     )
     .spawn(streams: Array(repeating: pipe.reading.number, count: 3), group: 0, filter: nil)
     identifier = try streams.connect(to: launch, group: group, filter: nil)
+    let line = "\(identifier)\n"
+    _ = withExtendedLifetime(pipe) { write(lifeline.number, line, line.utf8.count) }
     clock.programs.append(self)
   }
 
@@ -61,7 +66,7 @@ final class RealTimeProgram: ExternalProgram {
     guard group != 0 else { return ProgramStep() }
     due = .max
     clock.wait(until: now)
-    if isSuspended { Glibc.kill(-group, SIGCONT) }
+    if isSuspended { signal(SIGCONT) }
     isSuspended = false
     _ = streams.flushInput()
     do throws(ProgramFailure) {
@@ -97,16 +102,20 @@ final class RealTimeProgram: ExternalProgram {
     }
   }
 
+  private func signal(_ number: Int32) {
+    for leader in [group, identifier] where leader != 0 { Glibc.kill(-leader, number) }
+  }
+
   fileprivate func suspend() {
     guard !isSuspended else { return }
     isSuspended = true
-    Glibc.kill(-group, SIGSTOP)
+    signal(SIGSTOP)
     Glibc.kill(group, SIGCONT)
   }
 
   func kill() {
     guard group != 0 else { return }
-    Glibc.kill(-group, SIGKILL)
+    signal(SIGKILL)
     for child in [group, identifier] where child != 0 {
       // It may have left the group.
       Glibc.kill(child, SIGKILL)

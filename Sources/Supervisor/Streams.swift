@@ -26,6 +26,13 @@ final class Descriptor {
 
   var isBlocking: Bool { fcntl(number, F_GETFL) & O_NONBLOCK == 0 }
 
+  /// Whether it is a socket of datagrams or packets.
+  var keepsMessageBounds: Bool {
+    var (type, size) = (Int32(0), socklen_t(4))
+    return getsockopt(number, SOL_SOCKET, SO_TYPE, &type, &size) == 0
+      && type != SOCK_STREAM.rawValue
+  }
+
   /// Which of some `poll` events it has now, with errors and hang-ups.
   func ready(for events: Int32) -> Int32 {
     var request = pollfd(fd: number, events: Int16(truncatingIfNeeded: events), revents: 0)

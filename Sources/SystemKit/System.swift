@@ -119,7 +119,13 @@ public struct System: Sendable {
     if planted.isEmpty {
       for variant in try scenario.variants() {
         try variant.system.require(roles)
-        _ = try simulate(variant, defects)
+        let programs = try simulate(variant, defects).programs
+        guard programs?.command == fixed.programs?.command,
+          programs?.realTimeReason == fixed.programs?.realTimeReason
+        else {
+          throw (scenario.system.options ?? scenario.system.protocolValue).failure(
+            "the command and the mode cannot vary", hint: "write a scenario for each")
+        }
       }
       for seed in UInt64(0)..<25 { _ = try simulate(scenario.varied(for: seed), defects) }
     }

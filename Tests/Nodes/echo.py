@@ -37,6 +37,12 @@ def spins():
         pass
 
 
+def spins_with_calls():
+    while True:
+        sum(range(1000000))
+        os.getpid()
+
+
 def floods():
     while True:
         print("again", file=sys.stderr)
@@ -71,7 +77,9 @@ def lingers():
 
 def randomness():
     with open("/dev/urandom", "rb") as device:
-        return [os.urandom(8).hex(), device.read(8).hex(), hash("text"), id(object()), os.getpid()]
+        vector = bytearray(8)
+        os.readv(device.fileno(), [vector])
+        return [vector.hex(), os.urandom(8).hex(), device.read(8).hex(), hash("text"), id(object()), os.getpid()]
 
 
 def clocks():
@@ -107,16 +115,32 @@ def children():
     import subprocess
     data = b"0123456789\n" * 30000
     assert subprocess.run("cat | cat; sleep 1 & wait", shell=True, input=data, capture_output=True).stdout == data
-    for number in (signal.SIGTERM, signal.SIGKILL):
-        child = subprocess.Popen(["sleep", "1000"])
+    for command, number in ((["sleep", "1000"], signal.SIGKILL), (["yes"], signal.SIGTERM)):
+        child = subprocess.Popen(command, stdout=subprocess.PIPE)
         time.sleep(0.1)
         child.send_signal(number)
         assert child.wait() == -number
     return time.monotonic()
 
 
+def shared_memory():
+    import multiprocessing
+    with multiprocessing.get_context("fork").Pool(2) as pool:
+        assert pool.map(abs, [-1, -2]) == [1, 2]
+    return time.monotonic()
+
+
+def packets():
+    import socket
+    near, far = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    near.send(b"x" * 10000)
+    assert len(far.recv(20000)) == 10000
+
+
 def alarms():
     rings, before = [], time.monotonic()
+    for _ in range(3):
+        threading.Thread(target=time.sleep, args=(9,)).start()
     signal.signal(signal.SIGALRM, lambda *_: rings.append(time.monotonic() - before))
     signal.setitimer(signal.ITIMER_REAL, 0.25, 0.5)
     time.sleep(1)

@@ -3,6 +3,9 @@ import Simulation
 
 /// Why a seed does not repeat a run of external programs.
 public struct ReplayObstacle: Codable, Hashable, Sendable {
+  /// The property that bounds a program's processor time and memory.
+  package static let limitsProperty: String = "node-within-limits"
+
   /// Whether the programs ran in real time, so that nobody expected it to.
   public let isRealTime: Bool
   /// The reason, or the likely cause of a difference, as a clause.
@@ -42,6 +45,12 @@ extension Experiment {
     let second = run(seed: outcome.seed, recording: .events)
     let isAlike = second.outcome.finding?.signature == outcome.finding?.signature
     guard second.outcome.digest != outcome.digest || !isAlike else { return nil }
+    guard !isAlike || outcome.finding?.property != ReplayObstacle.limitsProperty else {
+      return ReplayObstacle(
+        isRealTime: false,
+        cause: "the same limit was exceeded at another event, since real resources are measured",
+        difference: [])
+    }
     for _ in 0..<3 {
       let other = run(seed: outcome.seed, recording: .events).recorder
       guard

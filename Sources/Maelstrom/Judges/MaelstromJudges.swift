@@ -31,8 +31,10 @@ extension System.Judge {
 
 /// The checkers behind Maelstrom's verdict.
 extension WorkloadOptions {
-  var judges: [HistoryJudge] {
-    [workloadJudge, Self.stats] + (availability.map { [Self.okFraction(atLeast: $0)] } ?? [])
+  func judges(of directory: Directory) -> [HistoryJudge] {
+    let readsAtEnd = workload.hasFinalPhase && workload != .kafka
+    let judge = readsAtEnd ? workloadJudge.amending(directory.judgeFinalReads) : workloadJudge
+    return [judge, Self.stats] + (availability.map { [Self.okFraction(atLeast: $0)] } ?? [])
   }
 
   private var workloadJudge: HistoryJudge {
@@ -41,7 +43,6 @@ extension WorkloadOptions {
     case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
     case .broadcast, .growOnlySet:
       HistoryJudge(.set, by: "set-full", needsWholeRun: true, of: History.worstFinalReadLast)
-        .amending(Self.demandFinalRead)
     case .growOnlyCounter, .counter: Self.counter
     case .register:
       HistoryJudge(System.Judge.linearizable.name, isPrefixClosed: true) {
@@ -87,16 +88,6 @@ extension WorkloadOptions {
     assessment.anomalies.append(Anomaly("no-echo", operations: [OperationID(place)], text: text))
   }
 
-  @Sendable private static func demandFinalRead(
-    of assessment: inout Assessment, in history: History
-  ) {
-    let end = history.operations.last?.invocationTime
-    guard assessment.outcome == .valid,
-      !history.operations.contains(where: { $0.invocationTime == end && $0.hasSucceeded })
-    else { return }
-    assessment.outcome = .unknown(advice: "no node answered the final read")
-  }
-
   /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.
   @Sendable private static func demandPolls(of assessment: inout Assessment, in history: History) {
     guard assessment.outcome != .invalid,
@@ -113,7 +104,8 @@ extension WorkloadOptions {
     assessment.anomalies.insert(
       Anomaly(
         "unseen", key: entry[0], operations: send.map { [OperationID($0)] } ?? [],
-        text: "no poll returned \(entry[1]) of the acknowledged messages of key \(entry[0])"), at: 0
+        text: "no poll returned \(entry[1]) of the acknowledged messages of key \(entry[0]), "
+          + "although the clients polled for up to 10 s after recovery"), at: 0
     )
   }
 

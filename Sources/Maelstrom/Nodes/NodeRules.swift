@@ -1,4 +1,5 @@
 import Determinism
+import Exploration
 import ProtocolKit
 import Supervisor
 import Text
@@ -20,7 +21,8 @@ enum NodeRule: Int, RuleName {
         because: "An exit or a fatal signal that no fault caused is a crash of the program itself.")
     case .withinLimits:
       Rule(
-        "node-within-limits", "a node stays within its limits on output, memory and computing",
+        ReplayObstacle.limitsProperty,
+        "a node stays within its limits on output, memory and computing",
         because: "A node that spins, floods or grows without bound would keep the run from ending.")
     case .wellFormed:
       Rule(
@@ -74,7 +76,7 @@ extension Misbehaviour {
       case .exited: (.keepsRunning, "exited", failure.description)
       case .killed: (.keepsRunning, "died of a signal", failure.description)
       case .spins:
-        limited("spins", "computed for more than \(spin) without a system call (spin_limit)")
+        limited("spins", "computed for more than \(spin) without waiting (spin_limit)")
       case .blocks:
         limited("blocks outside the simulation", "\(failure) for more than \(spin) (spin_limit)")
       case .floodsOutput:
@@ -84,6 +86,7 @@ extension Misbehaviour {
             + "lines, in one second (output_mib)")
       case .exceedsMemory:
         limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
+      case .lostControl: limited("could not be supervised", failure.description)
       case .exceedsThreads: limited("has too many threads", failure.description)
       }
   }

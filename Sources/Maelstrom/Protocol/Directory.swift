@@ -23,6 +23,9 @@ struct Directory: Sendable {
     return name == Self.setUpClient || worker(named: name) != nil ? Self.clientHost : nil
   }
 
+  /// The node that a worker asks, under any of its process numbers.
+  func node(of process: Int) -> String { nodes[process % clientCount % nodes.count] }
+
   /// The place of a client among the workers.
   func worker(named name: String) -> Int? {
     guard let number = Int(name.dropFirst()), name == "c\(number)",

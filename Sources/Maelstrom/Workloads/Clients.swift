@@ -10,7 +10,9 @@ struct Clients: StateMachine {
   struct Configuration: Sendable {
     let session: Session
     let options: WorkloadOptions
-    let timeLimit: LocalTime
+    let timeLimit: Nanoseconds
+    /// How long the set-up may take without cutting into the time limit.
+    let slack: Nanoseconds
   }
 
   /// Zero for the generator; one more than a worker's place for its timeout, or its next final operation.
@@ -40,14 +42,17 @@ struct Clients: StateMachine {
 
   private let session: Session
   private let options: WorkloadOptions
-  private let timeLimit: LocalTime
+  private let slack: Nanoseconds
+  private var timeLimit: LocalTime
   private var workload: any Workload
   private var workers: [Worker]
   private var phase: Phase = .booting
 
   init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     (session, options) = (configuration.session, configuration.options)
-    timeLimit = configuration.timeLimit
+    (timeLimit, slack) = (
+      LocalTime(nanoseconds: configuration.timeLimit.count), configuration.slack
+    )
     workload = options.makeWorkload(nodeCount: session.directory.nodes.count)
     workers = (0..<options.count).map { Worker(process: Int64($0)) }
   }
@@ -71,7 +76,11 @@ struct Clients: StateMachine {
   private mutating func generate(with effects: inout Effects<Packet>) {
     switch phase {
     case .booting where !session.booting.isEmpty: start(&effects)
-    case .booting, .working:
+    case .booting:
+      timeLimit = timeLimit + min(Nanoseconds(effects.now.nanoseconds), slack)
+      phase = .working(isOwed: false)
+      generate(with: &effects)
+    case .working:
       let idle = workers.indices.filter { workers[$0].open == nil }
       let (draw, rest) = (effects.choose(), timeLimit - effects.now)
       guard rest > .zero else {
@@ -134,9 +143,8 @@ struct Clients: StateMachine {
     case .local(let completion): complete(worker, as: completion, with: &effects)
     case .message(let body):
       workers[worker].messageID += 1
-      let nodes = session.directory.nodes
       let packet = Packet(
-        from: "c\(worker + 1)", to: nodes[worker % nodes.count],
+        from: "c\(worker + 1)", to: session.directory.node(of: worker),
         body: body.adding("msg_id", value: .integer(workers[worker].messageID)))
       session.send(packet, with: &effects)
       effects.setTimer(Timer(rawValue: UInt64(worker + 1)), after: options.timeout)

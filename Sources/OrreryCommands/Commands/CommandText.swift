@@ -2,9 +2,11 @@ import Terminal
 
 /// Commands that output suggests, ready to be pasted into a shell.
 enum CommandText {
-  /// This program with some arguments, and with the permissions that this command has.
-  static func line(_ arguments: [String]) -> String {
-    ([Program.name] + arguments + ProgramPermission.options).map { ShellWord($0).description }
+  /// This program with some arguments, by default with the permissions that this command has.
+  static func line(_ arguments: [String], permissions: [String] = ProgramPermission.options)
+    -> String
+  {
+    ([Program.name] + arguments + permissions).map { ShellWord($0).description }
       .joined(separator: " ")
   }
 

@@ -62,6 +62,7 @@ struct DoctorCommand {
     for reference in references.isEmpty ? context.product.allowedScenarios()[...] : references {
       files.append(try context.product.scenario(reference))
     }
+    for file in files { try file.requireReplay() }
     let runs = UInt64(context.arguments[.runs] ?? 20)
     let examination = DeterminismExamination(context, files: files, runs: runs)
     switch try examination.run() {
@@ -173,6 +174,9 @@ struct DoctorCommand {
 
   /// A few seeds of one scenario in all surroundings.
   private func quickLook(_ file: ScenarioFile) throws(CommandFailure) -> Examination {
+    if let notice = file.realTimeNotice {
+      return Examination(status: .warn, text: "\(file.scenario.name): \(notice[0])")
+    }
     let examination = DeterminismExamination(context, files: [file], runs: 3)
     switch try examination.run() {
     case .mismatch(let mismatch, let surroundings):

@@ -6,7 +6,12 @@ extension SupervisedProgram {
   private static var atomicWrite: Int { 4_096 }
 
   func file(_ number: Int32, of thread: TracedThread) -> TracedProcess.File? {
-    thread.process.file(number, outputs: outputInodes)
+    do throws(ProgramFailure) {
+      return try thread.process.file(number, outputs: outputInodes)
+    } catch {
+      failure = error
+      return nil
+    }
   }
 
   /// A call that closes a descriptor or changes what others wait for.
@@ -26,6 +31,14 @@ extension SupervisedProgram {
     switch file(arguments.integer(0), of: thread) {
     case .random where call == .read || call == .pread:
       return fill(arguments[1], count: arguments[2], in: thread)
+    case .random where call == .readv:
+      guard let vectors = vectors(of: call, in: thread) else { return .failure(EFAULT) }
+      return .answer(
+        vectors.reduce(0) { total, vector in
+          guard case .answer(let count) = fill(vector.address, count: vector.length, in: thread)
+          else { return total }
+          return total + max(0, count)
+        })
     case .stream(let copy) where call != .pread && (call != .read || arguments[2] > 0):
       guard copy.ready(for: POLLIN) == 0 else {
         // A writer may have room now.
@@ -56,8 +69,8 @@ extension SupervisedProgram {
       return emit(call, to: stream, from: thread)
     case .stream(let copy):
       guard mayWait(call, on: copy, in: thread) else { break }
-      guard copy.ready(for: POLLOUT) != 0 else { return .hold(.change) }
-      guard call != .sendmsg, let bytes = bytes(of: call, in: thread),
+      guard copy.ready(for: POLLOUT) != 0 else { return awaitRoom(in: thread) }
+      guard call != .sendmsg, !copy.keepsMessageBounds, let bytes = bytes(of: call, in: thread),
         bytes.count > Self.atomicWrite
       else { break }
       return write(bytes, to: copy, for: thread)
@@ -67,18 +80,31 @@ extension SupervisedProgram {
     return .execute
   }
 
+  private func awaitRoom(in thread: TracedThread) -> Treatment {
+    guard isInterrupted(thread) else { return .hold(.change) }
+    let done = thread.call?.progress ?? 0
+    return done > 0 ? .answer(done) : .execute
+  }
+
+  /// The buffers of a read or write; nil for a bad address.
+  private func vectors(
+    of call: SystemCall, in thread: TracedThread
+  ) -> [(address: Int, length: Int)]? {
+    let arguments = thread.registers
+    guard call == .readv || call == .writev else { return [(arguments[1], max(0, arguments[2]))] }
+    let count = min(max(0, Int(arguments.integer(2))), 1_024)
+    return thread.read(count * 2, of: Int.self, at: arguments[1]).map { words in
+      (0..<count).map { (words[2 * $0], max(0, words[2 * $0 + 1])) }
+    }
+  }
+
   /// What a write is to write, up to 16 MiB, which makes it a short one; nil for a bad address.
   private func bytes(of call: SystemCall, in thread: TracedThread) -> [UInt8]? {
-    let arguments = thread.registers
-    let count = min(max(0, Int(arguments.integer(2))), 1_024)
-    let vectors =
-      call == .writev
-      ? thread.read(count * 2, of: Int.self, at: arguments[1]) : [arguments[1], arguments[2]]
-    guard let vectors else { return nil }
+    guard let vectors = vectors(of: call, in: thread) else { return nil }
     var bytes: [UInt8] = []
-    for place in stride(from: 0, to: vectors.count, by: 2) {
-      let length = min(max(0, vectors[place + 1]), 1 << 24 - bytes.count)
-      guard let part = thread.read(length, of: UInt8.self, at: vectors[place]) else { return nil }
+    for (address, length) in vectors {
+      let count = min(length, 1 << 24 - bytes.count)
+      guard let part = thread.read(count, of: UInt8.self, at: address) else { return nil }
       bytes += part
     }
     return bytes
@@ -111,6 +137,6 @@ extension SupervisedProgram {
       hasChanged = true
     }
     thread.call?.progress = done
-    return done == bytes.count ? .answer(done) : .hold(.change)
+    return done == bytes.count ? .answer(done) : awaitRoom(in: thread)
   }
 }

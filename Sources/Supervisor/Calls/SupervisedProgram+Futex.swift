@@ -7,7 +7,7 @@ extension SupervisedProgram {
   }
 
   func futex(of thread: TracedThread) -> Treatment {
-    let (arguments, process) = (thread.registers, thread.process)
+    let arguments = thread.registers
     let count = Int(arguments.integer(2))
     let mask = UInt32(truncatingIfNeeded: arguments[5])
     switch Operation(rawValue: arguments.integer(1) & 0x7f) {
@@ -15,13 +15,13 @@ extension SupervisedProgram {
     case .waitBitset:
       let isWall = arguments[1] & 0x100 != 0
       return wait(thread, mask: mask, since: clock.reading(of: isWall ? .wall : .monotonic))
-    case .wake: return .answer(wake(count, on: arguments[0], mask: .max, in: process))
-    case .wakeBitset: return .answer(wake(count, on: arguments[0], mask: mask, in: process))
+    case .wake: return .answer(wake(count, for: thread, mask: .max))
+    case .wakeBitset: return .answer(wake(count, for: thread, mask: mask))
     case .compareAndRequeue where word(at: arguments[0], in: thread) != arguments.integer(5):
       return .failure(EAGAIN)
     case .requeue, .compareAndRequeue:
-      let woken = count > 0 ? wake(count, on: arguments[0], mask: .max, in: process) : 0
-      let moved = waiters(on: arguments[0], mask: .max, in: process)
+      let woken = count > 0 ? wake(count, for: thread, mask: .max) : 0
+      let moved = waiters(for: thread, mask: .max)
         .prefix(max(0, Int(arguments.integer(3))))
       for waiter in moved { waiter.wait = enqueue(on: arguments[4], mask: .max) }
       return .answer(woken + moved.count)
@@ -51,19 +51,30 @@ extension SupervisedProgram {
     return .hold(isQueued ? thread.wait : enqueue(on: arguments[0], mask: mask))
   }
 
-  private func waiters(on address: Int, mask: UInt32, in process: TracedProcess) -> [TracedThread] {
+  /// The threads that wait on the word that a waker names, in their order.
+  private func waiters(for waker: TracedThread, mask: UInt32) -> [TracedThread] {
+    let place = { (thread: TracedThread, address: Int) in
+      // Only a futex without FUTEX_PRIVATE_FLAG can lie in memory that processes share.
+      thread.registers[1] & 0x80 == 0 && self.processes.count > 1
+        ? ProcessFile("maps", of: thread.identifier).sharedPlace(of: address) : nil
+    }
+    let shared = place(waker, waker.registers[0])
     var queue: [(ticket: Int, thread: TracedThread)] = []
-    for thread in threads where thread.process === process {
-      guard case .futex(address, let own, let ticket) = thread.wait, own & mask != 0 else {
+    for thread in threads {
+      guard case .futex(let address, let own, let ticket) = thread.wait, own & mask != 0 else {
         continue
       }
-      queue.append((ticket, thread))
+      let isSame =
+        thread.process === waker.process
+        ? address == waker.registers[0]
+        : shared.flatMap { shared in place(thread, address).map { $0 == shared } } ?? false
+      if isSame { queue.append((ticket, thread)) }
     }
     return queue.sorted { $0.ticket < $1.ticket }.map(\.thread)
   }
 
-  private func wake(_ count: Int, on address: Int, mask: UInt32, in process: TracedProcess) -> Int {
-    let woken = waiters(on: address, mask: mask, in: process).prefix(max(1, count))
+  private func wake(_ count: Int, for waker: TracedThread, mask: UInt32) -> Int {
+    let woken = waiters(for: waker, mask: mask).prefix(max(1, count))
     for thread in woken { wake(thread) }
     return woken.count
   }

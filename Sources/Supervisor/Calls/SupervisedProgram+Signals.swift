@@ -29,6 +29,23 @@ extension SupervisedProgram {
     return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
   }
 
+  /// Like the kernel, it prefers the first thread; whichever we resumed next would take a shared signal.
+  func send(_ signal: Int32, to process: TracedProcess, thread: TracedThread? = nil) {
+    let target =
+      thread
+      ?? threads.first {
+        $0.identifier == process.identifier && $0.call?.kind != .exit
+          && ProcessFile("status", of: $0.identifier).signalSets(["SigBlk"])[0] >> (signal - 1) & 1
+            == 0
+      }
+    if let target {
+      Kernel.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
+    } else {
+      Glibc.kill(process.identifier, signal)
+    }
+    noteSignal(to: process, only: target)
+  }
+
   func sendSignal(_ call: SystemCall, from thread: TracedThread) -> Treatment {
     let arguments = thread.registers
     let signal = arguments.integer(call == .tgkill ? 2 : 1)
@@ -37,16 +54,13 @@ extension SupervisedProgram {
     let target = call == .kill ? nil : threads.first { $0.identifier == identifier }
     let receivers = processes.filter { process in
       guard call == .kill else { return process === target?.process }
+      // A process group is taken to be its leader's descendants, since `setsid` does nothing.
+      guard identifier >= 0 else { return process.isOfFamily(of: 0 &- identifier) }
       return identifier == 0
         || [process.identifier, process.virtualIdentifier].contains(identifier)
     }
     for process in receivers where !process.hasEnded && signal != 0 {
-      if let target {
-        Kernel.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
-      } else {
-        Glibc.kill(process.identifier, signal)
-      }
-      noteSignal(to: process, only: target)
+      send(signal, to: process, thread: target)
       if signal == SIGKILL { awaitEnd(of: process) }
     }
     if thread.process.hasEnded { return .hold(.nothing) }

@@ -86,8 +86,7 @@ extension SupervisedProgram {
     for process in processes where !process.hasEnded {
       if let (deadline, interval) = process.alarm, deadline <= clock.now {
         process.alarm = interval == 0 ? nil : clock.deadline(after: interval).map { ($0, interval) }
-        Glibc.kill(process.identifier, SIGALRM)
-        noteSignal(to: process)
+        send(SIGALRM, to: process)
       }
       earliest = min(earliest, process.alarm?.deadline ?? .max)
     }

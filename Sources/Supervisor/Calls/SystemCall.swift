@@ -32,6 +32,9 @@ enum SystemCall: Int, CaseIterable {
     // timer_create, timerfd_create: real time. rseq: the real processor. io_uring_setup, pidfd_open,
     // futex_waitv: waits that are not simulated.
     ([222, 283, 334, 425, 434, 449], ENOSYS),
+    // signalfd, signalfd4: only their owner can poll them. rt_sigqueueinfo, rt_tgsigqueueinfo,
+    // pidfd_send_signal: signals that we would not see.
+    ([282, 289, 129, 297, 424], ENOSYS),
   ]
 
   /// The seccomp filter, as `sock_filter` instructions; calls that it does not name run as they are.

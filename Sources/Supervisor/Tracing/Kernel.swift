@@ -31,6 +31,8 @@ enum TraceRequest: Int {
   case setRegisters = 13
   case setOptions = 0x4200
   case getEventMessage = 0x4201
+  case getSignalInfo = 0x4202
+  case setSignalInfo = 0x4203
 }
 
 /// Why a tracee stopped, besides for a signal.

@@ -40,12 +40,9 @@ extension SupervisedProgram {
   /// Lets a thread run until it stops where another may be scheduled, or ends.
   func resume(_ thread: TracedThread) {
     let isExiting = thread.call?.kind == .exit
+    publishTime(to: thread)
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
-    if let address = thread.process.clockAddress {
-      let now = clock.reading(of: .monotonic)
-      thread.write([ProgramImage.fastReadings, now, clock.reading(of: .wall) - now], at: address)
-    }
-    watchdog.beginTurn(of: thread.identifier)
+    watchdog.beginTurn(of: thread.identifier, in: thread.process.identifier)
     thread.trace(.resume)
     while let (identifier, status) = nextStop() {
       guard Self.isStop(status) else {
@@ -54,6 +51,7 @@ extension SupervisedProgram {
         return isExiting ? wakeJoiners(in: thread.process) : awaitEnd(of: thread.process)
       }
       let event = TraceEvent(rawValue: status >> 16)
+      if event != nil, event != .seccomp { clock.charge(isPolling: false) }
       if event == .exec { return replaceImage(of: thread.process) }
       guard identifier == thread.identifier else {
         earlyStops.append(identifier)
@@ -68,6 +66,20 @@ extension SupervisedProgram {
     preconditionFailure("a thread vanished without a status")
   }
 
+  /// Writes the time to where the vDSO reads it, unless the program could hardly tell that it is stale.
+  private func publishTime(to thread: TracedThread) {
+    guard let address = thread.process.clockAddress else { return }
+    let now = clock.reading(of: .monotonic)
+    let offset = clock.reading(of: .wall) - now
+    if let call = thread.call, !call.hasWaited, !call.kind.isPolling, processes.count == 1,
+      let last = thread.process.publishedTime, now - last.now < 2_000, offset == last.offset
+    {
+      return
+    }
+    thread.process.publishedTime = (now, offset)
+    thread.write([ProgramImage.fastReadings, now, offset], at: address)
+  }
+
   private func trap(_ thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
     let kind = SystemCall(rawValue: thread.registers.call)
@@ -80,7 +92,20 @@ extension SupervisedProgram {
     let isSwallowed =
       signal == SIGSEGV
       ? emulateTimeStamp(of: thread) : [SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU].contains(signal)
+    if !isSwallowed { disguiseSender(to: thread) }
     thread.trace(.resume, data: isSwallowed ? 0 : Int(signal))
+  }
+
+  /// We send the program's signals for it, and glibc drops a cancellation that comes from another process.
+  private func disguiseSender(to thread: TracedThread) {
+    let (code, sender) = (2, 4)
+    withUnsafeTemporaryAllocation(of: Int32.self, capacity: 32) { info in
+      info.initialize(repeating: 0)
+      thread.trace(.getSignalInfo, data: Int(bitPattern: info.baseAddress))
+      guard info[code] <= 0, info[sender] == getpid() else { return }
+      info[sender] = thread.process.virtualIdentifier
+      thread.trace(.setSignalInfo, data: Int(bitPattern: info.baseAddress))
+    }
   }
 
   private func emulateTimeStamp(of thread: TracedThread) -> Bool {
@@ -138,7 +163,7 @@ extension SupervisedProgram {
     thread.isRunnable = false
     let process = thread.process
     guard identifier == process.identifier else { return }
-    process.hasEnded = true
+    process.end()
     release(process)
     guard let parent = process.parent else {
       failure = failure ?? ProgramFailure(waitStatus: status)

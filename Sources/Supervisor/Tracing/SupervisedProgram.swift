@@ -61,7 +61,7 @@ final class SupervisedProgram: ExternalProgram {
     clock.catchUp(with: now, wallClock: wallClock)
     if streams.flushInput() { hasChanged = true }
     let wake = TimeStampTrap.sharing(runThreads)
-    watchdog.beginTurn(of: 0)
+    watchdog.pause(endingStretch: clock.takeRest())
     if failure == nil, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
     if failure != nil { kill() }
     var step = streams.takeStep(at: clock.now, failure: watchdog.verdict ?? failure)
@@ -70,7 +70,7 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   private var residentBytes: Int {
-    processes.reduce(0) { $0 + ($1.hasEnded ? 0 : $1.memory.anonymousBytes) }
+    processes.reduce(0) { $0 + ($1.memory?.anonymousBytes ?? 0) }
   }
 
   /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
@@ -129,6 +129,7 @@ final class SupervisedProgram: ExternalProgram {
       thread.transferRegisters(.setRegisters)
     case .execute: break
     }
+    guard failure == nil else { return true }
     if thread.call?.kind == .yield { current = nil }
     resume(thread)
     return true

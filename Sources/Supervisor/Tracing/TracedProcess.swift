@@ -17,14 +17,15 @@ final class TracedProcess {
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
   let parent: TracedProcess?
-  let memory: ProcessFile
-  var hasEnded: Bool = false
+  /// Nil once it has ended, like the handle: a zombie must not cost us descriptors.
+  private(set) var memory: ProcessFile?
   var hasHadSignal: Bool = false
   /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
   var alarm: (deadline: Int64, interval: Int64)?
   /// Where its vDSO reads the time; see `ProgramImage`.
   var clockAddress: Int?
-  private let handle: Descriptor
+  var publishedTime: (now: Int64, offset: Int64)?
+  private var handle: Descriptor?
   private var files: [Int32: File] = [:]
 
   init(_ identifier: pid_t, virtual: pid_t, parent: TracedProcess?) {
@@ -34,18 +35,36 @@ final class TracedProcess {
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
   }
 
+  var hasEnded: Bool { handle == nil }
+
+  func end() { (memory, handle) = (nil, nil) }
+
+  /// Whether it is another process, or was started by that one or by its descendants.
+  func isOfFamily(of other: pid_t) -> Bool {
+    [identifier, virtualIdentifier].contains(other) || parent?.isOfFamily(of: other) == true
+  }
+
   /// Our own descriptor for one of the process's open files.
   func copy(of number: Int32) throws(ProgramFailure) -> Descriptor {
-    guard handle.number >= 0 else { throw .notStarted(call: "pidfd_open", code: -handle.number) }
-    let copy = Int32(Kernel.copyDescriptor(Int(handle.number), Int(number)))
+    let handle = handle?.number ?? -ESRCH
+    guard handle >= 0 else { throw .notStarted(call: "pidfd_open", code: -handle) }
+    let copy = Int32(Kernel.copyDescriptor(Int(handle), Int(number)))
     guard copy >= 0 else { throw .notStarted(call: "pidfd_getfd", code: -copy) }
     return Descriptor(owning: copy)
   }
 
   /// What a descriptor stands for, given the inodes of stdout and stderr; nil if it is not open.
-  func file(_ number: Int32, outputs: [ino_t]) -> File? {
+  func file(_ number: Int32, outputs: [ino_t]) throws(ProgramFailure) -> File? {
     if let known = files[number] { return known }
-    guard let copy = try? copy(of: number) else { return nil }
+    let copy: Descriptor
+    do throws(ProgramFailure) {
+      copy = try self.copy(of: number)
+    } catch {
+      guard case .notStarted(let call, let code) = error, code != EBADF, code != ESRCH else {
+        return nil
+      }
+      throw .lostControl(call: call, code: code)
+    }
     let status = copy.status
     // The devices 1:8 and 1:9 are /dev/random and /dev/urandom.
     files[number] =

@@ -38,6 +38,7 @@ struct VirtualClock {
   /// Since the program was last idle or wrote any output.
   private var calls: Int = 0
   private var polls: Int = 0
+  private var busySince: Int64?
   /// How many polls in a row have found nothing, without waiting.
   var emptyPolls: Int = 0
 
@@ -63,7 +64,14 @@ struct VirtualClock {
     return true
   }
 
-  mutating func noteIdleness() { (calls, polls) = (0, 0) }
+  mutating func noteIdleness() { (calls, polls, busySince) = (0, 0, nil) }
+
+  /// Whether the program has been idle, has written, or has worked for a second since this was last true.
+  mutating func takeRest() -> Bool {
+    if let busySince, now - busySince < 1_000_000_000 { return false }
+    busySince = now
+    return true
+  }
 
   /// Nanoseconds on one of the clocks.
   func reading(of kind: Kind) -> Int64 {

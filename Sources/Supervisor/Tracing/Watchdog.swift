@@ -12,6 +12,14 @@ final class Watchdog: Sendable {
     var sleep: Int64 = 0
   }
 
+  /// The processor time of each process at the first and at the latest look within one stretch.
+  private struct Stretch {
+    let number: Int
+    var times: [pid_t: (first: Int64, latest: Int64)] = [:]
+  }
+
+  /// An endless loop with a garbage collector does make calls, so a stretch without rest has a limit too.
+  private static let spinsPerStretch: Int64 = 3
   private static let interval: Int64 = 50_000_000
   private static let all: Mutex<[Watchdog]> = Mutex([])
   private static let thread: pthread_t = {
@@ -28,6 +36,9 @@ final class Watchdog: Sendable {
   private let limits: ProgramLimits
   /// The number of the turn in the upper half, and the running thread, or zero, in the lower.
   private let turn: Atomic<Int> = Atomic(0)
+  /// Likewise the number of the stretch, and the process of the running thread.
+  private let process: Atomic<Int> = Atomic(0)
+  private let stretch: Mutex<Stretch> = Mutex(Stretch(number: 0))
   private let state: Mutex<(suspicion: Suspicion?, verdict: ProgramFailure?)> = Mutex((nil, nil))
 
   init(group: pid_t, limits: ProgramLimits) {
@@ -39,10 +50,17 @@ final class Watchdog: Sendable {
   /// Why the program was killed, if it was.
   var verdict: ProgramFailure? { state.withLock { $0.verdict } }
 
-  /// Notes that a thread is resumed; zero for none.
-  func beginTurn(of thread: pid_t) {
-    let number = turn.load(ordering: .relaxed) >> 32 &+ 1
-    turn.store(number << 32 | Int(thread), ordering: .relaxed)
+  /// Notes that a thread of a process is resumed.
+  func beginTurn(of thread: pid_t, in process: pid_t) {
+    self.process.store(
+      self.process.load(ordering: .relaxed) & ~0xffff_ffff | Int(process), ordering: .relaxed)
+    turn.store((turn.load(ordering: .relaxed) >> 32 &+ 1) << 32 | Int(thread), ordering: .relaxed)
+  }
+
+  /// Notes that no thread runs; the stretch ends if the program has rested or its time has moved on.
+  func pause(endingStretch: Bool) {
+    beginTurn(of: 0, in: 0)
+    if endingStretch { process.wrappingAdd(1 << 32, ordering: .relaxed) }
   }
 
   /// Stops watching; call before the process group can cease to exist.
@@ -74,6 +92,18 @@ final class Watchdog: Sendable {
     }
   }
 
+  private func timeInStretch() -> Int64 {
+    let latest = self.process.load(ordering: .relaxed)
+    return stretch.withLock { stretch in
+      if stretch.number != latest >> 32 { stretch = Stretch(number: latest >> 32) }
+      for process in [group, pid_t(truncatingIfNeeded: latest)] where process != 0 {
+        let time = ProcessFile("stat", of: process, isOfProcess: true).activity.processorTime
+        stretch.times[process] = (stretch.times[process]?.first ?? time, time)
+      }
+      return stretch.times.values.map { $0.latest - $0.first }.max() ?? 0
+    }
+  }
+
   private func verdict(
     on thread: pid_t, after suspicion: Suspicion, processorTime: Int64
   ) -> ProgramFailure? {
@@ -82,6 +112,7 @@ final class Watchdog: Sendable {
       return .exceedsMemory
     }
     if processorTime - suspicion.processorTime > limits.spin { return .spins }
+    if timeInStretch() > limits.spin * Self.spinsPerStretch { return .spins }
     guard suspicion.sleep > limits.spin else { return nil }
     return .blocks(call: String(ProcessFile("syscall", of: thread).text.prefix { $0.isNumber }))
   }

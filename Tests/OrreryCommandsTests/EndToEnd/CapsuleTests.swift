@@ -50,7 +50,10 @@ import Testing
     compiler.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     let modules = Workbench.debugProgram.deletingLastPathComponent().appending(path: "Modules").path
     let file = workbench.folder.appending(path: "Tests.swift").path
-    compiler.arguments = ["swiftc", "-typecheck", "-parse-as-library", "-I", modules, file]
+    let headers = Workbench.repository.appending(path: "Sources/CSupervisor/include").path
+    compiler.arguments = [
+      "swiftc", "-typecheck", "-parse-as-library", "-I", modules, "-I", headers, file,
+    ]
     try compiler.run()
     compiler.waitUntilExit()
     #expect(compiler.terminationStatus == 0, "\(result.output)")

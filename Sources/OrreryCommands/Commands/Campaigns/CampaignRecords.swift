@@ -24,6 +24,10 @@ struct CampaignHeader: Codable {
   let limits: CampaignLimits
   /// The options that limit the time and the memory of a run, where any were given.
   let run_limits: [String]
+  /// The options that allowed its external programs, for printed commands only; absent without any.
+  let allow: [String]?
+  /// The scenarios whose programs ran in real time; absent without any.
+  let real_time: [String]?
 
   init(_ files: [ScenarioFile], extent: CampaignExtent, jobs: Int, arguments: ParsedArguments) {
     scenarios = files.map(\.scenario.name)
@@ -34,6 +38,9 @@ struct CampaignHeader: Codable {
     part = extent.part
     digests = files.map(\.digest.description)
     limits = extent.limits
+    allow = ProgramPermission.options.isEmpty ? nil : ProgramPermission.options
+    let unpaced = files.filter { $0.realTimeNotice != nil }.map(\.scenario.name)
+    real_time = unpaced.isEmpty ? nil : unpaced
     run_limits = [
       arguments[.runTimeout].map { "--run-timeout \(DurationText.format($0))" },
       arguments[.runMemory].map { "--run-memory \(max(1, $0 >> 20))MiB" },
@@ -60,7 +67,11 @@ struct CampaignHeader: Codable {
   /// A result of this campaign as its reports take it.
   func review(of result: CampaignResult) -> CampaignReview {
     var review = CampaignReview(result)
-    review.replayOfRun = { CommandText.replay(run(of: $0, seed: $1).description) }
+    let diverging = result.groups.filter { $0.example.replayObstacle != nil }.map(\.scenario)
+    review.replayOfRun = { scenario, seed in
+      guard !(diverging + (real_time ?? [])).contains(scenario) else { return "# not replayable" }
+      return replay(run(of: scenario, seed: seed))
+    }
     review.repositoryPath = RepositoryRoot().relative
     return review
   }
@@ -70,7 +81,7 @@ struct CampaignHeader: Codable {
     if let obstacle = group.example.replayObstacle { return "# \(obstacle.lines[0])" }
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
-      return CommandText.replay(run.scenario, seed: run.seed)
+      return replay(run)
     }
     // A run that was ended for its time or memory does not fail without the same limits.
     return command(of: [run.scenario], seeds: CampaignSeeds.range(run.seed...run.seed).option)
@@ -86,7 +97,11 @@ struct CampaignHeader: Codable {
 
   private func command(of references: [String], seeds: String) -> String {
     let options = ([seeds] + run_limits).flatMap { $0.split(separator: " ").map(String.init) }
-    return CommandText.line(["fuzz"] + references + options)
+    return CommandText.line(["fuzz"] + references + options, permissions: allow ?? [])
+  }
+
+  private func replay(_ run: RunReference) -> String {
+    CommandText.line(["replay", CommandText.operand(run.description)], permissions: allow ?? [])
   }
 
   /// The command that goes on with the campaign where a file of its results ends.

@@ -13,7 +13,8 @@ enum CapsuleFile {
   }
 
   static func name(of run: RunReference) -> String {
-    String(run.description.map { $0.isLetter || $0.isNumber ? $0 : "-" }) + suffix
+    let name = run.description.trimmingPrefix(".orrery/")
+    return String(name.map { $0.isLetter || $0.isNumber ? $0 : "-" }) + suffix
   }
 
   /// The capsules that a path means: itself, or all in a folder in alphabetical order.

@@ -3,6 +3,7 @@ import Exploration
 import Foundation
 import Reporting
 import Scenarios
+import Simulation
 import Terminal
 
 /// Runs capsules again and says of each whether what it keeps is mended.
@@ -120,7 +121,8 @@ struct CapsuleReplay {
         "\(finding.property): \(finding.kind)"
           + (isExact ? "" : ", in another run than recorded\(Self.maker(of: capsule))"))
     }
-    if let other = try failingNeighbour(of: capsule.seed, in: file, team: &team),
+    let others = try neighbours(of: capsule.seed, in: file, team: &team)
+    if let other = others.first(where: { $0.finding != nil }),
       let finding = other.finding
     {
       return result(
@@ -128,9 +130,21 @@ struct CapsuleReplay {
         "\(finding.property), no longer with its own seed, but with "
           + SeedText.format(other.seed))
     }
+    return Self.mended(path, capsule: capsule, after: [own] + others, in: file)
+  }
+
+  /// A program that hangs breaks no property either, so some run must have shown that they hold.
+  private static func mended(
+    _ path: String, capsule: Capsule, after outcomes: [Outcome], in file: ScenarioFile
+  ) -> Result {
+    guard file.experiment.programs == nil || outcomes.contains(where: { $0.verdict == .valid })
+    else {
+      let reason = outcomes[0].properties.first(where: \.isInconclusive)?.detail ?? ""
+      return Result(path: path, state: .stale, detail: "no run could be judged: \(reason)")
+    }
     return Result(
       path: path, state: .fixed,
-      detail: "\(capsule.property) holds, with \(Self.neighbours) other seeds as well")
+      detail: "\(capsule.property) holds, with \(neighbours) other seeds as well")
   }
 
   /// The result for a capsule that cannot be read; one of a later version is refused, not stale.
@@ -149,17 +163,18 @@ struct CapsuleReplay {
       ?? ""
   }
 
-  /// The first run of a scenario that fails with a seed drawn from `seed`, if any of them does.
-  private func failingNeighbour(
+  /// The runs of a scenario with seeds drawn from `seed`, up to the first that fails.
+  private func neighbours(
     of seed: UInt64, in file: ScenarioFile, team: inout WorkerTeam<ProcessWorkers>
-  ) throws(CommandFailure) -> Outcome? {
+  ) throws(CommandFailure) -> [Outcome] {
     let seeds = CampaignSeeds.drawn(from: seed)
+    var outcomes: [Outcome] = []
     for start in stride(from: 0, to: Self.neighbours, by: team.count) {
       let some = (start..<(start + UInt64(team.count))).compactMap(seeds.seed)
-      let outcomes = try team.outcomes(of: some, named: file.scenario.name)
-      if let failing = outcomes.first(where: { $0.finding != nil }) { return failing }
+      outcomes += try team.outcomes(of: some, named: file.scenario.name)
+      if outcomes.contains(where: { $0.finding != nil }) { break }
     }
-    return nil
+    return outcomes
   }
 
   private func show(_ result: Result) {

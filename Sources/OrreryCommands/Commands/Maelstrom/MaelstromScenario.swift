@@ -31,7 +31,7 @@ struct MaelstromScenario {
       ("roles", .object(of: [("server", .integer(nodeCount))])),
       ("options", .object(of: [("command", .list(command.map(JSON5Value.text)))] + mode)),
     ]
-    let quiet = max(.seconds(50), timeout * 2) + timeLimit / 4
+    let quiet = Nanoseconds.seconds(60) + timeout * 2 + timeLimit / 4
     let sections: [(String, Members)] = [
       ("system", system), ("clients", try clients()), ("network", network(with: nemeses)),
       ("faults", try faults(of: nemeses)),
@@ -53,12 +53,12 @@ struct MaelstromScenario {
     members.append(("rate", .integer(isWhole ? thousandths / 1_000 : thousandths)))
     if !isWhole { members.append(("per", .text("1000s"))) }
     if workload == "lin-kv" { members.append(("timeout", .duration(timeout))) }
-    if let share = arguments[.availability] {
-      guard
-        share == "total"
-          || (try? number(in: .availability, default: "1")) ?? .seconds(2) <= .seconds(1)
-      else { throw failure("--availability must be total, or a number from 0 to 1") }
-      members.append(("availability", .decimal(share == "total" ? "1" : share)))
+    if let text = arguments[.availability] {
+      let share = text == "total" ? .seconds(1) : try number(in: .availability, default: "1")
+      guard share <= .seconds(1) else {
+        throw failure("--availability must be total, or a number from 0 to 1")
+      }
+      members.append(("availability", .decimal("\(Double(share.count) / 1e9)")))
     }
     let models = try names(in: .consistencyModels, among: IsolationChoice.names)
     let particular: [(String, JSON5Value?)] = [
@@ -117,7 +117,9 @@ struct MaelstromScenario {
       ("kill", "crash", []), ("pause", "pause", []),
       ("clock", "clock", [("drift_ppb", .integer(50_000_000)), ("step", .text("1s"))]),
     ]
-    // One node has nobody to be separated from.
+    if nodeCount == 1, nemeses.contains("partition") {
+      StandardError.write("\(Program.name) maelstrom: one node cannot be partitioned\n")
+    }
     let chosen = kinds.filter {
       nemeses.contains($0.nemesis) && (nodeCount > 1 || $0.nemesis != "partition")
     }
@@ -140,12 +142,11 @@ struct MaelstromScenario {
     in option: OptionName<String>, default text: String
   ) throws(CommandFailure) -> Nanoseconds {
     let text = arguments[option] ?? text
-    guard text.wholeMatch(of: /[0-9]{1,6}(\.[0-9]{1,3})?/) != nil,
-      let span = try? DurationText.parse(text + "s")
-    else {
-      throw failure("--\(option.text) must be a number such as 10 or 0.125, not \"\(text)\"")
+    guard let number = Double(text), number == 0 || (0.001...1e6).contains(number) else {
+      throw failure(
+        "--\(option.text) must be a number, 0 or from 0.001 to 1000000, not \"\(text)\"")
     }
-    return span
+    return Nanoseconds(Int64((number * 1e9).rounded()))
   }
 
   private func names(

@@ -29,6 +29,16 @@ import Testing
     #expect(try Workbench.withNodes().test("store.py unique-ids lin-kv", flags).code == 0)
   }
 
+  @Test func `a slow start does not shorten the test, and an unread node leaves it open`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.edit("store.py", "name, calls,", "__import__('time').sleep(3)\nname, calls,")
+    let slow = try bench.test("store.py unique-ids memory", "-w unique-ids \(small) --json")
+    #expect(try slow.value("operations.ok", as: Int.self) ?? 0 > 30)
+    try bench.edit("store.py", "!= where:", "!= where and (name, body['type']) != ('n1', 'read'):")
+    let deaf = try bench.test("store.py g-set lin-kv", "-w g-set \(small)")
+    #expect(deaf.code == 2 && deaf.output.contains("n1 did not answer the final read"))
+  }
+
   @Test func `the consistency model decides, and so does the service`() throws {
     let bench = try Workbench.withNodes()
     let flags = "-w txn-rw-register \(small) --consistency-models read-uncommitted,read-committed"

@@ -38,8 +38,9 @@ import Testing
     try bench.saveEcho("exits")
     let varies = #"varies: { "system.options.command": [["/usr/bin/touch", "\#(mark)"]] },"#
     try bench.edit("test.json5", "orrery: 1,", "orrery: 1, \(varies)")
-    let result = try bench.orrery("run test.json5 --json", allowing: "echo.py exits")
-    #expect(try result.value("finding.detail", as: String.self)?.contains("no --allow") == true)
+    let result = try bench.orrery("run test.json5", allowing: "echo.py exits")
+    #expect(result.code == 65 && result.errors.contains("cannot vary"))
+    try bench.edit("test.json5", varies, "")
     try FileManager.default.createDirectory(
       at: bench.folder.appending(path: "own"), withIntermediateDirectories: true)
     try bench.write(bench.read("test.json5"), to: "own/test.json5")
@@ -68,6 +69,36 @@ import Testing
     }
   }
 
+  @Test func `merged results replay with the permission of their campaign`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.saveEcho("exits")
+    _ = try bench.orrery(
+      "fuzz test.json5 --runs 1 --results r.jsonl --json", allowing: "echo.py exits")
+    #expect(
+      try bench.orrery("merge r.jsonl").output.contains(/replay \S+ --allow '\S+ echo.py exits'/))
+  }
+
+  @Test func `a capsule is not fixed by a node that answers nothing`() throws {
+    let bench = try Workbench.withNodes()
+    let mute = """
+      #!/bin/sh
+      read line
+      echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'
+      while read line; do :; done
+
+      """
+    try bench.write(mute, to: "mute.sh")
+    let test = "maelstrom test -w unique-ids --node-count 1 --time-limit 1 --bin /bin/sh mute.sh"
+    try #require(try bench.orrery("\(test) -o a.capsule").code == 0)
+    let capsule =
+      #"capsule: { seed: "0x1", property: "unique-ids", kind: "a", digest: "0", events: 1, from: "a" },"#
+    try bench.edit("a.capsule", "orrery: 1,", "orrery: 1, \(capsule)")
+    let result = try bench.start("replay a.capsule --allow", followedBy: ["/bin/sh mute.sh"])
+      .result()
+    #expect(
+      result.code == 2 && result.output.contains("no run could be judged"), "\(result.output)")
+  }
+
   @Test(arguments: ["", "--runs 2"])
   func `a finding that differs when it is run again promises no replay`(runs: String) throws {
     let result = try Workbench.withNodes()
@@ -76,7 +107,7 @@ import Testing
     #expect(result.code == 3)
     #expect(
       text.contains(/NOT REPLAYABLE.*thread ID.*first difference: #\d+.*extra \d+ in another run/))
-    #expect(!text.contains("--log"))
+    #expect(!text.contains("orrery replay"))
   }
 
   @Test func `without ptrace the nodes run in real time, are checked, and do not replay`() throws {

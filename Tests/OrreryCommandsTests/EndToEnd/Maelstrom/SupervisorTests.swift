@@ -6,6 +6,7 @@ import Testing
   /// The node asserts what it should see, and puts what it saw into its reply, and so into the digest.
   @Test(arguments: [
     "randomness", "clocks", "threads", "children", "alarms", "event_loop", "isolation",
+    "shared_memory", "packets",
   ])
   func `it works, and another process sees the same`(mode: String) throws {
     let bench = try Workbench.withNodes()
@@ -29,14 +30,15 @@ import Testing
   @Test(arguments: [
     ("silent", "did not answer init within 10 s"), ("garbage", "wrote a line that is not JSON"),
     ("stranger", "wrote a message with an unknown dest"), ("exits", "exited"),
-    ("aborts", "died of a signal"), ("spins", "spins"), ("floods", "floods its output"),
+    ("aborts", "died of a signal"), ("spins", "spins"), ("spins_with_calls", "spins"),
+    ("floods", "floods its output"),
     ("floods_one_line", "floods its output"), ("grows", "uses too much memory"),
     ("blocks", "blocks outside the simulation"),
   ])
   func `a bad node is a finding with its last words`(mode: String, kind: String) throws {
     let bench = try Workbench.withNodes()
     try bench.saveEcho(mode)
-    let spin = ["spins", "blocks"].contains(mode) ? "&system.options.spin_limit=500ms" : ""
+    let spin = mode.hasPrefix("spins") || mode == "blocks" ? "&system.options.spin_limit=500ms" : ""
     let limits = "system.options.memory_mib=32&system.options.output_mib=1\(spin)"
     let result = try bench.orrery("run test.json5?\(limits) --json -q", allowing: "echo.py \(mode)")
     #expect(result.code == 1)

@@ -16,17 +16,16 @@ func main() {
 	var n node.Node
 	var neighbours []string
 	values, seen, pending := []int{}, map[int]bool{}, map[delivery]bool{}
-	var forward func(d delivery)
-	forward = func(d delivery) {
-		n.Send(d.peer, node.Body{"type": "gossip", "message": d.value})
-		time.AfterFunc(time.Second, func() {
+	forward := func(d delivery) { n.Send(d.peer, node.Body{"type": "gossip", "message": d.value}) }
+	go func() {
+		for range time.Tick(time.Second) {
 			n.Lock()
-			defer n.Unlock()
-			if pending[d] {
+			for d := range pending {
 				forward(d)
 			}
-		})
-	}
+			n.Unlock()
+		}
+	}()
 	n.Run(func(src string, request node.Request) node.Body {
 		switch request.Type {
 		case "topology":
