@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test func `numbers in names and message IDs are not values`() {
-    let text = #"n3 got {"msg_id":4,"in_reply_to":5,"values":[40,41]} 7ms"#
+    let text = #"01/01 00:00:12 n3 got {"msg_id":4,"in_reply_to":5,"values":[40,41]} 7ms"#
     #expect(Mentions.numbers(in: text) == [40, 41])
   }
 

@@ -11,14 +11,15 @@ struct Mentions: Sendable {
   /// Which elements of a set workload have been in a message to the node.
   private var isSeen: [Bool] = []
 
-  /// The whole numbers that are no part of a word, and no message's ID.
+  /// The whole numbers that are no part of a word or a time stamp, and no message's ID.
   static func numbers(in text: String) -> [Int] {
     let isInWord = { (byte: UInt8) in
       (48...57).contains(byte) || (97...122).contains(byte | 0x20) || byte == UInt8(ascii: "_")
     }
     let words = text.utf8.split { !isInWord($0) }.map { Substring($0) }
     return words.indices.compactMap { place in
-      guard let number = Int(words[place]) else { return nil }
+      let isPadded = words[max(0, place - 1)...place].contains { $0.count > 1 && $0.first == "0" }
+      guard let number = Int(words[place]), !isPadded else { return nil }
       let isIdentifier = place > 0 && identifiers.contains(where: words[place - 1].hasSuffix)
       return isIdentifier ? nil : number
     }

@@ -24,6 +24,8 @@ struct ProgramNode: StateMachine {
   private let session: Session
   /// The set-up requests that have not been answered; the first one has been sent.
   private var setUp: [JSON] = []
+  /// The `msg_id` of that one.
+  private var setUpID: Int64 = 1
   private var deadline: LocalTime = LocalTime(nanoseconds: 0)
   /// The messages that wait for the end of the set-up.
   private var held: [(packet: Packet, sender: NodeID)] = []
@@ -96,7 +98,7 @@ struct ProgramNode: StateMachine {
       session.counts[.initializes] += 1
       return
     }
-    let body = request.adding("msg_id", value: .integer(setUp.count))
+    let body = request.adding("msg_id", value: .integer(setUpID))
     let packet = Packet(from: Directory.setUpClient, to: name, body: body)
     session.figures.count(packet)
     session.feed(packet, to: id)
@@ -155,12 +157,12 @@ struct ProgramNode: StateMachine {
     session.figures.count(packet)
     let body = packet.body
     guard let type = setUp.first?["type"]?.string else { return }
-    guard body["in_reply_to"]?.integer == Int64(setUp.count) else {
+    guard body["in_reply_to"]?.integer == setUpID else {
       guard body["type"]?.string == "\(type)_ok" else { return }
       throw Misbehaviour(
         rule: .initializes, kind: "answered \(type) without its msg_id in in_reply_to",
         detail: "answered \(type) with \(packet.text.clipped(to: 200)), in which in_reply_to "
-          + "should be \(setUp.count)")
+          + "should be \(setUpID)")
     }
     guard body["type"]?.string == "\(type)_ok" else {
       throw Misbehaviour(
@@ -168,6 +170,7 @@ struct ProgramNode: StateMachine {
         detail: "answered \(type) with \(packet.text.clipped(to: 200))")
     }
     setUp.removeFirst()
+    setUpID += 1
     sendSetUp(with: &effects)
   }
 
