@@ -5,7 +5,7 @@ import Glibc
 package struct Launch: Sendable {
   /// The variables that a program inherits; others differ between shells, and would change its run.
   private static let inheritedNames: [String] = [
-    "PATH", "HOME", "USER", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "CLASSPATH", "VIRTUAL_ENV",
+    "PATH", "HOME", "USER", "LD_LIBRARY_PATH", "CLASSPATH", "VIRTUAL_ENV",
     "GODEBUG", "GOGC", "GOMEMLIMIT", "GOTRACEBACK",
   ]
   private static let inheritedPrefixes: [String] = [
@@ -59,7 +59,7 @@ package struct Launch: Sendable {
         || Self.inheritedPrefixes.contains(where: entry.hasPrefix)
     }
     let unset = Self.defaults.filter { !inherited.map(name).contains(name($0)) }
-    return (inherited + unset + ["TZ=UTC0", "TMPDIR=\(directory)"]).sorted()
+    return (inherited + unset + ["LANG=C.UTF-8", "TZ=UTC0", "TMPDIR=\(directory)"]).sorted()
   }
 
   /// Starts the program in a process group, zero for its own; with a filter it is traced.

@@ -34,8 +34,8 @@ extension CommandSpecification {
     .value(
       .latency, "MS", .integer(0...600_000), help: "Mean latency between nodes (default: 0)."),
     .value(
-      .latencyDist, "KIND", .choice(["constant", "uniform", "exponential"]),
-      help: "Its distribution (default: constant)."),
+      .latencyDist, "KIND", .word(suggesting: MaelstromScenario.distributions),
+      help: "Its distribution: constant (default), uniform or exponential."),
     .value(
       .nemesis, "FAULTS", .text,
       help: "Comma-separated: \(MaelstromScenario.nemeses.joined(separator: ", "))."),
@@ -54,8 +54,8 @@ extension CommandSpecification {
       .availability, "SHARE", .text,
       help: "The share of operations that must succeed: total, or 0 to 1."),
     .value(
-      .topology, "KIND", .choice(MaelstromNames.topologies),
-      help: "The neighbours suggested for broadcast (default: grid)."),
+      .topology, "KIND", .word(suggesting: MaelstromNames.topologies),
+      help: "For broadcast: \(MaelstromNames.topologies.joined(separator: ", ")) (default: grid)."),
     .value(
       .consistencyModels, "LEVELS", .text,
       help: "Comma-separated isolation levels (default: strict-serializable)."),

@@ -9,6 +9,7 @@ struct MaelstromScenario {
 
   /// Maelstrom's faults, then Orrery's.
   static let nemeses: [String] = ["partition", "kill", "pause", "loss", "duplication", "clock"]
+  static let distributions: [String] = ["constant", "uniform", "exponential"]
 
   let arguments: ParsedArguments
   let command: [String]
@@ -25,6 +26,8 @@ struct MaelstromScenario {
   /// The text of the file.
   func text() throws(CommandFailure) -> String {
     let nemeses = try names(in: .nemesis, among: Self.nemeses)
+    try require(arguments[.latencyDist], of: .latencyDist, among: Self.distributions)
+    try require(arguments[.topology], of: .topology, among: MaelstromNames.topologies)
     let mode: Members = arguments.has(.realTime) ? [("mode", .text("real-time"))] : []
     let system: Members = [
       ("protocol", .text(Scenario.maelstromProtocol)),
@@ -153,7 +156,14 @@ struct MaelstromScenario {
     in option: OptionName<String>, among known: [String]
   ) throws(CommandFailure) -> [String] {
     let names = (arguments[option] ?? "").split { $0 == "," || $0 == " " }.map(String.init)
-    guard let unknown = names.first(where: { !known.contains($0) }) else { return names }
+    for name in names { try require(name, of: option, among: known) }
+    return names
+  }
+
+  private func require(
+    _ name: String?, of option: OptionName<String>, among known: [String]
+  ) throws(CommandFailure) {
+    guard let unknown = name, !known.contains(unknown) else { return }
     let hint = Suggestion.hint(for: unknown, among: known)
     throw failure(
       "--\(option.text) cannot be \"\(unknown)\"\n"

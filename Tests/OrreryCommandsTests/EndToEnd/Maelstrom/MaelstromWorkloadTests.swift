@@ -112,6 +112,7 @@ import Testing
     ("--rate fast", "--rate must be a number"), ("--concurrency 0n", "--concurrency must be"),
     ("--nemesis partiton", "did you mean \"partition\"?"), ("--availability 2", "from 0 to 1"),
     ("--consistency-models serialisable", "did you mean \"serializable\"?"),
+    ("--latency-dist normal", "one of constant"), ("--topology gird", "did you mean \"grid\"?"),
     ("--runs 2 --log-stderr", "is for a single run"),
   ])
   func `a bad flag is a usage error`(flags: String, message: String) throws {
