@@ -10,6 +10,9 @@ enum FaultSection {
   ) throws(ScenarioError) -> (FaultProfile, FaultPlan) {
     var profile = FaultProfile()
     profile.isSwarm = try section.optional("swarm")?.boolean() ?? false
+    // `Scenario.stressed` applies it, once the whole scenario is known.
+    _ = try section.optional(Stress.key)?
+      .choice(of: "stress", among: ["any"] + Stress.allCases.map(\.rawValue))
     let victims = try section.optional("victims")?.nodes(cluster) ?? cluster.servers
     profile.maxDown = try budget(&section, cluster: cluster)
     profile.domains =

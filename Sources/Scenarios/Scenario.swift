@@ -151,7 +151,7 @@ extension Scenario {
       isLegacy ? try LegacySpelling(written: written, source: source).migrated() : written
     self = try StrictValue(document, label: "a scenario", in: source).object {
       (file) throws(ScenarioError) in try Scenario(file: &file, document: document, source: source)
-    }
+    }.stressed()
     if isLegacy { legacyDocument = written }
   }
 

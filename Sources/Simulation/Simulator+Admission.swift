@@ -126,6 +126,7 @@ extension Simulator {
       .journalSynced, node: node, cause: event.cause,
       content: .other("\(node) synced \(position.count) records"))
     if nodes[node].journal.takeSyncWanted() { beginSync(of: node) }
+    pass(.sync, at: node)
     return .synced(position, at: node)
   }
 

@@ -47,7 +47,9 @@ extension Simulator {
   private mutating func carryOut(_ requests: ContiguousArray<JournalRequest>, of node: NodeID) {
     for request in requests {
       switch request {
-      case .append(let record): nodes[node].journal.append(record)
+      case .append(let record):
+        nodes[node].journal.append(record)
+        pass(.write, at: node)
       case .sync: beginSync(of: node)
       case .truncate(let end): nodes[node].journal.truncate(after: end)
       case .compact(let end): nodes[node].journal.compact(through: end)

@@ -10,6 +10,7 @@ extension Simulator {
   mutating func send(
     _ slot: Int, from sender: NodeID, to node: NodeID, bytes: @autoclosure () -> Int
   ) -> MessageFate? {
+    pass(.send, at: sender)
     var fate = network.fate(from: sender, to: node, by: randomness)
     if !network.isPlain(from: sender, to: node) {
       fate = fateOnLine(from: sender, to: node, bytes: bytes(), chance: fate)

@@ -105,7 +105,10 @@ public struct System: Sendable {
       _ = try defect.value.choice(of: "defect", among: defects)
     }
     let marks = marks + WorldMark.allCases.map(\.rawValue)
-    for value in scenario.markReferences { _ = try value.choice(of: "mark", among: marks) }
+    for value in scenario.markReferences {
+      let points = value.label == "after" ? CrashPoint.allCases.map(\.rawValue) : []
+      _ = try value.choice(of: "mark", among: marks + points)
+    }
     for value in scenario.expectedProperties {
       _ = try value.choice(of: "property", among: properties)
     }

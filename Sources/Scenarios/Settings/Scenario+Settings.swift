@@ -17,7 +17,13 @@ extension Scenario {
       scenario = try Scenario(
         isLegacy ? written : spelling.withSettingsMigrated(), in: source, isLegacy: isLegacy)
       scenario.name = name
-      scenario.variations.removeAll { settings.contains(where: $0.isFixed(by:)) }
+      // The stress is drawn only while it is `any`, which a setting may well have made it.
+      scenario.variations.removeAll {
+        $0.path != Stress.path && settings.contains(where: $0.isFixed(by:))
+      }
+      if let fixed = settings.last(where: { $0.name == Stress.path }), fixed.text != "any" {
+        scenario.variations.removeAll { $0.path == Stress.path }
+      }
     }
     if isLegacy || !settings.isEmpty {
       scenario.deprecationWarning = LegacySpelling(written: written, source: source)
