@@ -62,6 +62,16 @@ import Text
     #expect(throws: ScenarioError.self) { try scenario(#"stress: "heavy""#) }
   }
 
+  @Test func `a slow sync does not outlast the quiet phase`() throws {
+    let settings = [("faults.stress", "slow-disk"), ("disk.sync", "10ms"), ("phases.quiet", "2s")]
+    let slow = try Repository.scenario(
+      "raft/swarm.json5", settings: settings.map { ScenarioSetting(name: $0, text: $1) })
+    let factors = try (UInt64(1)...30).flatMap {
+      try slow.draft(for: $0).text.matches(of: /factor: (\d+)/).compactMap { Int($0.1) }
+    }
+    #expect(factors.max() == 5)
+  }
+
   @Test(arguments: UInt64(1)...4)
   func `a stressed run is the same when it is written out`(seed: UInt64) throws {
     let stressed = try scenario(#"stress: "any", "power-loss": \#(rare)"#, network: links)

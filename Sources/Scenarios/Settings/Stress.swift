@@ -88,11 +88,18 @@ enum Stress: String, CaseIterable {
     case .shortHoldBack: network([("reordering", .decimal("0.6")), ("hold_back", share(200))])
     case .longHoldBack: network([("reordering", .decimal("0.1")), ("hold_back", share(2))])
     case .restartStorm: fault(.crashLoop, rhythm(1, 4, 1) + Self.storm(timed: share))
-    case .slowDisk: fault(.slowDisk, rhythm(2, 6, 2) + [("factor", .integer(200))])
+    case .slowDisk:
+      fault(.slowDisk, rhythm(2, 6, 2) + [("factor", .integer(Self.slowdown(in: scenario)))])
     case .crashAfterWrite, .powerLossAfterWrite: aimed(.write, self == .powerLossAfterWrite)
     case .crashAfterSync, .powerLossAfterSync: aimed(.sync, self == .powerLossAfterSync)
     case .crashAfterSend, .powerLossAfterSend: aimed(.send, self == .powerLossAfterSend)
     }
+  }
+
+  /// A sync that begins just before the heal keeps its length, so it must be short beside the quiet phase.
+  private static func slowdown(in scenario: Scenario) -> Int64 {
+    let usual = max(scenario.world.journalSync.steady.shortest.count, 1)
+    return min(max(scenario.world.quiet.count / 40 / usual, 2), 200)
   }
 
   private static func storm(timed share: (Int64) -> JSON5Value) -> Members {
