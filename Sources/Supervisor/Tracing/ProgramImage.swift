@@ -72,9 +72,8 @@ struct ProgramImage {
     let address = start - 32 + 8 * words.count
     let isPatched = vdso.map { patch(vdsoAt: words[$0 + 1], clockAt: address) } ?? false
     if let vdso, !isPatched { words[vdso] = AuxiliaryKey.ignored.rawValue }
-    guard thread.write(words, at: start - 32) else {
-      preconditionFailure("the kernel maps 128 KiB of stack below the arguments")
-    }
+    // The kernel maps 128 KiB of stack below the arguments, so this fails only if the process was just killed.
+    guard thread.write(words, at: start - 32) else { return nil }
     thread.registers.stack -= 32
     thread.transferRegisters(.setRegisters)
     return isPatched ? address : nil
