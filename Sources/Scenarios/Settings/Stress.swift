@@ -65,13 +65,7 @@ enum Stress: String, CaseIterable {
       ]
     }
     let network = { (members: Members) in Self.setting(members, in: "network", of: scenario) }
-    let fault = { (kind: FaultKind, members: Members) in
-      let victims = basis(in: scenario).flatMap {
-        scenario.document[["faults", $0.rawValue, "victims"]]
-      }
-      let section = JSON5Value.object(of: members + (victims.map { [("victims", $0)] } ?? []))
-      return Self.setting([(kind.rawValue, section)], in: "faults", of: scenario)
-    }
+    let fault = { (kind: FaultKind, members: Members) in adding(kind, with: members, to: scenario) }
     let aimed = { (point: CrashPoint, losesPower: Bool) in
       fault(
         .aimedCrash,
@@ -94,6 +88,15 @@ enum Stress: String, CaseIterable {
     case .crashAfterSync, .powerLossAfterSync: aimed(.sync, self == .powerLossAfterSync)
     case .crashAfterSend, .powerLossAfterSend: aimed(.send, self == .powerLossAfterSend)
     }
+  }
+
+  private func adding(_ kind: FaultKind, with members: Members, to scenario: Scenario) -> JSON5Value
+  {
+    let victims = basis(in: scenario).flatMap {
+      scenario.document[["faults", $0.rawValue, "victims"]]
+    }
+    let section = JSON5Value.object(of: members + (victims.map { [("victims", $0)] } ?? []))
+    return Self.setting([(kind.rawValue, section)], in: "faults", of: scenario)
   }
 
   /// A sync that begins just before the heal keeps its length, so it must be short beside the quiet phase.
