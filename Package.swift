@@ -267,7 +267,8 @@ let familyTargets: [Target] = built.map {
 }
 
 let otherTargets: [Target] = [
-  .target(name: "CSupervisor"),
+  // Valgrind 3.19, which counts instructions, cannot read a program with clang's DWARF 5 in it.
+  .target(name: "CSupervisor", cSettings: isCheckout ? [] : [.unsafeFlags(["-gdwarf-4"])]),
   .executableTarget(
     name: "orrery",
     dependencies: ["Catalog", "OrreryCommands"],
