@@ -123,6 +123,23 @@ def children():
     return time.monotonic()
 
 
+def groups():
+    import ctypes
+    import subprocess
+    child = subprocess.Popen(["sleep", "1000"], start_new_session=True)
+    os.killpg(child.pid, signal.SIGTERM)
+    assert child.wait() == -signal.SIGTERM
+    assert ctypes.CDLL(None).signalfd(-1, ctypes.create_string_buffer(128), 0) == -1
+
+
+def cancels():
+    import ctypes
+    libc, thread = ctypes.CDLL(None), ctypes.c_ulong()
+    assert libc.pthread_create(ctypes.byref(thread), None, libc.pause, None) == 0
+    time.sleep(0.1)
+    assert libc.pthread_cancel(thread) == 0 and libc.pthread_join(thread, None) == 0
+
+
 def shared_memory():
     import multiprocessing
     with multiprocessing.get_context("fork").Pool(2) as pool:

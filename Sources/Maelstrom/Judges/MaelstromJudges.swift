@@ -63,6 +63,9 @@ extension WorkloadOptions {
   private static var counter: HistoryJudge {
     HistoryJudge(System.Judge.counter.name, needsWholeRun: true) {
       (history) throws(SpecificationError) in
+      guard history.operations.contains(where: { $0.invocation.function == "add" }) else {
+        return Assessment(.unknown(advice: "nothing was added"))
+      }
       let first = history.operations.first { $0.invocation.input == CounterWorkload.finalMark }
       let event = first?.invokedAt ?? history.eventCount
       return try checker("convergence?agreement=optional&from=\(event)").check(history)
@@ -90,6 +93,13 @@ extension WorkloadOptions {
 
   /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.
   @Sendable private static func demandPolls(of assessment: inout Assessment, in history: History) {
+    // The final `assign` succeeds without a node, so it proves nothing.
+    let hasSent = history.operations.contains {
+      $0.hasSucceeded && $0.invocation.function == "send"
+    }
+    if assessment.outcome == .valid, !hasSent {
+      assessment.outcome = .unknown(advice: "no message was sent")
+    }
     guard assessment.outcome != .invalid,
       case .list(let keys)? = assessment.facts.first(where: { $0.name == "unseen" })?.value,
       case .list(let entry)? = keys.first

@@ -49,6 +49,10 @@ struct NodeRules: Invariants {
   var caveats: Caveats {
     var caveats = Caveats()
     caveats.metrics = session.figures.metrics
+    // A flood still ends the run, but spinning and the memory of child processes go unseen.
+    if session.options.realTimeReason != nil {
+      caveats.waive([NodeRule.withinLimits], by: "real time")
+    }
     return caveats
   }
 

@@ -39,6 +39,12 @@ import Testing
     #expect(deaf.code == 2 && deaf.output.contains("n1 did not answer the final read"))
   }
 
+  @Test(arguments: ["kafka", "g-counter", "pn-counter", "g-set", "lin-kv"])
+  func `a run without writes is neither valid nor invalid`(workload: String) throws {
+    let flags = "-w \(workload) --node-count 1 --time-limit 1 --rate 0"
+    #expect(try Workbench.withNodes().test("store.py \(workload) memory", flags).code == 2)
+  }
+
   @Test func `the consistency model decides, and so does the service`() throws {
     let bench = try Workbench.withNodes()
     let flags = "-w txn-rw-register \(small) --consistency-models read-uncommitted,read-committed"

@@ -124,6 +124,7 @@ import Testing
       result.code == 1 && result.output.contains("unique-ids: duplicated"), "\(result.output)")
     #expect(result.output.contains("NOT REPLAYABLE: the nodes run in real time (ptrace failed"))
     #expect(!result.output.contains("orrery replay"))
+    #expect(result.output.contains("node-within-limits (waived by real time)"))
     let folder = try #require(result.output.firstMatch(of: /files +(\S+)\/0x/)?.1)
     let doctor = try confined("doctor --scenarios nowhere")
     #expect(doctor.output.contains("warn  external programs run in real time"))

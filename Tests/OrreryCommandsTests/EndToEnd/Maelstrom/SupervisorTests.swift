@@ -6,7 +6,7 @@ import Testing
   /// The node asserts what it should see, and puts what it saw into its reply, and so into the digest.
   @Test(arguments: [
     "randomness", "clocks", "threads", "children", "alarms", "event_loop", "isolation",
-    "shared_memory", "packets",
+    "shared_memory", "packets", "groups", "cancels",
   ])
   func `it works, and another process sees the same`(mode: String) throws {
     let bench = try Workbench.withNodes()
