@@ -84,6 +84,9 @@ public protocol Invariants: Sendable {
   /// rules forget what only this node could contradict, and go on to judge what the cluster makes of it.
   mutating func observeWipe(of node: NodeID)
 
+  /// Learns that a node, which has crashed, never returns: the end of the run owes it nothing.
+  mutating func observeDeath(of node: NodeID)
+
   /// Learns that all faults have ended: from here on the cluster owes that it settles.
   mutating func observeHeal()
 
@@ -118,6 +121,9 @@ extension Invariants {
 
   /// The same as a crash without a journal: for rules that know of no promises of single nodes.
   public mutating func observeWipe(of node: NodeID) { observeCrash(of: node, journalEnd: .start) }
+
+  /// Nothing: for rules that expect nothing of single nodes at the end.
+  public mutating func observeDeath(of node: NodeID) {}
 
   /// Nothing: most rules hold whether faults last or not.
   public mutating func observeHeal() {}

@@ -76,7 +76,7 @@ enum FaultSection {
       guard begins < chaos else {
         throw atValue.failure("faults must begin before the chaos phase ends at \(chaos)")
       }
-      let lasts = try section.required("for", example: #""500ms""#).duration()
+      let lasts = try duration(&section, until: chaos - begins)
       let kind = try faultKind(&section, disk: disk)
       func entries(_ aimed: (String, NodeID)?) throws(ScenarioError) -> [FaultPlan.Entry] {
         let script = FaultScript(
@@ -98,6 +98,19 @@ enum FaultSection {
         try entries((parameter.name, node))
       }
     }
+  }
+
+  /// How long a scripted fault lasts; a permanent one takes the rest of the chaos phase.
+  private static func duration(
+    _ section: inout StrictObject, until rest: Nanoseconds
+  ) throws(ScenarioError) -> Nanoseconds {
+    var copy = section
+    let kind = (try? copy.optional("do")?.string()).flatMap(FaultKind.init(rawValue:))
+    guard kind?.isPermanent == true else {
+      return try section.required("for", example: #""500ms""#).duration()
+    }
+    _ = try section.optional("for")?.duration()
+    return rest
   }
 
   private static func faultKind(
@@ -123,7 +136,7 @@ enum FaultSection {
     profile: FaultProfile, victims: [NodeID]
   ) throws(ScenarioError) -> FaultProfile.Entry {
     let values = try section.values(of: kind.drawn, in: cluster)
-    let rhythm = try rhythm(&section)
+    let rhythm = try rhythm(&section, of: kind)
     let victims = try section.optional("victims")?.nodes(cluster) ?? victims
     do throws(FaultComplaint) {
       try kind.validate(
@@ -149,12 +162,15 @@ enum FaultSection {
   }
 
   private static func rhythm(
-    _ section: inout StrictObject
+    _ section: inout StrictObject, of kind: FaultKind
   ) throws(ScenarioError) -> FaultProfile.Rhythm {
     let everyValue = try section.required("every", example: #""1s""#)
     let every = try everyValue.duration()
     guard every > .zero else { throw everyValue.failure("every must be greater than zero") }
-    let lasts = try section.required("lasts", example: #"["100ms", "500ms"]"#).durationRange()
+    let lasts =
+      kind.isPermanent
+      ? try section.optional("lasts")?.durationRange() ?? .zero ... .zero
+      : try section.required("lasts", example: #"["100ms", "500ms"]"#).durationRange()
     var rhythm = FaultProfile.Rhythm(
       every: every, shortest: lasts.lowerBound, longest: lasts.upperBound)
     rhythm.first = try section.optional("first")?.duration()

@@ -48,6 +48,10 @@ public struct Scenario: Sendable {
   public internal(set) var variations: [ScenarioVariation]
   /// What a seed drew of those, each as a setting writes it; empty before a seed is known.
   public internal(set) var drawn: [String] = []
+  /// Whether seeds draw extreme values of options, and of which not; nil if they do not.
+  package internal(set) var extremes: ExtremesSection?
+  /// Whether a stress or an extreme value applies, so that a backlog may outlast the quiet phase.
+  package internal(set) var isIntensified: Bool = false
 
   /// The run that the file keeps, if it is a capsule.
   public let capsule: Capsule?
@@ -192,6 +196,7 @@ extension Scenario {
     expectedProperties = expect?.values(of: "finding") ?? []
     axes = try file.optional("axes")?.object(ScenarioAxis.all) ?? []
     variations = try file.optional("varies")?.object(ScenarioVariation.all) ?? []
+    extremes = try file.optional(ExtremesSection.key).flatMap(ExtremesSection.init)
     capsule = try file.optional(Capsule.key)?.object(Capsule.init)
   }
 }

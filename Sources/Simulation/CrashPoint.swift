@@ -2,11 +2,11 @@ import ProtocolKit
 
 /// A step of any protocol at which an aimed fault can strike, without a mark in its code.
 ///
-/// Unlike marks, these are not counted: a run that aims at none of them pays nothing.
+/// Unlike marks, these are not counted: a run that aims at none of them pays one branch for each.
 package enum CrashPoint: String, CaseIterable, Sendable {
-  /// The handler appended to the journal.
+  /// The handler appended to the journal, or asked for the sync of a file.
   case write = "journal-write"
-  /// The handler learned that a journal sync has ended.
+  /// The handler learned that a sync of the journal or of a file has ended.
   case sync = "journal-sync"
   /// The handler sent a message.
   case send = "message-send"

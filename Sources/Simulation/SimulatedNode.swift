@@ -42,6 +42,8 @@ struct ProcessState {
   var runningVersion = 1
   /// Whether its journal was wiped since it started last.
   var isWiped = false
+  /// Whether it has failed permanently.
+  var isDead: Bool = false
   /// How often the node was started; the copy of a node has a mark in it.
   var incarnation: UInt32 = 0
   /// How many active faults keep the process from being there at all.

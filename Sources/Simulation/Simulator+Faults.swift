@@ -77,6 +77,12 @@ extension Simulator: FaultTarget {
     machines.observeWipe(of: node)
   }
 
+  mutating func preventRestart(of node: NodeID) {
+    guard !nodes[node].process.isDead else { return }
+    nodes[node].process.isDead = true
+    machines.observeDeath(of: node)
+  }
+
   mutating func install(version: Int, on node: NodeID) {
     nodes[node].process.version = version
   }
@@ -99,7 +105,7 @@ extension Simulator: FaultTarget {
 
   /// Creates a node's machine from its journal and starts it, unless the journal is refused.
   mutating func startMachine(_ node: NodeID) throws(InvariantViolation) {
-    guard var recovery = recover(node) else { return }
+    guard !nodes[node].process.isDead, var recovery = recover(node) else { return }
     recovery.files = nodes[node].files ?? Files(sectorSize: sectorSize)
     if recovery.incarnation > 0 {
       countRestart(of: node, from: recovery)

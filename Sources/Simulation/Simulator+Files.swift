@@ -25,7 +25,10 @@ extension Simulator {
   public func files(of node: NodeID) -> FilesOnDisk? { nodes[node].files.map(FilesOnDisk.init) }
 
   private mutating func beginFileSyncs(of node: NodeID) {
-    while let ticket = nodes[node].files?.beginSync() { schedule(ticket, of: node) }
+    while let ticket = nodes[node].files?.beginSync() {
+      schedule(ticket, of: node)
+      pass(.write, at: node)
+    }
   }
 
   /// Plans the end of a sync; its draws are apart from those of the journal's.
@@ -62,6 +65,7 @@ extension Simulator {
       .journalSynced, node: node, cause: event.cause,
       content: .other("\(node) synced \(subject ?? "a file")"))
     nodes[node].files?.acknowledge(ticket)
+    pass(.sync, at: node)
     beginFileSyncs(of: node)
     return .fileSynced(ticket, at: node)
   }

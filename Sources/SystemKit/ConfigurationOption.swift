@@ -13,6 +13,8 @@ public struct ConfigurationOption<Configuration>: Sendable {
   public let read: @Sendable (StrictValue, inout Configuration) throws(ScenarioError) -> Void
   /// The value that a configuration has, as a scenario would write it; nil if it is unset or unknown.
   let written: @Sendable (Configuration) -> JSON5Value?
+  /// What `extremes` draws for it; nil for values that follow from its range and its default.
+  fileprivate var declaredExtremes: [JSON5Value]?
 
   /// Creates an option that is read in its own way.
   public init(
@@ -33,6 +35,22 @@ public struct ConfigurationOption<Configuration>: Sendable {
     self.name = name
     self.read = read
     self.written = written
+  }
+
+  /// The same option with the values that a scenario with `extremes` draws for it.
+  ///
+  /// For an option whose range allows values under which the system cannot be live, such as a timeout.
+  public func extremes(_ first: JSON5Value, _ others: JSON5Value...) -> Self {
+    var option = self
+    option.declaredExtremes = [first] + others
+    return option
+  }
+
+  /// The same option without extreme values: for a budget of operations, or an assumption about the world.
+  public func withoutExtremes() -> Self {
+    var option = self
+    option.declaredExtremes = []
+    return option
   }
 
   /// The value of a configuration; nil for one that no scenario can write, such as zero for "off".
@@ -136,6 +154,7 @@ extension StrictObject {
       if isProbed, let value = option.writableValue(in: configuration) {
         declareDefault(value, of: option.name)
       }
+      if isProbed, let values = option.declaredExtremes { declareExtremes(values, of: option.name) }
       guard let value = optional(option.name) else { continue }
       try option.read(value, &configuration)
       given.append((option.name, value))

@@ -114,12 +114,13 @@ public struct System: Sendable {
     }
     let defects = scenario.system.defects.map(\.name) + planted
     let fixed = try simulate(scenario, defects)
-    guard !scenario.variations.isEmpty else {
-      return Experiment(varying: fixed) { _ in (fixed, []) }
+    guard fixed.programs == nil || scenario.extremes == nil else {
+      throw scenario.system.protocolValue.failure(
+        "external programs have no options with extreme values", hint: "remove extremes")
     }
     // A value that does not fit is an error here, with its place, and not in the run of some seed. No
     // defect changes what fits.
-    if planted.isEmpty {
+    if planted.isEmpty, !scenario.variations.isEmpty {
       for variant in try scenario.variants() {
         try variant.system.require(roles)
         let programs = try simulate(variant, defects).programs
@@ -132,10 +133,7 @@ public struct System: Sendable {
       }
       for seed in UInt64(0)..<25 { _ = try simulate(scenario.varied(for: seed), defects) }
     }
-    return Experiment(varying: fixed) { [simulate] (seed) throws(ScenarioError) in
-      let varied = try scenario.varied(for: seed)
-      return (try simulate(varied, defects), varied.drawn)
-    }
+    return Experiment(of: try variants(of: scenario), defects: defects, unvaried: fixed)
   }
 
   /// Whether the system, as a scenario configures it, promises a property that the scenario checks.
@@ -150,35 +148,6 @@ public struct System: Sendable {
     rules.map(\.slug) + judges.map(\.name)
       + [Scenario.Checks.progressName, Scenario.Checks.neverName, "no-trap", "recovery"]
       + [ScenarioJudges.lossProperty, ScenarioJudges.outageProperty]
-  }
-}
-
-extension Experiment {
-  /// The experiment of which every seed may have a scenario of its own.
-  fileprivate init(
-    varying fixed: SimulationExperiment,
-    _ vary:
-      @escaping @Sendable (UInt64) throws(ScenarioError) -> (SimulationExperiment, drawn: [String])
-  ) {
-    let variant = {
-      @Sendable (seed: UInt64) -> (experiment: SimulationExperiment, drawn: [String]) in
-      do throws(ScenarioError) {
-        return try vary(seed)
-      } catch {
-        preconditionFailure("values that \(fixed.name) varies do not fit together: \(error)")
-      }
-    }
-    self.init(
-      name: fixed.name, goals: fixed.judges.goals, owedEvidence: fixed.owedEvidence,
-      futures: { variant($0).experiment.futures(seed: $0, from: $1) },
-      study: { fixed.programs == nil ? variant($0).experiment.study(seed: $0) : nil },
-      run: { seed, recording, omissions in
-        let (experiment, drawn) = variant(seed)
-        var record = experiment.run(seed: seed, recording: recording, without: omissions)
-        record.outcome.drawn = drawn
-        return record
-      })
-    programs = fixed.programs
   }
 }
 

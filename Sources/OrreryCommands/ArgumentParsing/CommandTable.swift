@@ -214,7 +214,8 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
-        help: "determinism [SCENARIO...], checkers [NAME...], readers or stories RUN....")
+        help: "determinism [SCENARIO...], checkers [NAME...], readers, coverage [PROTOCOL...] "
+          + "or stories RUN....")
     ],
     options: [
       .value(

@@ -43,7 +43,7 @@ struct DiffCommand {
     for (place, name) in ["left", "right"].enumerated() {
       let (file, reference) = try context.run(at: place)
       let settings = try ScenarioFile.translating { () throws(ScenarioError) in
-        try file.scenario.draft(for: reference.seed).settings
+        try file.draft(for: reference.seed).settings
       }
       let record = file.experiment.run(seed: reference.seed, recording: .events)
       sides.append(Side(name: name, reference: reference, record: record, settings: settings))

@@ -32,8 +32,9 @@ struct DoctorCommand {
       case "checkers": return try examine(Audits.all, about: subjects)
       case "readers": return try examine(Audits.readers, about: subjects)
       case "stories": return try examineStories(subjects)
+      case "coverage": return try examineCoverage(subjects)
       default:
-        let known = ["determinism", "checkers", "readers", "stories"]
+        let known = ["determinism", "checkers", "readers", "stories", "coverage"]
         let hint = Suggestion.hint(for: what, among: known)
         throw CommandFailure(
           "\(Program.name) doctor: unknown check \"\(what)\"\n"
@@ -96,6 +97,15 @@ struct DoctorCommand {
     }
     show(examinations)
     return examinations.allSatisfy { $0.status == .ok } ? .clean : .inconclusive
+  }
+
+  private func examineCoverage(_ protocols: ArraySlice<String>) throws(CommandFailure) -> ExitCode {
+    let results = try CoverageExamination.all(named: protocols, in: context.product)
+    show(
+      results.flatMap { result in
+        result.lines.map { Examination(status: result.isComplete ? .ok : .warn, text: $0) }
+      })
+    return results.allSatisfy(\.isComplete) ? .clean : .inconclusive
   }
 
   /// Compares checkers with their definitions, or lets readers read damaged files.

@@ -61,6 +61,11 @@ struct ScenarioFile {
   /// The scenario as a seed varies it; as it stands in the file where that cannot run.
   func scenario(of seed: UInt64) -> Scenario { (try? scenario.varied(for: seed)) ?? scenario }
 
+  /// The scenario of one seed as a document, with all that the seed draws written out.
+  func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
+    try system.variants(of: scenario).scenario(for: seed).draft(for: seed)
+  }
+
   /// What a run of another scenario of the same system shows.
   func run(_ text: String, seed: UInt64) throws(ScenarioError) -> Outcome {
     let scenario = try Scenario(SourceText(text, file: "a variant"))

@@ -27,7 +27,7 @@ extension StudySession {
     var text: String
     let again: Outcome
     do throws(ScenarioError) {
-      let draft = try file.scenario.draft(for: seed).changing(interventions: run.interventions)
+      let draft = try file.draft(for: seed).changing(interventions: run.interventions)
       text = draft.text
       again = try file.run(text, seed: seed)
       if let finding = again.finding {

@@ -144,6 +144,11 @@ public struct GroupRules<Member: StateMachine>: Invariants {
     groups[configuration.place(of: node)].observeWipe(of: node)
   }
 
+  /// Learns that a node never returns.
+  public mutating func observeDeath(of node: NodeID) {
+    groups[configuration.place(of: node)].observeDeath(of: node)
+  }
+
   /// Learns that all faults have ended.
   public mutating func observeHeal() {
     for place in groups.indices { groups[place].observeHeal() }

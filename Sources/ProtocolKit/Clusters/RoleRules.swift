@@ -102,6 +102,15 @@ where First.Message == Rest.Message {
     }
   }
 
+  /// Learns that a node never returns.
+  public mutating func observeDeath(of node: NodeID) {
+    if configuration.playsFirst(node) {
+      first.observeDeath(of: node)
+    } else {
+      rest.observeDeath(of: node)
+    }
+  }
+
   /// Learns that all faults have ended.
   public mutating func observeHeal() {
     first.observeHeal()

@@ -112,6 +112,12 @@ where Extra.Machine == Cluster {
     extra.observeWipe(of: node)
   }
 
+  /// Learns that a node never returns.
+  public mutating func observeDeath(of node: NodeID) {
+    own.observeDeath(of: node)
+    extra.observeDeath(of: node)
+  }
+
   /// Learns that all faults have ended.
   public mutating func observeHeal() {
     own.observeHeal()

@@ -156,6 +156,11 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: Invariants {
     groups[group(of: node)].observeWipe(of: node)
   }
 
+  /// Tells the node's group that it never returns.
+  public mutating func observeDeath(of node: NodeID) {
+    groups[group(of: node)].observeDeath(of: node)
+  }
+
   /// Tells every group that the faults have healed.
   public mutating func observeHeal() {
     for group in groups.indices { groups[group].observeHeal() }

@@ -14,6 +14,8 @@ public enum FaultNotice {
   case crash(NodeID, journalEnd: JournalPosition)
   /// A node loses its disk.
   case wipe(NodeID)
+  /// A node fails permanently.
+  case death(NodeID)
   /// All faults heal.
   case heal
 }
@@ -53,6 +55,9 @@ extension FacadeRules {
   /// Forwards the loss of a disk.
   public mutating func observeWipe(of node: NodeID) { forward(.wipe(node)) }
 
+  /// Forwards a permanent failure.
+  public mutating func observeDeath(of node: NodeID) { forward(.death(node)) }
+
   /// Forwards the heal.
   public mutating func observeHeal() { forward(.heal) }
 }
@@ -85,6 +90,7 @@ extension Invariants {
     switch notice {
     case .crash(let node, let journalEnd): observeCrash(of: node, journalEnd: journalEnd)
     case .wipe(let node): observeWipe(of: node)
+    case .death(let node): observeDeath(of: node)
     case .heal: observeHeal()
     }
   }

@@ -17,6 +17,10 @@ extension Scenario {
       scenario = try Scenario(
         isLegacy ? written : spelling.withSettingsMigrated(), in: source, isLegacy: isLegacy)
       scenario.name = name
+      let paths = settings.flatMap { setting in
+        scenario.axes.first { $0.name == setting.name }?.paths ?? [setting.name]
+      }
+      scenario.extremes?.fixed += paths
       // The stress is drawn only while it is `any`, which a setting may well have made it.
       scenario.variations.removeAll {
         $0.path != Stress.path && settings.contains(where: $0.isFixed(by:))

@@ -61,6 +61,9 @@ public struct ScenarioAxis: Sendable {
     isTime ? try value.duration().count : try value.integer(in: 0...Int64.max)
   }
 
+  /// The paths of the values that it sets.
+  var paths: [String] { templates.map(\.key) }
+
   /// A value as a person reads it, such as `42 ms`.
   public func text(of value: Int64) -> String {
     isTime ? DurationText.describe(Nanoseconds(value)) : "\(value)"

@@ -70,7 +70,7 @@ extension Scenario {
     for variation in variations {
       guard let place = choice(variation) else { continue }
       let value = variation.values[place]
-      let setting = ScenarioSetting(name: variation.path, text: value.text)
+      let setting = ScenarioSetting(name: variation.path, text: value.settingText)
       let path = variation.path.split(separator: ".").map(String.init)
       changed = try changed.replacing(path[...], with: value, for: setting, keepingPlace: true)
       settings.append(setting)
@@ -84,7 +84,7 @@ extension Scenario {
 
 extension JSON5Value {
   /// The value as a setting writes it: a text by itself needs no quotes.
-  fileprivate var text: String {
+  package var settingText: String {
     if case .string(let text) = kind { text } else { JSON5Writer.line(self) }
   }
 }

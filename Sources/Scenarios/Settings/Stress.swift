@@ -14,6 +14,8 @@ enum Stress: String, CaseIterable {
   case shortHoldBack = "short-hold-back"
   case longHoldBack = "long-hold-back"
   case restartStorm = "restart-storm"
+  case partitionStorm = "partition-storm"
+  case longPartition = "long-partition"
   case slowDisk = "slow-disk"
   case crashAfterWrite = "crash-after-write"
   case crashAfterSync = "crash-after-sync"
@@ -21,6 +23,9 @@ enum Stress: String, CaseIterable {
   case powerLossAfterWrite = "power-loss-after-write"
   case powerLossAfterSync = "power-loss-after-sync"
   case powerLossAfterSend = "power-loss-after-send"
+  case pauseAfterSend = "pause-after-send"
+  case powerLossStorm = "power-loss-storm"
+  case blackout
 
   private typealias Members = [(key: String, value: JSON5Value)]
 
@@ -36,7 +41,7 @@ enum Stress: String, CaseIterable {
     case .heavyLoss: return links.loss.numerator > 0
     case .heavyDuplication: return links.duplication.numerator > 0
     case .shortHoldBack, .longHoldBack: return links.reordering.numerator > 0
-    case .restartStorm: return basis(in: scenario) != nil
+    case .restartStorm, .partitionStorm, .longPartition: return basis(in: scenario) != nil
     // The others need the simulated disk or aimed faults, which an external program does not have.
     default: return basis(in: scenario) != nil && scenario.cluster.naming == .numbered
     }
@@ -46,67 +51,97 @@ enum Stress: String, CaseIterable {
   private func basis(in scenario: Scenario) -> FaultKind? {
     let kinds: [FaultKind] =
       switch self {
-      case .powerLossAfterWrite, .powerLossAfterSync, .powerLossAfterSend: [.powerLoss]
+      case .powerLossAfterWrite, .powerLossAfterSync, .powerLossAfterSend, .powerLossStorm,
+        .blackout:
+        [.powerLoss]
+      case .partitionStorm, .longPartition: [.cut]
+      case .pauseAfterSend: [.pause]
       case .slowDisk: [.slowDisk, .powerLoss]
       default: [.crash, .powerLoss, .crashLoop]
       }
     return kinds.first { kind in scenario.profile.entries.contains { $0.parameters.kind == kind } }
   }
 
-  /// The document of a scenario under this stress; times are shares of the chaos phase.
+  /// The document of a scenario under this stress.
   func edited(_ scenario: Scenario) -> JSON5Value {
-    let share = { (divisor: Int64) in
-      JSON5Value(max(scenario.world.chaos / divisor, .microseconds(1)))
-    }
-    let rhythm = { (every: Int64, shortest: Int64, longest: Int64) -> Members in
-      [
-        ("first", share(4)), ("every", share(every)),
-        ("lasts", .list([share(shortest), share(longest)])),
-      ]
-    }
     let network = { (members: Members) in Self.setting(members, in: "network", of: scenario) }
-    let fault = { (kind: FaultKind, members: Members) in adding(kind, with: members, to: scenario) }
-    let aimed = { (point: CrashPoint, losesPower: Bool) in
-      fault(
-        .aimedCrash,
-        rhythm(3, 10, 2) + [
-          ("after", .text(point.rawValue)),
-          ("probability", .decimal(point == .send ? "0.01" : "0.05")),
-          ("down", .list([share(3_000), share(30)])), ("power", .flag(losesPower)),
-        ])
-    }
-    return switch self {
-    case .none: network([])
-    case .heavyLoss: network([("loss", .decimal("0.4"))])
-    case .heavyDuplication: network([("duplication", .decimal("0.7"))])
-    case .shortHoldBack: network([("reordering", .decimal("0.6")), ("hold_back", share(200))])
-    case .longHoldBack: network([("reordering", .decimal("0.1")), ("hold_back", share(2))])
-    case .restartStorm: fault(.crashLoop, rhythm(1, 4, 1) + Self.storm(timed: share))
-    case .slowDisk:
-      fault(.slowDisk, rhythm(2, 6, 2) + [("factor", .integer(Self.slowdown(in: scenario)))])
-    case .crashAfterWrite, .powerLossAfterWrite: aimed(.write, self == .powerLossAfterWrite)
-    case .crashAfterSync, .powerLossAfterSync: aimed(.sync, self == .powerLossAfterSync)
-    case .crashAfterSend, .powerLossAfterSend: aimed(.send, self == .powerLossAfterSend)
+    let times = Times(chaos: scenario.world.chaos)
+    switch self {
+    case .none: return network([])
+    case .heavyLoss: return network([("loss", .decimal("0.4"))])
+    case .heavyDuplication: return network([("duplication", .decimal("0.7"))])
+    case .shortHoldBack:
+      return network([("reordering", .decimal("0.6")), ("hold_back", times.share(200))])
+    case .longHoldBack:
+      return network([("reordering", .decimal("0.1")), ("hold_back", times.share(2))])
+    default:
+      let (kind, members) = fault(timed: times, in: scenario)
+      let own = basis(in: scenario).flatMap { scenario.document[["faults", $0.rawValue]] }
+      // Partitions keep the scenario's shapes; any other fault keeps only its victims.
+      let kept = (own?.children ?? []).filter { kind == .cut || $0.step == "victims" }
+      let section = members.reduce(JSON5Value.object(of: kept.map { ($0.step, $0.value) })) {
+        $0.setting($1.key, to: $1.value)
+      }
+      return Self.setting([(kind.rawValue, section)], in: "faults", of: scenario)
     }
   }
 
-  private func adding(_ kind: FaultKind, with members: Members, to scenario: Scenario) -> JSON5Value
-  {
-    let victims = basis(in: scenario).flatMap {
-      scenario.document[["faults", $0.rawValue, "victims"]]
+  /// The fault that it adds, unless it is one of the network.
+  private func fault(timed times: Times, in scenario: Scenario) -> (FaultKind, Members) {
+    let rate: String = self == .powerLossStorm ? "0.4" : "0.05"
+    let aim = { (point: CrashPoint) -> Members in
+      times.rhythm(every: 3, lasts: (10, 2)) + [
+        ("after", .text(point.rawValue)), ("probability", .decimal(point == .send ? "0.01" : rate)),
+      ]
     }
-    let section = JSON5Value.object(of: members + (victims.map { [("victims", $0)] } ?? []))
-    return Self.setting([(kind.rawValue, section)], in: "faults", of: scenario)
+    let crash = { (losesPower: Bool) -> Members in
+      [("down", times.range(3_000, 30)), ("power", .flag(losesPower))]
+    }
+    switch self {
+    case .restartStorm:
+      let loop: Members = [("down", times.range(3_000, 100)), ("up", times.range(1_000, 20))]
+      return (.crashLoop, times.rhythm(every: 1, lasts: (4, 1)) + loop)
+    case .partitionStorm: return (.cut, times.rhythm(every: 25, lasts: (300, 12)))
+    case .longPartition: return (.cut, times.rhythm(every: 2, lasts: (4, 1)))
+    case .slowDisk:
+      let factor = JSON5Value.integer(Self.slowdown(in: scenario))
+      return (.slowDisk, times.rhythm(every: 2, lasts: (6, 2)) + [("factor", factor)])
+    case .crashAfterWrite, .powerLossAfterWrite, .powerLossStorm:
+      return (.aimedCrash, aim(.write) + crash(self != .crashAfterWrite))
+    case .crashAfterSync, .powerLossAfterSync:
+      return (.aimedCrash, aim(.sync) + crash(self == .powerLossAfterSync))
+    case .crashAfterSend, .powerLossAfterSend:
+      return (.aimedCrash, aim(.send) + crash(self == .powerLossAfterSend))
+    case .pauseAfterSend: return (.aimedPause, aim(.send) + [("pause", times.range(300, 6))])
+    case .blackout:
+      let everyone: Members = [("after", .text(CrashPoint.send.rawValue))]
+      return (.aimedCrash, times.rhythm(every: 8, lasts: (300, 40)) + everyone + crash(true))
+    case .none, .heavyLoss, .heavyDuplication, .shortHoldBack, .longHoldBack:
+      preconditionFailure("\(rawValue) adds no fault")
+    }
+  }
+
+  /// Times as shares of the chaos phase, each given by its divisor.
+  private struct Times {
+    let chaos: Nanoseconds
+
+    func share(_ divisor: Int64) -> JSON5Value {
+      JSON5Value(max(chaos / divisor, .microseconds(1)))
+    }
+
+    func range(_ shortest: Int64, _ longest: Int64) -> JSON5Value {
+      .list([share(shortest), share(longest)])
+    }
+
+    func rhythm(every: Int64, lasts: (Int64, Int64)) -> Members {
+      [("first", share(4)), ("every", share(every)), ("lasts", range(lasts.0, lasts.1))]
+    }
   }
 
   /// A sync that begins just before the heal keeps its length, so it must be short beside the quiet phase.
   private static func slowdown(in scenario: Scenario) -> Int64 {
     let usual = max(scenario.world.journalSync.steady.shortest.count, 1)
     return min(max(scenario.world.quiet.count / 40 / usual, 2), 200)
-  }
-
-  private static func storm(timed share: (Int64) -> JSON5Value) -> Members {
-    [("down", .list([share(3_000), share(100)])), ("up", .list([share(1_000), share(20)]))]
   }
 
   /// The document with some keys of a section set, and without the key that asked for the stress.
@@ -133,12 +168,16 @@ extension Scenario {
           "there is nothing to stress", hint: "add loss, duplication, reordering or a random crash")
       }
       var scenario = self
+      // About a quarter of the seeds keep the scenario's own intensities.
+      let choices = possible + Array(repeating: .none, count: (possible.count - 2) / 3)
       scenario.variations.append(
-        ScenarioVariation(path: Stress.path, values: possible.map { .text($0.rawValue) }))
+        ScenarioVariation(path: Stress.path, values: choices.map { .text($0.rawValue) }))
       return scenario
     }
     // Another variation may have taken away what the stress needs.
-    let edited = (possible.contains(stress) ? stress : .none).edited(self)
-    return try Scenario(edited, in: source, isLegacy: false)
+    let applied = possible.contains(stress) ? stress : .none
+    var scenario = try Scenario(applied.edited(self), in: source, isLegacy: false)
+    scenario.isIntensified = applied != .none
+    return scenario
   }
 }

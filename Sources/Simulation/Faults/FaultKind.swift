@@ -14,7 +14,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
 
   /// Every kind, in the order in which plans are drawn: the one place that lists them.
   public static let allCases: [FaultKind] = [
-    .cut, .crash, .powerLoss, .pause, .clock, .clog,
+    .cut, .death, .crash, .powerLoss, .pause, .clock, .clog,
     .slowDisk, .stalledDisk, .fullDisk, .syncError, .tornWrite, .bitRot, .latentSectorError,
     .misdirectedWrite,
     .aimedPause, .slowNode, .crashLoop, .wipe, .rollingRestart, .rollingUpgrade,
@@ -60,6 +60,9 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
 
   /// Whether a contract that lists no kinds promises to survive it.
   public var isPromised: Bool { type.isPromised }
+
+  /// Whether it outlasts the heal, and so has no duration.
+  public var isPermanent: Bool { type.isPermanent }
 
   /// Refuses a part of a profile from which nothing sensible could be drawn.
   public func validate(_ draft: FaultDraft) throws(FaultComplaint) {

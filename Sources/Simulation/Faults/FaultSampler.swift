@@ -58,8 +58,8 @@ struct FaultSampler {
       let end = Instant.start + span
       guard begins < end else { return }
       let bounds = entry.rhythm.shortest...entry.rhythm.longest
-      let time = FaultTime(
-        begins: begins, drawn: draw.purpose(2).between(bounds), end: end, bounds: bounds)
+      let drawn = kind.isPermanent ? end - begins : draw.purpose(2).between(bounds)
+      let time = FaultTime(begins: begins, drawn: drawn, end: end, bounds: bounds)
       let occasion = FaultOccasion(
         entry: entry, cluster: cluster, domains: profile.domains, time: time)
       plan(kind.type.draw(occasion, by: draw.purpose(3)))
@@ -71,12 +71,23 @@ struct FaultSampler {
     if let contract = profile.contract, !occurrence.allSatisfy({ contract.permits($0.fault) }) {
       return
     }
+    guard occurrence.allSatisfy(leavesSurvivors) else { return }
     let added = occurrence.compactMap { $0.downtime(in: cluster, until: .start + span) }
     downtimes += added
     guard canLoseAll || added.allSatisfy(isBearable) else {
       return downtimes.removeLast(added.count)
     }
     planned += occurrence
+  }
+
+  /// Whether a majority of each group and half of the clients outlive an entry: the heal owes liveness.
+  private func leavesSurvivors(_ entry: FaultPlan.Entry) -> Bool {
+    guard entry.fault.kind.isPermanent else { return true }
+    let earlier = planned.filter(\.fault.kind.isPermanent).flatMap(\.fault.victims)
+    let dead = earlier + entry.fault.victims
+    return !entry.fault.victims.contains(where: earlier.contains)
+      && !cluster.exceeds(.minority, down: dead)
+      && 2 * cluster.clients.count(where: dead.contains) <= cluster.clients.count
   }
 
   /// Whether no more servers are down at any time of a downtime than may be.

@@ -23,6 +23,8 @@ protocol FaultTarget {
   mutating func removeTwin(of node: NodeID)
   /// Kills a process, and takes the power from its machine, running or not; crashes add up.
   mutating func crash(_ node: NodeID, losingPower: Bool)
+  /// Keeps a node that is down from ever starting again.
+  mutating func preventRestart(of node: NodeID)
   /// Takes back one crash; the node starts if nothing else keeps it down.
   mutating func restart(_ node: NodeID) throws(InvariantViolation)
   /// Starts a node whose process ended by itself, unless a fault keeps it down.

@@ -17,6 +17,8 @@ protocol FaultType: Hashable, Sendable, CustomStringConvertible {
   static var needsSectors: Bool { get }
   /// Whether a contract that lists no kinds promises to survive it.
   static var isPromised: Bool { get }
+  /// Whether it outlasts the heal, and so has no duration.
+  static var isPermanent: Bool { get }
 
   /// What a profile says about it, from which each occurrence is drawn.
   static var drawn: [FaultParameter] { get }
@@ -67,6 +69,7 @@ typealias ScriptedValues = [(name: String, value: ParameterValue)]
 extension FaultType {
   static var needsSectors: Bool { false }
   static var isPromised: Bool { true }
+  static var isPermanent: Bool { false }
   static var drawn: [FaultParameter] { [] }
   static func validate(_ draft: FaultDraft) throws(FaultComplaint) {}
 

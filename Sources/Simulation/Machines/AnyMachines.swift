@@ -36,6 +36,7 @@ protocol AnyMachines: Sendable {
   var caveats: Caveats { get }
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition)
   mutating func observeWipe(of node: NodeID)
+  mutating func observeDeath(of node: NodeID)
   mutating func observeHeal()
   mutating func observeEnd() throws(InvariantViolation)
 }
@@ -111,6 +112,8 @@ extension Machines: AnyMachines {
   }
 
   mutating func observeWipe(of node: NodeID) { rules.observeWipe(of: node) }
+
+  mutating func observeDeath(of node: NodeID) { rules.observeDeath(of: node) }
 
   mutating func observeHeal() { rules.observeHeal() }
 

@@ -23,6 +23,20 @@ extension System {
     }
   }
 
+  /// The same for the workload and the roles of one scenario, which takes far fewer probes.
+  func reference(in scenario: Scenario) -> WorkloadReference {
+    let (roles, clients) = (scenario.system.rolesValue.value, scenario.clients.value)
+    let options = scenario.system.options?.value
+    return WorkloadReference(
+      name: scenario.workloadName,
+      clients: form(example: clients, in: [roles]) {
+        document(roles: $0, clients: $1, options: options)
+      },
+      options: form(example: options, in: [roles]) {
+        document(roles: $0, clients: clients, options: $1)
+      })
+  }
+
   /// Probes one value, each time in the first context whose decoding gets as far as that value.
   private func form<Context>(
     example: JSON5Value?, in contexts: [Context],

@@ -67,7 +67,7 @@ extension DatabaseWorkload: ReadableWorkload {
     .integer("count", \.clients, in: 1...32),
     .integer("idle", \.idleClients, in: 0...16),
     .integer("concurrency", \.concurrency, in: 1...64),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .choice("data", \.data),
     .integer("keys", \.keys, in: 1...1_000_000),
     .integer("balance", \.balance, in: 0...1_000_000_000),
@@ -89,7 +89,7 @@ extension DatabaseWorkload: ReadableWorkload {
     .choice("reads_from", \.readsFrom),
     .choice("token", \.token),
     .integer("devices", \.devices, in: 1...16),
-    .duration("staleness", \.staleness),
+    .duration("staleness", \.staleness).withoutExtremes(),
     levels("write_levels", \.writeLevels),
     levels("read_levels", \.readLevels),
   ]

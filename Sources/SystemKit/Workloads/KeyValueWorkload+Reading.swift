@@ -26,7 +26,7 @@ extension KeyValueWorkload: ReadableWorkload {
     .integer("count", \.clients, in: 1...32),
     .integer("idle", \.idleClients, in: 0...16),
     .integer("concurrency", \.concurrency, in: 1...64),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .integer("keys", \.keys, in: 1...1_000_000),
     ConfigurationOption("mix") { (value, workload) throws(ScenarioError) in
       workload.mix = try mix(value)

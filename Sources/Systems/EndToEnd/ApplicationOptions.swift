@@ -51,7 +51,7 @@ extension ApplicationWorkload {
     typealias Option = ConfigurationOption<Self>
     let common: [Option] = [
       .integer("count", \.clients, in: 1...32),
-      .integer("operations", \.operations, in: 1...100_000),
+      .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
       .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
       .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
       .integer("abandons", \.abandons, in: 0...100),

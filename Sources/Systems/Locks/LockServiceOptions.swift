@@ -50,7 +50,7 @@ struct LockServiceOptions: ValidatedConfiguration {
       .duration("election_timeout", \.raft.electionTimeout, atLeast: Nanoseconds(1)),
       .duration("heartbeat", \.raft.heartbeatInterval, atLeast: Nanoseconds(1)),
       .duration("ttl", \.holder.timeToLive, atLeast: .milliseconds(10)),
-      .integer("drift_bound_ppb", \.holder.driftBound, in: 0...500_000_000),
+      .integer("drift_bound_ppb", \.holder.driftBound, in: 0...500_000_000).withoutExtremes(),
       .duration("margin", \.holder.margin),
       .duration("timeout", \.holder.timeout),
       .choice("fencing", \.storage.fencing),

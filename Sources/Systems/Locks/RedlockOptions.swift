@@ -31,7 +31,7 @@ struct RedlockOptions: ValidatedConfiguration {
     .duration("ttl", \.timeToLive, atLeast: .milliseconds(10)),
     .duration("restart_delay", \.store.restartDelay),
     .choice("persistence", \.store.persistence),
-    .integer("drift_factor_ppb", \.holder.driftFactor, in: 0...500_000_000),
+    .integer("drift_factor_ppb", \.holder.driftFactor, in: 0...500_000_000).withoutExtremes(),
     .duration("margin", \.holder.margin),
     .duration("timeout", \.holder.timeout),
     .duration("retry", \.holder.retryLongest, atLeast: .milliseconds(1)),

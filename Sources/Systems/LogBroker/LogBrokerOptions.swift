@@ -94,7 +94,7 @@ extension LogWorkload: ReadableWorkload {
   static let options: [ConfigurationOption<LogWorkload>] = [
     .integer("count", \.clients, in: 2...32),
     .integer("consumers", \.consumers, in: 1...31),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .integer("burst", \.burst, in: 1...100),
     .integer("batch", \.batch, in: 1...100),
     .integer("in_flight", \.inFlight, in: 1...100),

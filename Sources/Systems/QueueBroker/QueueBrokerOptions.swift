@@ -53,7 +53,7 @@ extension QueueWorkload: ReadableWorkload {
     .choice("purpose", \.purpose),
     .choice("publish", \.publishing),
     .choice("acknowledge", \.acknowledgement),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),

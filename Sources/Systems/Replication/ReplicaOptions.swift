@@ -53,7 +53,7 @@ extension ReplicaConfiguration {
     .choice("on_lost_follower", \.onLostFollower),
     .choice("failover", \.failover),
     .duration("lease", \.lease, atLeast: .milliseconds(10)),
-    .integer("drift_bound_ppb", \.driftBound, in: 0...500_000_000),
+    .integer("drift_bound_ppb", \.driftBound, in: 0...500_000_000).withoutExtremes(),
     .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1)),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),
     .integer("retained", \.retained, in: 1...100_000),

@@ -8,6 +8,7 @@ public struct StrictObject: Sendable {
   private let source: SourceText
   private var asked: [String] = []
   private var defaults: [(key: String, value: JSON5Value)] = []
+  private var extremes: [(key: String, values: [JSON5Value])] = []
 
   init(members: [JSON5Member], span: SourceSpan, source: SourceText) {
     self.members = members
@@ -52,12 +53,20 @@ public struct StrictObject: Sendable {
     defaults.append((key, value))
   }
 
+  /// Tells a probe which extreme values a key has, in place of those that its range suggests.
+  package mutating func declareExtremes(_ values: [JSON5Value], of key: String) {
+    extremes.append((key, values))
+  }
+
   /// The answer to a probe: a key that is missing, or else all keys that decoding got to.
   func answer(after error: ScenarioError?) -> ScenarioError {
     if let error, error.span == span, case .key = error.expectation { return error }
     var keys: [ValueForm.Key] = []
     for name in asked where !keys.contains(where: { $0.name == name }) {
-      keys.append(ValueForm.Key(name: name, defaultValue: defaults.first { $0.key == name }?.value))
+      keys.append(
+        ValueForm.Key(
+          name: name, defaultValue: defaults.first { $0.key == name }?.value,
+          extremes: extremes.first { $0.key == name }?.values))
     }
     return failure("probed").expecting(.keys(keys))
   }

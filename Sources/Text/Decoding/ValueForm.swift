@@ -24,6 +24,8 @@ package indirect enum ValueForm: Equatable, Sendable {
     package var isRequired: Bool = false
     /// The value that stands for the key when it is absent, if the decoder declares one.
     package var defaultValue: JSON5Value?
+    /// The extreme values that the decoder declares, if any; empty for a value that must not be drawn.
+    package var extremes: [JSON5Value]?
   }
 
   /// The forms of `either`, or this one alone.
@@ -76,8 +78,12 @@ package indirect enum ValueForm: Equatable, Sendable {
       return Key(
         name: key.name, form: union(of: [key.form, other?.form ?? key.form]) ?? key.form,
         isRequired: key.isRequired && other?.isRequired == true,
-        defaultValue: key.defaultValue ?? other?.defaultValue)
-    } + added.map { Key(name: $0.name, form: $0.form, defaultValue: $0.defaultValue) }
+        defaultValue: key.defaultValue ?? other?.defaultValue,
+        extremes: key.extremes ?? other?.extremes)
+    }
+      + added.map {
+        Key(name: $0.name, form: $0.form, defaultValue: $0.defaultValue, extremes: $0.extremes)
+      }
   }
 }
 

@@ -107,7 +107,10 @@ struct FuzzCommand {
   /// Where the seeds are given, every scenario has each of them once.
   private static func shares(of files: [ScenarioFile], seeds: CampaignSeeds) -> [Int] {
     guard case .drawn = seeds else { return files.map { _ in 1 } }
-    return files.map { $0.scenario.variations.isEmpty ? 1 : CampaignHeader.shareOfVarying }
+    return files.map {
+      $0.scenario.variations.isEmpty && $0.scenario.extremes == nil
+        ? 1 : CampaignHeader.shareOfVarying
+    }
   }
 
   private func runCampaign(

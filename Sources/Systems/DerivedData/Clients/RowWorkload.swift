@@ -35,7 +35,7 @@ struct RowWorkload: ReadableWorkload {
   static let options: [ConfigurationOption<RowWorkload>] = [
     .integer("count", \.clients, in: 1...32),
     .integer("keys", \.keys, in: 1...256),
-    .integer("writes", \.writes, in: 1...100_000),
+    .integer("writes", \.writes, in: 1...100_000).withoutExtremes(),
     .integer("read_percent", \.readPercent, in: 0...100),
     .integer("delete_percent", \.deletePercent, in: 0...100),
     .choice("reads", \.reads),

@@ -33,7 +33,7 @@ struct ShopWorkload: ReadableWorkload {
 
   static let options: [ConfigurationOption<ShopWorkload>] = [
     .integer("count", \.clients, in: 1...32),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .integer("products", \.products, in: 1...64),
     .integer("customers", \.customers, in: 1...64),
     .integer("queries", \.queries, in: 0...100),

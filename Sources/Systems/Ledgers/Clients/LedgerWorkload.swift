@@ -42,7 +42,7 @@ extension LedgerWorkload: ReadableWorkload {
   static let options: [ConfigurationOption<LedgerWorkload>] = [
     .integer("count", \.clients, in: 2...32),
     .integer("consumers", \.consumers, in: 1...31),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .span("pause", shortest: \.pauseShortest, longest: \.pauseLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),

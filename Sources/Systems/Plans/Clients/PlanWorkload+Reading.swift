@@ -20,7 +20,7 @@ extension PlanWorkload: ReadableWorkload {
   static let options: [ConfigurationOption<PlanWorkload>] = [
     .integer("count", \.enactors, in: 1...32),
     .integer("idle", \.idleEnactors, in: 0...16),
-    .integer("rounds", \.rounds, in: 1...100_000),
+    .integer("rounds", \.rounds, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .span("work", shortest: \.workShortest, longest: \.workLongest),
     .duration("timeout", \.timeout),

@@ -17,7 +17,7 @@ extension SignupWorkload: ReadableWorkload {
 
   static let options: [ConfigurationOption<SignupWorkload>] = [
     .integer("count", \.clients, in: 1...32),
-    .integer("signups", \.signups, in: 1...100_000),
+    .integer("signups", \.signups, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout),
   ]

@@ -20,7 +20,7 @@ extension TravelWorkload: ReadableWorkload {
 
   static let options: [ConfigurationOption<TravelWorkload>] = [
     .integer("count", \.customers, in: 1...32),
-    .integer("trips", \.trips, in: 1...100_000),
+    .integer("trips", \.trips, in: 1...100_000).withoutExtremes(),
     .integer("looks", \.looks, in: 0...100),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),

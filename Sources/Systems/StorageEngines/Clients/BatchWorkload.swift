@@ -8,7 +8,7 @@ struct BatchWorkload: Hashable, ReadableWorkload {
 
   static let options: [ConfigurationOption<BatchWorkload>] = [
     .integer("count", \.clients, in: 1...32),
-    .integer("operations", \.operations, in: 1...100_000),
+    .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .integer("keys", \.keys, in: 1...1_000_000),
     .integer("gets", \.gets, in: 0...100),
     .integer("scans", \.scans, in: 0...100),

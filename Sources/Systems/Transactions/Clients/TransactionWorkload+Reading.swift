@@ -24,7 +24,7 @@ extension TransactionWorkload {
   private var options: [Option] {
     let count = Option.integer("count", \.clients, in: 1...32)
     let common: [Option] = [
-      count, .integer("operations", \.operations, in: 1...100_000),
+      count, .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
       .integer("keys", \.keys, in: 1...200),
       .integer("read_only", \.readOnly, in: 0...100),
       .flag("read_only_after_heal", \.isReadOnlyAfterHeal),

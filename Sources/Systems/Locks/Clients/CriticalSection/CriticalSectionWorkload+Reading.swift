@@ -56,7 +56,7 @@ extension CriticalSectionWorkload: ReadableWorkload {
     .integer("count", \.workers, in: 1...32),
     .integer("idle", \.idleWorkers, in: 0...16),
     .integer("locks", \.locks, in: 1...1_000),
-    .integer("sections", \.sections, in: 1...100_000),
+    .integer("sections", \.sections, in: 1...100_000).withoutExtremes(),
     .integer("increments", \.increments, in: 1...1_000),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .span("work", shortest: \.workShortest, longest: \.workLongest),

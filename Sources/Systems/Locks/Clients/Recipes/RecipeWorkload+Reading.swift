@@ -72,14 +72,16 @@ extension RecipeWorkload {
     switch recipe {
     case .leaderElection:
       return common + [
-        .integer("actions", \.actions, in: 1...100_000), .duration("work", \.workLongest),
-        .duration("timeout", \.timeout), .duration("bound", \.bound),
+        .integer("actions", \.actions, in: 1...100_000).withoutExtremes(),
+        .duration("work", \.workLongest),
+        .duration("timeout", \.timeout), .duration("bound", \.bound).withoutExtremes(),
       ]
     case .barrier: return common
     case .uniqueNames: return common + [.integer("names", \.names, in: 1...26)]
     case .configWatch:
       return common + [
-        .duration("bound", \.bound), .integer("publishers", \.publishers, in: 1...16),
+        .duration("bound", \.bound).withoutExtremes(),
+        .integer("publishers", \.publishers, in: 1...16),
       ]
     }
   }

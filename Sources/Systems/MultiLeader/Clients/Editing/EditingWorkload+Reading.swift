@@ -42,7 +42,7 @@ extension EditingWorkload {
   private static let options: [ConfigurationOption<EditingWorkload>] = [
     .integer("count", \.editors, in: 1...32),
     .integer("idle", \.idleEditors, in: 0...16),
-    .integer("rounds", \.rounds, in: 1...100_000),
+    .integer("rounds", \.rounds, in: 1...100_000).withoutExtremes(),
     .integer("letters", \.wordLength, in: 1...15),
     .choice("typing", \.typing),
     .integer("slots", \.slots, in: 1...1_000),
