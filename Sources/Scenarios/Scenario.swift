@@ -64,6 +64,8 @@ public struct Scenario: Sendable {
   let document: JSON5Value
   /// The same before the migration, if there was one: paths of the file lead to values of this.
   private(set) var legacyDocument: JSON5Value?
+  /// The document before a stress edited it, if one did.
+  var unstressedDocument: JSON5Value?
 
   /// The system under test.
   public struct System: Sendable {

@@ -21,7 +21,7 @@ import Text
   private static let example = """
     { orrery: 1, name: "a", summary: "A.", system: { protocol: "raft", roles: { server: 3 } },
       clients: { count: 1 }, phases: { chaos: "1s", quiet: "1s" }, network: {}, clocks: {}, faults: {},
-      disk: { sync: "1ms", model: "sectors" }, assumes: {}, check: {}, limits: {},
+      disk: { sync: "1ms", model: "sectors" }, assumes: {}, check: {}, limits: {}, extremes: {},
       expect: { finding: ["a"] }, axes: { a: { means: "a", step: 1, up_to: 2, set: { a: "$" } } } }
     """
 
@@ -54,7 +54,7 @@ import Text
   private func documented() throws -> [Row] {
     let sections = [
       "system", "phases", "network", "disk", "clocks", "assumes", "check", "expect", "limits",
-      "axes",
+      "axes", "extremes",
       "interventions", "capsule",
     ]
     return try rows(under: "Top-level keys", prefix: "")

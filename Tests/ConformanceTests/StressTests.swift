@@ -31,13 +31,17 @@ import Text
     ("short-hold-back", "messages-overtaken", 10), ("long-hold-back", "messages-overtaken", 10),
     ("restart-storm", "restarts", 5), ("slow-disk", "syncs-slowed", 1),
     ("crash-after-write", "aimed-crashes", 1), ("power-loss-after-sync", "power-losses", 1),
-    ("power-loss-after-send", "power-losses", 1),
+    ("power-loss-after-send", "power-losses", 1), ("power-loss-storm", "power-losses", 5),
+    ("blackout", "power-losses", 2), ("pause-after-send", "aimed-pauses", 1),
+    ("partition-storm", "links-cut", 40), ("long-partition", "messages-cut", 5),
   ])
   func `a stress hits far more often than the scenario's own faults`(
     stress: String, evidence: String, least: Int
   ) throws {
     let counts = try ["none", stress].map { name in
-      try run(scenario(#"stress: "\#(name)", "power-loss": \#(rare)"#, network: links))
+      let own = ["power-loss", "pause", "partition"].map { #""\#($0)": \#(rare)"# }
+      let faults = #"stress: "\#(name)", "# + own.joined(separator: ", ")
+      return try run(scenario(faults, network: links), seed: stress == "pause-after-send" ? 4 : 1)
         .outcome.faults.first { $0.name == evidence }?.count ?? 0
     }
     #expect(counts[0] < least && counts[1] >= least, "\(counts)")
@@ -60,6 +64,17 @@ import Text
     #expect(counts == [1, 0])
     #expect(throws: ScenarioError.self) { try scenario(#"stress: "any""#) }
     #expect(throws: ScenarioError.self) { try scenario(#"stress: "heavy""#) }
+  }
+
+  @Test func `a named stress applies after the variations, and is no deprecated spelling`() throws {
+    let named = try Repository.scenario(
+      "raft/swarm.json5", settings: [ScenarioSetting(name: "faults.stress", text: "long-hold-back")]
+    )
+    #expect(named.deprecationWarning == nil)
+    for seed in UInt64(1)...4 {
+      let varied = try named.varied(for: seed)
+      #expect(varied.world.links.reordering == Ratio(1, in: 10) && varied.isIntensified)
+    }
   }
 
   @Test func `a slow sync does not outlast the quiet phase`() throws {

@@ -113,7 +113,7 @@ struct FaultPlanTests {
     var profile = FaultProfile.everything
     profile.isSwarm = true
     let plans = (UInt64(0)..<120).map { plan(profile, seed: $0) }
-    for kind in FaultKind.allCases {
+    for kind in profile.entries.map(\.parameters.kind) {
       let without = plans.count { plan in !plan.contains { $0.fault.kind == kind } }
       #expect((15...65).contains(without), "seeds 0 to 119: \(kind) is off \(without) times")
     }

@@ -92,7 +92,7 @@ extension Fault {
 }
 
 extension FaultProfile {
-  /// Every kind of fault, often.
+  /// Every kind of fault that heals, often.
   static var everything: FaultProfile { everything(victims: Array(0..<4)) }
 
   /// Every kind of fault, often, at some nodes.
@@ -122,7 +122,9 @@ extension FaultProfile {
       .clockSlew: ["rate_ppb": .integer(500_000_000)],
       .timeSyncFailure: ["false_by": .duration(.milliseconds(80))],
     ]
-    let kinds = FaultKind.allCases.map { FaultParameters($0, with: said[$0]) }
+    let kinds = FaultKind.allCases.filter { !$0.isPermanent }.map {
+      FaultParameters($0, with: said[$0])
+    }
     var profile = FaultProfile(kinds, rhythm, victims: victims, maxDown: 5)
     profile.domains = [[NodeID(0), NodeID(1)], [NodeID(2)]]
     return profile

@@ -42,6 +42,9 @@ public struct CampaignResult: Codable, Sendable {
   private struct Doubt: Codable, Hashable, Sendable {
     let ordinal: UInt64
     let reason: String
+    /// Nil in results that an earlier version wrote.
+    let scenario: String?
+    let seed: UInt64?
   }
 
   /// How many runs ended.
@@ -56,6 +59,10 @@ public struct CampaignResult: Codable, Sendable {
   public private(set) var digestSum: UInt64 = 0
   /// How many runs could not be judged, with the reason of the one with the lowest number.
   public var unknown: (count: Int, reason: String) { (unknownRuns, firstUnknown?.reason ?? "") }
+  /// The first of those runs, if it is known.
+  public var firstUnknownRun: (scenario: String, seed: UInt64)? {
+    firstUnknown.flatMap { doubt in doubt.seed.map { (doubt.scenario ?? "", $0) } }
+  }
   /// The findings, by signature, in the order of their examples.
   public var groups: [Group] { unsortedGroups.sorted { $0.ordinal < $1.ordinal } }
   /// How many runs reached each goal of any scenario, in the order of the scenario files.
@@ -164,7 +171,10 @@ public struct CampaignResult: Codable, Sendable {
   private mutating func countUnknown(_ outcome: Outcome, ordinal: UInt64) {
     unknownRuns += 1
     let reason = outcome.properties.first(where: \.isInconclusive)
-    note(Doubt(ordinal: ordinal, reason: reason?.detail ?? ""))
+    note(
+      Doubt(
+        ordinal: ordinal, reason: reason?.detail ?? "", scenario: outcome.scenario,
+        seed: outcome.seed))
   }
 
   private mutating func note(_ doubt: Doubt) {

@@ -31,7 +31,7 @@ extension Scenario {
     }
     if isLegacy || !settings.isEmpty {
       scenario.deprecationWarning = LegacySpelling(written: written, source: source)
-        .warning(migratedTo: scenario.document)
+        .warning(migratedTo: scenario.unstressedDocument ?? scenario.document)
     }
     self = scenario
   }

@@ -66,7 +66,7 @@ extension Scenario {
   ) throws(ScenarioError) -> Scenario {
     guard !variations.isEmpty else { return self }
     var settings: [ScenarioSetting] = []
-    var changed = legacyDocument ?? document
+    var changed = legacyDocument ?? unstressedDocument ?? document
     for variation in variations {
       guard let place = choice(variation) else { continue }
       let value = variation.values[place]

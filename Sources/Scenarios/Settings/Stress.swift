@@ -177,7 +177,7 @@ extension Scenario {
     // Another variation may have taken away what the stress needs.
     let applied = possible.contains(stress) ? stress : .none
     var scenario = try Scenario(applied.edited(self), in: source, isLegacy: false)
-    scenario.isIntensified = applied != .none
+    (scenario.isIntensified, scenario.unstressedDocument) = (applied != .none, document)
     return scenario
   }
 }

@@ -3,7 +3,8 @@ public import ProtocolKit
 /// A machine loses power and never returns, so the others must clean up after it.
 public struct DeathFault: PlainNodeFaultType {
   static let name: String = "death"
-  static let key: UInt64 = 53
+  /// Drawn before all other kinds: behind them, the budget would hardly ever have room for it.
+  static let key: UInt64 = 0
   static let evidence: FaultEvidence.Effect = .powerLosses
   static let isPermanent: Bool = true
   static let guide: FaultGuide = FaultGuide(

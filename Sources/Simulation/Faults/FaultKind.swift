@@ -14,7 +14,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
 
   /// Every kind, in the order in which plans are drawn: the one place that lists them.
   public static let allCases: [FaultKind] = [
-    .cut, .death, .crash, .powerLoss, .pause, .clock, .clog,
+    .death, .cut, .crash, .powerLoss, .pause, .clock, .clog,
     .slowDisk, .stalledDisk, .fullDisk, .syncError, .tornWrite, .bitRot, .latentSectorError,
     .misdirectedWrite,
     .aimedPause, .slowNode, .crashLoop, .wipe, .rollingRestart, .rollingUpgrade,

@@ -47,6 +47,7 @@ package struct DecoderProbe {
       case .object: [object(), duration()]
       case .integer: [expected, list(), duration()]
       case .text: [expected, list()]
+      case .flag: [expected, object()]
       default: [expected]
       }
     return ValueForm.union(of: forms.compactMap(\.self))

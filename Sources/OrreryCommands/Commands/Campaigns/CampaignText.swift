@@ -117,7 +117,9 @@ struct CampaignText {
     if result.unknown.count > 0 {
       let unknown = result.unknown
       let runs = TextLayout.counted(unknown.count, noun: "run")
-      labelled("unknown", text: "\(runs) could not be checked: \(unknown.reason)")
+      let text = "\(runs) could not be checked: \(unknown.reason)"
+      let replay = result.firstUnknownRun.map { [review.replayOfRun($0.scenario, $0.seed)] } ?? []
+      labelled("unknown", lines: TextLayout.wrap(text, width: width - 12) + replay)
     }
     if !review.isPart, !result.unrunScenarios.isEmpty {
       labelled("not run", text: "no run finished: \(Self.list(result.unrunScenarios))")
