@@ -15,7 +15,7 @@ extension System {
     summary: "Replicated state machine with a leader, after Ongaro's dissertation.",
     workloads: [KeyValueWorkload.name], defects: RaftDefects.slugs,
     judges: [KeyValueWorkload.linearizable],
-    marks: RaftConfiguration.marks + KeyValueWorkload.marks
+    marks: RaftConfiguration.marks + RaftConfiguration.snapshotMarks + KeyValueWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
     let workload = try KeyValueWorkload(scenario.clients)
     var raft = RaftConfiguration(members: scenario.serverMembers)

@@ -2,6 +2,7 @@ import Determinism
 import ProtocolKit
 import TestKit
 import Testing
+import Workloads
 
 @testable import Consensus
 
@@ -83,6 +84,39 @@ struct SnapshotRuleTests {
 
   @Test mutating func `a snapshot with another state is a violation`() throws {
     #expect(try install(upTo: 5, sum: 4) == "equal-state")
+  }
+
+  @Test mutating func `a candidate that hides the term of its snapshot is a violation`() throws {
+    var candidate = try server(n2, entries: 7, commit: 5)
+    candidate.term = RaftTerm(2)
+    candidate.role = .candidate(Candidacy(ownVote: JournalPosition(8)))
+    try see(candidate, synced: 7)
+    let request = RequestVote(term: RaftTerm(2), lastIndex: LogIndex(7), lastTerm: .zero)
+    let violation = #expect(throws: InvariantViolation.self) {
+      try rules.observeSend(of: .requestVote(request), from: n2, to: n3)
+    }
+    #expect(violation?.property == "election-restriction")
+  }
+
+  @Test func `a snapshot record restores the store and the response of each session`() throws {
+    var state = SessionedApplication(KeyValueStore(), maxSessions: 4)
+    let swap = RaftEntry<KeyValueStore>.Payload.command(
+      SessionID(1), sequence: 1, .compareAndSet(key: 7, expected: nil, new: 3))
+    _ = state.apply(.openSession, at: LogIndex(1))
+    _ = state.apply(swap, at: LogIndex(2))
+    var writer = ByteWriter()
+    let taken = try #require(state.snapshot(at: LogIndex(2), term: RaftTerm(1)))
+    RaftRecord.snapshot(taken, rest: []).encode(into: &writer)
+    var reader = ByteReader(writer.bytes)
+    var restored = SessionedApplication(KeyValueStore(), maxSessions: 4)
+    if case .snapshot(let read, _) = try RaftRecord<KeyValueStore>(from: &reader) {
+      restored.restore(read)
+    }
+    #expect(reader.isAtEnd && restored.application.values[7] == 3)
+    guard case .response(.written) = restored.apply(swap, at: LogIndex(3)) else {
+      Issue.record("the retry did not get the first response")
+      return
+    }
   }
 
   @Test mutating func `entries stay durable while the snapshot that rewrites them is not synced`()

@@ -9,6 +9,16 @@ public struct LogSnapshot<Application: ReplicatedApplication>: Sendable {
   public let term: RaftTerm
   /// Commands that make the same state as all entries up to there.
   public let summary: [Application.Command]
+  /// The client sessions that were open there.
+  var sessions: [SavedSession<Application>] = []
+}
+
+/// A client session in a snapshot: without it a retried command would be applied again (section 6.3).
+struct SavedSession<Application: ReplicatedApplication>: Sendable {
+  let id: SessionID
+  let sequence: UInt64
+  let response: Application.Response?
+  let lastUse: LogIndex
 }
 
 /// A leader's snapshot for one follower (InstallSnapshot in the paper), whole in one message.
@@ -21,19 +31,43 @@ public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
   public let round: UInt64
 }
 
-extension LogSnapshot: BinaryCodable, Visitable {
-  /// Shows every field.
+extension LogSnapshot: Visitable {
+  /// Shows every field; sessions only if there are any.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(index)
     visitor.visit(term)
     visitor.visit(summary)
+    if !sessions.isEmpty { visitor.visit(sessions) }
   }
 
-  /// Reads a snapshot.
-  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+  /// Reads a snapshot; the kind of its record says whether it has sessions.
+  init(from reader: inout ByteReader, hasSessions: Bool) throws(DecodingFailure) {
     index = try LogIndex(from: &reader)
     term = try RaftTerm(from: &reader)
     summary = try reader.readList()
+    if hasSessions { sessions = try reader.readList() }
+  }
+}
+
+extension SavedSession: BinaryCodable, Visitable {
+  /// How responses are read back; nil if they cannot be, and then sessions cannot be saved.
+  static var responseType: (any BinaryCodable.Type)? {
+    Application.Response.self as? any BinaryCodable.Type
+  }
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    visitor.visit(id)
+    visitor.visit(sequence)
+    visitor.visit(response)
+    visitor.visit(lastUse)
+  }
+
+  init(from reader: inout ByteReader) throws(DecodingFailure) {
+    id = try SessionID(from: &reader)
+    sequence = try reader.readNumber()
+    guard let type = Self.responseType else { throw reader.failure("a snapshot without sessions") }
+    response = try reader.readFlag() ? try type.init(from: &reader) as? Application.Response : nil
+    lastUse = try LogIndex(from: &reader)
   }
 }
 

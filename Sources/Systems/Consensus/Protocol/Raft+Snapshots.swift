@@ -7,10 +7,11 @@ extension Raft {
   mutating func shorten(_ effects: inout Effects<Message>) {
     guard let interval = configuration.snapshotInterval, !compaction.isUnderWay,
       appliedIndex.number >= log.start.number + interval,
-      let term = log.term(at: appliedIndex), let summary = state.summary
+      let term = log.term(at: appliedIndex),
+      let snapshot = state.snapshot(at: appliedIndex, term: term)
     else { return }
     effects.mark("snapshot-taken")
-    write(LogSnapshot(index: appliedIndex, term: term, summary: summary), &effects)
+    write(snapshot, &effects)
   }
 
   /// Writes a snapshot down with everything that must outlive the journal before it.
@@ -67,7 +68,7 @@ extension Raft {
       effects.note("\(id) installs the snapshot of \(leader) up to entry \(snapshot.index)")
       // Entries behind another one than the leader's are not the leader's either.
       if log.term(at: snapshot.index) != snapshot.term { truncate(from: log.start.next) }
-      state.begin(with: snapshot.summary)
+      state.restore(snapshot)
       write(snapshot, &effects)
     }
     let reply = AppendReply(

@@ -103,7 +103,7 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
       log.truncate(from: index)
       log.append(entry, at: position)
     case .snapshot(let snapshot, let rest):
-      state.begin(with: snapshot.summary)
+      state.restore(snapshot)
       begin(behind: snapshot, with: rest, at: position)
     }
     return true

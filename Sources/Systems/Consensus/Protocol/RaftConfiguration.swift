@@ -17,7 +17,8 @@ public struct RaftConfiguration: Hashable, ValidatedConfiguration {
   public var maxSessions = 256
   /// After how many applied entries the log is replaced by a snapshot; nil for never.
   ///
-  /// Only where the application can be summed up, and no client has opened a session.
+  /// Only where the application can be summed up, and, if clients have sessions, its responses are
+  /// `BinaryCodable`.
   public var snapshotInterval: Int?
   /// How many servers must have an entry on disk before it commits; nil for a majority.
   ///

@@ -3,11 +3,12 @@ import ProtocolKit
 
 /// How much room messages take on a link, and what damage makes of them.
 extension RaftMessage {
-  /// Forty bytes, and forty more for each entry or command.
+  /// Forty bytes, and forty more for each entry, command or session.
   public var wireSize: Int {
     switch self {
     case .append(let append): 40 + 40 * append.entries.count
-    case .snapshot(let message): 40 + 40 * message.snapshot.summary.count
+    case .snapshot(let message):
+      40 + 40 * (message.snapshot.summary.count + message.snapshot.sessions.count)
     case .requestVote, .voteReply, .appendReply, .request, .reply: 40
     }
   }

@@ -23,7 +23,7 @@ public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visit
       visitor.visit(index)
       visitor.visit(entry)
     case .snapshot(let snapshot, let rest):
-      visitor.visit(case: 3)
+      visitor.visit(case: snapshot.sessions.isEmpty ? 3 : 4)
       visitor.visit(snapshot)
       visitor.visit(rest)
     }
@@ -37,7 +37,9 @@ public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visit
         try RaftTerm(from: &reader), vote: try reader.readOptional(NodeID.self))
     case 2:
       self = .entry(try LogIndex(from: &reader), try RaftEntry(from: &reader))
-    case 3: self = .snapshot(try LogSnapshot(from: &reader), rest: try reader.readList())
+    case let kind where kind == 3 || kind == 4:
+      self = .snapshot(
+        try LogSnapshot(from: &reader, hasSessions: kind == 4), rest: try reader.readList())
     default:
       throw reader.failure("a Raft journal record")
     }

@@ -32,13 +32,30 @@ struct SessionedApplication<Application: ReplicatedApplication>: Sendable {
     self.maxSessions = maxSessions
   }
 
-  /// What was applied in short, if there is no more to it than the state of the application.
-  var summary: [Application.Command]? { sessions.isEmpty ? application.summary : nil }
+  /// The state after the last applied entry; nil if the application or its responses cannot be written down.
+  func snapshot(at index: LogIndex, term: RaftTerm) -> LogSnapshot<Application>? {
+    guard sessions.isEmpty || SavedSession<Application>.responseType != nil,
+      let summary = application.snapshotCommands
+    else { return nil }
+    return LogSnapshot(index: index, term: term, summary: summary, sessions: savedSessions)
+  }
 
-  /// Begins with what a summary says.
-  mutating func begin(with summary: [Application.Command]) {
+  /// The open sessions, oldest first.
+  var savedSessions: [SavedSession<Application>] {
+    sessions.map { id, session in
+      SavedSession(
+        id: id, sequence: session.sequence, response: session.response, lastUse: session.lastUse)
+    }
+  }
+
+  /// Replaces the whole state by that of a snapshot.
+  mutating func restore(_ snapshot: LogSnapshot<Application>) {
     (application, sessions) = (beginning, SortedMap())
-    for command in summary { _ = application.apply(command) }
+    for command in snapshot.summary { _ = application.apply(command) }
+    for saved in snapshot.sessions {
+      sessions[saved.id] = Session(
+        sequence: saved.sequence, response: saved.response, lastUse: saved.lastUse)
+    }
   }
 
   /// Applies the entry at an index; must be called once for each index, in order.

@@ -142,6 +142,7 @@ extension RaftInvariants {
           Committed(
             entryTerm: shadow.term, prefix: shadow.prefix, by: node, inTerm: server.term))
         reference.apply(server.log[LogIndex(number + 1)].payload, at: number + 1)
+        if comparesSessions { sessionTables.append(reference.sessionsDigest) }
         if number % Self.stateInterval == 0 { states.append(reference.digest) }
         continue
       }

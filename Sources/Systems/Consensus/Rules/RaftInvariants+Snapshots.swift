@@ -31,6 +31,46 @@ extension RaftInvariants {
         + "which no server committed")
   }
 
+  /// A server has the sessions that its entries give: a wrong one shows only if its client retries.
+  mutating func checkSessions(
+    of server: Raft<Application>, at node: NodeID
+  ) throws(InvariantViolation) {
+    let entries = server.appliedIndex.number
+    guard comparesSessions, entries > 0 else { return }
+    counts[.equalState] += 1
+    var table = Digest()
+    for session in server.state.savedSessions { table.absorb(session) }
+    guard table != sessionTables[entries - 1] else { return }
+    throw RaftRule.equalState.broken(
+      "a server has other sessions than its log gives",
+      detail: "\(node) has a wrong session table after \(entries) entries")
+  }
+
+  /// An acknowledged snapshot is on the disk; its entries are committed already, so no commit will ask.
+  mutating func checkAcknowledgedSnapshot(
+    of server: Raft<Application>, at node: NodeID
+  ) throws(InvariantViolation) {
+    guard let (term, index) = ghosts[node].matched.take(), term == server.term, index > .zero,
+      index <= server.log.start, ghosts[node].log[index.number - 1].position > ghosts[node].synced
+    else { return }
+    throw RaftRule.durability.broken(
+      "a snapshot was acknowledged before it was on the disk",
+      detail: "\(node) acknowledged entry \(index) in term \(term) before its fsync")
+  }
+
+  /// A snapshot supersedes the record of a vote, so a server that restarts from one must have a copy.
+  func checkRecoveredVote(
+    of server: Raft<Application>, at node: NodeID
+  ) throws(InvariantViolation) {
+    guard server.log.snapshot != nil, let told = ghosts[node].toldVote, told.term == server.term,
+      told.candidate != server.votedFor
+    else { return }
+    throw RaftRule.oneVotePerTerm.broken(
+      "a server forgot its vote",
+      detail: "\(node) restarted from a snapshot without its vote for \(told.candidate) in term "
+        + "\(told.term)")
+  }
+
   /// An installed snapshot stands for the committed entries that the server lacked.
   private mutating func adoptCommitted(
     through last: LogIndex, from position: JournalPosition, at node: NodeID

@@ -39,6 +39,10 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     var vote: (term: RaftTerm, candidate: NodeID)?
     /// The end of its log as it told it when it asked for votes, and the term that it asked in.
     var claim: (term: RaftTerm, last: (term: RaftTerm, index: LogIndex))?
+    /// The end of its log when it was first seen to stand in a term, since it last started.
+    var candidacy: (term: RaftTerm, last: (term: RaftTerm, index: LogIndex))?
+    /// What it acknowledged in the event that is being judged.
+    var matched: (term: RaftTerm, index: LogIndex)?
     /// Whether it runs, as far as was seen.
     var isUp = false
     /// Whether it came back without its disk: others may count on what it had.
@@ -67,6 +71,9 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   /// The state that the committed entries give, and its fingerprint after every fourth.
   var reference: ReferenceState<Application>
   var states: ChunkedLog<Digest> = []
+  /// The fingerprint of the sessions after each committed entry, where snapshots are taken.
+  var sessionTables: ChunkedLog<Digest> = []
+  let comparesSessions: Bool
   /// How many disks make an entry safe: counted here and not by what the protocol counts with.
   let quorum: Int
   let comparesStates: Bool
@@ -95,6 +102,7 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     ghosts = MemberMap(repeating: Ghost(), of: members)
     quorum = configuration.replicationQuorum ?? configuration.members.count / 2 + 1
     comparesStates = configuration.isApplicationDeterministic
+    comparesSessions = comparesStates && configuration.snapshotInterval != nil
     reference = ReferenceState(Application(), maxSessions: configuration.maxSessions)
   }
 
@@ -106,13 +114,16 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     case .requestVote(let request):
       try tell(term: request.term, by: sender)
       try tell(voteFor: sender, in: request.term, by: sender)
+      try checkClaim(request, by: sender)
       ghosts[sender].claim = (request.term, (request.lastTerm, request.lastIndex))
     case .voteReply(let term, let isGranted):
       try tell(term: term, by: sender)
       if isGranted { try tell(voteFor: recipient, in: term, by: sender) }
     case .append(let append): try tell(term: append.term, by: sender)
     case .snapshot(let message): try tell(term: message.term, by: sender)
-    case .appendReply(let reply): try tell(term: reply.term, by: sender)
+    case .appendReply(let reply):
+      try tell(term: reply.term, by: sender)
+      if case .matched(let index) = reply.outcome { ghosts[sender].matched = (reply.term, index) }
     case .request, .reply: break
     }
   }
@@ -134,13 +145,21 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     ghosts[node].isUp = true
     if server.log.start != ghosts[node].start { try mirrorSnapshot(of: server, at: node) }
     try mirrorLog(of: server, at: node)
-    if isBack { try checkMemory(at: node) }
+    if isBack {
+      try checkMemory(at: node)
+      try checkRecoveredVote(of: server, at: node)
+    }
+    if ghosts[node].matched != nil { try checkAcknowledgedSnapshot(of: server, at: node) }
+    if case .candidate = server.role, ghosts[node].candidacy?.term != server.term {
+      ghosts[node].candidacy = (server.term, logEnd(of: node))
+    }
     try checkLeadership(of: server, at: node)
     try checkCounting(by: server, at: node)
     if server.commitIndex > ghosts[node].commitIndex { try checkCommit(of: server, at: node) }
     guard server.appliedIndex != ghosts[node].appliedIndex else { return }
     ghosts[node].appliedIndex = server.appliedIndex
     try checkState(of: server, at: node)
+    try checkSessions(of: server, at: node)
   }
 
   /// Forgets what a server had in memory only.
@@ -149,6 +168,8 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     ghosts[node].commitIndex = .zero
     ghosts[node].appliedIndex = .zero
     ghosts[node].leads = nil
+    ghosts[node].candidacy = nil
+    ghosts[node].matched = nil
     ghosts[node].isUp = false
     while let last = ghosts[node].log.last, last.position > journalEnd {
       ghosts[node].log.truncate(to: ghosts[node].log.count - 1)
@@ -182,73 +203,5 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
         "a live server lacks entries that were committed before the faults healed",
         detail: "\(node) committed up to \(ghosts[node].commitIndex) of \(committedAtHeal) entries")
     }
-  }
-}
-
-/// Promises and numbers that never go back.
-extension RaftInvariants {
-  private mutating func tell(term: RaftTerm, by node: NodeID) throws(InvariantViolation) {
-    ghosts[node].toldTerm = max(ghosts[node].toldTerm, term)
-  }
-
-  /// One vote a term, across restarts (section 3.4: the vote is persistent).
-  private mutating func tell(
-    voteFor candidate: NodeID, in term: RaftTerm, by node: NodeID
-  ) throws(InvariantViolation) {
-    counts[.oneVotePerTerm] += 1
-    if let told = ghosts[node].toldVote, told.term == term, told.candidate != candidate {
-      throw RaftRule.oneVotePerTerm.broken(
-        "a server voted twice in one term",
-        detail: "\(node) voted for \(told.candidate) and for \(candidate) in term \(term)")
-    }
-    if (ghosts[node].toldVote?.term ?? .zero) <= term {
-      ghosts[node].toldVote = (term, candidate)
-    }
-  }
-
-  /// A new vote is compared with what its candidate said about its log (section 3.6.1).
-  private mutating func checkVote(
-    of server: Raft<Application>, at node: NodeID
-  ) throws(InvariantViolation) {
-    guard let candidate = server.votedFor else { return }
-    if let known = ghosts[node].vote, known == (server.term, candidate) { return }
-    ghosts[node].vote = (server.term, candidate)
-    // What a restarted server finds on its disk was voted long ago.
-    guard ghosts[node].isUp, candidate != node, let claim = ghosts[candidate].claim,
-      claim.term == server.term
-    else { return }
-    counts[.electionRestriction] += 1
-    let own = (ghosts[node].log.last?.term ?? .zero, LogIndex(ghosts[node].log.count))
-    guard (claim.last.term, claim.last.index) < own else { return }
-    throw RaftRule.electionRestriction.broken(
-      "a server voted for a candidate whose log is behind its own",
-      detail: "\(node) voted for \(candidate) in term \(server.term), whose log ends at entry "
-        + "\(claim.last.index) of term \(claim.last.term), its own at entry \(own.1) of term \(own.0)"
-    )
-  }
-
-  private mutating func checkMonotone(
-    _ server: Raft<Application>, at node: NodeID
-  ) throws(InvariantViolation) {
-    let latest = max(ghosts[node].term, ghosts[node].toldTerm)
-    if server.term < latest {
-      throw RaftRule.monotoneTerm.broken(
-        "a server's term went back",
-        detail: "\(node) is in term \(server.term) after term \(latest)")
-    }
-    let known = (commit: ghosts[node].commitIndex, applied: ghosts[node].appliedIndex)
-    if server.commitIndex < known.commit {
-      throw RaftRule.monotoneCommit.broken(
-        "a server's commit index went back",
-        detail: "\(node) went from \(known.commit) to \(server.commitIndex)")
-    }
-    if server.appliedIndex < known.applied || server.appliedIndex > server.commitIndex {
-      throw RaftRule.monotoneApplied.broken(
-        "a server's applied index went back or ran ahead",
-        detail:
-          "\(node) applied \(server.appliedIndex) after \(known.applied), commit \(server.commitIndex)"
-      )
-    }
-    ghosts[node].term = server.term
   }
 }

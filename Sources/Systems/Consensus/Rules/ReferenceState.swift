@@ -10,6 +10,7 @@ struct ReferenceState<Application: ReplicatedApplication>: Sendable {
     let id: SessionID
     var lastSequence: UInt64 = 0
     var lastUse: Int
+    var response: Application.Response?
   }
 
   private var application: Application
@@ -34,6 +35,18 @@ struct ReferenceState<Application: ReplicatedApplication>: Sendable {
     return digest
   }
 
+  /// What the sessions look like by now.
+  var sessionsDigest: Digest {
+    var digest = Digest()
+    for session in sessions {
+      digest.absorb(
+        SavedSession<Application>(
+          id: session.id, sequence: session.lastSequence, response: session.response,
+          lastUse: LogIndex(session.lastUse)))
+    }
+    return digest
+  }
+
   /// Takes in the next committed entry.
   mutating func apply(_ payload: RaftEntry<Application>.Payload, at index: Int) {
     switch payload {
@@ -50,7 +63,7 @@ struct ReferenceState<Application: ReplicatedApplication>: Sendable {
       else { return }
       sessions[place].lastSequence = sequence
       sessions[place].lastUse = index
-      _ = application.apply(command)
+      sessions[place].response = application.apply(command)
     }
   }
 }
