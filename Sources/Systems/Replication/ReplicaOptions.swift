@@ -52,16 +52,20 @@ extension ReplicaConfiguration {
     .integer("copies", \.copies, in: 1...15),
     .choice("on_lost_follower", \.onLostFollower),
     .choice("failover", \.failover),
-    .duration("lease", \.lease, atLeast: .milliseconds(10)),
+    // A lease must outlast a write to the coordination service, and a heartbeat a round trip.
+    .duration("lease", \.lease, atLeast: .milliseconds(10))
+      .extremes(.duration(.milliseconds(100)), .duration(.milliseconds(400))),
     .integer("drift_bound_ppb", \.driftBound, in: 0...500_000_000).withoutExtremes(),
-    .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1)),
+    .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(10))),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),
     .integer("retained", \.retained, in: 1...100_000),
     .integer("cascading", \.cascading, in: 0...15),
     .duration("fetch_interval", \.fetchInterval),
+    // A bound below the usual lag keeps followers from ever answering.
     ConfigurationOption("max_staleness") { (value, configuration) throws(ScenarioError) in
       configuration.mostStale = try value.duration()
-    },
+    }.withoutExtremes(),
   ]
 
   /// What the servers of every shard are told.

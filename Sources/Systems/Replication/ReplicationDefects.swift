@@ -70,6 +70,23 @@ struct ReplicationDefects: DefectSet {
   /// Kleppmann, chapter 5, "Statement-based replication"; MySQL's unsafe statements.
   static let shippedStatements = ReplicationDefects(rawValue: 1 << 12)
 
+  /// A leader that is never replaced commits what a quorum of followers has, and its own disk has not.
+  ///
+  /// Found in this implementation, like the four below.
+  static let ownCopyNotAwaited = ReplicationDefects(rawValue: 1 << 13)
+
+  /// Recovery takes a snapshot for the whole log, though a power loss cut off the records copied behind it.
+  static let tornRewrite = ReplicationDefects(rawValue: 1 << 14)
+
+  /// A former leader tells a server that still fetches from it to drop what it lacks itself.
+  static let rewindByDeposed = ReplicationDefects(rawValue: 1 << 15)
+
+  /// A server that has heard of an epoch from its former leader ignores the appointment for that epoch.
+  static let ignoredAppointment = ReplicationDefects(rawValue: 1 << 16)
+
+  /// A restarted follower serves reads once it knows the commit position, even if it has not reached it.
+  static let readsBeforeCatchUp = ReplicationDefects(rawValue: 1 << 17)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: ReplicationDefects)] = [
     ("repl-async-failover-loss", .localAcknowledgement),
@@ -85,5 +102,10 @@ struct ReplicationDefects: DefectSet {
     ("repl-nonmonotonic-hop", .forgottenReads),
     ("repl-inconsistent-prefix", .forgottenCauses),
     ("repl-nondeterministic-stmt", .shippedStatements),
+    ("repl-own-copy-not-awaited", .ownCopyNotAwaited),
+    ("repl-torn-rewrite", .tornRewrite),
+    ("repl-rewind-by-deposed", .rewindByDeposed),
+    ("repl-appointment-ignored", .ignoredAppointment),
+    ("repl-reads-before-catch-up", .readsBeforeCatchUp),
   ]
 }

@@ -28,7 +28,7 @@ struct ReplicationDefectTests {
 
   @Test func `a record is acknowledged before anyone else has it`() throws {
     #expect(
-      try breaks("acknowledged-is-copied", .localAcknowledgement) { cluster in
+      try breaks("committed-is-copied", .localAcknowledgement) { cluster in
         try cluster.ask(write(7), of: n1)
         try cluster.settle([n1])
       })
@@ -72,7 +72,7 @@ struct ReplicationDefectTests {
       configuration.lease = .seconds(1)
     }
     #expect(
-      try breaks("acknowledged-survives", .silentDegradation, configure: degrades) { cluster in
+      try breaks("committed-is-copied", .silentDegradation, configure: degrades) { cluster in
         // Nobody is heard for a while, and the lease is not renewed meanwhile.
         cluster.servers.now = cluster.servers.now + .milliseconds(200)
         try cluster.servers.fire(.tick, at: n1)
@@ -102,7 +102,7 @@ struct ReplicationDefectTests {
 
   @Test func `the latest clock wins an election against a longer log`() throws {
     #expect(
-      try breaks("acknowledged-survives", .newestClockWins) { cluster in
+      try breaks("elected-by-quorum", .newestClockWins) { cluster in
         cluster.servers.setWallClock(of: n1, to: .seconds(60))
         try cluster.ask(write(7), of: n1)
         try cluster.pass(.milliseconds(400), among: [n2, n3])
@@ -132,6 +132,7 @@ struct ReplicationDefectTests {
     }
     #expect(
       try breaks("equal-logs", .noRewind, configure: isAsync) { cluster in
+        cluster.servers.ignoredProperty = "copies-are-reported"
         try cluster.ask(write(7), of: n1)
         try cluster.settle([n1])
         try cluster.pass(.milliseconds(400), among: [n2, n3])

@@ -25,7 +25,10 @@ extension Replica {
 
   /// Does what a monitor says, if that is news and meant for this life.
   mutating func obey(_ appointment: Appointment, _ effects: inout Effects<Message>) {
-    guard appointment.epoch > epoch || appointment.epoch == epoch && leader == nil else { return }
+    // A former leader's shipment may have told the epoch already, but not who leads it.
+    let isNews =
+      defects.contains(.ignoredAppointment) ? leader == nil : leader != appointment.leader
+    guard appointment.epoch > epoch || appointment.epoch == epoch && isNews else { return }
     guard appointment.leader == id else {
       return follow(appointment.leader, in: appointment.epoch, &effects)
     }

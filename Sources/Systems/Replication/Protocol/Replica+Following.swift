@@ -38,8 +38,9 @@ extension Replica {
     case .snapshot(let snapshot): install(snapshot, &effects)
     }
     if let bound = shipment.committed {
-      isCurrent = true
       commit(upTo: bound, &effects)
+      // Before a restart or a rewind it may have shown anything up to the bound.
+      if committed >= bound || defects.contains(.readsBeforeCatchUp) { isCurrent = true }
       if let age = shipment.age, committed == bound {
         freshAt = LocalTime(nanoseconds: asked.askedAt.nanoseconds - age.count)
       }
@@ -84,6 +85,7 @@ extension Replica {
   private mutating func serve(_ node: NodeID, isDue: Bool, _ effects: inout Effects<Message>) {
     guard let fetch = followers[node]?.parked, epoch >= fetch.epoch, epoch > .zero else { return }
     let shared = shared(with: fetch)
+    guard shared == fetch.end || mayRewind(node) else { return }
     let content: Shipment.Content =
       if shared < fetch.end {
         .rewind(to: shared)
@@ -99,6 +101,11 @@ extension Replica {
     let shipment = Shipment(
       id: fetch.id, epoch: epoch, committed: bound, age: age(at: effects.now), content: content)
     effects.send(.shipment(shipment), to: node)
+  }
+
+  /// Only a leader is sure to have every committed record, so only it takes copies from a server that counts.
+  private func mayRewind(_ node: NodeID) -> Bool {
+    isLeading || !configuration.electorate.contains(node) || defects.contains(.rewindByDeposed)
   }
 
   /// Whether this server can tell what counts: a new leader only when a record of its own does.

@@ -111,6 +111,10 @@ extension Replica {
     guard let leadership, mayLead(at: effects.now) else { return }
     var reached = leadership.rule.reached { copied(by: $0) }
     if let wanted = leadership.wanted { reached = min(reached, wanted.reached { copied(by: $0) }) }
+    // Without elections this server leads again after a power loss, with only what its own disk has.
+    if configuration.failover == .none, !defects.contains(.ownCopyNotAwaited) {
+      reached = min(reached, durable)
+    }
     if defects.contains(.localAcknowledgement) { reached = durable }
     let isNews = reached >= leadership.start && reached > committed
     if isNews { commit(upTo: reached, &effects) }

@@ -107,6 +107,7 @@ extension Replica {
       if defects.contains(.shownBeforeCopied) { (database, position) = (leadership.head, log.end) }
       effects.observe(.shown(log.place(at: position), in: epoch))
     }
+    if configuration.followersAnswer { effects.observe(.read(position)) }
     let contents = database.contents(for: reader.request.action)
     let now = effects.now
     effects.note(note(ofAnswering: reader, with: contents, upTo: position, at: now))

@@ -51,7 +51,7 @@ struct Replica: StateMachine {
   var followers = SortedMap<NodeID, Follower>()
   /// What it asked of whom it follows, and when.
   var fetching: (id: RequestID, askedAt: LocalTime)?
-  /// Whether it has heard since it started what counts.
+  /// Whether it has caught up, since it started, with what it heard to be committed.
   var isCurrent = false
   /// When what it shows was all that counted.
   var freshAt: LocalTime?
@@ -67,6 +67,8 @@ struct Replica: StateMachine {
   /// Where the log ended at places of the journal that are not on the disk yet.
   private var unsynced: [(until: JournalPosition, end: LogPosition)] = []
   private var compaction = JournalCompaction()
+  /// Whether the journal that it started from ends within a rewrite.
+  private let isRewriteTorn: Bool
 
   var defects: ReplicationDefects { configuration.defects }
 
@@ -78,9 +80,9 @@ struct Replica: StateMachine {
     self.configuration = configuration
     (incarnation, release) = (recovery.incarnation, recovery.version)
     requests = RequestCounter(incarnation: incarnation)
-    var log = ReplicationLog(after: configuration.beginning)
-    try recovery.replay { record, _ in log.recover(record, in: recovery.version) }
-    self.log = log
+    var replay = LogReplay(after: configuration.beginning)
+    try recovery.replay { record, _ in replay.take(record, in: recovery.version) }
+    (log, isRewriteTorn) = (replay.log, replay.isWithinRewrite)
     shown = log.base.database
     committed = log.base.position
     directory = configuration.coordinators.map {
@@ -91,6 +93,9 @@ struct Replica: StateMachine {
   var isLeading: Bool { leadership != nil }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    effects.observe(.recovered(log.last))
+    // Later records must not be taken for the rest of that rewrite.
+    if isRewriteTorn { writeSnapshot(&effects) }
     effects.setTimer(Timer.tick, after: configuration.heartbeat)
     switch configuration.failover {
     case .coordinated: look(&effects)
@@ -151,6 +156,9 @@ struct Replica: StateMachine {
 
   /// Ends every step: what was written gets synced.
   private mutating func finishStep(_ effects: inout Effects<Message>) {
+    if leadership?.leaseEnd != nil, !defects.contains(.noFence), mayLead(at: effects.now) {
+      effects.observe(.leased)
+    }
     guard effects.journalEnd > syncRequested else { return }
     syncRequested = effects.journalEnd
     unsynced.append((until: syncRequested, end: log.end))
@@ -213,7 +221,8 @@ extension Replica {
     let end = effects.journalEnd
     // What a replication slot holds back must survive a restart.
     let first = slot == nil ? snapshot : log.base
-    effects.append(ReplicaRecord.snapshot(first))
+    let count = defects.contains(.tornRewrite) ? 0 : log.end.number - first.position.number
+    effects.append(ReplicaRecord.snapshot(first, records: count))
     for position in ReplicationLog.positions(after: first.position, through: log.end) {
       effects.append(ReplicaRecord.record(log[position]))
     }

@@ -8,43 +8,9 @@ import Workloads
 struct ReplicationInvariants: Invariants, RuleKeeper {
   typealias Machine = Replica
 
-  /// What the observer remembers of one server.
-  private struct Ghost: Sendable {
-    var history = EpochHistory()
-    /// Up to where its log is on its disk, whatever the server believes.
-    var durable = LogPosition.start
-    /// Where its log ended at places of the journal that are not on the disk yet.
-    var unsynced: [(until: JournalPosition, end: LogPosition)] = []
-    /// Up to where it wanted its journal synced.
-    var syncRequested = JournalPosition.start
-    /// Up to where its log was compared with the others.
-    var compared = LogPosition.start
-    var committed = LogPosition.start
-    /// The epoch that it led when last seen.
-    var leads: Epoch?
-    var isUp = false
-
-    func has(_ place: LogPlace) -> Bool {
-      place.position <= durable && history.epoch(at: place.position) == place.epoch
-    }
-
-    mutating func watchDisk(of replica: Replica, synced: JournalPosition) {
-      let end = replica.log.end
-      durable = min(durable, end)
-      if replica.syncRequested != syncRequested {
-        syncRequested = replica.syncRequested
-        for place in unsynced.indices { unsynced[place].end = min(unsynced[place].end, end) }
-        unsynced.append((until: syncRequested, end: end))
-      }
-      while let first = unsynced.first, first.until <= synced {
-        durable = max(durable, first.end)
-        unsynced.removeFirst()
-      }
-    }
-  }
-
-  private let configuration: ReplicaConfiguration
-  private var ghosts: MemberMap<Ghost>
+  let configuration: ReplicaConfiguration
+  let electorate: [NodeID]
+  var ghosts: MemberMap<ServerGhost>
   private var leaders = SortedMap<Epoch, NodeID>()
   /// The fingerprints of records, each with the epoch of the one before it.
   private var records = SortedMap<LogPlace, Digest>()
@@ -52,13 +18,20 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   private var states = SortedMap<LogPlace, (state: Digest, by: NodeID)>()
   /// What machines said in the event that is judged.
   private var deeds: [ReplicationObservation] = []
+  /// What they sent in it.
+  var reports: [Report] = []
+  /// The longest committed log, where failovers lose nothing.
+  var committed: (end: LogPosition, history: EpochHistory) = (.start, EpochHistory())
+  /// The latest lease that a candidate has taken to be over.
+  var expired: (version: Tenure.Version, by: NodeID)?
+  private(set) var isHealed: Bool = false
   /// The latest record that users were told of or shown, and which has to survive.
   private var latest = LogPlace.start
   /// The latest leader that answered users.
   private var answering = Epoch.zero
   /// The last record of each epoch that users were told of.
   private var told = SortedMap<Epoch, LogPlace>()
-  private var dropped: [(from: LogPlace, through: LogPlace)] = []
+  private(set) var dropped: [(from: LogPlace, through: LogPlace, by: NodeID)] = []
   private var committedAtHeal = LogPosition.start
   /// An acknowledged record that the last leader lacks.
   private var loss: (place: LogPlace, leader: NodeID)?
@@ -68,6 +41,8 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     var caveats = Caveats()
     if let setting = configuration.lossySetting {
       caveats.waive([ReplicationRule.survives, .caughtUp], by: setting)
+      caveats.waive(
+        [ReplicationRule.committedStays, .appliedIsCommitted, .neverBack, .fresh], by: setting)
     }
     if configuration.failover == .monitor {
       caveats.waive([ReplicationRule.fenced], by: "failover: \"monitor\"")
@@ -86,7 +61,8 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
 
   init(configuration: ReplicaConfiguration, nodeCount: Int) {
     self.configuration = configuration
-    ghosts = MemberMap(repeating: Ghost(), of: configuration.members)
+    electorate = configuration.electorate
+    ghosts = MemberMap(repeating: ServerGhost(), of: configuration.members)
   }
 
   mutating func observe(_ deed: ReplicationObservation, by node: NodeID) {
@@ -96,36 +72,36 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   mutating func observe(
     _ replica: Replica, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    ghosts[node].isUp = true
-    ghosts[node].history = replica.log.history
-    ghosts[node].watchDisk(of: replica, synced: synced)
+    try judgeJournal(of: replica, at: node, deeds: deeds, synced: synced)
     let leads = replica.isLeading ? replica.epoch : nil
     if leads != ghosts[node].leads {
-      ghosts[node].leads = leads
+      (ghosts[node].leads, ghosts[node].counted) = (leads, SortedMap())
       if let leads { try judge(leader: node, of: leads, log: replica.log) }
     }
     if replica.log.end != ghosts[node].compared { try compareRecords(of: replica, at: node) }
+    for place in deeds.indices { try judge(deeds[place], by: replica) }
+    deeds.removeAll(keepingCapacity: true)
+    for place in reports.indices { try judge(reports[place], by: replica) }
+    reports.removeAll(keepingCapacity: true)
     if replica.committed != ghosts[node].committed {
+      let isAdvance = replica.committed > ghosts[node].committed
       ghosts[node].committed = replica.committed
       try compareState(of: replica, at: node)
+      if isAdvance { try judgeCommit(of: replica) }
     }
-    guard !deeds.isEmpty else { return }
-    let deeds = deeds
-    self.deeds.removeAll()
-    for deed in deeds { try judge(deed, by: node) }
+    if replica.isLeading { try judgeCounts(of: replica) }
+    if configuration.mostStale != nil { try judgeFreshness(of: replica) }
+    watchCandidacy(of: replica)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    ghosts[node].leads = nil
-    ghosts[node].compared = .start
-    ghosts[node].committed = .start
-    ghosts[node].isUp = false
-    (ghosts[node].unsynced, ghosts[node].syncRequested) = ([], .start)
+    ghosts[node].crash(journalEnd: journalEnd)
   }
 
-  mutating func observeWipe(of node: NodeID) { ghosts[node] = Ghost() }
+  mutating func observeWipe(of node: NodeID) { ghosts[node] = ServerGhost() }
 
   mutating func observeHeal() {
+    isHealed = true
     committedAtHeal = configuration.members.nodes.map { ghosts[$0].committed }.max() ?? .start
   }
 
@@ -137,8 +113,11 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     loss = told.values.first { ghosts[leader].history.epoch(at: $0.position) != $0.epoch }
       .map { ($0, leader) }
     if nodes.allSatisfy({ ghosts[$0].isUp }) { try judgeLosses(by: leader) }
+    try judgeRestoration()
     guard configuration.losesNothing else { return }
-    for node in nodes where ghosts[node].isUp {
+    // A cascading follower has one source, and is cut off when that stays down.
+    let cascade = nodes.dropFirst(electorate.count - 1).prefix { ghosts[$0].isUp }.dropFirst()
+    for node in electorate + cascade where ghosts[node].isUp {
       counts[.caughtUp] += 1
       guard ghosts[node].committed < committedAtHeal else { continue }
       throw ReplicationRule.caughtUp.broken(
@@ -176,10 +155,16 @@ extension ReplicationInvariants {
   }
 
   private mutating func judge(
-    _ deed: ReplicationObservation, by node: NodeID
+    _ deed: ReplicationObservation, by replica: Replica
   ) throws(InvariantViolation) {
+    let node = replica.id
     switch deed {
-    case .rewound(let first, let last): dropped.append((first, last))
+    case .recovered: break  // judged with the journal
+    case .leased: try judgeLease(of: replica)
+    case .read(let position): try judgeRead(at: position, by: node)
+    case .rewound(let first, let last):
+      dropped.append((first, last, node))
+      try judgeRewind(from: first, by: node)
     case .shown(let place, let epoch):
       if configuration.losesNothing { latest = max(latest, place) }
       try judgeOffice(of: node, answering: place, in: epoch)
@@ -197,9 +182,8 @@ extension ReplicationInvariants {
     // Where a leader may do without followers, the policy names no number; elections will tell.
     guard level != nil || configuration.onLostFollower == .block else { return }
     counts[.copied] += 1
-    let electorate = configuration.electorate
-    let owners = electorate.filter { ghosts[$0].has(place) }
-    let needed = configuration.copies(for: level)
+    let owners = electorate.filter { isCopy(of: place, on: $0) }
+    let needed = copies(for: level, among: electorate)
     guard owners.count < needed else { return }
     throw ReplicationRule.copied.broken(
       "a leader acknowledged a record of which there were too few copies",
@@ -269,7 +253,10 @@ extension ReplicationInvariants {
   ) throws(InvariantViolation) {
     // A fingerprint takes the whole database, so only every fourth is compared, and fewer as it grows.
     let doublings = Int.bitWidth - (replica.shown.rows.count / 512).leadingZeroBitCount
-    guard replica.committed.number % (4 << UInt64(doublings)) == 0, replica.committed > .start
+    // Snapshots are compared always: what they lack may soon be overwritten.
+    let isSnapshot = replica.committed == replica.log.nextBase.position
+    guard isSnapshot || replica.committed.number % (4 << UInt64(doublings)) == 0,
+      replica.committed > .start
     else { return }
     counts[.equalState] += 1
     let place = replica.log.place(at: replica.committed)
@@ -284,7 +271,7 @@ extension ReplicationInvariants {
       "two servers carried out the same records and hold different rows",
       detail: Sentence(
         "\(node) and \(other.by) applied the same log up to \(place) and hold different rows",
-        about: (0..<4).map {
+        about: (0..<min(4, place.position.number)).map {
           replica.log.place(at: LogPosition(place.position.number - $0)).subject
         } + [node.subject, other.by.subject]))
   }

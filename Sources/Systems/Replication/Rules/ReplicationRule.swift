@@ -9,11 +9,19 @@ enum ReplicationObservation: Sendable {
   case shown(LogPlace, in: Epoch)
   /// A server dropped the end of its log and said so.
   case rewound(from: LogPlace, through: LogPlace)
+  /// A server started with a log that ends here.
+  case recovered(LogPlace)
+  /// Where followers serve reads: a server answered one from its database up to a position.
+  case read(LogPosition)
+  /// A leader takes its lease to be valid at this instant.
+  case leased
 }
 
 /// The rules of a replicated database.
 enum ReplicationRule: Int, RuleName {
   case oneLeader, equalLogs, equalState, copied, survives, fenced, reported, caughtUp
+  case durable, recovers, counted, committedIsCopied, committedStays, appliedIsCommitted
+  case electedByQuorum, leaseIsOver, neverBack, fresh, restored, compacted
 
   var rule: Rule {
     switch self {
@@ -68,6 +76,87 @@ enum ReplicationRule: Int, RuleName {
       Rule(
         "caught-up", "after the heal every live replica applies what was committed before it",
         because: "A replica that never catches up is one copy fewer than clients were promised.")
+    case .durable:
+      Rule(
+        "reported-is-durable", "a log position that a follower reports or shows is fsynced",
+        because: """
+          Leaders, candidates and readers rely on the position. A power loss must not take \
+          it back.
+          """)
+    case .recovers:
+      Rule(
+        "recovers-its-log", "a server restarts with the log that it had journaled",
+        because: """
+          Recovery that drops records loses copies that were counted. Recovery that brings \
+          back truncated records revives writes that the cluster discarded.
+          """)
+    case .counted:
+      Rule(
+        "copies-are-reported", "a leader counts only copies that were reported in its epoch",
+        because: """
+          A position from another epoch or a divergent log refers to other records. Counting \
+          it commits writes that the follower does not have.
+          """)
+    case .committedIsCopied:
+      Rule(
+        "committed-is-copied", "a commit is fsynced on every quorum that an election may use",
+        because: """
+          While the write quorum changes, a candidate may find the old one or the new one. \
+          A record of an earlier epoch is safe only behind one of the current epoch.
+          """)
+    case .committedStays:
+      Rule(
+        "committed-stays", "no electable server truncates a committed record",
+        because: """
+          Each truncated copy shrinks the quorum that holds the record, until an election \
+          can miss it.
+          """)
+    case .appliedIsCommitted:
+      Rule(
+        "applied-is-committed", "a follower applies only what a leader has committed",
+        because: """
+          A failover can discard any other record after clients have read it.
+          """)
+    case .electedByQuorum:
+      Rule(
+        "elected-by-quorum", "a candidate has compared logs with enough servers",
+        because: """
+          Only a set that intersects every write quorum is sure to include a server with \
+          all committed records.
+          """)
+    case .leaseIsOver:
+      Rule(
+        "lease-is-over", "no server stands against a lease that is still in use",
+        because: """
+          A leader that still commits makes the positions that a candidate collects stale, \
+          and a leader that still reads misses the writes of its successor.
+          """)
+    case .neverBack:
+      Rule(
+        "server-never-goes-back", "the reads of one server never go back, even across restarts",
+        because: """
+          Clients that stay with one server rely on this for monotonic reads without a token.
+          """)
+    case .fresh:
+      Rule(
+        "fresh-is-caught-up", "a follower that counts as fresh has all that was committed by then",
+        because: """
+          Bounded staleness is measured from that instant. A follower that is still catching \
+          up can be arbitrarily stale.
+          """)
+    case .restored:
+      Rule(
+        "quorum-is-restored", "after the heal a degraded quorum takes its followers back",
+        because: """
+          A leader that stays degraded keeps fewer copies than configured, and leaves fewer \
+          servers that can succeed it.
+          """)
+    case .compacted:
+      Rule(
+        "log-is-compacted", "a server takes a snapshot after the retained number of records",
+        because: """
+          Otherwise the log, and the time to recover from it, grow without bound.
+          """)
     }
   }
 }

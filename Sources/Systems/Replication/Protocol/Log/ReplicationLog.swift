@@ -91,8 +91,8 @@ struct ReplicationLog: Sendable {
 /// Release 1 writes its whole database anew when it drops records. Release 2 only notes where it cut its log;
 /// it reads the journals of both, and release 1 refuses to start from one of release 2.
 enum ReplicaRecord: BinaryCodable, Visitable {
-  /// All that came before does not matter any more.
-  case snapshot(Snapshot)
+  /// Replaces all that came before, once so many records have followed it.
+  case snapshot(Snapshot, records: UInt64)
   /// The next record of the log.
   case record(LogRecord)
   /// Every record of the log behind a position is dropped.
@@ -103,9 +103,10 @@ enum ReplicaRecord: BinaryCodable, Visitable {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .snapshot(let snapshot):
+    case .snapshot(let snapshot, let records):
       visitor.visit(case: 1)
       visitor.visit(snapshot)
+      visitor.visit(records)
     case .record(let record):
       visitor.visit(case: 2)
       visitor.visit(record)
@@ -117,7 +118,7 @@ enum ReplicaRecord: BinaryCodable, Visitable {
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
     switch try reader.readByte() {
-    case 1: self = .snapshot(try Snapshot(from: &reader))
+    case 1: self = .snapshot(try Snapshot(from: &reader), records: try reader.readNumber())
     case 2: self = .record(try LogRecord(from: &reader))
     case 3: self = .cut(after: try LogPosition(from: &reader))
     default: throw reader.failure("a record of a replica's journal")
@@ -125,19 +126,39 @@ enum ReplicaRecord: BinaryCodable, Visitable {
   }
 }
 
-extension ReplicationLog {
+/// Rebuilds a log from a journal.
+///
+/// A power loss can keep the snapshot of a rewrite and lose the records behind it, which were durable in the old
+/// part of the journal. So a rewrite counts only when it is complete.
+struct LogReplay {
+  private(set) var log: ReplicationLog
+  private var rewrite: (log: ReplicationLog, missing: UInt64)?
+
+  init(after beginning: Snapshot) {
+    log = ReplicationLog(after: beginning)
+  }
+
+  /// Whether records of a rewrite are still missing.
+  var isWithinRewrite: Bool { rewrite != nil }
+
   /// Takes in the next record of a journal, or returns what a release expected instead.
-  mutating func recover(_ record: ReplicaRecord, in release: Int) -> String? {
+  mutating func take(_ record: ReplicaRecord, in release: Int) -> String? {
     switch record {
-    case .snapshot(let snapshot): self = ReplicationLog(after: snapshot)
-    case .record(let record): append(record)
+    case .snapshot(let snapshot, let records): rewrite = (ReplicationLog(after: snapshot), records)
+    case .record(let record) where isWithinRewrite:
+      rewrite?.log.append(record)
+      rewrite?.missing -= 1
+    case .record(let record): log.append(record)
     case .cut(let position):
       guard release >= ReplicaRecord.releaseOfCuts else {
         return "a record of release \(release), not \(ReplicaRecord.releaseOfCuts)"
       }
-      guard position >= base.position, position <= end else { return "a cut within the log" }
-      truncate(after: position)
+      guard position >= log.base.position, position <= log.end else {
+        return "a cut within the log"
+      }
+      log.truncate(after: position)
     }
+    if let rewrite, rewrite.missing == 0 { (log, self.rewrite) = (rewrite.log, nil) }
     return nil
   }
 }
