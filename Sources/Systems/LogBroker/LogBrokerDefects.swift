@@ -70,6 +70,11 @@ struct LogBrokerDefects: DefectSet {
   /// What the epochs of KIP-98 are for.
   static let unfencedProducer = LogBrokerDefects(rawValue: 1 << 12)
 
+  /// A broker formats a replaced disk before it has registered, so a second restart hides the loss.
+  ///
+  /// Found in this implementation by `log-broker/lost-disk-swarm`.
+  static let formatsBeforeRegistering: LogBrokerDefects = LogBrokerDefects(rawValue: 1 << 13)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: LogBrokerDefects)] = [
     ("kafka-truncate-to-hw", .truncatesToWatermark),
@@ -85,5 +90,6 @@ struct LogBrokerDefects: DefectSet {
     ("kafka-txn-hanging-lso", .unverifiedTransaction),
     ("kafka-aborted-read", .readPastStable),
     ("zombie-producer-no-fence", .unfencedProducer),
+    ("broker-formats-before-registering", .formatsBeforeRegistering),
   ]
 }

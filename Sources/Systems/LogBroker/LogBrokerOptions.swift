@@ -31,18 +31,25 @@ extension BrokerConfiguration {
     .choice("unclean_election", \.uncleanElection),
     .choice("reads", \.reads),
     .choice("reassignment", \.reassignment),
-    .duration("session", \.session, atLeast: .milliseconds(1)),
-    .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1)),
-    .duration("replica_lag", \.replicaLag, atLeast: .milliseconds(1)),
-    .duration("fetch_wait", \.fetchWait, atLeast: .milliseconds(1)),
-    .duration("transaction_timeout", \.transactionTimeout, atLeast: .milliseconds(1)),
+    .duration("session", \.session, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(100)), .duration(.milliseconds(400))),
+    .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(10)), .duration(.milliseconds(40))),
+    // An idle follower reports only once in `fetch_wait` and `heartbeat` together, and must stay in sync.
+    .duration("replica_lag", \.replicaLag, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(120)), .duration(.milliseconds(600))),
+    .duration("fetch_wait", \.fetchWait, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(10))),
+    .duration("transaction_timeout", \.transactionTimeout, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(150)), .duration(.milliseconds(1000))),
     .duration("balance_interval", \.balanceInterval, atLeast: .milliseconds(1)),
     .integer("segment_batches", \.segmentSize, in: 1...100_000),
-    .integer("fetch_records", \.fetchSize, in: 1...100_000),
+    .integer("fetch_records", \.fetchSize, in: 1...100_000).extremes(.integer(3), .integer(256)),
     .duration("retention", \.cleaning.retention, atLeast: .milliseconds(1)),
     .integer("retention_records", \.cleaning.retainedRecords, in: 1...1_000_000),
     .choice("compaction", \.cleaning.compaction),
-    .duration("deletion_retention", \.cleaning.deletionRetention),
+    // It has to outlast every reader and every outage of a follower.
+    .duration("deletion_retention", \.cleaning.deletionRetention).withoutExtremes(),
     ConsumerOptions.section,
   ]
 

@@ -33,9 +33,10 @@ struct PartitionReader: Sendable {
   /// It passes over what comes before; nil until the first answer says where the latest records end.
   private var begin: Offset? = .zero
   /// A broker that it goes back to whenever there is nothing new; nil if only leaders answer.
-  private let home: NodeID?
+  private var home: NodeID?
   private var leader: NodeID
   private var asked: (request: RequestID, at: LocalTime)?
+  private var silence: Silence = Silence()
 
   /// Creates a reader that goes on behind a record of a leader epoch, and asks some broker first.
   init(
@@ -58,12 +59,17 @@ struct PartitionReader: Sendable {
     if reset == .latest { begin = nil }
   }
 
-  /// Asks for what comes next, unless it waits for an answer.
+  /// Asks for what comes next, unless it waits for an answer; it falls back on some brokers, if given any.
   mutating func ask(
-    as request: RequestID, patience: Nanoseconds, _ effects: inout Effects<LogMessage>
+    as request: RequestID, patience: Nanoseconds, among brokers: Membership?,
+    _ effects: inout Effects<LogMessage>
   ) {
     if let asked, effects.now - asked.at < patience { return }
     asked = (request, effects.now)
+    if silence.ask(at: effects.now), let brokers {
+      if home == leader { home = nil }
+      leader = brokers.wrapping(brokers.place(of: leader) + 1)
+    }
     let fetch = FetchRequest(
       id: request, partition: partition, reader: .consumer, offset: position, lastEpoch: lastEpoch,
       isolation: isolation)
@@ -76,6 +82,7 @@ struct PartitionReader: Sendable {
   ) -> [Item]? {
     guard reply.partition == partition, reply.id == asked?.request else { return nil }
     asked = nil
+    silence.end()
     switch reply.content {
     case .batches(let batches):
       if let home, batches.isEmpty { leader = home }
@@ -95,7 +102,9 @@ struct PartitionReader: Sendable {
         the consumer's offset \(position) of \(partition) is out of range: the log starts at \
         \(reply.start)
         """)
+      let missed = position
       (position, lastEpoch) = (reply.start, .zero)
+      if missed < position { effects.observe(.read(partition, missed..<position, [], isolation)) }
       if reset == .latest { begin = nil }
     case .beginning: break  // for followers
     case .notLeader(let hint):
@@ -114,6 +123,7 @@ struct PartitionReader: Sendable {
     }
     let begin = begin ?? reply.highWatermark
     self.begin = begin
+    let first = max(position, begin)
     let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
     if let first = items.first, first.offset < begin {
       effects.note(
@@ -122,7 +132,9 @@ struct PartitionReader: Sendable {
         \(partition), below the latest offset \(begin) to which it was reset
         """)
     }
-    return items.filter { $0.offset >= begin }
+    let wanted = items.filter { $0.offset >= begin }
+    if first < position { effects.observe(.read(partition, first..<position, wanted, isolation)) }
+    return wanted
   }
 
   /// Goes on behind a batch, and returns its records if they are for applications.

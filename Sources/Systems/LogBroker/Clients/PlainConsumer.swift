@@ -54,7 +54,8 @@ struct PlainConsumer: StateMachine {
     finish(&effects)
     // A consumer that was sent elsewhere waits a little, so that elections can end.
     if case .notLeader = reply.content { return }
-    readers[place].ask(as: requests.next(), patience: workload.timeout, &effects)
+    readers[place].ask(
+      as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
@@ -70,7 +71,8 @@ struct PlainConsumer: StateMachine {
   private mutating func ask(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in readers.indices {
-      readers[place].ask(as: requests.next(), patience: workload.timeout, &effects)
+      readers[place].ask(
+        as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
     }
   }
 

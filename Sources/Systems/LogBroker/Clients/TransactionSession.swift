@@ -41,12 +41,16 @@ struct TransactionSession: Sendable {
   private var epoch = ProducerEpoch.zero
   /// Who decides about transactions, for all that it was told, and the last question.
   private var coordinator: (node: NodeID, question: RequestID?)
+  private var silence: Silence = Silence()
+  /// Whether it never leaves a silent coordinator: a known bug.
+  private let staysWithCoordinator: Bool
 
   /// Creates one life of the application, which asks some broker first.
   init(
     _ name: TransactionalID, settings: Producer.Settings, brokers: Membership,
-    asking broker: NodeID, incarnation: Int
+    asking broker: NodeID, incarnation: Int, staysWithCoordinator: Bool = false
   ) {
+    self.staysWithCoordinator = staysWithCoordinator
     (self.name, self.brokers) = (name, brokers)
     requests = RequestCounter(incarnation: incarnation)
     coordinator = (broker, nil)
@@ -115,6 +119,9 @@ extension TransactionSession {
         """)
     }
     coordinator.question = request.id
+    if silence.ask(at: effects.now), !staysWithCoordinator {
+      coordinator.node = brokers.wrapping(brokers.place(of: coordinator.node) + 1)
+    }
     effects.send(.transaction(request), to: coordinator.node)
   }
 }
@@ -131,6 +138,7 @@ extension TransactionSession {
       return producer.isDone ? .written : nil
     case .transacted(let reply) where reply.id == coordinator.question:
       coordinator.question = nil
+      silence.end()
       return hear(reply.body, &effects)
     default: return nil
     }

@@ -70,7 +70,8 @@ struct ViewKeeper: StateMachine {
   private mutating func ask(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in drafts.indices where !drafts[place].isDone {
-      drafts[place].reader.ask(as: requests.next(), patience: workload.timeout, &effects)
+      drafts[place].reader.ask(
+        as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
     }
   }
 

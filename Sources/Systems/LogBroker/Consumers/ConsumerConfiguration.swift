@@ -55,7 +55,8 @@ struct ConsumerConfiguration: Sendable {
       batchSize: options.pollRecords, timeout: options.timeout, isOrdered: isOrdered)
     return TransactionSession(
       TransactionalID(UInt64(place)), settings: settings, brokers: brokers,
-      asking: brokers.wrapping(place), incarnation: incarnation)
+      asking: brokers.wrapping(place), incarnation: incarnation,
+      staysWithCoordinator: options.defects.contains(.waitsForDeadCoordinator))
   }
 
   /// A node as histories know it.

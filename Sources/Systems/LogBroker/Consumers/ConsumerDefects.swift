@@ -65,6 +65,16 @@ struct ConsumerDefects: DefectSet {
   /// akka/alpakka-kafka issue 118; Kafka's coordinator checks member and generation, not ownership.
   static let commitsRevoked: ConsumerDefects = ConsumerDefects(rawValue: 1 << 11)
 
+  /// A consumer fetches from a silent broker for ever, since only an answer could redirect it.
+  ///
+  /// Found in this implementation by the fault `death`.
+  static let waitsForDeadLeader: ConsumerDefects = ConsumerDefects(rawValue: 1 << 12)
+
+  /// A transactional producer asks a silent coordinator for ever.
+  ///
+  /// Found in this implementation by the fault `death`.
+  static let waitsForDeadCoordinator: ConsumerDefects = ConsumerDefects(rawValue: 1 << 13)
+
   /// Every defect with the name that scenarios use, in the order of introduction.
   static let catalogue: [(slug: String, defect: ConsumerDefects)] = [
     ("consumer-commit-before-process", .commitsBeforeProcessing),
@@ -79,5 +89,7 @@ struct ConsumerDefects: DefectSet {
     ("consumer-auto-commit-handoff", .autoCommitHandoff),
     ("eos-reads-uncommitted", .readsUncommitted),
     ("consumer-commits-revoked", .commitsRevoked),
+    ("consumer-waits-for-dead-leader", .waitsForDeadLeader),
+    ("eos-waits-for-dead-coordinator", .waitsForDeadCoordinator),
   ]
 }

@@ -33,17 +33,21 @@ extension ConsumerOptions {
     .choice("reset", \.reset),
     .choice("rebalancing", \.group.rebalancing),
     .choice("membership", \.group.membership),
-    .duration("session", \.group.session, atLeast: .milliseconds(1)),
-    .duration("heartbeat", \.group.heartbeat, atLeast: .milliseconds(1)),
-    .duration("poll_interval", \.group.pollInterval, atLeast: .milliseconds(1)),
+    .duration("session", \.group.session, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(60)), .duration(.milliseconds(250))),
+    .duration("heartbeat", \.group.heartbeat, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(5)), .duration(.milliseconds(30))),
+    .duration("poll_interval", \.group.pollInterval, atLeast: .milliseconds(1))
+      .extremes(.duration(.milliseconds(100)), .duration(.milliseconds(600))),
     .duration("first_delay", \.group.firstDelay),
-    .duration("offsets_retention", \.group.offsetsRetention, atLeast: .milliseconds(1)),
-    .integer("poll_records", \.pollRecords, in: 1...1_000),
+    .duration("offsets_retention", \.group.offsetsRetention, atLeast: .milliseconds(1))
+      .withoutExtremes(),
+    .integer("poll_records", \.pollRecords, in: 1...1_000).extremes(.integer(4), .integer(32)),
     .duration("work", \.work),
     .duration("stall", \.stall),
     .integer("stalls_of_1000", \.stallsOf1000, in: 0...1_000),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
-    .duration("dedupe_window", \.dedupeWindow, atLeast: .milliseconds(1)),
+    .duration("dedupe_window", \.dedupeWindow, atLeast: .milliseconds(1)).withoutExtremes(),
   ]
 
   /// The section as one option of the system.

@@ -41,7 +41,9 @@ struct ResultReader: StateMachine {
   private mutating func ask(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in readers.indices {
-      readers[place].ask(as: requests.next(), patience: configuration.options.timeout, &effects)
+      readers[place].ask(
+        as: requests.next(), patience: configuration.options.timeout, among: configuration.brokers,
+        &effects)
     }
   }
 

@@ -81,7 +81,7 @@ public struct LogReader: StateMachine {
   public mutating func poll(_ effects: inout Effects<Message>) {
     guard arrived.isEmpty else { return }
     effects.lend(to: &sink)
-    reader.ask(as: requests.next(), patience: Self.timeout, &sink)
+    reader.ask(as: requests.next(), patience: Self.timeout, among: brokers, &sink)
     effects.reclaim(from: &sink, through: LogFacadeLink.self)
   }
 

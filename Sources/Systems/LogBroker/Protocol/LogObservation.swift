@@ -1,3 +1,4 @@
+import Determinism
 import ProtocolKit
 
 /// What brokers and controllers tell the rules.
@@ -8,6 +9,14 @@ enum LogObservation: Sendable {
   case opened(PartitionID, EpochCache, end: Offset, incarnation: Int)
   /// A broker has recovered the high watermark of a partition from its journal.
   case recovered(PartitionID, watermark: Offset)
+  /// A broker has read its journal, and found these logs.
+  case replayed([(partition: PartitionID, outline: LogOutline)])
+  /// A broker has changed a log, and its journal ends here.
+  case changed(PartitionID, to: LogOutline, at: JournalPosition)
+  /// A broker has compacted a log.
+  case compacted(PartitionID, PartitionLog)
+  /// A broker goes by this metadata from now on.
+  case adopted(ClusterImage)
   /// A broker has written a batch.
   case appended(PartitionID, RecordBatch)
   /// A broker has dropped the end of its log.
@@ -18,18 +27,32 @@ enum LogObservation: Sendable {
   case retained(PartitionID, from: Offset, at: LocalTime)
   /// A broker gave its log up and begins anew at an offset, behind records of these epochs.
   case restarted(PartitionID, EpochCache, at: Offset)
-  /// A broker begins to lead.
-  case leads(PartitionID, LeaderEpoch)
+  /// A broker begins to lead, with this state of producers.
+  case leads(PartitionID, LeaderEpoch, ProducerTable)
   /// A broker takes all records before an offset for good.
   case counts(PartitionID, upTo: Offset, in: LeaderEpoch)
   /// A leader has told a producer that every replica in sync has a batch.
   case acknowledged(PartitionID, until: Offset, in: LeaderEpoch)
   /// A broker has shown a consumer the records before an offset.
   case shown(PartitionID, until: Offset, Isolation)
+  /// A consumer has moved over some offsets, and passes these records on.
+  case read(PartitionID, Range<Offset>, [PartitionReader.Item], Isolation)
   /// A client has read a partition from its beginning, and knows the last value of every key.
   case viewed(PartitionID, LogView, upTo: Offset)
   /// Something happened to a request on an ordered connection.
   case produce(ProduceDeed)
   /// Something happened beside the log.
   case consumer(ConsumerDeed)
+}
+
+/// The bounds and the size of a log, by which two states of it can be told apart.
+struct LogOutline: Hashable, Sendable {
+  var start: Offset = .zero
+  var end: Offset = .zero
+  var lastEpoch: LeaderEpoch = .zero
+  var batchCount: Int = 0
+
+  var inWords: Sentence {
+    "\(batchCount) batches from offset \(start) to \(end), the last of leader epoch \(lastEpoch)"
+  }
 }

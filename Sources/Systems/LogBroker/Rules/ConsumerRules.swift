@@ -54,16 +54,13 @@ struct ConsumerRules: Invariants, RuleKeeper {
   /// The rules about options that are off.
   private var inapplicable: [GroupRule] {
     let applies: [(rule: GroupRule, isOn: Bool)] = [
-      (.commitStored, audit.allowsRewinds), (.resumes, judgesResumption),
+      (.commitStored, audit.allowsRewinds), (.resumes, true),
       (.gapsReported, consumers.options.reset == .error),
       (.committedInput, consumers.hasTransactionalInput),
       (.catchesUp, consumers.options.commit == .auto),
     ]
     return applies.filter { !$0.isOn || consumers.sink == nil }.map(\.rule)
   }
-
-  /// Whether the exact offset matters: a commit may rewind, or a missing offset is an error.
-  private var judgesResumption: Bool { audit.allowsRewinds || consumers.options.reset == .error }
 
   /// Deeds tell all.
   static var watchesMachines: Bool { false }
@@ -113,7 +110,8 @@ struct ConsumerRules: Invariants, RuleKeeper {
     case .consumer(.misses(let partition, let first, let end)):
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
-    case .recovered, .leads, .acknowledged, .shown, .restarted, .viewed, .produce:
+    case .recovered, .leads, .acknowledged, .shown, .restarted, .viewed, .produce, .replayed,
+      .changed, .compacted, .adopted, .read:
       break  // for the rules of brokers
     }
   }
@@ -215,7 +213,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private mutating func judge(
     resumption begin: GroupOffset?, of member: MemberID, in partition: PartitionID
   ) throws(InvariantViolation) {
-    guard judgesResumption, !isForfeited, entered[member.node] == audit.generation(of: .only)
+    guard !isForfeited, entered[member.node] == audit.generation(of: .only)
     else { return }
     try commits.judge(
       begin: begin, of: member, in: partition, last: audit.offset(of: partition, in: .only))

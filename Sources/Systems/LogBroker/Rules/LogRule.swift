@@ -4,7 +4,8 @@ import ProtocolKit
 enum LogRule: Int, RuleName {
   case oneLeader, equalLogs, survives, inSyncComplete, equalBelowWatermark, kept, acknowledged
   case shown, writtenOnce, oneOutcome, decided, retained, viewComplete, settled, allDecided
-  case sendOrder
+  case sendOrder, durable, replayed, producerState, readComplete, compactionSafe
+  case metadataAgrees, electedWithCause, transactionStages
 
   var rule: Rule {
     switch self {
@@ -121,6 +122,67 @@ enum LogRule: Int, RuleName {
         because:
           "On an ordered connection, only a retry can reorder or duplicate a batch. Producers without "
           + "idempotence rely on that.")
+    case .durable:
+      Rule(
+        "reported-is-flushed",
+        "a broker that flushes before it answers reports only records on its disk",
+        because: """
+          Fetch offsets, the leader's share of the high watermark and acks=leader all say that \
+          a broker has a record. The controller trusts that after a power loss, too.
+          """)
+    case .replayed:
+      Rule(
+        "restart-recovers-log", "a broker recovers the logs that it had where its journal ends",
+        because: """
+          A restarted broker stays eligible to lead. An append, truncation or deletion that \
+          its journal does not reproduce changes the log behind the back of the protocol.
+          """)
+    case .producerState:
+      Rule(
+        "producer-state-follows-log",
+        "a new leader's producer state is that of all records ever written to its log",
+        because: """
+          A leader that has forgotten a batch appends its retry again. One that remembers a \
+          truncated batch acknowledges a retry without storing it.
+          """)
+    case .readComplete:
+      Rule(
+        "reads-match-log",
+        "a consumer gets exactly the visible records at the offsets that it passes",
+        because: """
+          A consumer never returns to an offset. Even where the log is cleaned, it may miss \
+          only what a later record of the same key has replaced.
+          """)
+    case .compactionSafe:
+      Rule(
+        "compaction-keeps-latest", "compaction keeps the latest committed record of every key",
+        because: """
+          Coordinators and caches rebuild their state from compacted logs. A record is \
+          dispensable only once its successor is committed and cannot be aborted.
+          """)
+    case .metadataAgrees:
+      Rule(
+        "metadata-agrees", "controllers and brokers have the same metadata at the same version",
+        because: """
+          A broker that has reached a version is never sent its changes again. If it missed \
+          one, it goes by a stale leader or ISR indefinitely.
+          """)
+    case .electedWithCause:
+      Rule(
+        "elections-are-justified",
+        "leaders, ISRs and replica sets change only as the election rules allow",
+        because: """
+          An unclean election loses records, and a partition without a leader is unavailable. \
+          Neither is justified while a replica that has everything is live.
+          """)
+    case .transactionStages:
+      Rule(
+        "transaction-stages", "each stage of a transaction is committed before the next begins",
+        because: """
+          The next coordinator knows only the committed log. A marker or answer that runs \
+          ahead of it may be contradicted, and a partition that it forgets keeps the \
+          transaction open.
+          """)
     }
   }
 }

@@ -5,7 +5,8 @@ extension LogRules {
   /// The rules that stop judging a partition after an admitted unclean election.
   private static let forfeitable: [LogRule] = [
     .survives, .inSyncComplete, .equalBelowWatermark, .kept, .acknowledged, .shown, .writtenOnce,
-    .decided, .retained, .viewComplete, .settled, .allDecided,
+    .decided, .retained, .viewComplete, .settled, .allDecided, .producerState, .readComplete,
+    .compactionSafe, .transactionStages,
   ]
 
   var caveats: Caveats {
@@ -16,10 +17,21 @@ extension LogRules {
       // An election that would break these is admitted, so they cannot fail.
       caveats.waive([LogRule.survives, .inSyncComplete], by: setting)
     }
+    if isForfeited(.transactions) {
+      caveats.waive([LogRule.oneOutcome], by: configuration.electionWaiver ?? "the fault wipe")
+    }
     if configuration.hasViews, configuration.cleaning.deletes {
       caveats.waive([LogRule.viewComplete], by: "retention")
     }
-    if configuration.connections == .unordered { caveats.absent = [LogRule.sendOrder.rule.slug] }
+    if configuration.flush == .inBackground, let setting = configuration.electionWaiver {
+      caveats.waive([LogRule.durable], by: setting)
+    }
+    let applies: [(rule: LogRule, isOn: Bool)] = [
+      (.sendOrder, configuration.connections == .ordered),
+      (.compactionSafe, configuration.cleaning.compaction != .nowhere),
+      (.transactionStages, configuration.hasTransactions),
+    ]
+    caveats.absent = applies.filter { !$0.isOn }.map(\.rule.rule.slug)
     caveats.losses = loss.map { [$0] } ?? []
     return caveats
   }

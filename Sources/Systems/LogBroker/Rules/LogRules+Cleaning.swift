@@ -13,6 +13,12 @@ extension LogRules {
     var offset = ghost.start
     while offset < start, let batch = ghost.committedBatch(at: offset) {
       offset = batch.end
+      // The leader cannot see the age of what compaction has removed.
+      if options.compacts(partition),
+        !batch.items.contains(where: { ghost.isLatest($0.record, at: $0.offset) })
+      {
+        continue
+      }
       let isOld = now - batch.written > options.retention
       try require(
         .retained, that: isOld || end.number - offset.number >= options.retainedRecords,
@@ -27,6 +33,60 @@ extension LogRules {
       otherwise: "records were deleted that were not decided",
       detail: "\(node) deleted \(partition) below offset \(start), past the last stable offset")
     partitions[partition]?.start = max(ghost.start, start)
+  }
+
+  /// Judges what compaction has left; a tombstone may go once no older record of its key is left.
+  mutating func judge(
+    compacted log: PartitionLog, of partition: PartitionID, by node: NodeID
+  ) throws(InvariantViolation) {
+    guard let ghost = partitions[partition], let truth = ghost.view, !ghost.isForfeited,
+      let copy = ghost.copies[node]
+    else { return }
+    let kept = log.start..<max(log.start, min(log.end, max(copy.watermark, copy.recovered)))
+    for (key, entry) in truth.entries where entry.intent != nil && kept.contains(entry.offset) {
+      let items = log.batches(from: entry.offset, to: log.end, atMost: 1).first?.items ?? []
+      try require(
+        .compactionSafe,
+        that: items.contains { $0.offset == entry.offset && $0.record.value != .removed },
+        otherwise: "compaction removed the latest record of a key",
+        detail:
+          "\(node) compacted offset \(entry.offset) of \(partition) away, the latest record of key \(key)"
+      )
+    }
+  }
+
+  /// Judges the records that a consumer found at some offsets.
+  mutating func judge(
+    read items: [PartitionReader.Item], at offsets: Range<Offset>, of partition: PartitionID,
+    by node: NodeID, isolation: Isolation
+  ) throws(InvariantViolation) {
+    guard let ghost = partitions[partition], !ghost.isForfeited else { return }
+    var rest = items[...]
+    for batch in ghost.committedBatches(in: offsets) where batch.marker == nil {
+      let isAborted = batch.producer.map { outcomes[$0.id]?[$0.epoch] == .aborted } ?? false
+      if isAborted, isolation == .committed { continue }
+      for (place, record) in batch.records.enumerated() {
+        let offset = batch.base.advanced(by: place)
+        guard offsets.contains(offset) else { continue }
+        if rest.first?.offset == offset, rest.first?.record == record {
+          rest.removeFirst()
+          continue
+        }
+        let isDeleted = items.isEmpty && offset < ghost.start
+        let isDispensable = isAborted || !ghost.isLatest(record, at: offset)
+        try require(
+          .readComplete,
+          that: isDeleted || isDispensable && configuration.cleaning.compacts(partition),
+          otherwise: "a consumer passed over a record",
+          detail: "\(node) passed over \(ghost.words(at: offset, in: batch.epoch, of: partition))")
+      }
+    }
+    try require(
+      .readComplete, that: rest.isEmpty, otherwise: "a consumer got a record that it must not see",
+      detail: """
+        \(node) got \(rest.prefix(1).map(\.record).inWords) at offset \
+        \(rest.first?.offset ?? .zero) of \(partition), where no such record is visible
+        """)
   }
 
   /// Judges what a client knows that has read a partition from its beginning up to an offset.

@@ -7,50 +7,70 @@ struct LogRules: Invariants, RuleKeeper {
 
   let configuration: BrokerConfiguration
   /// The latest decisions of the controllers.
-  private var cluster = ClusterImage()
+  private(set) var cluster = ClusterImage()
   var partitions = SortedMap<PartitionID, PartitionGhost>()
   private var committedAtHeal = SortedMap<PartitionID, Offset>()
   /// How transactions ended, by producer and epoch.
-  private var outcomes = SortedMap<ProducerID, SortedMap<ProducerEpoch, TransactionOutcome>>()
+  var outcomes = SortedMap<ProducerID, SortedMap<ProducerEpoch, TransactionOutcome>>()
   /// Whether a disk was lost, with which everything may be.
   private var hasLostDisk = false
   /// The first committed records that an admitted election has lost.
   private(set) var loss: String?
   var sendOrder: SendOrderAudit = SendOrderAudit()
+  var journals: JournalAudit = JournalAudit()
+  var coordination: TransactionAudit = TransactionAudit()
+  /// The nodes that never return.
+  private var dead: [NodeID] = []
   var counts = RuleCounts<LogRule>()
-
-  /// Deeds tell all.
-  static var watchesMachines: Bool { false }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     self.configuration = configuration.first
     for partition in self.configuration.partitions {
-      partitions[partition] = PartitionGhost(isViewed: self.configuration.hasViews)
+      let isCompacted = self.configuration.cleaning.compacts(partition)
+      partitions[partition] = PartitionGhost(isViewed: self.configuration.hasViews || isCompacted)
     }
   }
 
+  mutating func observeSend(of message: LogMessage, from sender: NodeID, to recipient: NodeID) {
+    if configuration.flush == .beforeAnswer { journals.send(message, from: sender, to: recipient) }
+    if configuration.hasTransactions { coordination.send(message) }
+  }
+
+  /// Judges what a step has sent, now that its deeds and the state of the disk are known.
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {}
+  ) throws(InvariantViolation) {
+    try judgeClaims(of: node, synced: synced)
+    try judgeTransactionMessages(of: node)
+  }
 
   mutating func observe(_ deed: LogObservation, by node: NodeID) throws(InvariantViolation) {
     switch deed {
-    case .decided(let image): try follow(image)
+    case .decided(let image): try follow(image, by: node)
     case .opened(let partition, let epochs, let end, let incarnation):
       partitions[partition, default: .init()].copies[node] = PartitionGhost.Copy(
         epochs: epochs, end: end, incarnation: incarnation)
     case .recovered(let partition, let watermark):
-      partitions[partition]?.copies[node]?.recovered = watermark
+      try judge(recovered: watermark, of: partition, by: node)
+    case .replayed(let logs): try judge(replayed: logs, by: node)
+    case .changed(let partition, let outline, let position):
+      try judge(outline, of: partition, by: node, at: position)
+    case .compacted(let partition, let log): try judge(compacted: log, of: partition, by: node)
+    case .adopted(let image): try judge(adopted: image, by: node)
+    case .read(let partition, let offsets, let items, let isolation):
+      try judge(read: items, at: offsets, of: partition, by: node, isolation: isolation)
     case .appended(let partition, let batch): try judge(batch, in: partition, by: node)
     case .truncated(let partition, let end): try judge(truncation: end, of: partition, by: node)
-    case .leads(let partition, let epoch): try judge(leader: node, of: partition, in: epoch)
-    case .counts(let partition, let end, _): try judge(watermark: end, of: partition, by: node)
+    case .leads(let partition, let epoch, let producers):
+      try judge(leader: node, of: partition, in: epoch)
+      try judge(producers, of: partition, on: node)
+    case .counts(let partition, let end, let epoch):
+      if configuration.flush == .beforeAnswer, partitions[partition]?.leaders[epoch] == node {
+        journals.claim(end, of: partition)
+      }
+      try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, _):
-      let committed = partitions[partition]?.committed ?? .zero
-      try demand(
-        .acknowledged, that: end <= committed || isForfeited(partition),
-        otherwise: "a producer was told of copies that there were not", in: partition
-      ) { $0.detail(ofAcknowledging: end, of: partition, by: node) }
+      try judge(acknowledged: end, of: partition, by: node)
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
@@ -62,6 +82,16 @@ struct LogRules: Invariants, RuleKeeper {
     case .produce(let deed): try judge(deed, by: node)
     case .consumer: break  // for the rules of consumers
     }
+  }
+
+  private mutating func judge(
+    acknowledged end: Offset, of partition: PartitionID, by node: NodeID
+  ) throws(InvariantViolation) {
+    let committed = partitions[partition]?.committed ?? .zero
+    try demand(
+      .acknowledged, that: end <= committed || isForfeited(partition),
+      otherwise: "a producer was told of copies that there were not", in: partition
+    ) { $0.detail(ofAcknowledging: end, of: partition, by: node) }
   }
 
   /// Judges what a consumer sees.
@@ -87,6 +117,7 @@ struct LogRules: Invariants, RuleKeeper {
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    journals.crash(node, journalEnd: journalEnd)
     for partition in partitions.keys where partitions[partition]?.copies[node] != nil {
       partitions[partition, default: .init()].copies[node, default: .init()].isUp = false
     }
@@ -94,10 +125,13 @@ struct LogRules: Invariants, RuleKeeper {
 
   mutating func observeWipe(of node: NodeID) {
     hasLostDisk = true
+    journals.wipe(node)
     for partition in partitions.keys {
       partitions[partition, default: .init()].copies[node] = nil
     }
   }
+
+  mutating func observeDeath(of node: NodeID) { dead.append(node) }
 
   mutating func observeHeal() {
     for (partition, ghost) in partitions { committedAtHeal[partition] = ghost.committed }
@@ -106,8 +140,9 @@ struct LogRules: Invariants, RuleKeeper {
   mutating func observeEnd() throws(InvariantViolation) {
     for (partition, ghost) in partitions {
       let state = cluster.partitions[partition] ?? PartitionState(replicas: [])
+      // A reassignment to a dead broker waits for an operator.
       try require(
-        .settled, that: state.target == nil,
+        .settled, that: state.target?.contains(where: dead.contains) ?? true,
         otherwise: "a partition is between two sets of brokers long after the heal",
         detail: "the reassignment of \(partition) to \((state.target ?? []).asSet) never finished"
       )
@@ -134,25 +169,33 @@ struct LogRules: Invariants, RuleKeeper {
 
 /// Leaders, and who may become one.
 extension LogRules {
-  private mutating func follow(_ image: ClusterImage) throws(InvariantViolation) {
-    guard image.version > cluster.version else { return }
+  private mutating func follow(_ image: ClusterImage, by node: NodeID) throws(InvariantViolation) {
+    guard image.version > cluster.version else { return try judge(adopted: image, by: node) }
     let earlier = cluster
     cluster = image
     for (partition, state) in image.partitions
     where state.version != earlier.partitions[partition]?.version {
-      if state.isUnclean, mayLose { partitions[partition, default: .init()].isForfeited = true }
+      if state.isUnclean, mayLose { forfeit(partition) }
       try judgeHeirs(of: partition)
+    }
+    try judgeMetadata(after: earlier)
+  }
+
+  /// Admits a loss; a coordinator that has lost its log reuses producer epochs in every partition.
+  private mutating func forfeit(_ lost: PartitionID) {
+    for partition in partitions.keys where partition == lost || lost == .transactions {
+      partitions[partition]?.isForfeited = true
     }
   }
 
   /// Whether the configuration, or a lost disk, lets records be lost.
-  private var mayLose: Bool {
+  var mayLose: Bool {
     hasLostDisk || configuration.flush == .inBackground
       || configuration.uncleanElection == .allowed
   }
 
   /// Judges everybody whom the controller would elect, in the lives that it knows.
-  private mutating func judgeHeirs(of partition: PartitionID) throws(InvariantViolation) {
+  mutating func judgeHeirs(of partition: PartitionID) throws(InvariantViolation) {
     guard let state = cluster.partitions[partition], let ghost = partitions[partition],
       !ghost.isForfeited
     else { return }
@@ -175,11 +218,13 @@ extension LogRules {
   private mutating func judge(
     leader node: NodeID, of partition: PartitionID, in epoch: LeaderEpoch
   ) throws(InvariantViolation) {
-    let other = partitions[partition]?.leaders[epoch] ?? node
+    let other = partitions[partition]?.leaders[epoch]
     partitions[partition, default: .init()].leaders[epoch] = node
     try require(
-      .oneLeader, that: other == node, otherwise: "two brokers lead a partition in one epoch",
-      detail: "\(other) and \(node) both lead \(partition) in leader epoch \(epoch)")
+      .oneLeader, that: other == nil, otherwise: "two brokers lead a partition in one epoch",
+      detail: other == node
+        ? "\(node) begins to lead \(partition) in leader epoch \(epoch) for the second time"
+        : "\(other ?? node) and \(node) both lead \(partition) in leader epoch \(epoch)")
     // A leader that takes up its office late leads no follower any more.
     guard let ghost = partitions[partition], let copy = ghost.copies[node],
       cluster.partitions[partition]?.epoch == epoch
@@ -195,89 +240,5 @@ extension LogRules {
       otherwise: "a new leader lacks a record that had counted",
       detail:
         "\(node) became leader in epoch \(epoch) but lacks \(ghost.lack(of: copy, in: partition))")
-  }
-}
-
-/// Records.
-extension LogRules {
-  private mutating func judge(
-    _ batch: RecordBatch, in partition: PartitionID, by node: NodeID
-  ) throws(InvariantViolation) {
-    if let end = batch.marker, let producer = batch.producer?.id {
-      let known = outcomes[producer]?[end.epoch] ?? end.outcome
-      outcomes[producer, default: .init()][end.epoch] = known
-      try require(
-        .oneOutcome, that: known == end.outcome,
-        otherwise: "a transaction is committed here and aborted there",
-        detail: """
-          \(producer.transaction(in: end.epoch)) got both markers: first \(known.markerName), \
-          then \(end.outcome.markerName) in \(partition.description)
-          """)
-    }
-    let isEqual = partitions[partition, default: .init()].append(batch, to: node)
-    try demand(
-      .equalLogs, that: isEqual, otherwise: "two logs have different records at one place",
-      in: partition
-    ) { $0.detail(ofDiverging: batch, in: partition, on: node) }
-  }
-
-  private mutating func judge(
-    truncation end: Offset, of partition: PartitionID, by node: NodeID
-  ) throws(InvariantViolation) {
-    partitions[partition, default: .init()].copies[node, default: .init()].epochs.truncate(to: end)
-    partitions[partition, default: .init()].copies[node, default: .init()].end = end
-    let watermark = partitions[partition]?.copies[node]?.watermark ?? .zero
-    try require(
-      .kept, that: end >= watermark || isForfeited(partition),
-      otherwise: "a broker dropped records that it took for good",
-      detail:
-        """
-        \(node) truncated \(partition.words(from: end, until: watermark)), below its own high \
-        watermark \(watermark)
-        """)
-    try judgeHeirs(of: partition)
-  }
-
-  private mutating func judge(
-    watermark end: Offset, of partition: PartitionID, by node: NodeID
-  ) throws(InvariantViolation) {
-    partitions[partition, default: .init()].copies[node, default: .init()].watermark = end
-    guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited
-    else { return }
-    let known = min(end, ghost.committed)
-    try require(
-      .equalBelowWatermark, that: end <= copy.end && ghost.agrees(copy, upTo: known),
-      otherwise: "two brokers take different records for good",
-      detail: """
-        \(node) raised its high watermark to \(end) but lacks \
-        \(ghost.lack(of: copy, in: partition))
-        """)
-    guard end > ghost.committed else { return }
-    try commit(from: ghost.committed, upTo: end, of: partition, as: copy)
-    try judgeHeirs(of: partition)
-  }
-
-  /// Takes note of what counts from now on.
-  private mutating func commit(
-    from start: Offset, upTo end: Offset, of partition: PartitionID, as copy: PartitionGhost.Copy
-  ) throws(InvariantViolation) {
-    var base = start
-    while base < end,
-      let (batch, verdict) = partitions[partition, default: .init()].commitNext(of: copy)
-    {
-      defer { base = batch.end }
-      guard let producer = batch.producer else { continue }
-      try require(
-        .writtenOnce, that: verdict != .fenced,
-        otherwise: "an earlier life of a producer writes on",
-        detail:
-          """
-          \(batch.words(in: partition)) came from the fenced epoch \(producer.epoch.number) of \
-          \(producer.id): the partition already had a later producer epoch
-          """)
-      try require(
-        .writtenOnce, that: verdict == .next, otherwise: "a batch counts twice or before its turn",
-        detail: batch.detail(for: verdict, of: producer, in: partition))
-    }
   }
 }

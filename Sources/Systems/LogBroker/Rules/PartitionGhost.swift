@@ -41,7 +41,9 @@ struct PartitionGhost: Sendable {
   /// What counts: the offset behind it, and which epochs wrote it.
   private(set) var committed = Offset.zero
   private(set) var epochs = EpochCache()
-  private var producers = ProducerTable()
+  private(set) var producers = ProducerTable()
+  /// The committed batches in their order.
+  private var log: [RecordBatch] = []
   /// What transactions have done, as far as it counts.
   private(set) var transactions = TransactionTable()
   /// What transactions let through, and what it comes to, where anybody wants to know.
@@ -117,6 +119,33 @@ struct PartitionGhost: Sendable {
     return batches[Place(epoch: epochs.epoch(at: offset), offset: offset)]?.content
   }
 
+  /// The committed batches that overlap some offsets.
+  func committedBatches(in offsets: Range<Offset>) -> ArraySlice<RecordBatch> {
+    var (low, high) = (0, log.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if log[middle].end <= offsets.lowerBound { low = middle + 1 } else { high = middle }
+    }
+    return log[low...].prefix { $0.base < offsets.upperBound }
+  }
+
+  /// Whether a record is the present value of its key, where the partition is viewed or compacted.
+  func isLatest(_ record: Record, at offset: Offset) -> Bool {
+    record.value != nil && view?.entries[record.key]?.offset == offset
+  }
+
+  /// The state of producers that follows from a complete log.
+  func producers(of copy: Copy) -> ProducerTable {
+    var (table, next) = (producers, committed)
+    while next < copy.end,
+      let batch = batches[Place(epoch: copy.epochs.epoch(at: next), offset: next)]?.content
+    {
+      table.take(batch)
+      next = batch.end
+    }
+    return table
+  }
+
   /// Takes note of a batch behind a copy; returns whether all who have one there have the same, after the same.
   mutating func append(_ batch: RecordBatch, to node: NodeID) -> Bool {
     var digest = Digest()
@@ -142,6 +171,7 @@ struct PartitionGhost: Sendable {
     guard let batch = batches[Place(epoch: epoch, offset: committed)]?.content else { return nil }
     epochs.append(epoch, at: committed)
     committed = batch.end
+    log.append(batch)
     let verdict = batch.producer.map { producers.judge($0) } ?? .next
     producers.take(batch)
     transactions.take(batch)

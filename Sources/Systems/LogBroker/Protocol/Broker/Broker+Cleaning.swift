@@ -47,6 +47,7 @@ extension Broker {
       """)
     replicas[place].log.begin(at: start)
     effects.append(BrokerRecord.begins(partition, replicas[place].log.beginning))
+    showChange(at: place, &effects)
   }
 
   /// Begins anew where the leader's log begins: what lies between is not kept by anybody.
@@ -61,9 +62,12 @@ extension Broker {
       \(beginning.offset)
       """)
     effects.append(BrokerRecord.truncated(partition, to: replicas[place].log.start))
+    replicas[place].truncate(to: replicas[place].log.start)
+    showChange(at: place, &effects)
     effects.append(BrokerRecord.begins(partition, beginning))
     replicas[place].restart(from: beginning)
     effects.observe(.restarted(partition, replicas[place].log.epochs, at: beginning.offset))
+    showChange(at: place, &effects)
   }
 
   private mutating func compact(_ place: Int, _ effects: inout Effects<Message>) {
@@ -90,6 +94,8 @@ extension Broker {
     replicas[place].compactions.append((end, effects.now))
     effects.append(
       BrokerRecord.compacted(partition, before: end, forgettingDeletionsBefore: horizon))
+    effects.observe(.compacted(partition, replicas[place].log))
+    showChange(at: place, &effects)
   }
 }
 

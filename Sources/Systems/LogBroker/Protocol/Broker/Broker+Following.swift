@@ -59,6 +59,13 @@ extension Broker {
     effects.append(BrokerRecord.batch(partition, batch))
     replicas[place].log.append(batch)
     effects.observe(.appended(partition, batch))
+    showChange(at: place, &effects)
+  }
+
+  /// Tells the rules what a replay of the journal up to its present end has to yield.
+  func showChange(at place: Int, _ effects: inout Effects<Message>) {
+    effects.observe(
+      .changed(replicas[place].partition, to: replicas[place].log.outline, at: effects.journalEnd))
   }
 
   /// Takes the records before an offset for good; they never cease to be.
@@ -83,5 +90,6 @@ extension Broker {
     let kept = replicas[place].log.end
     effects.append(BrokerRecord.truncated(partition, to: kept))
     effects.observe(.truncated(partition, to: kept))
+    showChange(at: place, &effects)
   }
 }

@@ -8,7 +8,7 @@ extension Broker {
     let (state, partition) = (replicas[place].state, replicas[place].partition)
     let end = replicas[place].log.end
     effects.mark("leader-elected")
-    effects.observe(.leads(partition, state.epoch))
+    effects.observe(.leads(partition, state.epoch, replicas[place].log.producers))
     replicas[place].leadership = Leadership(start: end)
     knowFollowers(place, at: effects.now)
     if defects.contains(.lostProducerState) { replicas[place].log.forgetProducers() }

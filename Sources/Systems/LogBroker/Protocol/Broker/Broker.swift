@@ -31,6 +31,8 @@ struct Broker: StateMachine {
 
   /// The release that has written to the disk last; nil if the disk is new.
   private let format: UInt64?
+  /// Whether a new disk stays blank until the controller knows of it: else a restart would hide the loss.
+  private var awaitsFormat: Bool
   /// Where the journal begins, and whether it is written anew.
   var journalBegin: JournalPosition
   var shortening = JournalCompaction()
@@ -78,6 +80,9 @@ struct Broker: StateMachine {
     }
     self.replicas = replicas
     self.format = format
+    awaitsFormat =
+      format == nil && recovery.incarnation > 0 && configuration.flush == .beforeAnswer
+      && !configuration.defects.contains(.formatsBeforeRegistering)
     journalBegin = recovery.records.first?.position ?? .start
   }
 
@@ -88,9 +93,8 @@ struct Broker: StateMachine {
     if effects.isNarrated, incarnation > 0 {
       for replica in replicas { effects.note(note(ofRecovering: replica)) }
     }
-    if format != release {
-      effects.append(BrokerRecord.formatted(release: release))
-    }
+    if format != release, !awaitsFormat { effects.append(BrokerRecord.formatted(release: release)) }
+    effects.observe(.replayed(replicas.map { ($0.partition, $0.log.outline) }))
     for replica in replicas {
       effects.observe(
         .opened(
@@ -235,8 +239,11 @@ extension Broker {
       guard update.base <= cluster.version else { return }
       cluster.takeOver(image)
     }
+    effects.observe(.adopted(cluster))
     // What was decided about an earlier life does not count for this one.
     guard epoch != nil else { return }
+    if awaitsFormat { effects.append(BrokerRecord.formatted(release: release)) }
+    awaitsFormat = false
     takeAndGivePartitions(&effects)
     for place in replicas.indices { obey(place, &effects) }
   }
@@ -251,6 +258,7 @@ extension Broker {
         replicas.remove(at: place)
         effects.append(BrokerRecord.removed(partition))
         effects.observe(.removed(partition))
+        effects.observe(.changed(partition, to: LogOutline(), at: effects.journalEnd))
       } else if place == nil, state.replicas.contains(id) {
         replicas.append(Replica(of: partition, segmentSize: configuration.segmentSize))
         effects.observe(.opened(partition, EpochCache(), end: .zero, incarnation: incarnation))

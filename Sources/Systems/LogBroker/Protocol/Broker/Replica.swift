@@ -57,9 +57,8 @@ struct Replica: Sendable {
       + [.watermark(partition, highWatermark)]
   }
 
-  /// Begins anew with the log of another replica; what is here is another one.
+  /// Begins anew with the log of another replica, once its own is truncated to nothing.
   mutating func restart(from beginning: LogBeginning) {
-    truncate(to: log.start)
     log.begin(with: beginning)
     highWatermark = beginning.offset
     compactions.removeAll()

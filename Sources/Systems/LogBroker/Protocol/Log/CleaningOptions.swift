@@ -24,6 +24,11 @@ struct CleaningOptions: Hashable, Sendable {
   /// Whether everything stays that applications have written.
   var keepsAll: Bool { !deletes && compaction != .everywhere }
 
+  /// Whether a partition is compacted.
+  func compacts(_ partition: PartitionID) -> Bool {
+    compaction == .everywhere || compaction == .coordinators && !partition.topic.isForApplications
+  }
+
   /// Whether logs of applications begin later and later.
   var deletes: Bool { retention < Nanoseconds(.max) || retainedRecords < .max }
 }

@@ -31,6 +31,7 @@ struct PartitionLog: Sendable {
   private(set) var epochs: EpochCache
   private(set) var producers: ProducerTable
   private(set) var transactions = TransactionTable()
+  private(set) var batchCount: Int = 0
 
   /// Creates an empty log that begins somewhere.
   init(segmentSize: Int, from beginning: LogBeginning = LogBeginning()) {
@@ -42,8 +43,9 @@ struct PartitionLog: Sendable {
   /// The first offset that is kept.
   var start: Offset { beginning.offset }
 
-  /// How many batches there are.
-  var batchCount: Int { segments.reduce(0) { $0 + $1.batches.count } }
+  var outline: LogOutline {
+    LogOutline(start: start, end: end, lastEpoch: epochs.last, batchCount: batchCount)
+  }
 
   /// Where the segment begins to which batches are added: what is before does not change any more.
   var closedEnd: Offset { segments.last?.base ?? end }
@@ -58,6 +60,7 @@ struct PartitionLog: Sendable {
     producers.take(batch)
     transactions.take(batch)
     end = batch.end
+    batchCount += 1
   }
 
   /// Drops every batch that ends behind an offset.

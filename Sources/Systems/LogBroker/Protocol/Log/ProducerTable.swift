@@ -62,6 +62,12 @@ struct ProducerTable: Sendable {
     return batch.marker != nil || producer.recent.contains { $0.base == batch.base }
   }
 
+  /// A producer that another table remembers differently; nil if there is none.
+  func firstDifference(from other: ProducerTable) -> ProducerID? {
+    producers.keys.first { producers[$0] != other.producers[$0] }
+      ?? other.producers.keys.first { producers[$0] == nil }
+  }
+
   /// How many producers it knows.
   var count: Int { producers.count }
 
