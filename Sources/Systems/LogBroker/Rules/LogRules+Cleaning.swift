@@ -60,7 +60,10 @@ extension LogRules {
     read items: [PartitionReader.Item], at offsets: Range<Offset>, of partition: PartitionID,
     by node: NodeID, isolation: Isolation
   ) throws(InvariantViolation) {
-    guard let ghost = partitions[partition], !ghost.isForfeited else { return }
+    // What lies beyond the committed records is a matter for `shown-counts`.
+    guard let ghost = partitions[partition], !ghost.isForfeited,
+      offsets.upperBound <= ghost.committed
+    else { return }
     var rest = items[...]
     for batch in ghost.committedBatches(in: offsets) where batch.marker == nil {
       let isAborted = batch.producer.map { outcomes[$0.id]?[$0.epoch] == .aborted } ?? false
