@@ -62,6 +62,11 @@ struct CommitDefects: DefectSet {
   /// log of the group.
   static let locksNotRebuilt = CommitDefects(rawValue: 1 << 10)
 
+  /// A participant that decides alone takes its answer from a cache that has already evicted the outcome.
+  ///
+  /// Found in this implementation by a swarm with a small `memory`.
+  static let outcomeEvicted: CommitDefects = CommitDefects(rawValue: 1 << 11)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: CommitDefects)] = [
     ("tpc-coord-decision-not-logged", .decisionNotLogged),
@@ -75,5 +80,6 @@ struct CommitDefects: DefectSet {
     ("tpc-message-before-order", .messageBeforeOrder),
     ("tpc-message-taken-before-effect", .takenBeforeEffect),
     ("tpc-locks-lost-on-leader-change", .locksNotRebuilt),
+    ("tpc-one-phase-outcome-evicted", .outcomeEvicted),
   ]
 }

@@ -59,7 +59,7 @@ extension CommitConfiguration {
     },
     ConfigurationOption("heuristic") { (value, configuration) throws(ScenarioError) in
       configuration.heuristic = try Heuristic(value)
-    },
+    }.withoutExtremes(),
     .duration("election_timeout", \.raft.electionTimeout, atLeast: .milliseconds(1)),
     .duration("heartbeat", \.raft.heartbeatInterval, atLeast: .milliseconds(1)),
     ConfigurationOption("snapshot_interval") { (value, configuration) throws(ScenarioError) in

@@ -25,6 +25,23 @@ struct CommitDefectTests {
       })
   }
 
+  @Test func `a one-phase commit is reported as failed because its outcome was evicted`() throws {
+    #expect(
+      try expect("users-hear-the-truth") { isPlanted in
+        var cluster = try CommitScript(planting: isPlanted ? .outcomeEvicted : []) { $0.memory = 1 }
+        try cluster.transfer(to: 2)
+        try cluster.nodes.deliver(from: n1, to: n2)
+        try cluster.nodes.deliver(from: n2, to: n1)
+        try cluster.nodes.deliver(from: n1, to: n2)
+        try cluster.nodes.sync(n2)
+        cluster.nodes.dropAll()
+        try cluster.transfer(to: 2, user: 2)
+        try cluster.nodes.settle()
+        try cluster.nodes.fire(cluster.first, at: n1)
+        try cluster.nodes.settle()
+      })
+  }
+
   @Test func `a participant rolls back what it promised when it starts again`() throws {
     #expect(
       try breaks("same-decision", .forgottenPrepare) { cluster in

@@ -84,6 +84,20 @@ struct CommitTests {
     #expect(violation?.property == "commit-needs-every-vote")
   }
 
+  @Test(arguments: [
+    CommitObservation.ready(TransactionID(1), at: .start), .decided(commitment, at: .start),
+  ])
+  func `a phase out of order is found`(step: CommitObservation) throws {
+    var rules = CommitInvariants(
+      configuration: try CommitScript(variant: .threePhase).nodes.configuration, nodeCount: 3)
+    if case .ready = step {
+      let work = Work(additions: [Amount(account: 0, amount: 1)])
+      rules.observeSend(of: .transaction(TransactionID(1), .work(work)), from: n1, to: n2)
+    }
+    let violation = #expect(throws: InvariantViolation.self) { try rules.observe(step, by: n1) }
+    #expect(violation?.property == "pre-commit-comes-between")
+  }
+
   @Test func `a participant that changes its mind is found`() throws {
     var rules = CommitInvariants(
       configuration: try CommitScript().nodes.configuration, nodeCount: 3)

@@ -34,6 +34,7 @@ extension Coordinator {
     guard let waiting = open[transaction] else { return }
     open[transaction] = nil
     effects.mark("transaction-aborted")
+    effects.observe(.aborted(transaction))
     effects.note("\(id) aborts \(transaction): " + reason)
     // The participants may presume it; the user may ask again and must hear the same.
     if !waiting.isRead { write(.answered(waiting.answer(false)), &effects) }

@@ -45,6 +45,7 @@ struct Coordinator: StateMachine {
 
   /// Tells again what was decided in an earlier life, and sees to the end of what was not.
   mutating func start(_ effects: inout Effects<Message>) {
+    log.showRecovery(&effects)
     if effects.journalEnd > .start {
       effects.note(
         """

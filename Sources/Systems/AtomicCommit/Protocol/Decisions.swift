@@ -65,6 +65,16 @@ struct Decisions: DurableState {
     }
   }
 
+  func difference(from other: Decisions) -> String? {
+    if collecting != other.collecting { return "collecting records" }
+    if commitments != other.commitments { return "commit records" }
+    return answers == other.answers ? nil : "results of operations"
+  }
+
+  static func observation(of event: JournalEvent<Decisions>) -> CommitObservation {
+    .decisions(event)
+  }
+
   private mutating func note(_ answer: Answer) {
     guard answer.sequence >= answers[answer.user]?.sequence ?? 0 else { return }
     answers[answer.user] = answer
@@ -154,7 +164,8 @@ extension Decisions.Record {
       effects.observe(.answered(commitment.answer, at: position))
     case .answered(let answer): effects.observe(.answered(answer, at: position))
     case .settled(let transaction): effects.observe(.settled(transaction))
-    case .collecting: break  // decides nothing
+    case .collecting(let commitment):
+      effects.observe(.collected(commitment.transaction, at: position))
     }
   }
 }

@@ -22,6 +22,12 @@ protocol DurableState: Sendable {
 
   /// Takes in what a record says.
   mutating func apply(_ record: Record)
+
+  /// The name of a part in which it differs from another state; nil if there is none.
+  func difference(from other: Self) -> String?
+
+  /// Wraps an event for the rules.
+  static func observation(of event: JournalEvent<Self>) -> CommitObservation
 }
 
 /// A state on the disk of a machine, and the messages that wait until what they promise is there.
@@ -59,8 +65,15 @@ struct DurableLog<State: DurableState>: Sendable {
     state.apply(record)
     length += 1
     let position = effects.append(record)
-    if shortest != nil { record.show(at: position, to: &effects) }
+    guard shortest != nil else { return position }
+    record.show(at: position, to: &effects)
+    effects.observe(State.observation(of: .wrote(record, at: position)))
     return position
+  }
+
+  /// Shows rules what was recovered from a node's own journal.
+  func showRecovery(_ effects: inout Effects<CommitMessage>) {
+    if shortest != nil { effects.observe(State.observation(of: .recovered(state))) }
   }
 
   /// Sends a message as soon as everything written so far is on the disk.

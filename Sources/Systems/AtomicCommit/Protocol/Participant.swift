@@ -41,6 +41,7 @@ struct Participant: StateMachine {
 
   /// Asks at once what became of the transactions in doubt: their locks bar others meanwhile.
   mutating func start(_ effects: inout Effects<Message>) {
+    log.showRecovery(&effects)
     for prepared in log.state.inDoubt.values {
       effects.note(
         "\(id) recovers \(prepared.transaction) from its log as prepared, with changes to \(prepared.accounts)"
@@ -201,6 +202,8 @@ extension Participant {
       let reason =
         log.state.queue == nil
         ? "insufficient funds" : "the message is no longer at the head of the queue"
+      let balances = branch.work.additions.map { log.state.amount(of: $0.account) }
+      effects.observe(.refused(transaction, additions: branch.work.additions, balances: balances))
       effects.note("\(self.id) votes no on \(transaction): \(reason)")
       return .no
     }
@@ -220,7 +223,8 @@ extension Participant {
     _ transaction: TransactionID, with branch: BranchID, for answer: Answer,
     of coordinator: NodeID, _ effects: inout Effects<Message>
   ) {
-    if log.state.ended[transaction] == nil {
+    var outcome = log.state.ended[transaction]
+    if outcome == nil {
       effects.note(
         """
         \(id) gets a one-phase commit of \(transaction) for \(answer.operation), which its log \
@@ -239,8 +243,14 @@ extension Participant {
         drop(transaction, &effects)
         end(transaction, by: isDone ? .commit : .abort, &effects)
       }
+      // The cache of outcomes keeps the youngest transactions, so it may not have taken this one.
+      outcome = vote == .yes ? .commit : .abort
+      if defects.contains(.outcomeEvicted), log.state.ended[transaction] == nil {
+        effects.note("\(id) does not find \(transaction) in its cache of outcomes, and votes no")
+        outcome = nil
+      }
     }
-    let isCommitted = log.state.ended[transaction] == .commit
+    let isCommitted = outcome == .commit
     log.promise(
       .transaction(transaction, isCommitted ? .acknowledgement(.commit) : .vote(.no)),
       to: coordinator, &effects)

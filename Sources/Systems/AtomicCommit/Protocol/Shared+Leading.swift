@@ -19,6 +19,9 @@ extension Shared {
     } catch {
       preconditionFailure("the group keeps a record that its leader cannot read: \(error)")
     }
+    if let state = machine?.log.state {
+      effects.observe(Machine.State.observation(of: .tookOver(state, from: raft.application.state)))
+    }
     term = raft.term
     written = JournalPosition(raft.log.lastIndex)
     synced = .zero

@@ -34,6 +34,9 @@ where Message == CommitMessage, Configuration == CommitConfiguration, Timer == T
   /// What its journal adds up to.
   associatedtype State: DurableState
 
+  /// Its state and journal.
+  var log: DurableLog<State> { get }
+
   /// The role that plays it, which prefixes the names of Raft's rules.
   static var role: String { get }
 

@@ -113,6 +113,20 @@ struct Store: DurableState {
   }
 }
 
+/// What rules need.
+extension Store {
+  func difference(from other: Store) -> String? {
+    if balances != other.balances { return "balances" }
+    if queue?.messages != other.queue?.messages { return "messages" }
+    if inDoubt != other.inDoubt { return "prepared transactions" }
+    if ended != other.ended { return "outcomes" }
+    if done != other.done { return "results of operations" }
+    return life == other.life ? nil : "coordinator epochs"
+  }
+
+  static func observation(of event: JournalEvent<Store>) -> CommitObservation { .store(event) }
+}
+
 /// What work means, which depends on what is kept.
 extension Store {
   /// What an account holds, or what messages say is on its way to it.

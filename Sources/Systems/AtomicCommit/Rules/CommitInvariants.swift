@@ -7,19 +7,20 @@ struct CommitInvariants: Invariants, RuleKeeper {
   typealias Machine = CommitCluster
 
   /// What a node said about a transaction, to be held against the disk of the node that said it.
-  private struct Claim: Sendable {
+  struct Claim: Sendable {
     let transaction: TransactionID
     let word: CommitWord
   }
 
-  private let coordinators: [NodeID]
-  private let doubtBound: Nanoseconds?
-  private let queue: NodeID?
+  let coordinators: [NodeID]
+  let doubtBound: Nanoseconds?
+  let queue: NodeID?
+  let hasThreePhases: Bool
   /// The groups of which each is one participant.
-  private let groups: [Membership]
-  private var messages = QueueGhost()
-  private var transactions = SortedMap<TransactionID, TransactionGhost>()
-  private var operations = SortedMap<UserOperation, OperationGhost>()
+  let groups: [Membership]
+  var messages = QueueGhost()
+  var transactions = SortedMap<TransactionID, TransactionGhost>()
+  var operations = SortedMap<UserOperation, OperationGhost>()
   /// What was said in the event that is judged.
   private var claims: [Claim] = []
   /// The transactions under way at each participant.
@@ -27,19 +28,42 @@ struct CommitInvariants: Invariants, RuleKeeper {
   private var underWayAtHeal = SortedMap<NodeID, [TransactionID]>()
   /// The commitments that coordinators had to tell of when all faults had ended.
   private var owedAtHeal: [TransactionID] = []
-  private var serializability: SerializabilityGhost
+  var serializability: SerializabilityGhost
+  var attempts: SortedMap<UserID, Attempt> = SortedMap()
+  /// What users were told in the event that is judged.
+  var replies: [Answer] = []
+  private var decisions: JournalGhost<Decisions> = JournalGhost()
+  private var stores: JournalGhost<Store> = JournalGhost()
+  private var coordination: CoordinatorGhost
+  /// The coordinator and participants that no other node stands in for.
+  private let irreplaceable: [NodeID]
+  private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<CommitRule>()
+
+  static var watchesClocks: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     coordinators = configuration.first.coordinators.nodes
     doubtBound = configuration.first.doubtBound
     queue = configuration.first.queue
     groups = configuration.first.groups
+    hasThreePhases = configuration.first.variant == .threePhase
     serializability = SerializabilityGhost(groups: groups, queue: queue)
+    coordination = CoordinatorGhost(patience: configuration.first.patience)
+    irreplaceable =
+      (configuration.first.variant == .consensus ? [] : [coordinators[0]])
+      + (groups.isEmpty ? configuration.first.participants.nodes : []) + (queue.map { [$0] } ?? [])
+    if !hasThreePhases { caveats.absent = [CommitRule.precommitted.rule.slug] }
   }
 
   mutating func observeSend(of message: CommitMessage, from sender: NodeID, to recipient: NodeID) {
+    if case .request(let request) = message {
+      attempts[request.user] = Attempt(client: sender, request: request)
+    } else if case .reply(let reply) = message {
+      note(reply, to: recipient)
+    }
     guard case .transaction(let transaction, let word) = message else { return }
+    coordination.observeSend(of: word, about: transaction)
     serializability.observeSend(of: word, about: transaction, from: sender, to: recipient)
     switch word {
     case .vote(.yes), .ready, .decision(.commit), .acknowledgement:
@@ -49,7 +73,8 @@ struct CommitInvariants: Invariants, RuleKeeper {
       if recipient == queue { messages.begin(work, in: transaction) }
       let known = transactions[transaction]?.changers.contains(recipient) ?? false
       if !known { transactions[transaction, default: .init()].changers.append(recipient) }
-    case .work, .worked, .wounded, .idle, .release, .prepare, .vote, .commitAlone, .precommit,
+    case .commitAlone: transactions[transaction]?.isLone = true
+    case .work, .worked, .wounded, .idle, .release, .prepare, .vote, .precommit,
       .decision, .inquiry, .underWay, .inDoubt:
       break  // promises nothing
     }
@@ -66,6 +91,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
       transactions[transaction, default: .init()].prepared[node] = position
     case .ready(let transaction, let position):
       transactions[transaction, default: .init()].ready[node] = position
+      try judgePrecommit(of: transaction, at: node)
     case .decided(let commitment, let position):
       try judge(commitment, at: Writing(node: node, position: position))
     case .ended(let transaction, let decision, let position):
@@ -76,6 +102,14 @@ struct CommitInvariants: Invariants, RuleKeeper {
       try judge(waiting, blockedBy: transaction, at: node, for: span)
     case .settled(let transaction): transactions[transaction]?.isSettled = true
     case .gaveWay(let transaction, let other): try judge(transaction, givingWayTo: other, at: node)
+    case .collected(let transaction, let position):
+      transactions[transaction, default: .init()].collected = Writing(
+        node: node, position: position)
+    case .aborted(let transaction): coordination.abort(transaction)
+    case .refused(let transaction, let additions, let balances):
+      try judge(refusalOf: transaction, adding: additions, to: balances, at: node)
+    case .decisions(let event): try decisions.observe(event, at: member, counts: &counts)
+    case .store(let event): try stores.observe(event, at: member, counts: &counts)
     case .locked(let locked):
       underWay[node] = locked.map(\.transaction)
       try judge(locked, at: node)
@@ -85,13 +119,42 @@ struct CommitInvariants: Invariants, RuleKeeper {
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    guard !claims.isEmpty else { return }
+    if coordinators.contains(node) {
+      decisions.sync(node, through: synced)
+      let open = machine.first?.open ?? machine.rest?.first?.machine?.open
+      coordination.note(oldest: open?.keys.first, at: node)
+    } else {
+      stores.sync(node, through: synced)
+    }
+    guard !claims.isEmpty || !replies.isEmpty else { return }
     let speaker = groups.participant(at: node)
     for claim in claims { try judge(claim, by: speaker, synced: synced) }
     claims.removeAll(keepingCapacity: true)
+    while let reply = replies.popLast() { try judge(reply: reply, by: node, synced: synced) }
+  }
+
+  mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    try coordination.observeClocks(after: node, clocks: clocks, counts: &counts)
+  }
+
+  mutating func observeWipe(of node: NodeID) {
+    observeCrash(of: node, journalEnd: .start)
+    decisions.wipe(node)
+    stores.wipe(node)
+  }
+
+  /// Two-phase commit blocks for as long as a node that it needs is down.
+  mutating func observeDeath(of node: NodeID) {
+    guard irreplaceable.contains(node), caveats.waivers.isEmpty else { return }
+    caveats.waive([CommitRule.resolved], by: "death")
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    decisions.forget(at: node, behind: journalEnd)
+    stores.forget(at: node, behind: journalEnd)
+    coordination.note(oldest: nil, at: node)
     serializability.forget(at: node, behind: journalEnd)
     for transaction in transactions.keys {
       transactions[transaction]?.forget(at: node, behind: journalEnd)
@@ -102,14 +165,17 @@ struct CommitInvariants: Invariants, RuleKeeper {
   }
 
   mutating func observeHeal() {
+    guard caveats.waivers.isEmpty else { return }
+    coordination.observeHeal()
     underWayAtHeal = underWay
     owedAtHeal = transactions.keys.filter(isOwed)
   }
 
-  /// Whether a coordinator still has to tell somebody of a commitment.
+  /// Whether a coordinator still has to tell somebody of a decision.
   private func isOwed(_ transaction: TransactionID) -> Bool {
     let ghost = transactions[transaction] ?? TransactionGhost()
-    return !ghost.isSettled && ghost.committed.map { coordinators.contains($0.node) } ?? false
+    let record = ghost.committed ?? ghost.collected
+    return !ghost.isSettled && record.map { coordinators.contains($0.node) } ?? false
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
@@ -123,163 +189,11 @@ struct CommitInvariants: Invariants, RuleKeeper {
         detail: "\(left) is still unresolved at \(node) long after the heal, and holds its locks")
     }
     try serializability.judge(counts: &counts)
+    try coordination.observeEnd()
     guard let owed = owedAtHeal.first(where: isOwed) else { return }
     throw CommitRule.resolved.broken(
-      "a coordinator has not made sure that everybody knows of a commitment",
-      detail: "\(owed) was committed before the heal, but its coordinator never collected all acks"
+      "a coordinator has not made sure that everybody knows of a decision",
+      detail: "\(owed) was logged before the heal, but its coordinator never collected all acks"
     )
-  }
-}
-
-/// Decisions.
-extension CommitInvariants {
-  private mutating func judge(
-    _ commitment: Commitment, at writing: Writing
-  ) throws(InvariantViolation) {
-    let transaction = commitment.transaction
-    transactions[transaction, default: .init()].committed = writing
-    try judgeVotes(on: transaction, committedBy: writing.node)
-    try judgeDecisions(on: transaction)
-    let operation = UserOperation(commitment.answer)
-    counts[.truthful] += 1
-    if let earlier = operations[operation]?.committed, earlier.transaction != transaction {
-      throw CommitRule.truthful.broken(
-        "an operation took effect twice",
-        detail:
-          "\(commitment.answer.operation) was executed twice, by \(earlier.transaction) and by \(transaction)"
-      )
-    }
-    if operations[operation]?.told?.isDone == false {
-      throw CommitRule.truthful.broken(
-        "an operation took effect after its user was told that it failed",
-        detail: """
-          \(transaction) committed \(commitment.answer.operation) after the client had been told \
-          that it failed
-          """)
-    }
-    operations[operation, default: .init()].committed = (transaction, writing)
-  }
-
-  private mutating func judgeVotes(
-    on transaction: TransactionID, committedBy node: NodeID
-  ) throws(InvariantViolation) {
-    guard let ghost = transactions[transaction] else { return }
-    counts[.unanimous] += 1
-    guard let silent = ghost.changers.first(where: { ghost.prepared[$0] == nil }) else { return }
-    throw CommitRule.unanimous.broken(
-      "a transaction committed without the vote of a participant",
-      detail: "\(node) committed \(transaction) before participant \(silent) had voted")
-  }
-
-  private mutating func judge(
-    _ answer: Answer, at writing: Writing
-  ) throws(InvariantViolation) {
-    let operation = UserOperation(answer)
-    counts[.truthful] += 1
-    let isCommitted = operations[operation]?.committed != nil
-    guard isCommitted == answer.isDone else {
-      throw CommitRule.truthful.broken(
-        answer.isDone
-          ? "a user was told of an effect that there is not"
-          : "a user was told that something failed which was committed",
-        detail: """
-          \(writing.node) reports that \(answer)\(about: answer.operation), but it is \
-          \(isCommitted ? "" : "not ")committed
-          """)
-    }
-    operations[operation, default: .init()].told = (answer.isDone, writing)
-  }
-
-  private mutating func judge(
-    _ decision: Decision, on transaction: TransactionID, by node: NodeID,
-    at position: JournalPosition
-  ) throws(InvariantViolation) {
-    counts[.finalDecision] += 1
-    if let earlier = transactions[transaction]?.ended[node], earlier.decision != decision {
-      throw CommitRule.finalDecision.broken(
-        "a participant decided otherwise than before",
-        detail: "\(node) \(decision) \(transaction) after it had \(earlier.decision) it")
-    }
-    // A one-phase commit of an operation that was done before ends without having prepared a change.
-    if decision == .commit, transactions[transaction]?.prepared[node] != nil {
-      serializability.commit(transaction, at: Writing(node: node, position: position))
-    }
-    transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
-      decision: decision, position: position)
-    if node == queue {
-      counts[.inTurn] += 1
-      try messages.end(transaction, by: decision)
-    }
-    // Where participants can decide, they need all votes too.
-    if decision == .commit, transactions[transaction]?.changers.count ?? 0 > 1 {
-      try judgeVotes(on: transaction, committedBy: node)
-    }
-    try judgeDecisions(on: transaction)
-  }
-
-  private mutating func judgeDecisions(
-    on transaction: TransactionID
-  ) throws(InvariantViolation) {
-    guard let ghost = transactions[transaction] else { return }
-    counts[.sameDecision] += 1
-    let aborted = ghost.ended.first { $0.value.decision == .abort }?.key
-    let committed =
-      ghost.ended.first { $0.value.decision == .commit }?.key
-      ?? ghost.committed?.node
-    guard let aborted, let committed else { return }
-    throw CommitRule.sameDecision.broken(
-      "a transaction was committed by one node and aborted by another",
-      detail: "\(committed) committed \(transaction), but \(aborted) aborted it")
-  }
-}
-
-/// Promises.
-extension CommitInvariants {
-  private mutating func judge(
-    _ waiting: [TransactionID], blockedBy transaction: TransactionID, at node: NodeID,
-    for span: Nanoseconds
-  ) throws(InvariantViolation) {
-    guard let doubtBound else { return }
-    counts[.bounded] += 1
-    guard span > doubtBound else { return }
-    throw CommitRule.bounded.broken(
-      "transactions wait for one that is in doubt, longer than was promised",
-      detail: """
-        \(transaction) has been in doubt at \(node) for \(span), longer than the bound of \
-        \(doubtBound), and its locks block \(Sentence.list(waiting.map(\.description)))
-        """)
-  }
-
-  private mutating func judge(
-    _ claim: Claim, by node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    counts[.durable] += 1
-    let ghost = transactions[claim.transaction] ?? TransactionGhost()
-    let written = place(of: claim.word, by: node, in: ghost)
-    if let written, written <= synced { return }
-    // A node that never voted has nothing to forget, and a wrong presumption misleads no node that knows the end.
-    if case .acknowledgement(.abort) = claim.word, ghost.prepared[node] == nil { return }
-    if case .decision = claim.word, coordinators.contains(node), ghost.isOver { return }
-    throw CommitRule.durable.broken(
-      written == nil
-        ? "a node said what it has no record of" : "a node said what is not on its disk yet",
-      detail: """
-        \(node) sent \"\(claim.word)\" for \(claim.transaction) \
-        \(written == nil ? "with no record of that in its log" : "before its log record was durable")
-        """)
-  }
-
-  /// Where a node has written down what it says; nil if nowhere.
-  private func place(
-    of word: CommitWord, by node: NodeID, in ghost: TransactionGhost
-  ) -> JournalPosition? {
-    switch word {
-    case .vote: ghost.prepared[node]
-    case .ready: ghost.ready[node]
-    case .decision where coordinators.contains(node): ghost.committed?.position
-    case .decision(let decision), .acknowledgement(let decision):
-      ghost.ended[node].flatMap { $0.decision == decision ? $0.position : nil }
-    default: nil
-    }
   }
 }

@@ -23,12 +23,21 @@ enum CommitObservation: Sendable {
   case validated(TransactionID, reads: [AccountVersion])
   /// A coordinator settled what a user is told.
   case answered(Answer, at: JournalPosition)
+  /// A coordinator wrote down whom it asks for votes.
+  case collected(TransactionID, at: JournalPosition)
+  /// A coordinator aborts a transaction that it began in this life.
+  case aborted(TransactionID)
+  /// A participant refuses additions to these balances.
+  case refused(TransactionID, additions: [Amount], balances: [Int64])
+  /// What happened to the durable state of a coordinator, or of a participant.
+  indirect case decisions(JournalEvent<Decisions>)
+  indirect case store(JournalEvent<Store>)
 }
 
 /// The rules of atomic commit; AC1 to AC4 are those of Bernstein, Hadzilacos and Goodman, chapter 7.
 enum CommitRule: Int, RuleName {
   case sameDecision, finalDecision, unanimous, truthful, durable, locked, resolved, bounded
-  case inTurn, oldestFirst, serializable
+  case inTurn, oldestFirst, serializable, recovered, justified, precommitted
 
   var rule: Rule {
     switch self {
@@ -120,6 +129,29 @@ enum CommitRule: Int, RuleName {
           """
           Strict two-phase locking promises this across participants. In a cycle, an audit sees \
           a transfer at one account and misses it, or an earlier one, at another.
+          """)
+    case .recovered:
+      Rule(
+        "recovers-what-it-wrote",
+        "a restart or a new leader recovers the state that the surviving records made",
+        because:
+          """
+          Votes, decisions and results are promises. One that a log rewrite, a snapshot or a \
+          decoder drops is broken as soon as another node relies on it.
+          """)
+    case .justified:
+      Rule(
+        "abort-has-cause",
+        "a transaction aborts only after a refusal, a wound or a timeout, and is refused only for lack of funds",
+        because: "Aborting everything would satisfy every other safety rule (AC4).")
+    case .precommitted:
+      Rule(
+        "pre-commit-comes-between",
+        "with three phases, a pre-commit follows all votes, and a commit follows a pre-commit",
+        because:
+          """
+          The termination protocol commits if it finds a pre-committed participant, and aborts if \
+          it finds none.
           """)
     }
   }

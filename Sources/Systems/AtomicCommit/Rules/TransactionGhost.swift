@@ -23,6 +23,10 @@ struct TransactionGhost: Sendable {
   var ready = SortedMap<NodeID, JournalPosition>()
   /// The record that commits it.
   var committed: Writing?
+  /// The record that lists its participants.
+  var collected: Writing?
+  /// Whether its only participant was asked to decide.
+  var isLone: Bool = false
   /// Whether its coordinator has heard that everybody has carried it out.
   var isSettled = false
   /// What participants carried out.
@@ -42,6 +46,7 @@ struct TransactionGhost: Sendable {
     if let position = ready[node], position > end { ready[node] = nil }
     if let last = ended[node], last.position > end { ended[node] = nil }
     if committed?.isLost(at: node, behind: end) ?? false { committed = nil }
+    if collected?.isLost(at: node, behind: end) ?? false { collected = nil }
   }
 }
 
@@ -63,6 +68,8 @@ struct OperationGhost: Sendable {
   var committed: (transaction: TransactionID, at: Writing)?
   /// What its user is told.
   var told: (isDone: Bool, at: Writing)?
+  /// Whether a reply was sent that it failed.
+  var hasFailed: Bool = false
 
   /// Forgets what a node wrote behind the end that its journal has after a crash.
   mutating func forget(at node: NodeID, behind end: JournalPosition) {

@@ -1,0 +1,128 @@
+import Determinism
+import ProtocolKit
+
+/// Decisions.
+extension CommitInvariants {
+  mutating func judge(
+    _ commitment: Commitment, at writing: Writing
+  ) throws(InvariantViolation) {
+    let transaction = commitment.transaction
+    transactions[transaction, default: .init()].committed = writing
+    try judgeVotes(on: transaction, committedBy: writing.node)
+    try judgeDecisions(on: transaction)
+    if hasThreePhases, coordinators.contains(writing.node) {
+      let isReady = transactions[transaction]?.ready.isEmpty == false
+      try require(
+        .precommitted, that: isReady, otherwise: "a transaction committed without a pre-commit",
+        detail: "\(writing.node) committed \(transaction), which no participant has pre-committed")
+    }
+    let operation = UserOperation(commitment.answer)
+    counts[.truthful] += 1
+    if let earlier = operations[operation]?.committed, earlier.transaction != transaction {
+      throw CommitRule.truthful.broken(
+        "an operation took effect twice",
+        detail:
+          "\(commitment.answer.operation) was executed twice, by \(earlier.transaction) and by \(transaction)"
+      )
+    }
+    if let ghost = operations[operation], ghost.hasFailed || ghost.told?.isDone == false {
+      throw CommitRule.truthful.broken(
+        "an operation took effect after its user was told that it failed",
+        detail: """
+          \(transaction) committed \(commitment.answer.operation) after the client had been told \
+          that it failed
+          """)
+    }
+    operations[operation, default: .init()].committed = (transaction, writing)
+  }
+
+  mutating func judgePrecommit(
+    of transaction: TransactionID, at node: NodeID
+  ) throws(InvariantViolation) {
+    guard let ghost = transactions[transaction] else { return }
+    let silent = ghost.changers.first { ghost.prepared[$0] == nil }
+    try require(
+      .precommitted, that: silent == nil,
+      otherwise: "a transaction was pre-committed without the vote of a participant",
+      detail: "\(node) pre-committed \(transaction) before \(silent ?? node) had voted")
+  }
+
+  private mutating func judgeVotes(
+    on transaction: TransactionID, committedBy node: NodeID
+  ) throws(InvariantViolation) {
+    guard let ghost = transactions[transaction] else { return }
+    counts[.unanimous] += 1
+    guard let silent = ghost.changers.first(where: { ghost.prepared[$0] == nil }) else { return }
+    throw CommitRule.unanimous.broken(
+      "a transaction committed without the vote of a participant",
+      detail: "\(node) committed \(transaction) before participant \(silent) had voted")
+  }
+
+  mutating func judge(
+    _ answer: Answer, at writing: Writing
+  ) throws(InvariantViolation) {
+    let operation = UserOperation(answer)
+    counts[.truthful] += 1
+    let isCommitted = operations[operation]?.committed != nil
+    guard isCommitted == answer.isDone else {
+      throw CommitRule.truthful.broken(
+        answer.isDone
+          ? "a user was told of an effect that there is not"
+          : "a user was told that something failed which was committed",
+        detail: """
+          \(writing.node) reports that \(answer)\(about: answer.operation), but it is \
+          \(isCommitted ? "" : "not ")committed
+          """)
+    }
+    operations[operation, default: .init()].told = (answer.isDone, writing)
+  }
+
+  mutating func judge(
+    _ decision: Decision, on transaction: TransactionID, by node: NodeID,
+    at position: JournalPosition
+  ) throws(InvariantViolation) {
+    counts[.finalDecision] += 1
+    // A late copy of a forgotten one-phase commit finds its operation done, and changes nothing.
+    let isVoid =
+      decision == .commit && transactions[transaction]?.isLone == true
+      && transactions[transaction]?.prepared[node] == nil
+    if !isVoid, let earlier = transactions[transaction]?.ended[node], earlier.decision != decision {
+      throw CommitRule.finalDecision.broken(
+        "a participant decided otherwise than before",
+        detail: "\(node) \(decision) \(transaction) after it had \(earlier.decision) it")
+    }
+    // A one-phase commit of an operation that was done before ends without having prepared a change.
+    if decision == .commit, transactions[transaction]?.prepared[node] != nil {
+      serializability.commit(transaction, at: Writing(node: node, position: position))
+    }
+    // The first record of an outcome is the one that promises rest on.
+    if transactions[transaction]?.ended[node]?.decision != decision {
+      transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
+        decision: decision, position: position)
+    }
+    if node == queue {
+      counts[.inTurn] += 1
+      try messages.end(transaction, by: decision)
+    }
+    // Where participants can decide, they need all votes too.
+    if decision == .commit, transactions[transaction]?.changers.count ?? 0 > 1 {
+      try judgeVotes(on: transaction, committedBy: node)
+    }
+    try judgeDecisions(on: transaction)
+  }
+
+  private mutating func judgeDecisions(
+    on transaction: TransactionID
+  ) throws(InvariantViolation) {
+    guard let ghost = transactions[transaction] else { return }
+    counts[.sameDecision] += 1
+    let aborted = ghost.ended.first { $0.value.decision == .abort }?.key
+    let committed =
+      ghost.ended.first { $0.value.decision == .commit }?.key
+      ?? ghost.committed?.node
+    guard let aborted, let committed else { return }
+    throw CommitRule.sameDecision.broken(
+      "a transaction was committed by one node and aborted by another",
+      detail: "\(committed) committed \(transaction), but \(aborted) aborted it")
+  }
+}
