@@ -36,7 +36,7 @@ extension PercolatorConfiguration {
     .duration("retention", \.retention, atLeast: .milliseconds(1)),
     ConfigurationOption("clock_error") { (value, configuration) throws(ScenarioError) in
       configuration.clockError = try value.duration()
-    },
+    }.withoutExtremes(),
   ]
 
   /// The setting that waives what is not promised.

@@ -66,6 +66,11 @@ struct PercolatorDefects: DefectSet {
   /// Corbett and others, *Spanner* (2012), section 4.1.2: who begins after that may get an earlier timestamp.
   static let noCommitWait = PercolatorDefects(rawValue: 1 << 11)
 
+  /// A shard commits an abandoned transaction before its timestamp has passed on all clocks.
+  ///
+  /// Found in this implementation: a secondary that is locked late can raise the timestamp after the primary expired.
+  static let recoveryWithoutWait: PercolatorDefects = PercolatorDefects(rawValue: 1 << 12)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: PercolatorDefects)] = [
     ("perc-resolve-secondary-first", .secondaryFirst),
@@ -80,5 +85,6 @@ struct PercolatorDefects: DefectSet {
     ("perc-maxts-lost-on-restart", .forgetsReads),
     ("parcommit-recovery-abort", .rollsBackCommitted),
     ("spanner-no-commit-wait", .noCommitWait),
+    ("perc-recovery-no-commit-wait", .recoveryWithoutWait),
   ]
 }

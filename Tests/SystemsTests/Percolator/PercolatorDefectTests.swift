@@ -166,6 +166,36 @@ struct PercolatorDefectTests {
     }
   }
 
+  @Test(arguments: [false, true])
+  func `a shard that commits without the wait lets a later audit go back`(isPlanted: Bool) throws {
+    var cluster = try PercolatorScript(planting: isPlanted ? .recoveryWithoutWait : []) {
+      $0.commit = .asynchronous
+      $0.clockError = .milliseconds(5)
+    }
+    cluster.nodes.ignoredProperty = "recovery-waits-for-clocks"
+    cluster.nodes.setWallClock(of: n4, to: .milliseconds(4))
+    cluster.nodes.setWallClock(of: n5, to: .milliseconds(-4))
+    try cluster.ask()
+    try cluster.work { $0 == .locking }
+    let late = cluster.nodes.take { $0.recipient == n3 }
+    cluster.nodes.crash(n4)
+    try cluster.nodes.settle()
+    try cluster.nodes.restart(n4)
+    // A read by the fast clock raises the timestamp of the secondary, which arrives as the primary expires.
+    cluster.nodes.now = cluster.nodes.now + .milliseconds(100)
+    try cluster.ask(.read(key: 1), user: 2)
+    try cluster.nodes.settle()
+    try cluster.hand(late)
+    cluster.nodes.now = cluster.nodes.now + .milliseconds(1)
+    try cluster.ask(.read(key: 0), user: 3)
+    try cluster.nodes.settle()
+    try cluster.wake(n4)
+    try cluster.ask(.read(key: 0), user: 4, of: n5)
+    try cluster.nodes.settle()
+    let before: DatabaseReply<NoToken>.Body = .contents([10])
+    #expect(cluster.replies() == (isPlanted ? [before, .contents([9]), before] : [before]))
+  }
+
   @Test func `a transaction that has all its locks is rolled back`() throws {
     #expect(
       try breaks("one-fate", .asyncRollback, commit: .asynchronous) { cluster in

@@ -80,6 +80,17 @@ struct Columns: Sendable {
       + locks.map { .locked($0.key, $0.value) }
   }
 
+  /// The name of a part in which they differ from others; nil if there is none.
+  func difference(from other: Columns) -> String? {
+    if locks != other.locks { return "locks" }
+    if versions != other.versions { return "versions" }
+    let ends = [self, other].map { $0.fates.filter { !$0.value.isEmpty } }
+    guard ends[0].elementsEqual(ends[1], by: { $0.key == $1.key && $0.value == $1.value }) else {
+      return "transaction records"
+    }
+    return horizon == other.horizon && memory == other.memory ? nil : "safe points"
+  }
+
   /// Forgets the versions that no transaction sees from a time on, and how older transactions ended.
   private mutating func collect(before time: Timestamp) {
     memory = time

@@ -65,7 +65,7 @@ struct PercolatorConfiguration: ValidatedConfiguration {
           "commit", text: "must be async where timestamps come from clocks",
           hint: "options: { commit: \"async\", clock_error: \"\(clockError)\" }")
       }
-      // Otherwise others could commit it before its timestamp has passed.
+      // Otherwise locks would expire during the commit wait.
       guard lockLife > clockError * 4 else {
         return ConfigurationComplaint(
           "lock_life", text: "must be more than four times as long as clock_error")

@@ -53,6 +53,7 @@ struct Shard: StateMachine {
 
   /// Gives the coordinators of all locks that it finds the time to show that they are alive.
   mutating func start(_ effects: inout Effects<Message>) {
+    effects.observe(.recovered(columns))
     for key in columns.locks.keys { heard[key] = effects.now }
     effects.setTimer(Timer.look, after: configuration.lockLife)
     askForReads(&effects)
@@ -71,7 +72,7 @@ struct Shard: StateMachine {
     guard !knowsReads else { return }
     if let clock = configuration.clock {
       (lastRead, knowsReads) = (clock.horizon(at: effects.wallClock), true)
-      return
+      return effects.observe(.bounded(lastRead))
     }
     effects.send(.question(question), to: configuration.oracle)
   }
@@ -86,6 +87,7 @@ struct Shard: StateMachine {
     case .collect(let time): collect(before: time, &effects)
     case .time(let answered, let time) where answered == question:
       (lastRead, knowsReads) = (max(lastRead, time), true)
+      effects.observe(.bounded(lastRead))
     case .request, .reply, .question, .time, .closed: break  // others get those
     }
     finishStep(&effects)

@@ -95,7 +95,7 @@ struct TimestampOracle: StateMachine {
   private mutating func reserve(_ effects: inout Effects<Message>) {
     let old = effects.journalEnd
     end = Timestamp(last.number + configuration.range)
-    effects.append(end)
+    effects.observe(.reserved(end, at: effects.append(end)))
     effects.syncJournal()
     compaction.supersede(through: old, &effects)
   }

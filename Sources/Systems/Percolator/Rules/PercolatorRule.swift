@@ -8,12 +8,19 @@ enum PercolatorObservation: Sendable {
   case wrote(Columns.Record, at: JournalPosition)
   /// A coordinator tells a user what became of its change.
   case told(Receipt, to: UserID)
+  /// A shard starts with this state.
+  indirect case recovered(Columns)
+  /// A shard takes this for a bound on the timestamps of all reads that it has served, in any life.
+  case bounded(Timestamp)
+  /// The oracle wrote the end of a range.
+  case reserved(Timestamp, at: JournalPosition)
 }
 
 /// The rules of transactions with snapshot isolation, in the order in which reports list them.
 enum PercolatorRule: Int, RuleName {
   case timestampsGrow, oneFate, allLocked, firstCommitter, commitsAfterReads, snapshots, truthful,
     durable, locksEnd, snapshotIsolation, serializable
+  case recovered, safePoint, collected, justified, commitWait
 
   var rule: Rule {
     switch self {
@@ -72,7 +79,8 @@ enum PercolatorRule: Int, RuleName {
           """)
     case .durable:
       Rule(
-        "promises-are-durable", "a shard reports a lock or an outcome only once it is durable",
+        "promises-are-durable",
+        "a lock, an outcome or a timestamp is reported only once it is durable",
         because:
           """
           Coordinators and other shards act on the reply. A record that is not fsynced can be \
@@ -80,7 +88,7 @@ enum PercolatorRule: Int, RuleName {
           """)
     case .locksEnd:
       Rule(
-        "locks-end", "after the heal, every lock is resolved",
+        "locks-end", "after the heal, every lock is resolved and every operation ends",
         because:
           """
           The coordinator of a lock may never return. Unless another node resolves the lock, its \
@@ -102,6 +110,40 @@ enum PercolatorRule: Int, RuleName {
           """
           Snapshot isolation is serializable as long as transactions write every key that they \
           rely on. Otherwise two of them can each miss the other's write: write skew.
+          """)
+    case .recovered:
+      Rule(
+        "recovers-what-it-wrote",
+        "a shard's rewritten or recovered log has the state that its surviving records made",
+        because:
+          "A lock, version or rollback record that is dropped or altered changes the outcome of a transaction."
+      )
+    case .safePoint:
+      Rule(
+        "safe-point-is-safe",
+        "records are collected only below a safe point that every shard has made durable and cleared of locks",
+        because:
+          """
+          A lock is resolved from the record at its primary. Without that record, a committed \
+          transaction looks rolled back.
+          """)
+    case .collected:
+      Rule(
+        "garbage-is-collected", "after the heal, every shard collects what is older than the heal",
+        because: "Otherwise versions and transaction records grow without bound.")
+    case .justified:
+      Rule(
+        "abort-has-cause",
+        "a rollback needs a conflict or a timeout, a failure a lack of funds, and \"too old\" a safe point",
+        because: "Refusing every transaction would satisfy every other safety rule.")
+    case .commitWait:
+      Rule(
+        "recovery-waits-for-clocks",
+        "a shard commits an abandoned transaction only after its timestamp has passed on every clock",
+        because:
+          """
+          Otherwise a coordinator with a fast clock reads the write, and after that one with a \
+          slow clock does not.
           """)
     }
   }

@@ -7,13 +7,13 @@ struct PercolatorRules: Invariants, RuleKeeper {
   typealias Machine = PercolatorCluster
 
   /// What a shard said, to be held against its disk.
-  private struct Claim: Sendable {
+  struct Claim: Sendable {
     let transaction: Timestamp
     let key: Key
     let word: PercolatorMessage.Word
   }
 
-  private struct Transaction: Sendable {
+  struct Transaction: Sendable {
     /// The keys that its coordinator wants to lock, and those that were.
     var wanted: [Key] = []
     var locked: [Key] = []
@@ -25,27 +25,56 @@ struct PercolatorRules: Invariants, RuleKeeper {
     var end: (fate: Fate, key: Key)?
     /// What it tells a user.
     var receipt: (user: UserID, receipt: Receipt)?
+    /// An instant before its first prewrite.
+    var since: Instant?
+    /// What it writes under its primary key.
+    var primary: Mutation?
+    /// Whether its coordinator has asked for a rollback, and whether for a commit.
+    var isGivenUp: Bool = false
+    var isAnnounced: Bool = false
   }
 
-  private let shards: Membership
-  private var lastTime = Timestamp(0)
-  private var transactions = SortedMap<Timestamp, Transaction>()
-  /// The commit timestamps of each key, and the latest at which it was read.
-  private var versions = SortedMap<Key, [Timestamp]>()
-  private var lastRead = SortedMap<Key, Timestamp>()
-  private var receipts = SortedMap<UserID, Receipt>()
-  private var locks = SortedMap<Key, Timestamp>()
-  private var locksAtHeal = SortedMap<Key, Timestamp>()
+  let configuration: PercolatorConfiguration
+  /// The coordinators that have sent anything.
+  private(set) var coordinators: [NodeID] = []
+  var lastTime = Timestamp(0)
+  var transactions = SortedMap<Timestamp, Transaction>()
+  /// The versions of each key, and the latest at which it was read.
+  var versions = SortedMap<Key, [Version]>()
+  var lastRead = SortedMap<Key, Timestamp>()
+  var receipts = SortedMap<UserID, Receipt>()
+  var locks = SortedMap<Key, Timestamp>()
+  var locksAtHeal = SortedMap<Key, Timestamp>()
   /// What shards wrote and is not on their disks yet.
-  private var pending = SortedMap<NodeID, [(record: Columns.Record, until: JournalPosition)]>()
+  var pending = SortedMap<NodeID, [(record: Columns.Record, until: JournalPosition)]>()
   /// What was said in the event that is judged.
-  private var claims: [Claim] = []
-  private var isolation: IsolationGhost = IsolationGhost()
+  var claims: [Claim] = []
+  var isolation: IsolationGhost = IsolationGhost()
+  var storage: StorageGhost
+  /// The value that the last lock on each key brings.
+  var values: SortedMap<Key, Int64> = SortedMap()
+  var attempts: SortedMap<UserID, Attempt> = SortedMap()
+  var waits: [Wait] = []
+  /// The instant of the last event that was judged.
+  var now: Instant = .start
+  /// The ends of the oracle's ranges that are not on its disk yet, and the highest that is.
+  private var ranges: [(end: Timestamp, until: JournalPosition)] = []
+  private var reserved: Timestamp = Timestamp(0)
+  /// The oldest operation of each coordinator.
+  private var oldest: SortedMap<NodeID, RequestID> = SortedMap()
+  private var oldestAtHeal: SortedMap<NodeID, RequestID> = SortedMap()
+  /// When the faults healed, and the youngest transaction that had written by then.
+  private var heal: (instant: Instant, youngest: Timestamp)?
+  /// Whether a node with state is gone for good.
+  private var hasLostServer: Bool = false
   private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<PercolatorRule>()
 
+  static var watchesClocks: Bool { true }
+
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    shards = configuration.first.shards
+    self.configuration = configuration.first
+    storage = StorageGhost(configuration.first)
     if configuration.first.overdraft == .joint, !configuration.first.requiresSerializability {
       caveats.waive([PercolatorRule.serializable], by: configuration.first.waiver)
     }
@@ -62,13 +91,32 @@ struct PercolatorRules: Invariants, RuleKeeper {
         .timestampsGrow, that: time > last, otherwise: "the oracle went back",
         detail: "the timestamp oracle \(sender) issued \(time) after it had issued \(last)")
     case .transaction(let start, let key, let word):
-      if case .prewrite = word, !(transactions[start]?.wanted.contains(key) ?? false) {
-        transactions[start, default: Transaction()].wanted.append(key)
-      }
-      if shards.nodes.contains(sender) {
+      if configuration.shards.nodes.contains(sender) {
         claims.append(Claim(transaction: start, key: key, word: word))
+      } else {
+        if !coordinators.contains(sender) { coordinators.append(sender) }
+        note(word, about: key, of: start)
       }
-    case .request, .reply, .question, .close, .closed, .collect: break  // about no transaction
+    case .request(let request): note(request, of: sender)
+    case .reply(let reply): try judge(reply, from: sender, to: recipient)
+    case .closed(let time): storage.confirm(time)
+    case .collect(let time): try storage.judge(collectionBelow: time, by: sender, counts: &counts)
+    case .question, .close: break  // promises nothing
+    }
+  }
+
+  /// Notes what a coordinator asks of a shard.
+  private mutating func note(_ word: PercolatorMessage.Word, about key: Key, of start: Timestamp) {
+    if case .prewrite(let lock) = word, transactions[start]?.wanted.contains(key) != true {
+      transactions[start, default: Transaction()].wanted.append(key)
+      if transactions[start]?.since == nil { transactions[start]?.since = now }
+      if key == lock.primary {
+        transactions[start]?.primary = Mutation(key: key, value: lock.value)
+      }
+    } else if word == .end(.rolledBack) {
+      transactions[start]?.isGivenUp = true
+    } else if case .end = word {
+      transactions[start]?.isAnnounced = true
     }
   }
 
@@ -77,6 +125,19 @@ struct PercolatorRules: Invariants, RuleKeeper {
   ) throws(InvariantViolation) {
     switch deed {
     case .wrote(let record, let position): pending[node, default: []].append((record, position))
+    case .reserved(let end, let position): ranges.append((end, position))
+    case .recovered(let columns):
+      try storage.judge(
+        columns, at: node, after: pending[node]?.map(\.record) ?? [], counts: &counts)
+    case .bounded(let bound):
+      let missed = lastRead.first { $0.value > bound && configuration.owner(of: $0.key) == node }
+      try require(
+        .commitsAfterReads, that: missed == nil,
+        otherwise: "a restarted shard would allow a commit below a read that it had served",
+        detail: """
+          \(node) takes \(bound) for its max read timestamp, but it has served a read at \
+          \(missed?.value ?? bound)
+          """)
     case .told(let told, let user):
       let known = receipts[user]
       try require(
@@ -94,7 +155,20 @@ struct PercolatorRules: Invariants, RuleKeeper {
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    try judge(at: node, synced: synced)
+    if node == configuration.oracle { return try judgeOracle(synced: synced) }
+    if configuration.shards.nodes.contains(node) { return try judge(at: node, synced: synced) }
+    oldest[node] = machine.rest?.rest?.first?.open.keys.first
+  }
+
+  private mutating func judgeOracle(synced: JournalPosition) throws(InvariantViolation) {
+    while let first = ranges.first, first.until <= synced {
+      reserved = max(reserved, ranges.removeFirst().end)
+    }
+    let (node, issued, reserved) = (configuration.oracle, lastTime, reserved)
+    try require(
+      .durable, that: issued <= reserved,
+      otherwise: "the oracle issued a timestamp that is not reserved on its disk",
+      detail: "\(node) issued \(issued), but its durable range ends at \(reserved)")
   }
 
   /// Judges what is on the disk of a node by now, and then what it said.
@@ -102,7 +176,9 @@ struct PercolatorRules: Invariants, RuleKeeper {
     while let first = pending[node]?.first, first.until <= synced {
       pending[node]?.removeFirst()
       try judge(first.record, at: node)
+      try storage.apply(first.record, at: node, counts: &counts)
     }
+    try storage.judgeConfirmations(of: node, counts: &counts)
     guard !claims.isEmpty else { return }
     for claim in claims { try judge(claim, of: node) }
     claims.removeAll(keepingCapacity: true)
@@ -110,9 +186,43 @@ struct PercolatorRules: Invariants, RuleKeeper {
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     pending[node]?.removeAll { $0.until > journalEnd }
+    if node == configuration.oracle { ranges.removeAll { $0.until > journalEnd } }
+    oldest[node] = nil
   }
 
-  mutating func observeHeal() { locksAtHeal = locks }
+  mutating func observeWipe(of node: NodeID) {
+    observeCrash(of: node, journalEnd: .start)
+    storage.wipe(node)
+  }
+
+  /// Neither shards nor the oracle are replicated, so nothing stands in for them.
+  mutating func observeDeath(of node: NodeID) {
+    guard !hasLostServer, node == configuration.oracle || configuration.shards.nodes.contains(node)
+    else { return }
+    hasLostServer = true
+    caveats.waive([PercolatorRule.locksEnd, .collected], by: "death")
+  }
+
+  mutating func observeHeal() {
+    guard !hasLostServer else { return }
+    (locksAtHeal, oldestAtHeal) = (locks, oldest)
+    heal = transactions.keys.last.map { (now, $0) }
+  }
+
+  /// A round of collection may need a second to resolve locks, and one may be under way at the heal.
+  private mutating func judgeCollection() throws(InvariantViolation) {
+    let needed = configuration.retention * 5 + configuration.lockLife * 4 + configuration.patience
+    guard let (instant, youngest) = heal, now - instant > needed else { return }
+    for (shard, columns) in storage.columns {
+      try require(
+        .collected, that: columns.memory >= youngest,
+        otherwise: "a shard keeps what is older than the heal",
+        detail: """
+          \(shard) has collected only below \(columns.memory) long after the heal, which followed \
+          transaction \(youngest)
+          """)
+    }
+  }
 
   mutating func observeEnd() throws(InvariantViolation) {
     for (key, transaction) in locksAtHeal {
@@ -123,144 +233,17 @@ struct PercolatorRules: Invariants, RuleKeeper {
           "transaction \(transaction) still holds its lock on \(key.description) long after the heal"
       )
     }
-    try isolation.judge(isSerializable: caveats.waivers.isEmpty, counts: &counts) {
+    for (node, operation) in oldestAtHeal {
+      try require(
+        .locksEnd, that: oldest[node] != operation,
+        otherwise: "a coordinator works on an operation since before the faults healed",
+        detail: "\(node) has not finished its operation \(operation.number) long after the heal")
+    }
+    try judgeCollection()
+    let isSerializable = configuration.overdraft != .joint || configuration.requiresSerializability
+    try isolation.judge(isSerializable: isSerializable, counts: &counts) {
       [transactions] in
       transactions[$0]?.wanted.isEmpty == false
     }
-  }
-}
-
-/// Records.
-extension PercolatorRules {
-  private mutating func judge(
-    _ record: Columns.Record, at node: NodeID
-  ) throws(InvariantViolation) {
-    switch record {
-    case .closed, .collected, .version, .rewritten: return  // nothing new
-    case .locked(let key, let lock):
-      locks[key] = lock.start
-      transactions[lock.start, default: Transaction()].locked.append(key)
-      if let user = key.user, let value = lock.value {
-        transactions[lock.start]?.receipt = (user, Receipt(value: value))
-      }
-      if let earliest = lock.earliest { try judgeLock(of: lock.start, on: key, earliest: earliest) }
-    case .ended(let key, let transaction, let fate):
-      if locks[key] == transaction { locks[key] = nil }
-      transactions[transaction, default: Transaction()].ended.append(key)
-      let end = transactions[transaction]?.end
-      try require(
-        .oneFate, that: end == nil || end?.fate == fate,
-        otherwise: "a transaction ended in two ways",
-        detail: """
-          transaction \(transaction) is \(fate.words(on: key)), but was \
-          \(end.map { $0.fate.words(on: $0.key) } ?? "")
-          """)
-      guard case .committed(let time) = fate else {
-        transactions[transaction, default: Transaction()].end = (fate, key)
-        return
-      }
-      if end == nil { try judgeCommitment(of: transaction, at: time, by: key) }
-      try judgeVersion(of: key, by: transaction, at: time)
-    }
-  }
-
-  /// Judges a lock that may be the last one that an asynchronous commitment needs.
-  private mutating func judgeLock(
-    of start: Timestamp, on key: Key, earliest: Timestamp
-  ) throws(InvariantViolation) {
-    let time = max(transactions[start]?.earliest ?? earliest, earliest)
-    transactions[start]?.earliest = time
-    guard let transaction = transactions[start], transaction.end == nil,
-      transaction.wanted.allSatisfy({ transaction.locked.contains($0) })
-    else { return }
-    try judgeCommitment(of: start, at: time, by: key)
-  }
-
-  /// Judges the first key that is committed: with it the transaction is.
-  private mutating func judgeCommitment(
-    of start: Timestamp, at time: Timestamp, by key: Key
-  ) throws(InvariantViolation) {
-    let transaction = transactions[start] ?? Transaction()
-    let missing = transaction.wanted.first { !transaction.locked.contains($0) }
-    try require(
-      .allLocked, that: missing == nil,
-      otherwise: "a transaction was committed without all of its locks",
-      detail:
-        "transaction \(start) committed without ever having locked \(missing?.description ?? "")"
-    )
-    transactions[start]?.end = (.committed(at: time), key)
-    guard let (user, receipt) = transaction.receipt else { return }
-    try require(
-      .truthful, that: (receipts[user]?.sequence ?? 0) < receipt.sequence,
-      otherwise: "an operation took effect twice",
-      detail:
-        "transaction \(start) executes operation \(receipt.sequence) of user \(user.number) a second time"
-    )
-    receipts[user] = receipt
-  }
-
-  private mutating func judgeVersion(
-    of key: Key, by start: Timestamp, at time: Timestamp
-  ) throws(InvariantViolation) {
-    let newest = versions[key]?.last ?? Timestamp(0)
-    try require(
-      .firstCommitter, that: newest <= start,
-      otherwise: "a transaction overwrote what it had not seen",
-      detail: """
-        lost update: transaction \(start) overwrote the version of \(key.description) committed \
-        at \(newest), which its snapshot does not include
-        """)
-    let read = lastRead[key] ?? Timestamp(0)
-    try require(
-      .commitsAfterReads, that: read < time,
-      otherwise: "something was committed before a read that did not see it",
-      detail: """
-        transaction \(start) committed \(key.description) at \(time), but a read at \(read) had \
-        already been served without that write
-        """)
-    versions[key, default: []].append(time)
-    isolation.install(key, at: time, by: start)
-  }
-}
-
-/// What shards say.
-extension PercolatorRules {
-  private mutating func judge(_ claim: Claim, of node: NodeID) throws(InvariantViolation) {
-    let (start, key) = (claim.transaction, claim.key)
-    switch claim.word {
-    case .found(let version):
-      let newest = versions[key]?.last { $0 <= start }
-      try require(
-        .snapshots, that: version?.time == newest,
-        otherwise: "a read did not show the newest version",
-        detail: """
-          \(node) served the read of \(key.description) at \(start) from \
-          \(version.map { "version \($0.time)" } ?? "no version"), but its snapshot has \
-          \(newest.map { "version \($0)" } ?? "no version")
-          """)
-      lastRead[key] = max(lastRead[key] ?? start, start)
-      isolation.read(key, at: version?.time, by: start)
-    case .locked:
-      try judge(claim, of: node, isOnDisk: transactions[start]?.locked.contains(key) ?? false)
-    case .ended(let fate):
-      let transaction = transactions[start] ?? Transaction()
-      try judge(
-        claim, of: node,
-        isOnDisk: transaction.end?.fate == fate && transaction.ended.contains(key))
-    case .end(let fate):  // A primary tells what it knows for the sake of another key.
-      try judge(claim, of: node, isOnDisk: transactions[start]?.end?.fate == fate)
-    case .read, .prewrite, .check, .inquiry, .tooOld: break  // promises nothing
-    }
-  }
-
-  private mutating func judge(
-    _ claim: Claim, of node: NodeID, isOnDisk: Bool
-  ) throws(InvariantViolation) {
-    try require(
-      .durable, that: isOnDisk, otherwise: "a shard said what is not on its disk",
-      detail: """
-        \(node) sent \"\(claim.word)\" for \(claim.key.description) in transaction \
-        \(claim.transaction) without a durable record of it
-        """)
   }
 }
