@@ -42,13 +42,13 @@ extension PipelineConfiguration {
         serversOf: sections[3], defects: names,
         maxSlotRetained: defects.contains(.ignoredSlot) ? nil : connector.maxSlotRetained),
       log: try .init(sections[4], defects: names), workload: workload,
-      clients: Membership(cluster.clients),
+      clients: Membership(cluster.clients), publisher: cluster.nodes(of: Self.connectorRole).first,
       stores: StoreKind.allCases.flatMap { kind in
         cluster.nodes(of: kind.rawValue).map { ($0, kind) }
       },
       options: (pipeline, connector, views),
       defects: defects)
-    try scenario.refuse(complaint(hasConnector: !cluster.nodes(of: Self.connectorRole).isEmpty))
+    try scenario.refuse(complaint(hasConnector: publisher != nil))
     try sections[0].refuse(enforcementComplaint, in: "pipeline")
     try sections[1].refuse(connectorComplaint, in: "connector")
     try sections[2].refuse(viewComplaint, in: "views")

@@ -35,6 +35,9 @@ extension PipelineCluster.Configuration {
 }
 
 extension PipelineCluster {
+  /// The node, if it is a connector.
+  var connector: Connector? { rest?.rest?.first?.first?.wrapped }
+
   /// The node, if it is a derived store.
   var store: Stores? { rest?.rest?.rest?.first }
 }
@@ -45,6 +48,7 @@ extension Stores {
     first?.wrapped.entries ?? (rest?.first?.wrapped.served ?? rest?.rest?.wrapped.served)?.rows
   }
 
-  /// Its checkpoints, if the application writes to it.
-  var pushed: Checkpoint<PushedState>? { rest?.rest?.wrapped.checkpoint }
+  var cache: LookAsideCache? { first?.wrapped }
+  var view: LogView? { rest?.first?.wrapped }
+  var pushed: PushedView? { rest?.rest?.wrapped }
 }

@@ -18,7 +18,7 @@ private let source = {
 }()
 
 /// The rule that some steps violate.
-private func verdict(_ steps: (inout Promises) throws -> Void) -> String? {
+func pipelineVerdict(_ steps: (inout Promises) throws -> Void) -> String? {
   var promises = Promises()
   do {
     try steps(&promises)
@@ -42,7 +42,7 @@ struct TopicGhostTests {
   private let delete = event(.change, 0, at: 5)
 
   private func judged(_ records: [TopicRecord]) -> String? {
-    verdict { promises in
+    pipelineVerdict { promises in
       var ghost = TopicGhost(partitions: 1, isOrdered: true)
       for record in records + event(.begin, 0, at: 6) {
         try ghost.judge(record, at: 0, by: source, &promises)
@@ -75,7 +75,7 @@ struct TopicGhostTests {
 /// Each rule of stores and clients fires.
 struct StoreGhostTests {
   private func judged(_ states: [Int64?]..., isLookAside: Bool = false) -> String? {
-    verdict { promises in
+    pipelineVerdict { promises in
       var ghost = StoreGhost(n1, kind: .cache, isLookAside: isLookAside, of: source)
       for values in states {
         var rows = SortedMap<UInt64, RowVersion>()
@@ -105,7 +105,7 @@ struct StoreGhostTests {
 
   @Test(arguments: [1, 2] as [UInt64])
   func `a failover may lose only what no store has shown`(kept: UInt64) {
-    let found = verdict { promises in
+    let found = pipelineVerdict { promises in
       var (ghost, rows) = (
         StoreGhost(n1, kind: .index, of: source), SortedMap<UInt64, RowVersion>()
       )
@@ -118,7 +118,7 @@ struct StoreGhostTests {
 
   @Test(arguments: [ApplicationDeed.failedWrite, .failedRead(from: n2)], [false, true])
   func `operations may fail only before the heal`(deed: ApplicationDeed, isHealed: Bool) {
-    let found = verdict { promises in
+    let found = pipelineVerdict { promises in
       var ghost = ClientGhost()
       if isHealed { ghost.observeHeal() }
       for step in Int64(1)...3 {
@@ -162,7 +162,7 @@ struct ProjectionTests {
 struct PushGhostTests {
   @Test(arguments: [(0, "store-replies-durable"), (1, "in-doubt-resolves")] as [(UInt64, String)])
   func `a vote needs a sync, and a prepared write a decision`(synced: UInt64, rule: String) {
-    let found = verdict { promises in
+    let found = pipelineVerdict { promises in
       var state = PushedState()
       _ = state.admit(7, of: n2)
       state.prepared[7] = RowVersion(0, version: 0, value: 7)
@@ -171,7 +171,8 @@ struct PushGhostTests {
       var (effects, ghost) = (Effects<PipelineMessage>(isNarrated: false), PushGhost())
       checkpoint.store(state, &effects)
       ghost.observeSend(of: .vote(write: 7, isYes: true), to: n2)
-      try ghost.observe(checkpoint, at: n1, synced: JournalPosition(synced), &promises)
+      try ghost.observe(
+        checkpoint, state: state, showing: [], at: n1, synced: JournalPosition(synced), &promises)
       try ghost.judgeEnd(&promises)
     }
     #expect(found == rule)

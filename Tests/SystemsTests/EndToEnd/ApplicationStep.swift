@@ -10,6 +10,8 @@ enum ApplicationStep {
   case output(Int64, of: Token, by: NodeID = ApplicationStep.service)
   case commit([RowWrite])
   case log(LogEvent, partition: Int = 0)
+  /// Stores offsets that pass every record.
+  case store
   case wait(Token)
   case end
 
@@ -27,7 +29,7 @@ extension Design {
   /// The design of an application on two shards, with some changes.
   init(_ application: Application, changing change: (inout Design) -> Void) {
     self.init(application)
-    shards = 2
+    (shards, partitions) = (2, 2)
     change(&self)
   }
 
@@ -41,7 +43,8 @@ extension Design {
         case .reply(let answer, let hop, let node): try ghost.reply(answer, to: hop, by: node)
         case .output(let item, let cart, let node): try ghost.output(item, of: cart, by: node)
         case .commit(let writes): try ghost.commit(writes)
-        case .log(let event, let partition): try ghost.log(event, in: partition)
+        case .log(let event, let partition): try ghost.log(event, in: partition, at: 0)
+        case .store: try ghost.store([1, 1], by: ApplicationStep.service)
         case .wait(let operation): ghost.waiting[operation.node] = operation
         case .end: try ghost.end(services: [ApplicationStep.service])
         }

@@ -50,6 +50,14 @@ struct TransferRuleTests {
     #expect(verdict(.end) == "transfer-completes")
   }
 
+  @Test func `an offset passes a request after its debit and its credit record`() {
+    let forward = ApplicationStep.log(.credit(call), partition: 1)
+    #expect(verdict(debit, forward, credit, .store) == nil)
+    #expect(verdict(.store) == "offset-after-effect")
+    #expect(verdict(debit, .store) == "offset-after-effect")
+    #expect(verdict(debit, forward, .store) == "offset-after-effect")
+  }
+
   @Test func `the log has what the client sent`() {
     let other = Call(call.operation, command: .transfer(from: 0, to: 1, amount: 31))
     #expect(verdict(.log(.credit(other))) == "request-intact")

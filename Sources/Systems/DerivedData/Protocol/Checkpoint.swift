@@ -5,6 +5,8 @@ import ProtocolKit
 struct Checkpoint<State: BinaryCodable & Equatable>: Sendable {
   /// The state that was last written.
   private(set) var written: State
+  /// Where that record ends; nil until the first write of this life.
+  private(set) var end: JournalPosition?
   /// The latest state that is known to be on disk; nil until the first sync of this life.
   private(set) var durable: State?
   private var unsynced: [(until: JournalPosition, state: State)] = []
@@ -25,13 +27,9 @@ struct Checkpoint<State: BinaryCodable & Equatable>: Sendable {
     written = state
     let old = effects.journalEnd
     unsynced.append((effects.append(state), state))
+    end = effects.journalEnd
     if !compaction.isUnderWay { compaction.supersede(through: old, &effects) }
     effects.syncJournal()
-  }
-
-  /// For rules: the state that survives a power loss, if the journal is synced through a position.
-  func onDisk(through position: JournalPosition) -> State? {
-    unsynced.last { $0.until <= position }?.state ?? durable
   }
 
   mutating func synced(_ position: JournalPosition, _ effects: inout Effects<PipelineMessage>) {

@@ -14,6 +14,8 @@ final class PipelineConfiguration: Sendable {
   let log: ReplicatedLog.Configuration
   let workload: RowWorkload
   let clients: Membership
+  /// The node of the connector or the relay.
+  let publisher: NodeID?
   /// The derived stores, at least one.
   let stores: [(node: NodeID, kind: StoreKind)]
   let pipeline: PipelineOptions
@@ -23,11 +25,14 @@ final class PipelineConfiguration: Sendable {
 
   init(
     database: ReplicatedDatabase.Configuration, log: ReplicatedLog.Configuration,
-    workload: RowWorkload, clients: Membership, stores: [(node: NodeID, kind: StoreKind)],
+    workload: RowWorkload, clients: Membership, publisher: NodeID?,
+    stores: [(node: NodeID, kind: StoreKind)],
     options: (PipelineOptions, ConnectorOptions, ViewOptions), defects: DerivedDataDefects
   ) {
     (self.database, self.log, self.workload) = (database, log, workload)
-    (self.clients, self.stores, self.defects) = (clients, stores, defects)
+    (self.clients, self.publisher, self.stores, self.defects) = (
+      clients, publisher, stores, defects
+    )
     (pipeline, connector, views) = options
   }
 

@@ -9,10 +9,12 @@ struct DatabaseGhost: Sendable {
     /// The position behind which the history is lost, if any is.
     var fork: UInt64?
     var rows: [RowVersion] = []
+    /// The changes of the other tables.
+    var others: [RowChange] = []
   }
 
   /// The end of the history: the furthest commit of the latest epoch.
-  private var head: ChangeStream.Offset = ChangeStream.Offset()
+  private(set) var head: ChangeStream.Offset = ChangeStream.Offset()
   private var servers: SortedMap<NodeID, ServerState> = SortedMap()
   /// The rows of the outbox table; after a failover that loses records it is not exact.
   private(set) var outbox: SortedMap<UInt64, RowVersion> = SortedMap()
@@ -49,6 +51,7 @@ struct DatabaseGhost: Sendable {
       for change in changes where Tables.outbox.contains(change.key) {
         outbox[change.key] = change.values.isEmpty ? nil : RowVersion(outbox: change.values)
       }
+      news.others = changes.filter { !Tables.rows.contains($0.key) }
       news.rows = changes.filter { keys.contains($0.key) }.map {
         RowVersion($0.key, version: $0.position, value: $0.values.first)
       }

@@ -5,6 +5,7 @@ enum PipelineRule: Int, RuleName {
   case slotRetains, eventCommitted, noGap, exactSnapshot, tombstone, outboxDrains
   case viewCommitted, monotonic, prefix, exactAnswer, converges, cacheMonotonic, cacheConverges
   case ownWrites, subscription, durable, resolved, resumes
+  case forgetsPublished, slotFollows, folds, caughtUp, invalidated, recovers, atomic
 
   var rule: Rule {
     switch self {
@@ -80,7 +81,8 @@ enum PipelineRule: Int, RuleName {
         because: "A subscriber does not poll, so it keeps a stale row until the next change.")
     case .durable:
       Rule(
-        "store-replies-durable", "a store votes yes or acknowledges only what is on its disk",
+        "store-replies-durable",
+        "a store votes yes, acknowledges or shows only what is on its disk",
         because:
           "The application does not repeat it, so a power loss takes the write from the store for good."
       )
@@ -92,6 +94,46 @@ enum PipelineRule: Int, RuleName {
       Rule(
         "service-resumes", "after the heal writes are acknowledged, and every store answers",
         because: "A pipeline that refuses everything breaks no safety rule.")
+    case .forgetsPublished:
+      Rule(
+        "publish-before-forget",
+        "a stored offset passes a change, or an outbox row is deleted, only once the topic has it",
+        because: "After a crash at that moment nothing publishes the change.")
+    case .slotFollows:
+      Rule(
+        "cdc-slot-follows-offset",
+        "the slot never passes the offset on the connector's disk, and follows it after the heal",
+        because:
+          "A slot that is ahead gives up log that a restart needs. One that stays behind makes the "
+          + "servers retain log until the slot is lost.")
+    case .folds:
+      Rule(
+        "view-folds-topic",
+        "a view's rows are the fold of the records before its offsets, without repeats or delayed events",
+        because:
+          "Rebuilds, restarts and other views agree only if the offsets determine the rows. A later "
+          + "write hides most differences before a reader sees them.")
+    case .caughtUp:
+      Rule(
+        "view-caught-up",
+        "a view serves only after a complete snapshot, and never from before offsets that it has served",
+        because: "Any change in the records between is one that readers see undone.")
+    case .invalidated:
+      Rule(
+        "cache-invalidated",
+        "a cache-aside hit was read after every change and snapshot that the cache has consumed",
+        because: "The invalidation has passed, so the entry stays until the row is written again.")
+    case .recovers:
+      Rule(
+        "checkpoint-recovered",
+        "a connector or a store restarts with its last synced checkpoint, or a later one",
+        because: "Offsets, locks and versions protect nothing if a restart drops one of them.")
+    case .atomic:
+      Rule(
+        "two-phase-atomic",
+        "a write commits while every store has it prepared under its key's lock; they follow the "
+          + "decision, which is kept until all have",
+        because: "A store that decides otherwise differs from the database until the next write.")
     }
   }
 }

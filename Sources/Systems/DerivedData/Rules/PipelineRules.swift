@@ -10,6 +10,7 @@ struct PipelineRules: Invariants {
   typealias Machine = PipelineCluster
 
   private let configuration: PipelineConfiguration
+  private let connector: NodeID?
   private var promises: Promises
   private var source: SourceHistory
   private var database: DatabaseGhost
@@ -19,10 +20,15 @@ struct PipelineRules: Invariants {
   private var clients: ClientGhost = ClientGhost()
   private var downStores: [NodeID] = []
   private var pushes: PushGhost = PushGhost()
+  private var publisher: PublisherGhost = PublisherGhost()
+  /// One for each store, if they consume the topic.
+  private var consumers: [ConsumerGhost]
+  private var dead: [NodeID] = []
   private var hasEnded: Bool = false
   /// What the current event has shown.
   private var news: DatabaseGhost.News?
   private var shown: (store: Int, rows: SortedMap<UInt64, RowVersion>?)?
+  private var view: (state: Materialization, isServed: Bool)?
   private var answers: [(row: RowVersion, derived: [Int64])] = []
   private var deeds: [ApplicationDeed] = []
 
@@ -54,6 +60,7 @@ struct PipelineRules: Invariants {
     (self.configuration, self.source, promises) = (
       configuration, source, Promises(of: configuration)
     )
+    connector = configuration.publisher
     database = DatabaseGhost(maxSlotRetained: configuration.connector.maxSlotRetained)
     records = CommittedRecords(of: configuration.log)
     topic = TopicGhost(
@@ -61,6 +68,9 @@ struct PipelineRules: Invariants {
     stores = configuration.stores.map {
       StoreGhost(
         $0.node, kind: $0.kind, isLookAside: $0.node == configuration.lookAsideCache, of: source)
+    }
+    consumers = configuration.stores.filter { _ in configuration.publishing.usesTopic }.map {
+      ConsumerGhost($0.node, of: configuration)
     }
   }
 
@@ -80,6 +90,10 @@ struct PipelineRules: Invariants {
     case .log(let deed):
       for (offset, record) in records.observe(deed, by: node) {
         try topic.judge(record, at: offset, by: source, &promises)
+        guard configuration.publishing == .polledOutbox, let event = ChangeEvent(record),
+          event.kind == .change
+        else { continue }
+        publisher.observe(published: event.row)
       }
     }
   }
@@ -90,11 +104,48 @@ struct PipelineRules: Invariants {
     if let store = stores.firstIndex(where: { $0.node == node }) {
       downStores.removeAll { $0 == node }
       shown = (store, machine.store?.shownRows)
-      if let disk = machine.store?.pushed {
-        try pushes.observe(disk, at: node, synced: synced, &promises)
-      }
+      if let machine = machine.store { try observe(machine, as: store, synced: synced) }
     } else if configuration.database.servers.nodes.contains(node), let server = machine.first {
       news = try database.observe(server.inner, at: node, keys: source.keys, &promises)
+    } else if node == connector, let connector = machine.connector {
+      // On a database that may lose writes a restart discards the offset.
+      let resumes = configuration.database.losesNothing
+      let stored = try publisher.observe(
+        connector.checkpoint, state: resumes ? connector.progress : connector.checkpoint.written,
+        at: node, synced: synced, head: database.head.position, &promises)
+      if let stored { try topic.judge(stored: stored, by: source, &promises) }
+    }
+  }
+
+  private mutating func observe(
+    _ machine: Stores, as store: Int, synced: JournalPosition
+  ) throws(InvariantViolation) {
+    let node = stores[store].node
+    if let view = machine.view {
+      _ = try consumers[store].journal.observe(
+        view.checkpoint, state: view.state.image, at: node, synced: synced, &promises)
+      consumers[store].follow(view.state.partitions, in: topic)
+      self.view = (view.state, view.served != nil)
+    } else if let cache = machine.cache {
+      _ = try consumers[store].journal.observe(
+        cache.checkpoint, state: cache.image, at: node, synced: synced, &promises)
+      consumers[store].follow(cache.image.partitions, in: topic)
+    } else if let pushed = machine.pushed {
+      try pushes.observe(
+        pushed.checkpoint, state: pushed.state, showing: pushed.served?.rows.values ?? [], at: node,
+        synced: synced, &promises)
+    }
+  }
+
+  /// Judges a committed change of the slot, the outbox or the decisions.
+  private mutating func judge(_ change: RowChange) throws(InvariantViolation) {
+    if change.key == ReplicatedDatabase.slotKey, let position = change.values.first {
+      try publisher.judge(slot: UInt64(position), &promises)
+    } else if Tables.outbox.contains(change.key), configuration.publishing == .polledOutbox {
+      try publisher.judge(outbox: change.key, values: change.values, &promises)
+    } else if Tables.decisions.contains(change.key) {
+      try pushes.judge(
+        decision: change.values, of: change.key - Tables.decisions.lowerBound, &promises)
     }
   }
 
@@ -107,11 +158,17 @@ struct PipelineRules: Invariants {
         source.truncate(after: fork)
       }
       for row in news.rows { source.commit(row, at: clocks.instant) }
+      for change in news.others { try judge(change) }
     }
     if let (store, rows) = shown.take() {
       try stores[store].show(rows, at: clocks.instant, by: source, &promises)
       while let (row, derived) = answers.popLast() {
         try stores[store].judge(answer: row, derived: derived, &promises)
+        guard stores[store].isLookAside else { continue }
+        try consumers[store].judge(hit: row, of: source, &promises)
+      }
+      if let (state, isServed) = view.take() {
+        try consumers[store].judge(state, isServed: isServed, of: source, &promises)
       }
     }
     while !deeds.isEmpty {
@@ -124,24 +181,45 @@ struct PipelineRules: Invariants {
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     database.observeCrash(of: node)
     clients.observeCrash(of: node)
-    if stores.contains(where: { $0.node == node }), !downStores.contains(node) {
-      downStores.append(node)
-    }
+    if node == connector { publisher.journal.observeCrash() }
+    pushes.journals[node]?.observeCrash()
+    guard let store = stores.firstIndex(where: { $0.node == node }) else { return }
+    if !consumers.isEmpty { consumers[store].journal.observeCrash() }
+    if !downStores.contains(node) { downStores.append(node) }
   }
 
   mutating func observeWipe(of node: NodeID) {
     observeCrash(of: node, journalEnd: .start)
+    if node == connector { publisher.journal.observeWipe() }
+    pushes.journals[node]?.observeWipe()
+    for store in consumers.indices where stores[store].node == node {
+      consumers[store].journal.observeWipe()
+    }
     let isBroker = configuration.log.nodes.contains(node) && configuration.publishing.usesTopic
     if isBroker || configuration.database.nodes.contains(node) {
       promises.waive(PipelineRule.allCases.filter { $0 != .exactAnswer }, by: "the fault wipe")
     }
     guard downStores.contains(node), !configuration.publishing.usesTopic else { return }
     promises.waive(
-      [.monotonic, .converges, .ownWrites, .subscription],
+      [.monotonic, .converges, .ownWrites, .subscription, .atomic],
       by: "a wiped store with publish: \"\(configuration.publishing.rawValue)\"")
   }
 
-  mutating func observeHeal() { clients.observeHeal() }
+  /// The publisher and each store are one node, which nobody replaces.
+  mutating func observeDeath(of node: NodeID) {
+    dead.append(node)
+    let isPublisher = node == connector && configuration.publishing.usesTopic
+    guard isPublisher || stores.contains(where: { $0.node == node }) else { return }
+    promises.waive(
+      [.converges, .cacheConverges, .subscription, .resumes]
+        + (isPublisher ? [.noGap, .tombstone, .outboxDrains, .slotFollows] : [.resolved]),
+      by: "the fault death")
+  }
+
+  mutating func observeHeal() {
+    clients.observeHeal()
+    publisher.observeHeal()
+  }
 
   mutating func observeEnd() throws(InvariantViolation) {
     hasEnded = true
@@ -160,8 +238,10 @@ struct PipelineRules: Invariants {
     let subscribers =
       configuration.workload.subscribes
       ? configuration.clients.nodes.prefix(configuration.workload.clients) : []
-    try clients.judgeEnd(
-      subscriptions: subscribers.map { ($0, configuration.subscription(of: $0).key) }, of: source,
-      &promises)
+    let subscriptions = subscribers.filter { !dead.contains($0) }.map {
+      (client: $0, key: configuration.subscription(of: $0).key)
+    }
+    try clients.judgeEnd(subscriptions: subscriptions, of: source, &promises)
+    try publisher.judgeEnd(&promises)
   }
 }

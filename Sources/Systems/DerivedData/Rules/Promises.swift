@@ -4,6 +4,8 @@ import Replication
 
 /// Which rules the settings promise; a breach of any other is at most a reported loss.
 struct Promises: RuleKeeper, Sendable {
+  private static let cacheRules: [PipelineRule] = [.cacheMonotonic, .cacheConverges, .invalidated]
+
   var counts: RuleCounts<PipelineRule> = RuleCounts()
   private let enforced: [PipelineRule]
   /// The setting that waives each rule, by its number.
@@ -21,12 +23,17 @@ struct Promises: RuleKeeper, Sendable {
   init(of configuration: PipelineConfiguration) {
     self.init(enforcing: configuration.pipeline.enforced)
     let (publishing, workload) = (configuration.publishing, configuration.workload)
-    if !publishing.followsReplicationLog { absent += [.slotRetains, .noGap, .exactSnapshot] }
-    if !publishing.usesTopic { absent += [.eventCommitted, .tombstone] }
+    if !publishing.followsReplicationLog {
+      absent += [.slotRetains, .slotFollows, .noGap, .exactSnapshot]
+    }
+    if !publishing.usesTopic { absent += [.eventCommitted, .tombstone, .forgetsPublished] }
+    if !publishing.usesTopic || configuration.materialized.isEmpty {
+      absent += [.folds, .caughtUp]
+    }
     if publishing.usesTopic { absent.append(.durable) }
-    if publishing != .twoPhaseCommit { absent.append(.resolved) }
+    if publishing != .twoPhaseCommit { absent += [.resolved, .atomic] }
     if publishing != .polledOutbox { absent.append(.outboxDrains) }
-    if configuration.lookAsideCache == nil { absent += [.cacheMonotonic, .cacheConverges] }
+    if configuration.lookAsideCache == nil { absent += Self.cacheRules }
     if !workload.subscribes { absent.append(.subscription) }
     let setting = "publish: \"\(publishing.rawValue)\""
     if !publishing.followsReplicationLog { waive([.prefix], by: setting) }
@@ -36,12 +43,12 @@ struct Promises: RuleKeeper, Sendable {
     if let setting = configuration.database.lossySetting {
       // Only a connector notices that its stream has diverged, and repairs the views by a snapshot.
       let kept: [PipelineRule] =
-        [.slotRetains, .exactAnswer, .durable, .resolved, .resumes]
+        [.slotRetains, .exactAnswer, .durable, .resolved, .resumes, .folds, .caughtUp, .recovers]
         + (publishing.followsReplicationLog ? [.converges] : [])
       waive(PipelineRule.allCases.filter { !kept.contains($0) }, by: setting)
     }
     if configuration.views.cache == .aside {
-      waive([.cacheMonotonic, .cacheConverges], by: "cache: \"aside\"")
+      waive(Self.cacheRules, by: "cache: \"aside\"")
     }
     if workload.reads == .eventual { waive([.ownWrites], by: "reads: \"eventual\"") }
   }

@@ -1,9 +1,16 @@
 import Determinism
 import LogBroker
 import ProtocolKit
+import Replication
 
 /// Compares the committed records of the change topic with the database's history.
 struct TopicGhost: Sendable {
+  typealias Entry = (offset: UInt64, event: ChangeEvent)
+
+  /// The events of each partition.
+  private(set) var events: [ChunkedLog<Entry>]
+  /// For each partition, the latest publisher that began a snapshot, and whether that has ended.
+  private var snapshots: [(epoch: UInt64, hasEnded: Bool)]
   /// Whether versions are positions, and events come in commit order.
   private let isOrdered: Bool
   /// How many of each partition's changes are published, or covered by a snapshot.
@@ -15,6 +22,8 @@ struct TopicGhost: Sendable {
 
   init(partitions: Int, isOrdered: Bool) {
     (self.isOrdered, published) = (isOrdered, Array(repeating: 0, count: partitions))
+    events = Array(repeating: [], count: partitions)
+    snapshots = Array(repeating: (0, false), count: partitions)
   }
 
   /// Judges the next committed record of a partition.
@@ -30,6 +39,11 @@ struct TopicGhost: Sendable {
     }
     let row = event.row
     epoch = max(epoch, event.epoch)
+    events[record.partition].append((offset, event))
+    if event.kind == .begin || event.kind == .end, event.epoch >= snapshots[record.partition].epoch
+    {
+      snapshots[record.partition] = (event.epoch, event.kind == .end)
+    }
     switch event.kind {
     case .change:
       try judgeTombstone(of: row.key, by: event.epoch, &promises)
@@ -80,6 +94,27 @@ struct TopicGhost: Sendable {
         + "was never published\(about: Subject.stream)"
         + "\(about: Subject.change(at: source.changes[home][next].version))")
     published[home] = max(next, count)
+  }
+
+  /// Judges the progress that a connector stores, before which no restart looks.
+  func judge(
+    stored progress: ConnectorProgress, by source: SourceHistory, _ promises: inout Promises
+  ) throws(InvariantViolation) {
+    guard let position = progress.offset?.position else { return }
+    for (partition, next) in published.enumerated() {
+      let changes = source.changes[partition]
+      try promises.check(
+        .forgetsPublished, that: next >= source.count(in: partition, through: position),
+        otherwise: "the connector's offset passes a change that the log lacks",
+        detail: "the connector stores its offset at LSN \(position), and the topic lacks "
+          + "\(changes[next].words) at LSN \(changes[next].version)\(about: Subject.stream)"
+          + "\(about: Subject.change(at: changes[next].version))")
+      try promises.check(
+        .forgetsPublished, that: progress.nextChunk != nil || snapshots[partition].hasEnded,
+        otherwise: "the connector's offset passes a snapshot that has no end in the log",
+        detail: "the connector stores its offset at LSN \(position) without a next chunk, and "
+          + "partition \(partition) lacks the snapshot's end\(about: Subject.stream)")
+    }
   }
 
   func judgeEnd(by source: SourceHistory, _ promises: inout Promises) throws(InvariantViolation) {

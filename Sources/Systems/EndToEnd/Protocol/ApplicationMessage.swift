@@ -11,6 +11,8 @@ enum ApplicationMessage: WireMessage {
     case log(ReplicatedLog.Message.Observation)
     /// A client takes a reply as the answer to its call.
     case answered(Call, Answer, by: NodeID)
+    /// A processor writes where it resumes in each partition.
+    case stored(offsets: [UInt64])
   }
 
   case database(ReplicatedDatabase.Message)

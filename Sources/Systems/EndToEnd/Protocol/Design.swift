@@ -83,6 +83,9 @@ struct Design: Hashable, Sendable {
     }
   }
 
+  /// A replica of carts has its state in memory, so it replays the whole log after a restart.
+  var storesOffsets: Bool { usesLog && application != .carts }
+
   /// Whether services look through the shards for expired keys or unfinished work.
   var sweeps: Bool {
     switch application {

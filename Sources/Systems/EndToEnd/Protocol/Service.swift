@@ -14,6 +14,12 @@ struct Service: StateMachine {
     let services: Membership
     let shards: [Membership]
     let log: ReplicatedLog.Configuration?
+
+    /// The services that consume a partition.
+    func consumers(of partition: Int) -> [NodeID] {
+      let copies = design.application == .carts ? services.count : design.processors
+      return (0..<copies).map { services.wrapping(partition + $0) }
+    }
   }
 
   enum Timer: UInt64, Sendable {
@@ -44,10 +50,7 @@ struct Service: StateMachine {
       id: id, shards: configuration.shards, size: design.connections, recovery: recovery)
     replica = CartReplica(id: id, design: design)
     guard let log = configuration.log else { return }
-    let copies = design.application == .carts ? configuration.services.count : design.processors
-    let own = (0..<log.partitionCount).filter { partition in
-      (0..<copies).contains { configuration.services.wrapping(partition + $0) == id }
-    }
+    let own = (0..<log.partitionCount).filter { configuration.consumers(of: $0).contains(id) }
     publisher = Publisher(id: id, log: log, recovery: recovery)
     subscription = try Subscription(id: id, partitions: own, log: log, recovery: recovery)
   }
@@ -55,10 +58,7 @@ struct Service: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.retry, after: Self.retryInterval)
     if design.sweeps { scheduleSweep(&effects) }
-    // A replica of carts has its state in memory, so it replays the whole log after a restart.
-    if design.usesLog, design.application != .carts {
-      effects.setTimer(Timer.flush, after: design.offsetFlushInterval)
-    }
+    if design.storesOffsets { effects.setTimer(Timer.flush, after: design.offsetFlushInterval) }
   }
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)

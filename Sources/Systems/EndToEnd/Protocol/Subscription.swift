@@ -127,6 +127,7 @@ struct Subscription: Sendable {
     effects.mark("offset-stored")
     let old = effects.journalEnd
     effects.append(stored)
+    effects.observe(.stored(offsets: stored.positions.map(\.offset)))
     if !compaction.isUnderWay { compaction.supersede(through: old, &effects) }
     effects.syncJournal()
   }

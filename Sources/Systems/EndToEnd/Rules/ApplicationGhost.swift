@@ -57,6 +57,9 @@ protocol ApplicationGhost: Sendable {
     output item: Int64, of cart: Token, by node: NodeID, facts: Facts
   ) throws(InvariantViolation)
 
+  /// Whether all that a record asks for is committed, so that no replay is needed.
+  func hasTakenEffect(_ event: LogEvent) -> Bool
+
   /// Judges the end of a run, at which these services are up.
   mutating func judgeEnd(services: [NodeID], facts: Facts) throws(InvariantViolation)
 }
@@ -75,6 +78,8 @@ extension ApplicationGhost {
   mutating func judge(
     output item: Int64, of cart: Token, by node: NodeID, facts: Facts
   ) throws(InvariantViolation) {}
+
+  func hasTakenEffect(_ event: LogEvent) -> Bool { true }
 
   mutating func judgeEnd(services: [NodeID], facts: Facts) throws(InvariantViolation) {}
 }

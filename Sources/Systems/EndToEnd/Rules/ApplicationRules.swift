@@ -14,6 +14,8 @@ struct ApplicationRules: Invariants {
   /// The last position that each shard has committed.
   private var committed: [UInt64]
   private var running: SortedMap<NodeID, Bool> = SortedMap()
+  /// The services that never return.
+  private var dead: [NodeID] = []
 
   static var rules: [Rule] {
     RequestGhost.rules + Design.Application.allCases.flatMap { $0.ghost.rules }
@@ -29,13 +31,31 @@ struct ApplicationRules: Invariants {
 
   var caveats: Caveats {
     let design = service.design
-    var caveats = ghost.application.caveats
+    var caveats = ghost.application.caveats + waivedByDeaths
     caveats.absent += Design.Application.allCases.filter { $0 != design.application }
       .flatMap { $0.ghost.rules.map(\.slug) }
     if !design.sweeps || design.application == .payments {
       caveats.absent.append(RequestRule.drained.rule.slug)
     }
+    if !design.storesOffsets { caveats.absent.append(RequestRule.offset.rule.slug) }
     return caveats
+  }
+
+  /// Nobody takes over the partitions of a dead service, and a cart's client waits for every replica.
+  private var waivedByDeaths: Caveats {
+    let (design, setting) = (service.design, "the fault death")
+    guard design.usesLog, !dead.isEmpty else { return Caveats() }
+    let unanswered = Caveats(waiving: [RequestRule.answered], by: setting)
+    guard design.storesOffsets else { return unanswered }
+    guard
+      (0..<design.partitions).contains(where: {
+        service.consumers(of: $0).allSatisfy(dead.contains)
+      })
+    else { return Caveats() }
+    return unanswered
+      + (design.application == .transfers
+        ? Caveats(waiving: [TransferRule.completes], by: setting)
+        : Caveats(waiving: [UsernameRule.completes], by: setting))
   }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
@@ -64,9 +84,10 @@ struct ApplicationRules: Invariants {
     switch deed {
     case .database: return
     case .log(let deed):
-      for (_, record) in records?.observe(deed, by: node) ?? [] {
-        try ghost.log(LogEvent(record), in: record.partition)
+      for (offset, record) in records?.observe(deed, by: node) ?? [] {
+        try ghost.log(LogEvent(record), in: record.partition, at: offset)
       }
+    case .stored(let offsets): try ghost.store(offsets, by: node)
     case .answered(let call, let answer, let sender):
       try ghost.reply(answer, to: call.hop, by: sender)
     }
@@ -104,7 +125,11 @@ struct ApplicationRules: Invariants {
     if running[node] != nil { running[node] = false }
   }
 
+  mutating func observeDeath(of node: NodeID) {
+    if running[node] != nil { dead.append(node) }
+  }
+
   mutating func observeEnd() throws(InvariantViolation) {
-    try ghost.end(services: running.filter(\.value).map(\.key))
+    try ghost.end(services: running.filter(\.value).map(\.key), waived: waivedByDeaths)
   }
 }

@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// What every application promises.
 enum RequestRule: Int, RuleName {
-  case intact, answered, drained
+  case intact, answered, drained, offset
 
   var rule: Rule {
     switch self {
@@ -20,6 +20,10 @@ enum RequestRule: Int, RuleName {
       Rule(
         "pending-work-drained", "after the heal every pending row is finished and deleted",
         because: "A procedure that spans shards stays half done unless somebody resumes it.")
+    case .offset:
+      Rule(
+        "offset-after-effect", "a stored offset passes only records whose effects are committed",
+        because: "After a crash at that moment nobody processes the record again.")
     }
   }
 }
@@ -29,12 +33,15 @@ struct RequestGhost: RuleKeeper, Sendable {
   private(set) var application: any ApplicationGhost
   private var facts: Facts = Facts()
   private var hops: ChunkedMap<Token, Call> = ChunkedMap()
+  /// The records of each partition that no stored offset has passed; nil where no offsets are stored.
+  private var unpassed: [[(offset: UInt64, event: LogEvent)]]?
   /// The operation that each running client waits for.
   var waiting: SortedMap<NodeID, Token> = SortedMap()
   var counts: RuleCounts<RequestRule> = RuleCounts()
 
   init(design: Design) {
     application = design.application.ghost.init(design: design)
+    unpassed = design.storesOffsets ? Array(repeating: [], count: design.partitions) : nil
   }
 
   mutating func send(_ call: Call, from sender: NodeID) throws(InvariantViolation) {
@@ -71,13 +78,33 @@ struct RequestGhost: RuleKeeper, Sendable {
     try application.judge(changes, facts: facts)
   }
 
-  mutating func log(_ event: LogEvent?, in partition: Int) throws(InvariantViolation) {
+  mutating func log(_ event: LogEvent?, in partition: Int, at offset: UInt64)
+    throws(InvariantViolation)
+  {
     try require(
       .intact, that: event.map(isIntact) ?? false,
       otherwise: "the log has a record that no client asked for",
       detail: event.map { "partition \(partition) has \($0) for \($0.operation)" }
         ?? "a record of partition \(partition) cannot be decoded")
-    if let event { try application.judge(event, in: partition, facts: facts) }
+    guard let event else { return }
+    unpassed?[partition].append((offset, event))
+    try application.judge(event, in: partition, facts: facts)
+  }
+
+  mutating func store(_ offsets: [UInt64], by node: NodeID) throws(InvariantViolation) {
+    for (partition, next) in offsets.enumerated() {
+      let passed = unpassed?[partition].prefix { $0.offset < next } ?? []
+      for (offset, event) in passed {
+        try require(
+          .offset, that: application.hasTakenEffect(event),
+          otherwise: "an offset passes a record that has not taken effect",
+          detail: """
+            \(node) stores offset \(next) of partition \(partition), but the record of \
+            \(event.operation) at offset \(offset), \(event), has not taken its full effect
+            """)
+      }
+      unpassed?[partition].removeFirst(passed.count)
+    }
   }
 
   private func isIntact(_ event: LogEvent) -> Bool {
@@ -91,8 +118,13 @@ struct RequestGhost: RuleKeeper, Sendable {
     }
   }
 
-  mutating func end(services: [NodeID]) throws(InvariantViolation) {
-    try application.judgeEnd(services: services, facts: facts)
+  /// Judges the end of a run, but for the rules that deaths have waived.
+  mutating func end(services: [NodeID], waived: Caveats = Caveats()) throws(InvariantViolation) {
+    let isOwed = { (rule: Rule) in !waived.waivers.contains { $0.rule == rule.slug } }
+    if type(of: application).rules.allSatisfy(isOwed) {
+      try application.judgeEnd(services: services, facts: facts)
+    }
+    guard isOwed(RequestRule.answered.rule) else { return }
     let command = { [facts] (token: Token) in facts.calls[token]?.command }
     let stuck = waiting.values.first
     try require(

@@ -45,6 +45,8 @@ struct TransferGhost: ApplicationGhost, RuleKeeper {
 
   private let design: Design
   private var stages: ChunkedMap<Token, Stage> = ChunkedMap()
+  /// The transfers whose credit is in the log.
+  private var forwarded: ChunkedMap<Token, Bool> = ChunkedMap()
   private var balances: SortedMap<Int, Int64> = SortedMap()
   var counts: RuleCounts<TransferRule> = RuleCounts()
 
@@ -54,6 +56,13 @@ struct TransferGhost: ApplicationGhost, RuleKeeper {
 
   mutating func judge(_ event: LogEvent, in partition: Int, facts: Facts) {
     if case .request = event, stages[event.operation] == nil { stages[event.operation] = .logged }
+    if case .credit = event { forwarded[event.operation] = true }
+  }
+
+  func hasTakenEffect(_ event: LogEvent) -> Bool {
+    let stage = stages[event.operation]
+    guard case .request = event else { return stage == .credited }
+    return stage == .declined || stage != .logged && forwarded[event.operation] != nil
   }
 
   mutating func judge(_ transaction: [Change], facts: Facts) throws(InvariantViolation) {

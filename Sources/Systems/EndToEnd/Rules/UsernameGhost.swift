@@ -75,6 +75,13 @@ struct UsernameGhost: ApplicationGhost, RuleKeeper {
     names[name, default: Holders()].claims[partition] = call.operation
   }
 
+  func hasTakenEffect(_ event: LogEvent) -> Bool {
+    guard case .request(let call) = event, case .register(let name) = call.command else {
+      return true
+    }
+    return names[name]?.users.isEmpty == false
+  }
+
   mutating func judge(_ transaction: [Change], facts: Facts) throws(InvariantViolation) {
     for change in transaction where change.old != change.new {
       if change.row.table == .user { try judgeUser(change, facts: facts) }

@@ -29,7 +29,7 @@ struct LogView: StateMachine {
   /// A rebuild from the first offset, which replaces `blue` once it has caught up.
   private var green: Replica?
   private var rebuilds: Int = 0
-  private var checkpoint: Checkpoint<Materialization.Image>
+  private(set) var checkpoint: Checkpoint<Materialization.Image>
   private var writer: Writer
   /// The partitions whose barrier it has not read yet.
   private var restoring: [Int]
@@ -55,6 +55,9 @@ struct LogView: StateMachine {
         id: id, log: configuration.log, from: image.partitions.map(\.position), lane: lane,
         recovery: recovery))
   }
+
+  /// The fold that it serves, or will once it has caught up.
+  var state: Materialization { blue.state }
 
   /// What readers get; nil while it serves nothing.
   var served: Projection? {

@@ -19,8 +19,8 @@ struct LookAsideCache: StateMachine {
   private let configuration: Configuration
   private var readers: TopicReaders
   /// Only the offsets are used.
-  private var image: Materialization.Image
-  private var checkpoint: Checkpoint<Materialization.Image>
+  private(set) var image: Materialization.Image
+  private(set) var checkpoint: Checkpoint<Materialization.Image>
   private var leases: SortedMap<UInt64, UInt64> = SortedMap()
   private var tokens: RequestCounter
   /// Each entry with the position at which it was read as its version.

@@ -15,7 +15,7 @@ struct PushedView: StateMachine {
 
   private let id: NodeID
   private let configuration: Configuration
-  private var state: PushedState
+  private(set) var state: PushedState
   private(set) var checkpoint: Checkpoint<PushedState>
   private var gate: PromiseGate<Message> = PromiseGate()
   private var server: QueryServer
