@@ -55,6 +55,7 @@ extension ApplicationWorkload {
       .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
       .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
       .integer("abandons", \.abandons, in: 0...100),
+      .choice("failover", \.failover),
     ]
     let money: [Option] = [
       .integer("accounts", \.accounts, in: 1...1_000),

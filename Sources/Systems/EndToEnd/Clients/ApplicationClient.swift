@@ -74,11 +74,12 @@ struct ApplicationClient: StateMachine {
     case .timeout:
       guard !abandons else {
         if let call { effects.note("\(id) abandons \(call.operation)") }
+        if workload.failover == .roundRobin { failOver(&effects) }
         return finish(.info, &effects)
       }
       effects.mark("client-retried")
       if design.application != .payments {
-        entry = configuration.entries.choose(effects.choose())
+        failOver(&effects)
       } else if attempts >= workload.attempts {
         resubmit(&effects)
       }
@@ -114,11 +115,20 @@ struct ApplicationClient: StateMachine {
     next.hop = tokens.next()
     next.origin = next.hop
     if next.key != nil, design.defects.contains(.keyPerAttempt) { next.key = next.hop }
-    (call, attempts, entry) = (next, 0, configuration.entries.choose(effects.choose()))
+    (call, attempts) = (next, 0)
+    failOver(&effects)
     effects.mark("client-resubmitted")
     effects.note(
       "\(id) has no answer, and resubmits \(next.operation) as request \(next.hop) with "
         + "\(next.key.map { "idempotency key \($0)" } ?? "no idempotency key")")
+  }
+
+  private mutating func failOver(_ effects: inout Effects<Message>) {
+    let entries = configuration.entries
+    switch workload.failover {
+    case .random: entry = entries.choose(effects.choose())
+    case .roundRobin: entry = entries.wrapping(entries.place(of: entry) + 1)
+    }
   }
 
   private mutating func finish(_ completion: Completion, _ effects: inout Effects<Message>) {

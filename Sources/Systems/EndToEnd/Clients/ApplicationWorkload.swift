@@ -3,6 +3,14 @@ import ProtocolKit
 
 /// What the users of an application ask for, and how they retry.
 struct ApplicationWorkload: Hashable, ValidatedConfiguration {
+  /// Where a client goes when its gateway or service does not answer.
+  enum Failover: String, Sendable, CaseIterable {
+    /// To any, which may be the same dead one again and again.
+    case random
+    /// To the next, also when it abandons an operation.
+    case roundRobin = "round-robin"
+  }
+
   let application: Design.Application
   var clients: Int = 4
   var operations: Int = 1_000
@@ -13,6 +21,7 @@ struct ApplicationWorkload: Hashable, ValidatedConfiguration {
   var attempts: Int = 2
   /// Of a hundred operations, how many the user gives up at the first timeout.
   var abandons: UInt64 = 0
+  var failover: Failover = .random
   var accounts: Int = 4
   var amountMost: UInt64 = 50
   /// Of a hundred operations on payments, how many read a statement.
