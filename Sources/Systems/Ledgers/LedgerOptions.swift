@@ -7,5 +7,6 @@ extension LedgerConfiguration {
     .integer("write_quorum", \.writeQuorum, in: 1...7),
     .integer("ack_quorum", \.ackQuorum, in: 1...7),
     .flag("incremental_metadata", \.readsIncrementally),
+    .flag("format_empty_disks", \.formatsEmptyDisks),
   ]
 }

@@ -13,8 +13,10 @@ struct LedgerTests {
   private func cluster(_ defects: LedgerDefects) throws -> ScriptedCluster<LedgerMachine> {
     var ledgers = LedgerConfiguration(bookies: .first(4), metadata: n5)
     ledgers.defects = defects
+    var workload = LedgerWorkload()
+    workload.consumers = 0
     let client = LedgerClient.Configuration(
-      workload: LedgerWorkload(), ledgers: ledgers, clients: Membership([writer, heir]))
+      workload: workload, ledgers: ledgers, clients: Membership([writer, heir]))
     var cluster = try ScriptedCluster<LedgerMachine>(
       LedgerMachine.Configuration(
         ledgers.bookies.nodes, play: ledgers,
@@ -34,7 +36,7 @@ struct LedgerTests {
 
   /// Who keeps the entries to come, as the metadata say.
   private func bookies(_ cluster: ScriptedCluster<LedgerMachine>) -> [NodeID] {
-    cluster.deeds.compactMap { if case .decided(let ledger) = $0 { ledger.bookies } else { nil } }
+    cluster.deeds.compactMap { if case .decided(let ledger, _) = $0 { ledger.bookies } else { nil } }
       .last ?? []
   }
 
@@ -123,7 +125,7 @@ struct LedgerTests {
     try fire(.think, at: heir, &cluster)
     try cluster.settle([n1, n2, n3, n4, n5, heir])
     let ends = cluster.deeds.compactMap { deed in
-      if case .decided(let ledger) = deed { ledger.end } else { nil }
+      if case .decided(let ledger, _) = deed { ledger.end } else { nil }
     }
     #expect(ends == [EntryNumber(1)])
   }

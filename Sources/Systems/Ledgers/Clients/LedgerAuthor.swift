@@ -47,6 +47,7 @@ struct LedgerAuthor: StateMachine {
   /// Leaves the log to others for a while.
   private mutating func rest(_ effects: inout Effects<Message>) {
     stage = .idle
+    effects.observe(.rested)
     effects.cancelTimer(Timer.retry)
     guard !isDone(at: effects.now) else { return }
     effects.setTimer(
@@ -57,6 +58,7 @@ struct LedgerAuthor: StateMachine {
     switch (timer, stage) {
     case (.think, .idle):
       stage = .looking
+      effects.observe(.began)
       ask(&effects)
     case (.think, .writing(var writer)):
       if isDone(at: effects.now) { writer.close() } else { write(&writer, &effects) }

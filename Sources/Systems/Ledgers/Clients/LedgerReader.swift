@@ -98,6 +98,7 @@ struct LedgerReader: StateMachine {
   private mutating func finish(_ effects: inout Effects<Message>) {
     guard client.history.isBusy, !arrived.values.isEmpty else { return }
     client.history.complete(.ok(.polled(arrived.values, from: arrived.from)), &effects)
+    effects.observe(.polled(arrived.from + UInt64(arrived.values.count)))
     arrived.values.removeAll()
     effects.setTimer(
       Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))

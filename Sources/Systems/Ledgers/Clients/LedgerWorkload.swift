@@ -4,6 +4,7 @@ import Histories
 import ProtocolKit
 import Scenarios
 import SystemKit
+import Text
 
 /// What clients of ledgers do: some write one log, ledger after ledger, and take it from each other; others read it.
 struct LedgerWorkload: ValidatedConfiguration {
@@ -44,7 +45,10 @@ extension LedgerWorkload: ReadableWorkload {
     .integer("consumers", \.consumers, in: 1...31),
     .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
-    .span("pause", shortest: \.pauseShortest, longest: \.pauseLongest),
+    // Writers livelock at shorter pauses, and sleep through a quiet phase at longer ones.
+    .span("pause", shortest: \.pauseShortest, longest: \.pauseLongest).extremes(
+      .list([.duration(.milliseconds(5)), .duration(.milliseconds(50))]),
+      .list([.duration(.milliseconds(100)), .duration(.milliseconds(200))])),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
   ]
 

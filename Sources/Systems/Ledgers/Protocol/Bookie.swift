@@ -40,7 +40,7 @@ struct Bookie: StateMachine {
   typealias Timer = NoTimer
 
   /// What it has of a ledger.
-  struct Shelf: Sendable {
+  struct Shelf: Equatable, Sendable {
     var entries = SortedMap<EntryNumber, Entry>()
     var isFenced = false
 
@@ -56,7 +56,6 @@ struct Bookie: StateMachine {
   /// Whether it has lost what it had promised to keep.
   private let hasForgotten: Bool
   private var gate = PromiseGate<Message>()
-  private var deeds = DurableDeeds<Message>()
 
   init(
     id: NodeID, configuration: Configuration, recovery: Recovery
@@ -74,16 +73,14 @@ struct Bookie: StateMachine {
       return nil
     }
     (self.shelves, self.isFormatted) = (shelves, isFormatted)
-    hasForgotten = recovery.incarnation > 0 && !isFormatted
+    hasForgotten = recovery.incarnation > 0 && !isFormatted && !configuration.formatsEmptyDisks
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    effects.observe(.recoveredShelves(shelves, from: effects.journalEnd))
     if hasForgotten { effects.note("\(id) restarts with an empty disk") }
-    if !isFormatted, !hasForgotten { effects.append(BookieRecord.formatted) }
+    if !isFormatted, !hasForgotten { append(.formatted, &effects) }
     // What an earlier life wrote may not have been on the disk when it ended.
-    for (ledger, shelf) in shelves {
-      for number in shelf.entries.keys { deeds.note(.kept(ledger, number), in: effects) }
-    }
     effects.syncJournal()
   }
 
@@ -91,6 +88,7 @@ struct Bookie: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .request(let request) = message else { return }
+    effects.observe(.askedBookie(request, by: sender))
     if hasForgotten, !defects.contains(.trustedAmnesia) { return }
     let answer = answer(request, &effects)
     let reply = BookieReply(id: request.id, ledger: request.ledger, body: answer)
@@ -100,7 +98,6 @@ struct Bookie: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {}
 
   mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Message>) {
-    deeds.tell(through: position, &effects)
     gate.open(through: position, &effects)
   }
 
@@ -117,7 +114,6 @@ struct Bookie: StateMachine {
       if shelf.entries[entry.number] == nil {
         shelves[request.ledger, default: Shelf()].entries[entry.number] = entry
         write(.entry(request.ledger, entry), &effects)
-        deeds.note(.kept(request.ledger, entry.number), in: effects)
         effects.note(
           """
           \(id) stores \
@@ -149,7 +145,12 @@ struct Bookie: StateMachine {
   }
 
   private func write(_ record: BookieRecord, _ effects: inout Effects<Message>) {
-    effects.append(record)
+    append(record, &effects)
     effects.syncJournal()
+  }
+
+  private func append(_ record: BookieRecord, _ effects: inout Effects<Message>) {
+    let position = effects.append(record)
+    effects.observe(.wrote(record, at: position))
   }
 }

@@ -11,6 +11,8 @@ struct LedgerConfiguration: ValidatedConfiguration {
   var ackQuorum = 2
   /// Whether clients ask the metadata store only for ledgers that they do not know to be closed.
   var readsIncrementally = false
+  /// Whether a bookie that restarts with an empty disk serves; safe only if no disk is ever lost.
+  var formatsEmptyDisks: Bool = false
   /// Known bugs that are switched on.
   var defects: LedgerDefects = []
 

@@ -68,12 +68,26 @@ struct BookieReply: Sendable {
 
 /// What clients, bookies and the metadata tell the rules.
 enum LedgerDeed: Sendable {
-  /// A bookie has an entry on its disk.
-  case kept(LedgerID, EntryNumber)
+  /// A bookie starts with this, from a journal that ends at a position.
+  case recoveredShelves(SortedMap<LedgerID, Bookie.Shelf>, from: JournalPosition)
+  /// The metadata store does.
+  case recoveredLedgers([Ledger], from: JournalPosition)
+  /// A request has reached a bookie.
+  case askedBookie(BookieRequest, by: NodeID)
+  /// A request has reached the metadata store.
+  case askedMetadata(MetadataRequest, by: NodeID)
+  /// A bookie has appended a record to its journal.
+  case wrote(BookieRecord, at: JournalPosition)
+  /// The metadata store has appended a version of a ledger to its journal.
+  case decided(Ledger, at: JournalPosition)
+  /// An author sets out to take the log.
+  case began
   /// An author told its user that an entry is kept for ever.
   case confirmed(LedgerID, Entry)
-  /// The metadata say so from now on.
-  case decided(Ledger)
+  /// An author leaves the log to others.
+  case rested
+  /// A reader has given its user the log up to this length.
+  case polled(UInt64)
 }
 
 extension LedgerMessage: WireMessage {

@@ -11,7 +11,6 @@ struct MetadataStore: StateMachine {
   typealias Timer = NoTimer
 
   private(set) var ledgers: [Ledger] = []
-  private var deeds = DurableDeeds<Message>()
   private var gate = PromiseGate<Message>()
 
   init(
@@ -25,9 +24,9 @@ struct MetadataStore: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
+    effects.observe(.recoveredLedgers(ledgers, from: effects.journalEnd))
     guard effects.journalEnd > .start else { return }
     // What an earlier life wrote may not have been on the disk when it ended.
-    for ledger in ledgers { deeds.note(.decided(ledger), in: effects) }
     effects.syncJournal()
   }
 
@@ -35,11 +34,12 @@ struct MetadataStore: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .ask(let request) = message else { return }
+    effects.observe(.askedMetadata(request, by: sender))
     if let change = request.change, Self.enter(change, in: &ledgers) {
-      effects.append(change)
+      let position = effects.append(change)
       effects.syncJournal()
       effects.note("the metadata store records that \(about: change.id)\(change)")
-      deeds.note(.decided(change), in: effects)
+      effects.observe(.decided(change, at: position))
     }
     let told = request.first.map { Array(ledgers.dropFirst(Int($0.number))) } ?? ledgers
     gate.promise(
@@ -50,7 +50,6 @@ struct MetadataStore: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {}
 
   mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Message>) {
-    deeds.tell(through: position, &effects)
     gate.open(through: position, &effects)
   }
 

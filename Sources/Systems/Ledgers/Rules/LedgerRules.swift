@@ -1,89 +1,118 @@
 import Determinism
 import ProtocolKit
 
-/// The rules of ledgers.
-enum LedgerRule: Int, RuleName {
-  case complete, final, kept
-
-  var rule: Rule {
-    switch self {
-    case .complete:
-      Rule(
-        "closed-with-all", "a closed ledger has every entry that was ever confirmed",
-        because: """
-          Recovery may close a ledger only before an entry that can never reach its ack quorum: \
-          enough bookies must be fenced and truly lack it. Otherwise an acknowledged write is \
-          lost.
-          """)
-    case .final:
-      Rule(
-        "closed-for-ever", "a closed ledger never changes",
-        because: """
-          Readers move on to the next ledger at its last entry. If that changes later, two \
-          readers see different logs.
-          """)
-    case .kept:
-      Rule(
-        "kept-by-enough",
-        "a confirmed or recovered entry was stored by an ack quorum of its ensemble",
-        because: """
-          Recovery and readers ask only the ensemble in the metadata. An entry that too few of \
-          those bookies have can be missed, or lost with one disk.
-          """)
-    }
-  }
-}
-
-/// What must hold of ledgers, by what authors confirm and what the metadata say.
+/// What must hold of ledgers, by what nodes send and what is in their journals.
 struct LedgerRules: Invariants, RuleKeeper {
   typealias Machine = LedgerCluster
 
-  /// What there is to know of a ledger from outside.
-  private struct Ghost {
-    /// What the metadata say of it.
-    var ledger: Ledger?
-    /// How many entries authors have called confirmed.
-    var confirmed = EntryNumber.zero
-    /// Who has ever had each entry on a disk; what was promised does not outlive that.
-    var keepers = SortedMap<EntryNumber, NodeSet>()
-  }
+  let configuration: LedgerConfiguration
+  let workload: LedgerWorkload
+  let readers: [NodeID]
+  var ghosts: SortedMap<LedgerID, LedgerGhost> = SortedMap()
+  /// By the index of the node.
+  var bookies: [BookieGhost]
+  var clients: [LedgerClientGhost]
+  var metadata: MetadataGhost = MetadataGhost()
+  /// What a server has answered in this event; it is judged when the disk's state is known.
+  var replies: [(reply: BookieReply, client: NodeID)] = []
+  var lists: [(reply: MetadataReply, client: NodeID)] = []
+  /// The bookies that have restarted with an empty disk, and must stay silent.
+  var blank: NodeSet = NodeSet()
+  /// The servers that are down or blank.
+  var absent: NodeSet = NodeSet()
+  private(set) var now: Instant = .start
+  private(set) var healedAt: Instant?
+  /// When an entry was last confirmed, or a ledger changed.
+  var advancedAt: Instant = .start
+  var counts: RuleCounts<LedgerRule> = RuleCounts()
 
-  private var ghosts = SortedMap<LedgerID, Ghost>()
-  private let ackQuorum: Int
-  var counts = RuleCounts<LedgerRule>()
-
-  /// Deeds tell all.
-  static var watchesMachines: Bool { false }
+  static var watchesClocks: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    ackQuorum = configuration.first.ackQuorum
+    let client = configuration.rest.rest.first
+    (self.configuration, workload) = (configuration.first, client.workload)
+    readers = Array(client.clients.nodes.suffix(workload.consumers))
+    bookies = Array(repeating: BookieGhost(), count: nodeCount)
+    clients = Array(repeating: LedgerClientGhost(), count: nodeCount)
+  }
+
+  /// How many bookies intersect every ack quorum; the protocol's own figure is under test.
+  var coverage: Int { configuration.writeQuorum + 1 - configuration.ackQuorum }
+
+  /// Whether every ensemble still has an ack quorum, and enough bookies to fence.
+  var hasQuorums: Bool {
+    absent.count < min(coverage, configuration.ackQuorum)
+      && !absent.contains(configuration.metadata)
+  }
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    if healedAt != nil, !hasQuorums {
+      caveats.waive([LedgerRule.finishes], by: "servers that never return")
+    }
+    return caveats
+  }
+
+  mutating func observeSend(
+    of message: LedgerMessage, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    switch message {
+    case .ask(let request):
+      if let change = request.change { try judge(proposal: change, by: sender) }
+    case .told(let reply): lists.append((reply, recipient))
+    case .request(let request): try judge(request, of: sender, to: recipient)
+    case .reply(let reply): replies.append((reply, recipient))
+    }
+  }
+
+  mutating func observe(_ deed: LedgerDeed, by node: NodeID) throws(InvariantViolation) {
+    switch deed {
+    case .recoveredShelves(let shelves, let end): try judgeStart(of: node, with: shelves, from: end)
+    case .recoveredLedgers(let ledgers, let end): try judgeStart(with: ledgers, from: end)
+    case .askedBookie(let request, let client):
+      if serves(node) { bookies[node.denseIndex].receive(request, from: client) }
+    case .askedMetadata(let request, let client): metadata.arrived = (request, client)
+    case .wrote(let record, let position): try judge(record, at: position, of: node)
+    case .decided(let ledger, let position): try judge(change: ledger, at: position)
+    case .began: clients[node.denseIndex].busySince = now
+    case .confirmed(let ledger, let entry): try judge(confirmed: entry, of: ledger)
+    case .rested: try judgeRest(of: node)
+    case .polled(let length): clients[node.denseIndex].polled = (length, now)
+    }
   }
 
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {}
-
-  mutating func observe(_ deed: LedgerDeed, by node: NodeID) throws(InvariantViolation) {
-    switch deed {
-    case .kept(let ledger, let entry):
-      ghosts[ledger, default: Ghost()].keepers[entry, default: NodeSet()].insert(node)
-    case .confirmed(let ledger, let entry):
-      try judge(entry.number, of: ledger)
-      ghosts[ledger, default: Ghost()].confirmed = entry.number.next
-      try judgeEnd(of: ledger)
-    case .decided(let ledger):
-      let known = ghosts[ledger.id]?.ledger?.end
-      try require(
-        .final, that: known == nil || known == ledger.end, otherwise: "a closed ledger was changed",
-        detail: "\(ledger.id) was closed with \(known?.number ?? 0) entries, but now \(ledger)")
-      ghosts[ledger.id, default: Ghost()].ledger = ledger
-      guard known == nil, let end = ledger.end else { return }
-      try judgeEnd(of: ledger.id)
-      for number in 0..<end.number { try judge(EntryNumber(number), of: ledger.id) }
+  ) throws(InvariantViolation) {
+    if node == configuration.metadata {
+      try judgeMetadata(synced: synced)
+    } else if configuration.bookies.nodes.contains(node) {
+      try judgeBookie(node, synced: synced)
     }
   }
 
-  private mutating func judgeEnd(of ledger: LedgerID) throws(InvariantViolation) {
+  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
+    now = clocks.instant
+  }
+
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    if node == configuration.metadata || configuration.bookies.nodes.contains(node) {
+      absent.insert(node)
+    }
+    let isDead = clients[node.denseIndex].isDead
+    clients[node.denseIndex] = LedgerClientGhost(isDead: isDead)
+  }
+
+  mutating func observeDeath(of node: NodeID) { clients[node.denseIndex].isDead = true }
+
+  mutating func observeHeal() { healedAt = now }
+
+  mutating func observeEnd() throws(InvariantViolation) { try judgeHanging() }
+}
+
+/// What is promised of entries.
+extension LedgerRules {
+  mutating func judgeEnd(of ledger: LedgerID) throws(InvariantViolation) {
     guard let ghost = ghosts[ledger], let end = ghost.ledger?.end else { return }
     try require(
       .complete, that: ghost.confirmed <= end,
@@ -93,17 +122,17 @@ struct LedgerRules: Invariants, RuleKeeper {
     )
   }
 
-  private mutating func judge(
-    _ entry: EntryNumber, of ledger: LedgerID
+  mutating func judgeCopies(
+    of entry: EntryNumber, in ledger: LedgerID
   ) throws(InvariantViolation) {
     guard let ghost = ghosts[ledger], let bookies = ghost.ledger?.bookies(of: entry) else { return }
-    let ackQuorum = ackQuorum
-    let keepers = bookies.filter { ghost.keepers[entry]?.contains($0) ?? false }
+    let ackQuorum = configuration.ackQuorum
+    let keepers = bookies.count { ghost.keepers[entry]?.contains($0) ?? false }
     try require(
-      .kept, that: keepers.count >= ackQuorum, otherwise: "too few bookies ever had an entry",
+      .kept, that: keepers >= ackQuorum, otherwise: "too few bookies ever had an entry",
       detail:
         """
-        \(ledger.words(entry)) is confirmed, but only \(keepers.count) of the \
+        \(ledger.words(entry)) is confirmed, but only \(keepers) of the \
         \(bookies.count) bookies in its metadata ever stored it; the ack quorum is \
         \(ackQuorum)
         """
