@@ -58,11 +58,13 @@ extension QueueWorkload: ReadableWorkload {
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),
     .integer("prefetch", \.prefetch, in: 1...1_000),
-    .span("work", shortest: \.workShortest, longest: \.workLongest),
-    .duration("stall", \.stall, atLeast: .milliseconds(1)),
-    .integer("stalls_of_1000", \.stallsOf1000, in: 0...1_000),
-    .integer("releases_of_1000", \.releasesOf1000, in: 0...1_000),
-    .integer("rejections_of_1000", \.rejectionsOf1000, in: 0...1_000),
+    // Consumers that are any slower cannot empty the queue by the end of a run.
+    .span("work", shortest: \.workShortest, longest: \.workLongest)
+      .extremes(.list([.duration(.microseconds(10)), .duration(.microseconds(200))])),
+    .duration("stall", \.stall, atLeast: .milliseconds(1)).extremes(.duration(.milliseconds(70))),
+    .integer("stalls_of_1000", \.stallsOf1000, in: 0...1_000).withoutExtremes(),
+    .integer("releases_of_1000", \.releasesOf1000, in: 0...1_000).extremes(.integer(100)),
+    .integer("rejections_of_1000", \.rejectionsOf1000, in: 0...1_000).extremes(.integer(300)),
   ]
 
   /// Reads the section about clients, and lets publishers end in the middle of the quiet phase.

@@ -10,7 +10,8 @@ typealias QueueMachine = Ruled<QueueCluster, QueueRules>
 extension QueueCluster.Configuration {
   /// Tells every node what it plays.
   init(_ brokers: BrokerConfiguration, workload: QueueWorkload, clients: Membership) {
-    let users = QueueClients(workload: workload, brokers: brokers.groups, clients: clients)
+    let users = QueueClients(
+      workload: workload, brokers: brokers.groups, clients: clients, defects: brokers.defects)
     let nodes = brokers.groups.flatMap(\.nodes)
     let votes = brokers.replication == .quorum
     let consumers = workload.purpose == .work ? users.consumers : []

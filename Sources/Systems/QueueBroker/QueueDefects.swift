@@ -40,6 +40,26 @@ struct QueueDefects: DefectSet {
   /// RabbitMQ issue 17504.
   static let ownRelease = QueueDefects(rawValue: 1 << 6)
 
+  /// A publisher that gives a message up at its first timeout sends the next to the same broker.
+  ///
+  /// Found by Orrery in this implementation.
+  static let staysWithSilentBroker: QueueDefects = QueueDefects(rawValue: 1 << 7)
+
+  /// A late confirm from an earlier leadership passes for that of the present dead letter.
+  ///
+  /// Found by Orrery in this implementation.
+  static let staleDeadLetterConfirm: QueueDefects = QueueDefects(rawValue: 1 << 8)
+
+  /// A mirror that has missed the restart of its master follows it in the old epoch for ever.
+  ///
+  /// Found by Orrery in this implementation.
+  static let followsOldEpoch: QueueDefects = QueueDefects(rawValue: 1 << 9)
+
+  /// A consumer that acknowledges first works again when a list and an answer both come twice.
+  ///
+  /// Found by Orrery in this implementation.
+  static let claimsTwice: QueueDefects = QueueDefects(rawValue: 1 << 10)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: QueueDefects)] = [
     ("queue-autoheal-discard", .autohealDiscards),
@@ -49,5 +69,9 @@ struct QueueDefects: DefectSet {
     ("queue-dead-letter-unconfirmed", .unconfirmedDeadLetters),
     ("queue-delivery-count-lost", .forgottenReturns),
     ("queue-release-uncoordinated", .ownRelease),
+    ("queue-publisher-stays", .staysWithSilentBroker),
+    ("queue-dead-letter-stale-confirm", .staleDeadLetterConfirm),
+    ("queue-mirror-in-old-epoch", .followsOldEpoch),
+    ("queue-claim-answered-twice", .claimsTwice),
   ]
 }

@@ -35,6 +35,8 @@ struct Consumer: StateMachine {
   private var stage = Stage.idle
   /// Its latest question how many messages there are.
   private var sizeRequest: RequestID?
+  /// The last delivery of each channel that was its own: the network may repeat lists and answers.
+  private var claimed: SortedMap<ChannelID, DeliveryTag> = SortedMap()
 
   private var workload: QueueWorkload { configuration.workload }
 
@@ -91,7 +93,12 @@ struct Consumer: StateMachine {
     case (.settled(let tag, let channel, let message), .claiming(let task))
     where tag == task.delivery.tag && channel == task.channel:
       stage = .idle
-      if message != nil { work(on: task, &effects) }
+      let isNew = tag > claimed[channel] ?? .none || configuration.defects.contains(.claimsTwice)
+      guard isNew else { return }
+      if message != nil {
+        claimed[channel] = tag
+        work(on: task, &effects)
+      }
     case (.published, _), (.settled, _), (.holds, _), (.done, _): break  // not awaited
     }
   }
@@ -103,6 +110,7 @@ extension Consumer {
   private mutating func begin(_ effects: inout Effects<Message>) {
     if !client.isBusy { client.invoke("dequeue", key: .none, &effects) }
     guard case .idle = stage, let task = subscription.next() else { return }
+    effects.observe(.takes(task.delivery, on: task.channel))
     if task.delivery.returns > 0 { effects.mark("message-redelivered") }
     guard workload.acknowledgement == .beforeProcessing else { return work(on: task, &effects) }
     stage = .claiming(task)

@@ -21,6 +21,8 @@ struct Publisher: StateMachine {
     var request: RequestID
     /// Whether a broker said that it did nothing.
     var isRefused = false
+    /// Whether it has turned to another broker because one was silent.
+    var hasTurned: Bool = false
   }
 
   private let configuration: Configuration
@@ -97,10 +99,16 @@ extension Publisher {
     guard let attempt else { return }
     let isOver = effects.now - attempt.begunAt > workload.patience
     let mayRepeat = workload.publishing == .untilConfirmed || attempt.isRefused
-    guard !isOver, mayRepeat else { return finish(.info, &effects) }
+    guard !isOver, mayRepeat else {
+      // Otherwise every later message would go to a broker that may never return.
+      let stays = attempt.hasTurned || configuration.defects.contains(.staysWithSilentBroker)
+      if !attempt.isRefused, !stays { line.turn(&effects) }
+      return finish(.info, &effects)
+    }
     if !attempt.isRefused {
       effects.mark("message-repeated")
       line.turn(&effects)
+      self.attempt?.hasTurned = true
     }
     self.attempt?.isRefused = false
     self.attempt?.request = line.send(.publish(attempt.publication), &effects)

@@ -8,6 +8,7 @@ struct QueueClients: Sendable {
   /// The brokers of the queue, and those of its dead letters if there are any.
   let brokers: [Membership]
   let clients: Membership
+  let defects: QueueDefects
 
   /// A node as histories know it.
   func client(_ node: NodeID, incarnation: Int) -> SequentialClient {

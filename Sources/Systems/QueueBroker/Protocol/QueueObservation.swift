@@ -7,6 +7,30 @@ enum QueueObservation: Sendable {
   case carriedOut(UInt64, QueueFingerprint)
   /// A broker begins to serve consumers, with these messages.
   case serves([MessageID])
+  /// A broker starts as a release.
+  case starts(release: UInt64)
+  /// A broker's queue has changed, or it begins to serve it; by its own clock.
+  case holds(Queue, at: LocalTime)
+  /// A broker finds that a consumer has had a delivery for too long.
+  case closes(NodeID, at: LocalTime)
+  /// A consumer begins with a delivery.
+  case takes(Delivery, on: ChannelID)
+  /// A mirror has been given a message.
+  case heard(BrokerMessage, from: NodeID)
+  /// A mirror has been told that its journal is on the disk up to a position.
+  case synced(JournalPosition)
+  /// A mirror starts like this.
+  case recovered(MirrorStatus, journalEnd: JournalPosition, at: LocalTime)
+  /// A mirror ends a step like this.
+  case stepped(MirrorStatus, journalEnd: JournalPosition, at: LocalTime)
+}
+
+/// Whom a mirror follows, and what it has.
+struct MirrorStatus: Sendable {
+  let master: NodeID?
+  let reign: Reign
+  let counted: UInt64
+  let end: UInt64
 }
 
 /// Counters of a queue that tell copies apart: O(1), so not every difference shows at once.

@@ -5,26 +5,59 @@ import ProtocolKit
 struct QueueRules: Invariants, RuleKeeper {
   typealias Machine = QueueCluster
 
-  private let configuration: BrokerConfiguration
+  let configuration: BrokerConfiguration
   private let prefetch: Int
-  private var ghosts: [QueueGhost]
+  let publishing: QueueWorkload.Publishing
+  /// The consumer of the dead-letter queue, if there is one.
+  let lastClient: NodeID?
+  private(set) var ghosts: [QueueGhost]
+  var models: [QueueModel]
+  /// By the index of the node.
+  var mirrors: [MirrorGhost]
+  /// Each broker's view of the oldest delivery of each consumer, and since when it has had it.
+  var oldest: [SortedMap<NodeID, (channel: ChannelID, tag: DeliveryTag, since: LocalTime)>]
+  var clients: SortedMap<NodeID, QueueClientGhost> = SortedMap()
+  /// By the place of the queue.
+  var answered: [ChunkedMap<Settled, Bool>]
+  /// The brokers that are up with a later release than the first.
+  var upgraded: NodeSet = NodeSet()
+  /// How many commands each queue had applied when the faults ended.
+  var clocksAtHeal: [UInt64] = []
+  /// Whether a queue has applied more commands in one step than its trail holds.
+  var hasLostTrail: Bool = false
   /// What became of each message, for all that anybody was told.
-  private var fates = SortedMap<MessageID, MessageFate>()
+  private(set) var fates = SortedMap<MessageID, MessageFate>()
+  /// The last message that each publisher has sent.
+  private var latest: SortedMap<NodeID, MessageID> = SortedMap()
   /// What was confirmed in the present step.
   private var confirmations: [MessageID] = []
   /// Whether two queues may go by one name, or a disk was lost: the rules no longer know what should be where.
-  private var isForfeited: Bool
+  private(set) var isForfeited: Bool
   var counts = RuleCounts<QueueRule>()
 
   var caveats: Caveats {
     var caveats = Caveats()
     if isForfeited {
-      caveats.waive(QueueRule.allCases, by: configuration.lossySetting ?? "the fault wipe")
+      let rules = QueueRule.allCases.filter { !Self.mirrorRules.contains($0) }
+      caveats.waive(rules, by: configuration.lossySetting ?? "the fault wipe")
     } else if configuration.deduplication == .off {
       caveats.waive([QueueRule.publishedOnce], by: "deduplication: \"off\"")
     }
+    if configuration.replication == .quorum { caveats.absent = Self.mirrorRules.map(\.rule.slug) }
+    if !judgesSteps {
+      caveats.waive(
+        Self.mirrorRules + [.model, .handOver, .timeout, .taken, .retries, .upgrade], by: "defects")
+    } else if hasLostTrail {
+      caveats.waive([QueueRule.model, .handOver, .upgrade], by: "a backlog of over 1024 commands")
+    }
     return caveats
   }
+
+  /// These hold for each mirror by itself, under every partition policy.
+  private static let mirrorRules: [QueueRule] = [.mirrorDisk, .mirrorCommit, .mirrorRole]
+
+  /// A known bug is left to run on, so that its story ends at the harm that it does.
+  var judgesSteps: Bool { configuration.defects.isSubset(of: .staleDeadLetterConfirm) }
 
   /// Messages and deeds tell all.
   static var watchesMachines: Bool { false }
@@ -32,7 +65,15 @@ struct QueueRules: Invariants, RuleKeeper {
   init(configuration: Machine.Configuration, nodeCount: Int) {
     self.configuration = configuration.first
     prefetch = configuration.clients.workload.prefetch
+    publishing = configuration.clients.workload.publishing
+    lastClient = configuration.clients.clients.nodes.last
     ghosts = self.configuration.groups.map { _ in QueueGhost() }
+    let brokers = self.configuration
+    answered = brokers.groups.map { _ in ChunkedMap() }
+    models = brokers.groups.map { QueueModel(of: $0, in: brokers) }
+    let brokerCount = brokers.groups.flatMap(\.nodes).reduce(0) { max($0, $1.denseIndex + 1) }
+    mirrors = Array(repeating: MirrorGhost(), count: brokerCount)
+    oldest = Array(repeating: SortedMap(), count: brokerCount)
     isForfeited = !self.configuration.losesNothing
   }
 
@@ -45,11 +86,18 @@ struct QueueRules: Invariants, RuleKeeper {
   mutating func observeSend(
     of message: BrokerMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
+    if configuration.replication == .mirrored, judgesSteps, sender.denseIndex < mirrors.count {
+      mirrors[sender.denseIndex].sends(message, to: recipient)
+    }
     guard !isForfeited else { return }
+    if judgesSteps { try judgeRetries(message, from: sender, to: recipient) }
     switch message {
     case .quorum, .mirrors: return
     case .deliveries(let list): try judge(list, for: recipient, in: configuration.place(of: sender))
     case .request(let request):
+      if case .command(_, _, .publish(let sent)) = request.body, sent.publisher != .queue {
+        latest[sender] = sent.message
+      }
       guard case .command(_, _, .settle(let settlement)) = request.body,
         settlement.outcome == .accepted
       else { return }
@@ -59,14 +107,24 @@ struct QueueRules: Invariants, RuleKeeper {
       }
     case .reply(let reply):
       guard case .response(let response) = reply.body else { return }
+      // Deduplication drops a message that a later one has overtaken; its publisher has given it up.
+      if configuration.deduplication == .on, case .published(let message) = response,
+        latest[recipient] ?? message != message
+      {
+        return
+      }
       try judge(response, by: sender)
     }
   }
 
   mutating func observe(_ deed: QueueObservation, by node: NodeID) throws(InvariantViolation) {
+    if judgesSteps { try judgeMirror(deed, by: node) }
     guard !isForfeited else { return }
     let place = configuration.place(of: node)
     switch deed {
+    case .starts, .holds, .closes, .takes:
+      if judgesSteps { try judgeStep(deed, by: node, in: place) }
+    case .heard, .synced, .recovered, .stepped: break  // judged above
     case .carriedOut(let count, let fingerprint):
       try judgeConfirmations(by: node)
       let first = ghosts[place].first(after: count, or: (node, fingerprint))

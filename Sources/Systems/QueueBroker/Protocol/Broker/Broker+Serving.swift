@@ -23,7 +23,7 @@ struct QueueService: Sendable {
 struct DeadLetterRoute: Sendable {
   var line: BrokerLine
   /// The letter that is on its way.
-  var open: (request: RequestID, number: UInt64, since: LocalTime)?
+  var open: (request: RequestID, number: UInt64, letter: MessageID, since: LocalTime)?
   /// The last one that has arrived.
   var arrived: UInt64 = 0
 
@@ -67,6 +67,7 @@ extension Broker {
       }
       guard effects.now - work.since > configuration.visibility else { continue }
       effects.mark("channel-closed")
+      effects.observe(.closes(consumer, at: effects.now))
       effects.note(
         """
         \(id) closes channel \(channel.id.number) of \(consumer), which has not acknowledged \
@@ -95,7 +96,7 @@ extension Broker {
     let publication = Publication(message: letter, publisher: .queue, sequence: number)
     guard let request = service?.route?.line.send(.publish(publication), &effects) else { return }
     effects.note("\(id) publishes message \(letter) to the dead-letter queue")
-    service?.route?.open = (request, number, effects.now)
+    service?.route?.open = (request, number, letter, effects.now)
     if configuration.defects.contains(.unconfirmedDeadLetters) { finishLetter(&effects) }
   }
 
@@ -103,7 +104,10 @@ extension Broker {
   mutating func hear(_ reply: ServiceReply<Queue>, _ effects: inout Effects<Message>) {
     guard reply.id == service?.route?.open?.request else { return }
     switch reply.body {
-    case .response: finishLetter(&effects)
+    case .response(let response):
+      // Requests are numbered anew in every leadership, so only the message tells a late confirm.
+      let isOwn = response == service?.route?.open.map { .published($0.letter) }
+      if isOwn || configuration.defects.contains(.staleDeadLetterConfirm) { finishLetter(&effects) }
     case .notLeader(let hint):
       service?.route?.turn(to: hint, effects)
       service?.route?.open = nil

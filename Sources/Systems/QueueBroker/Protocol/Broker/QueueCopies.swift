@@ -27,6 +27,9 @@ where Message: ServiceMessage, Message.Application == Queue, Message.Observation
   /// The number of the time in which it decides; nil until it knows all that counted before.
   var leadership: UInt64? { get }
 
+  /// What the rules of mirroring judge; nil for Raft, which has rules of its own.
+  var status: MirrorStatus? { get }
+
   /// Puts a command behind all others, if it decides.
   mutating func propose(_ command: Queue.Command, _ effects: inout Effects<Message>)
 
@@ -71,6 +74,8 @@ extension Raft: QueueCopies where Application == Queue {
       id: broker, configuration: raft, recovery: recovery,
       from: configuration.queue(of: broker, release: recovery.version))
   }
+
+  var status: MirrorStatus? { nil }
 
   var snapshotIndex: Int { Int(log.start.number) }
 

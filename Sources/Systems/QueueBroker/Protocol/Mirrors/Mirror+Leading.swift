@@ -33,7 +33,9 @@ extension Mirror {
   ) {
     peers[sender] = Peer(sign: sign, heardAt: effects.now)
     guard isLeading else {
-      if master == sender, sign.master != sender { follow(nil, &effects) }
+      // A master in another epoch sends it nothing, and waits for it before every commit.
+      let isOver = sign.reign != reign && !configuration.defects.contains(.followsOldEpoch)
+      if master == sender, sign.master != sender || isOver { follow(nil, &effects) }
       return
     }
     if givesWay(to: sign, of: sender, at: effects.now) {
@@ -201,6 +203,10 @@ extension Mirror: QueueCopies {
   }
 
   var snapshotIndex: Int { 0 }
+
+  var status: MirrorStatus? {
+    MirrorStatus(master: master, reign: reign, counted: counted, end: end)
+  }
 
   var leadership: UInt64? { isLeading && foundation.isLaid ? reign.number : nil }
 

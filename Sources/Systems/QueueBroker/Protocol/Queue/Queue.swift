@@ -27,8 +27,13 @@ struct Queue: ReplicatedApplication {
     var defects: QueueDefects = []
   }
 
+  /// How many commands the trail keeps at least.
+  private static let trailLength: Int = 1_024
+
   private let settings: Settings
   private(set) var content = QueueContent()
+  /// The latest commands with their responses, for the rules: applying one has no effects to show it.
+  private(set) var trail: [(command: Command, response: Response)] = []
 
   init() { self.init(Settings()) }
 
@@ -37,6 +42,13 @@ struct Queue: ReplicatedApplication {
   }
 
   mutating func apply(_ command: Command) -> Response {
+    let response = carryOut(command)
+    if trail.count == 2 * Self.trailLength { trail.removeFirst(Self.trailLength) }
+    if case .restore = command { trail.removeAll() } else { trail.append((command, response)) }
+    return response
+  }
+
+  private mutating func carryOut(_ command: Command) -> Response {
     content.clock += 1
     defer { deliver() }
     switch command {
