@@ -34,6 +34,8 @@ struct SagaOptions: Hashable, ValidatedConfiguration {
   var rooms: Int64 = 5
   /// How much money a customer has.
   var balance: Int64 = 1_000_000
+  /// After how many new records a journal is rewritten; zero for only once most of it is superfluous.
+  var snapshotEvery: UInt64 = 0
   /// Known bugs that are switched on.
   var defects: SagaDefects = []
 
@@ -66,5 +68,6 @@ struct SagaOptions: Hashable, ValidatedConfiguration {
     .integer("seats", \.seats, in: 1...1_000),
     .integer("rooms", \.rooms, in: 1...1_000),
     .integer("balance", \.balance, in: 0...1_000_000_000),
+    .integer("snapshot_every", \.snapshotEvery, in: 0...1_000_000),
   ]
 }

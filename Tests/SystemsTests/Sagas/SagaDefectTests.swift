@@ -46,6 +46,7 @@ extension ScriptedCluster where Machine == Ruled<SagaCluster, SagaRules> {
   }
 
   private mutating func look() throws {
+    now = now + SagaOptions().timeout
     try fire(.init(rawValue: SagaOrchestrator.Timer.look.rawValue), at: n1)
   }
 

@@ -9,14 +9,22 @@ struct JournalTidying: Sendable {
   /// The place before the first record that is kept.
   private var begin: JournalPosition
   private var compaction = JournalCompaction()
+  /// After how many new records it rewrites in any case; zero for never.
+  private let interval: UInt64
+  /// Where the last rewrite of this life ends.
+  private var rewritten: JournalPosition
 
-  init(_ recovery: Recovery) {
+  init(_ recovery: Recovery, every interval: UInt64) {
+    self.interval = interval
     begin = JournalPosition((recovery.records.first?.position.count ?? 1) - 1)
+    rewritten = begin
   }
 
   /// Whether it is time to write what counts again, given how many records that takes.
   func isDue(for count: Int, at end: JournalPosition) -> Bool {
-    !compaction.isUnderWay && end.count - begin.count > 2 * UInt64(count) + Self.slack
+    guard !compaction.isUnderWay else { return false }
+    return end.count - begin.count > 2 * UInt64(count) + Self.slack
+      || interval > 0 && end.count - rewritten.count >= interval
   }
 
   /// Writes what counts again.
@@ -25,6 +33,7 @@ struct JournalTidying: Sendable {
   ) {
     begin = effects.journalEnd
     for record in records { effects.append(record) }
+    rewritten = effects.journalEnd
     effects.syncJournal()
     compaction.supersede(through: begin, &effects)
   }

@@ -55,19 +55,31 @@ struct SagaDeed: Hashable, Sendable {
     case tookEffect
     /// There was nothing to compensate, and from now on there never will be.
     case closed
+    /// Too little was left for the step.
+    case refused
   }
 
   /// The step or compensation.
   let task: SagaTask
+  /// What its saga is about.
+  let trip: Trip
   /// What became of it.
   let kind: Kind
   /// The journal record that must be synced before any other node is told.
   let until: JournalPosition
 }
 
+/// What services and orchestrators tell rules.
+enum SagaObservation: Sendable {
+  /// A service changed a reservation.
+  case served(SagaDeed)
+  /// An orchestrator wrote a record at a time of its monotonic clock; its log ends at `until`.
+  case logged(SagaRecord, at: LocalTime, until: JournalPosition)
+}
+
 extension SagaMessage: WireMessage {
-  /// What services tell rules.
-  typealias Observation = SagaDeed
+  /// What services and orchestrators tell rules.
+  typealias Observation = SagaObservation
 
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {

@@ -46,7 +46,7 @@ struct SagaOrchestrator: StateMachine {
   ) throws(RecoveryFailure) {
     node = id
     self.configuration = configuration
-    tidying = JournalTidying(recovery)
+    tidying = JournalTidying(recovery, every: configuration.options.snapshotEvery)
     try recovery.replay(SagaRecord.self) { record, _ in
       sagas[record.id] = record.saga
       return nil
@@ -195,6 +195,8 @@ extension SagaOrchestrator {
     saga.waited = 0
     sagas[id] = saga
     effects.append(SagaRecord(id: id, saga: saga))
+    effects.observe(
+      .logged(SagaRecord(id: id, saga: saga), at: effects.now, until: effects.journalEnd))
     effects.syncJournal()
     if let answer = saga.answer, !wasAnswered {
       gate.promise(.answer(id, answer), to: id.customer, &effects)

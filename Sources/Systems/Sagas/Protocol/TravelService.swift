@@ -40,7 +40,7 @@ struct TravelService: StateMachine {
     kind = configuration.kind(of: id)
     options = configuration.options
     ledger = ServiceLedger(capacity: options.capacity(of: kind))
-    tidying = JournalTidying(recovery)
+    tidying = JournalTidying(recovery, every: options.snapshotEvery)
     try recovery.replay(ServiceRecord.self) { record, _ in
       ledger.apply(record)
       return nil
@@ -181,10 +181,10 @@ extension TravelService {
     ledger.apply(record)
     effects.append(record)
     effects.syncJournal()
-    guard state != .refused else { return }
+    let result: SagaDeed.Kind = state == .refused ? .refused : isEffective ? .tookEffect : .closed
     effects.observe(
-      SagaDeed(
-        task: order.task, kind: isEffective ? .tookEffect : .closed, until: effects.journalEnd))
+      .served(SagaDeed(task: order.task, trip: order.trip, kind: result, until: effects.journalEnd))
+    )
   }
 }
 

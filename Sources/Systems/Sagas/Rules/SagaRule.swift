@@ -4,6 +4,7 @@ import ProtocolKit
 enum SagaRule: Int, RuleName {
   case stepOnce, compensationOnce, hasStep, staysCompensated, inReverse, pivotDecides
   case answerStands, notOversold, addsUp, endsWhole
+  case saidIsDurable, recoversAll, refusalStands, rollbackHasCause, startsOnce
 
   var rule: Rule {
     switch self {
@@ -79,6 +80,45 @@ enum SagaRule: Int, RuleName {
           """
           A saga promises all or nothing. Half of one is a customer who paid for a seat that was \
           never booked, or a seat that nobody pays for.
+          """)
+    case .saidIsDurable:
+      Rule(
+        "said-is-durable", "every request and every reply is true on the disk of its sender",
+        because:
+          """
+          A step that the saga log lost is never compensated, and a reservation that a service \
+          lost is sold again.
+          """)
+    case .recoversAll:
+      Rule(
+        "recovers-what-it-had", "a node restarts with the sagas and reservations of its journal",
+        because:
+          """
+          Only what no customer or orchestrator can ask for again may be dropped, by a snapshot or \
+          by recovery.
+          """)
+    case .refusalStands:
+      Rule(
+        "refusal-stands", "a step is refused only for lack of stock, and then for good",
+        because:
+          """
+          A refused step is not compensated, so a late copy of it must not run. With semantic \
+          locks, stock that may still be released is no reason to refuse.
+          """)
+    case .rollbackHasCause:
+      Rule(
+        "rollback-has-cause", "a saga rolls back only after a refusal, a timeout or a crash",
+        because:
+          """
+          An orchestrator that rolls back every saga breaks no other rule, and books no trip.
+          """)
+    case .startsOnce:
+      Rule(
+        "saga-starts-once", "a saga is started once, for the trip that its customer asked for",
+        because:
+          """
+          A late copy of a request must not run a saga again after services have dropped their \
+          records of it.
           """)
     }
   }

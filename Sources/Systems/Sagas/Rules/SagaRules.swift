@@ -6,58 +6,76 @@ struct SagaRules: Invariants, RuleKeeper {
   typealias Machine = SagaCluster
 
   /// What is known of a step of one saga.
-  private enum Fate: Hashable, Sendable {
+  enum Fate: Hashable, Sendable {
     case done
     case compensated
     /// It was not done when it was compensated, and must never be.
     case closed
+    case refused
   }
 
-  private struct Ghost: Sendable {
+  struct Ghost: Sendable {
     var fates = SortedMap<SagaStep, Fate>()
     /// What its customer was told.
     var told: BookingAnswer?
+    /// What its customer asked for.
+    var trip: Trip?
+    /// The phases that have been in the saga log on disk.
+    var phases: [SagaPhase] = []
+    /// When its orchestrator last wrote about it.
+    var loggedAt: LocalTime?
   }
 
-  private var ghosts = ChunkedMap<SagaID, Ghost>()
-  /// What services did and is not on their disks yet.
-  private var pending = SortedMap<NodeID, [SagaDeed]>()
-  /// How often each service was judged since its last recount.
-  private var skipped = SortedMap<NodeID, Int>()
+  var ghosts = ChunkedMap<SagaID, Ghost>()
+  var services: SortedMap<NodeID, ServiceGhost> = SortedMap()
+  var logs: SortedMap<NodeID, LogGhost> = SortedMap()
+  /// The nodes that have crashed, and whose recovery has not been judged since.
+  var crashed: NodeSet = NodeSet()
+  /// What the event under way has sent, to be judged once the disk of the sender is known.
+  private var sent: [SagaMessage] = []
   var counts = RuleCounts<SagaRule>()
-  private let options: SagaOptions
+  private(set) var caveats: Caveats = Caveats()
+  let options: SagaOptions
 
   init(configuration: SagaCluster.Configuration, nodeCount: Int) {
     options = configuration.first.options
+    // The run of that known bug goes on to the damage that it does.
+    if options.defects.contains(.asksBeforeLogged) {
+      caveats.waive([SagaRule.saidIsDurable], by: "defects")
+    }
   }
 
-  mutating func observe(_ deed: SagaDeed, by node: NodeID) {
-    pending[node, default: []].append(deed)
+  mutating func observe(_ observation: SagaObservation, by node: NodeID) throws(InvariantViolation)
+  {
+    switch observation {
+    case .served(let deed): services[node, default: ServiceGhost()].pending.append(deed)
+    case .logged(let record, let now, let until):
+      try judge(record, at: now, by: node)
+      logs[node, default: LogGhost()].pending.append((record, until))
+    }
   }
 
   mutating func observe(
     _ machine: SagaCluster, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    guard let service = machine.rest?.first, let first = pending[node]?.first, first.until <= synced
-    else { return }
-    var isOversold = false
-    while let deed = pending[node]?.first, deed.until <= synced {
-      pending[node]?.removeFirst()
-      try judge(deed)
-      guard let stock = service.ledger.reservations[deed.task.saga]?.stock else { continue }
-      if service.ledger.free(stock) < 0 { isOversold = true }
+    if let orchestrator = machine.first {
+      try judge(orchestrator, at: node, synced: synced)
+    } else if let service = machine.rest?.first {
+      try judge(service, at: node, synced: synced)
     }
-    // A recount takes every reservation. A wrong sum stays wrong, so a large service is recounted less often.
-    let count = service.ledger.reservations.count
-    skipped[node, default: 0] += 1
-    guard isOversold || count <= 256 || skipped[node] ?? 0 > count / 16 else { return }
-    skipped[node] = 0
-    try judge(service)
+    while let message = sent.popLast() {
+      guard !options.defects.contains(.asksBeforeLogged) else { continue }
+      if case .order(let order) = message { try judge(order, from: node) }
+      if case .outcome(let task, let outcome) = message { try judge(outcome, of: task, from: node) }
+      if case .answer(let saga, let answer) = message { try judge(answer, to: saga, from: node) }
+    }
   }
 
   mutating func observeSend(
     of message: SagaMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
+    sent.append(message)
+    if case .book(let saga, let trip) = message { ghosts[saga, default: Ghost()].trip = trip }
     guard case .answer(let saga, let answer) = message else { return }
     let told = ghosts[saga]?.told ?? answer
     let isDecided = ghosts[saga]?.fates[.pivot] == .done
@@ -73,7 +91,9 @@ struct SagaRules: Invariants, RuleKeeper {
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    pending[node]?.removeAll { $0.until > journalEnd }
+    crashed.insert(node)
+    services[node]?.pending.removeAll { $0.until > journalEnd }
+    logs[node]?.pending.removeAll { $0.until > journalEnd }
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
@@ -91,9 +111,13 @@ struct SagaRules: Invariants, RuleKeeper {
 }
 
 extension SagaRules {
-  private mutating func judge(_ deed: SagaDeed) throws(InvariantViolation) {
+  /// Judges a step or a compensation that is on the disk of its service.
+  mutating func judge(_ deed: SagaDeed) throws(InvariantViolation) {
     let (saga, step) = (deed.task.saga, deed.task.step)
     let fates = ghosts[saga]?.fates ?? SortedMap()
+    if deed.kind == .refused {
+      return ghosts[saga, default: Ghost()].fates[step] = fates[step] ?? .refused
+    }
     if deed.task.isCompensation {
       if deed.kind == .tookEffect { try judgeCompensation(of: step, in: saga, fates: fates) }
       ghosts[saga, default: Ghost()].fates[step] =
@@ -103,6 +127,10 @@ extension SagaRules {
     try require(
       .stepOnce, that: fates[step] != .done, otherwise: "a step took effect twice",
       detail: "\(deed.task.words) was executed twice")
+    try require(
+      .refusalStands, that: fates[step] != .refused,
+      otherwise: "a step took effect after its refusal",
+      detail: "\(deed.task.words) was executed after it had been refused")
     try require(
       .staysCompensated, that: fates[step] == nil,
       otherwise: "a step took effect after its compensation",
@@ -139,28 +167,5 @@ extension SagaRules {
         \(task.words) was compensated while the later \(later?.key ?? step) step was still in \
         effect\(about: SagaTask(saga, step: later?.key ?? step))
         """)
-  }
-
-  /// Judges what a service has by adding it up anew.
-  private mutating func judge(_ service: TravelService) throws(InvariantViolation) {
-    var taken = ChunkedMap<StockID, Int64>()
-    for reservation in service.ledger.reservations.values {
-      taken[reservation.stock, default: 0] += reservation.taken
-    }
-    for (stock, amount) in taken {
-      let free = service.ledger.free(stock)
-      try require(
-        .notOversold, that: free >= 0, otherwise: "more was taken than there is",
-        detail:
-          "the \(service.kind) service oversold stock \(stock.number): \(amount) taken of \(amount + free)"
-      )
-      try require(
-        .addsUp, that: free + amount == options.capacity(of: service.kind),
-        otherwise: "goods appeared or vanished",
-        detail: """
-          stock \(stock.number) of the \(service.kind) service does not add up: \(free) free and \
-          \(amount) taken
-          """)
-    }
   }
 }
