@@ -92,6 +92,8 @@ struct MultiLeaderOptions: ValidatedConfiguration {
     .duration("exchange", \.replicas.exchangeInterval, atLeast: .milliseconds(1)),
     .integer("changes_per_message", \.replicas.maxChangesPerMessage, in: 1...10_000),
     .integer("snapshot_every", \.replicas.snapshotInterval, in: 2...1_000_000),
+    // With small messages that overtake each other, a small buffer lets a replica fall behind for good.
+    .integer("max_waiting", \.replicas.maxWaiting, in: 1...1_000_000).withoutExtremes(),
   ]
 }
 

@@ -57,6 +57,10 @@ enum Deed: Sendable {
   case applied(Change)
   /// A replica merged a delta.
   case merged(Delta)
+  /// A replica has its answer to a request.
+  case answered(ClientRequest, ClientReply)
+  /// A replica ended a step in which it wrote; its journal ends here.
+  case wrote(through: JournalPosition)
 }
 
 extension MultiLeaderMessage: WireMessage {

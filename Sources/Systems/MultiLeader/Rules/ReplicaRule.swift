@@ -4,6 +4,7 @@ import ProtocolKit
 enum ReplicaRule: Int, RuleName {
   case uniqueNames, oncePerRequest, causalDelivery, causesAreEarlier, equalContents
   case concurrentSiblings, lastingKnowledge, allArrives, definedContents
+  case saidIsDurable, recoversAll, tokenIsHonoured, answerStands, requestTakesEffect
 
   var rule: Rule {
     switch self {
@@ -75,6 +76,44 @@ enum ReplicaRule: Int, RuleName {
           """
           Replicas can converge on a wrong value. A counter must equal the sum of its increments, \
           and a set must hold every add that no remove observed.
+          """)
+    case .saidIsDurable:
+      Rule(
+        "said-is-durable", "a replica sends or shows only changes that are on its disk",
+        because:
+          """
+          A power loss would take back a change that others have applied or a client has read.
+          """)
+    case .recoversAll:
+      Rule(
+        "recovers-what-it-had", "a replica restarts with the changes and answers of its journal",
+        because:
+          """
+          A replica that forgets an answer executes the retry anew, and one that forgets a change \
+          shows older data than before.
+          """)
+    case .tokenIsHonoured:
+      Rule(
+        "token-is-honoured", "an answer covers the client's token and names all that it rests on",
+        because:
+          """
+          Session guarantees hold at another replica only if that waits for every change that the \
+          client has seen.
+          """)
+    case .answerStands:
+      Rule(
+        "answer-stands", "a request is acknowledged exactly if it made a change, on every retry",
+        because:
+          """
+          A client acts on the first answer that reaches it, whichever attempt it belongs to.
+          """)
+    case .requestTakesEffect:
+      Rule(
+        "request-takes-effect", "at its replica a request does what it would do on a single copy",
+        because:
+          """
+          Replicas also converge on a change that is not what the client asked for, and on a \
+          refusal without cause.
           """)
     }
   }

@@ -181,9 +181,20 @@ extension ReplicaRules {
 
 /// What must be true in the end.
 extension ReplicaRules {
+  /// The replicas that are up and can hear of all changes; none if a leader that relays is gone.
+  private var connectedReplicas: [NodeID] {
+    let all = configuration.leaders.nodes + configuration.followers
+    let down = all.filter { ghosts[$0].isRestarted }
+    guard !down.contains(where: { configuration.links(of: $0).isRelay }) else { return [] }
+    return all.filter { !down.contains($0) && !down.contains(configuration.links(of: $0).leader) }
+  }
+
   /// All replicas know the same, and hold what follows from it.
   mutating func observeEnd() throws(InvariantViolation) {
-    let replicas = configuration.leaders.nodes + configuration.followers
+    let replicas = connectedReplicas
+    guard !replicas.isEmpty else {
+      return caveats.waive([ReplicaRule.allArrives, .definedContents], by: "the loss of a relay")
+    }
     for node in replicas {
       let (first, known) = (ghosts[replicas[0]].known, ghosts[node].known)
       try require(

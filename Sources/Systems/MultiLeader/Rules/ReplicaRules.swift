@@ -27,8 +27,21 @@ struct ReplicaRules: Invariants, RuleKeeper {
     var served = SortedMap<SessionID, UInt64>()
     /// What clients would be shown.
     var contents = SortedMap<UInt64, [Int64]>()
-    /// Whether it has started again and was not looked at since.
+    /// Whether it has crashed and was not looked at since.
     var isRestarted = false
+    /// What it last answered to each session.
+    var answers: SortedMap<SessionID, Served> = SortedMap()
+    /// What a power loss would leave.
+    var durable: Checkpoint = Checkpoint()
+    /// What it had after each step that is not synced yet.
+    var unsynced: [Checkpoint] = []
+  }
+
+  /// What a replica had when its journal ended at some place.
+  struct Checkpoint: Sendable {
+    var end: JournalPosition = .start
+    var known: VersionVector = VersionVector()
+    var answers: SortedMap<SessionID, Served> = SortedMap()
   }
 
   let configuration: MultiLeaderConfiguration
@@ -38,6 +51,13 @@ struct ReplicaRules: Invariants, RuleKeeper {
   var agreed = ChunkedMap<UInt64, UInt64>()
   /// The keys that the event under way has changed.
   private var touched: [UInt64] = []
+  /// The request that the event under way has answered, unless anything else has changed in it.
+  var soleRequest: (action: Action, body: ClientReply.Body)?
+  /// How many changes, deltas and requests the event has taken in.
+  var inputs: Int = 0
+  /// Where the journal ends, if the event has written.
+  private var journalEnd: JournalPosition?
+  var caveats: Caveats = Caveats()
   var counts = RuleCounts<ReplicaRule>()
 
   init(configuration: MultiLeaderConfiguration, nodeCount: Int) {
@@ -54,9 +74,13 @@ struct ReplicaRules: Invariants, RuleKeeper {
     case .applied(let change):
       try judge(change, at: node)
       touched += change.updates.map { $0.key }
+      inputs += 1
     case .merged(let delta):
       try judge(delta, at: node)
       touched += delta.entries.keys
+      inputs += 1
+    case .answered(let request, let reply): try judge(reply, to: request, at: node)
+    case .wrote(let end): journalEnd = end
     }
   }
 
@@ -66,9 +90,15 @@ struct ReplicaRules: Invariants, RuleKeeper {
   ) throws(InvariantViolation) {
     if ghosts[node].isRestarted {
       try judgeMemory(of: replica)
+      try judgeRecovery(of: replica)
       touched = Array(replica.store.entries.keys)
     }
+    let request = soleRequest.take()
+    let before = request.map { contents(for: $0.action, at: node) } ?? []
     while let key = touched.popLast() { try judge(key, of: replica) }
+    if let request { try judge(request.action, answered: request.body, on: before, at: node) }
+    inputs = 0
+    try judgeDisk(of: node, endingAt: journalEnd.take(), synced: synced)
   }
 
   /// Remembers what others know from a replica.
@@ -87,6 +117,7 @@ struct ReplicaRules: Invariants, RuleKeeper {
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     ghosts[node].isRestarted = true
     ghosts[node].served.removeAll()
+    ghosts[node].unsynced.removeAll { $0.end > journalEnd }
     for (dot, origin) in origins where origin.maker == node {
       if origin.position > journalEnd {
         origins[dot] = nil

@@ -27,6 +27,7 @@ extension Replica {
     }
     let body = answer(to: request, &effects)
     let reply = ClientReply(id: request.id, body: body, seen: store.known)
+    effects.observe(.answered(request, reply))
     promise(.reply(reply), to: request.client ?? sender, &effects)
   }
 

@@ -169,6 +169,7 @@ extension Replica {
       writeSnapshot(&effects)
     }
     guard effects.journalEnd > syncRequested else { return }
+    effects.observe(.wrote(through: effects.journalEnd))
     syncRequested = effects.journalEnd
     effects.syncJournal()
   }
