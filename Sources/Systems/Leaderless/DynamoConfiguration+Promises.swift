@@ -1,10 +1,19 @@
 import Determinism
 import ProtocolKit
+import Scenarios
+import Simulation
 import SystemKit
 import Workloads
 
 /// What a configuration promises, and what it cannot keep at all.
 extension DynamoConfiguration {
+  /// Takes over what the clients and the network decide.
+  mutating func adapt(to workload: DatabaseWorkload, in world: Scenario.World) {
+    isSerial = workload.compareAndSets > 0
+    holdsSets = workload.data == .set
+    holdBack = world.links.reordering.numerator > 0 ? world.links.holdBack : .zero
+  }
+
   /// Siblings need users who say what they have seen.
   func complaint(about workload: DatabaseWorkload) -> ConfigurationComplaint? {
     if workload.retry == .sameIdentity {
@@ -45,8 +54,8 @@ extension DynamoConfiguration {
 
   /// The guarantees that hold for some users, whatever faults there are.
   func promises(_ workload: DatabaseWorkload) -> [Guarantee] {
-    if isSerial { return [.linearizable] }
     if mayResurrect(workload) { return [] }
+    if isSerial { return [.linearizable] }
     let meetings = Meetings(self, workload: workload)
     let isRepaired = antiEntropy > .zero
     switch (rules.conflicts, workload.data) {
@@ -65,14 +74,14 @@ extension DynamoConfiguration {
 
   /// Whether a replica that missed a delete can bring the value back.
   private func mayResurrect(_ workload: DatabaseWorkload) -> Bool {
-    tombstoneLifetime != nil && workload.mix.deletions > 0
+    resurrectionWaiver != nil && workload.mix.deletions > 0
   }
 
   /// The setting that waives a guarantee which is not among the promises.
   func waiver(of guarantee: Guarantee, for workload: DatabaseWorkload) -> String {
     let versions = "versions: \"\(rules.conflicts.rawValue)\""
+    if mayResurrect(workload), let resurrectionWaiver { return resurrectionWaiver }
     if isSerial { return "mix.cas" }
-    if mayResurrect(workload) { return "tombstone_lifetime" }
     let fits = rules.conflicts == .siblings ? DataType.set : .register
     guard workload.data == fits else {
       return "\(versions) with data: \"\(workload.data.rawValue)\""

@@ -34,7 +34,7 @@ struct DynamoDefects: DefectSet {
   static let forgetsUnrepaired = DynamoDefects(rawValue: 1 << 5)
   /// Deletions are forgotten although a stand-in still keeps what they had deleted.
   ///
-  /// scylladb/scylladb#23712 and #24415.
+  /// scylladb/scylladb#23712 and #24415. It includes `purgeForgetsTime`, so that its released runs repeat.
   static let forgetsBeforeHints = DynamoDefects(rawValue: 1 << 6)
   /// A replica that has lost what it held under a key counts its versions from one again, under its old name.
   ///
@@ -70,6 +70,12 @@ struct DynamoDefects: DefectSet {
   ///
   /// CASSANDRA-13767.
   static let plainWrites = DynamoDefects(rawValue: 1 << 15)
+  /// Only replicas purge a tombstone, although read repair gives it to the stand-ins of a sloppy quorum too.
+  static let standInsKeepTombstones: DynamoDefects = DynamoDefects(rawValue: 1 << 16)
+  /// A sloppy quorum counts a replica that the ring change is about to take the key from.
+  static let leaverCounts: DynamoDefects = DynamoDefects(rawValue: 1 << 17)
+  /// A replica that missed a delete confirms the tombstone without noting its time.
+  static let purgeForgetsTime: DynamoDefects = DynamoDefects(rawValue: 1 << 18)
 
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: DynamoDefects)] = [
@@ -89,5 +95,8 @@ struct DynamoDefects: DefectSet {
     ("lwt-accept-without-promise", .acceptsWithoutPromise),
     ("lwt-promise-pruned", .prunedPromises),
     ("lwt-plain-writes", .plainWrites),
+    ("ll-stand-in-keeps-tombstone", .standInsKeepTombstones),
+    ("ll-sloppy-counts-leaver", .leaverCounts),
+    ("ll-purge-forgets-time", .purgeForgetsTime),
   ]
 }

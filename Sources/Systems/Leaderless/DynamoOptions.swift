@@ -25,7 +25,8 @@ extension DynamoConfiguration {
     .duration("stand_in_after", \.standInAfter, atLeast: .milliseconds(1)),
     .duration("hint_lifetime", \.hintLifetime),
     .duration("anti_entropy", \.antiEntropy),
-    .duration("gc_grace", \.grace),
+    // It is an assumption about the network: no message takes longer.
+    .duration("gc_grace", \.grace).withoutExtremes(),
     ConfigurationOption("tombstone_lifetime") { (value, configuration) throws(ScenarioError) in
       configuration.tombstoneLifetime = try value.longDuration()
     },

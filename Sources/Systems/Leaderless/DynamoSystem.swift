@@ -24,7 +24,7 @@ extension System {
     var options = DynamoConfiguration(
       servers: scenario.serverMembers, domains: scenario.profile.domains)
     try scenario.system.read(DynamoConfiguration.options, into: &options)
-    options.isSerial = workload.compareAndSets > 0
+    options.adapt(to: workload, in: scenario.world)
     try scenario.refuse(options.complaint(about: workload))
     options.rules.defects = DynamoDefects(named: defects)
     return Setup(

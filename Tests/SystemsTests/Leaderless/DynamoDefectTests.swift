@@ -123,6 +123,54 @@ struct DeletionDefectTests {
     }
     #expect(isFound)
   }
+
+  @Test(arguments: [false, true])
+  func `a write loses against a tombstone that its quorum has purged`(isPlanted: Bool) throws {
+    var dynamo = try cluster(.purgeForgetsTime, isPlanted)
+    if isPlanted { dynamo.servers.ignoredProperty = "purge-is-confirmed" }
+    let nodes = dynamo.nodes
+    dynamo.servers.setWallClock(of: nodes[0], to: .seconds(10))
+    try dynamo.ask(.delete(key: 0), at: 0, among: [0, 1])
+    dynamo.servers.dropAll()
+    try dynamo.fire(at: 1) { $0 == .round }
+    try dynamo.servers.settle()
+    // After the second survey only the replica that asked purges the tombstone.
+    dynamo.servers.now = dynamo.servers.now + .milliseconds(250)
+    try dynamo.fire(at: 1) { $0 == .round }
+    try dynamo.servers.settle([nodes[1], nodes[0]])
+    try dynamo.servers.settle([nodes[1], nodes[2]])
+    dynamo.servers.dropAll()
+    #expect(try dynamo.ask(.write(key: 0, value: 1), at: 2, among: [1, 2])?.body == .done)
+    #expect(try dynamo.read(at: 0, among: [0, 1]) == .contents(isPlanted ? [] : [1]))
+  }
+
+  @Test(arguments: [false, true])
+  func `a stand-in keeps a tombstone that read repair gave it`(isPlanted: Bool) throws {
+    var dynamo = try DynamoCluster(4) {
+      register(&$0, isPlanted ? .standInsKeepTombstones : [])
+      ($0.quorum, $0.readRepair, $0.grace) = (.sloppy, .later, .milliseconds(200))
+    }
+    try dynamo.ask(.delete(key: 0), at: 0)
+    try dynamo.ask(.read(key: 0), at: 0, among: [0])
+    dynamo.servers.dropAll()
+    try dynamo.fire(at: 0) { $0.isForStandIns }
+    try dynamo.servers.settle()
+    try dynamo.goRounds(20)
+    #expect((dynamo.held(at: 3) != nil) == isPlanted)
+  }
+
+  @Test(arguments: [false, true])
+  func `a sloppy quorum counts a replica that is leaving`(isPlanted: Bool) throws {
+    let leaver = try DynamoCluster(4).nodes[1]
+    var dynamo = try DynamoCluster(4) {
+      $0.rules.defects = isPlanted ? .leaverCounts : []
+      ($0.quorum, $0.leaving, $0.changeAt) = (.sloppy, leaver, .zero)
+    }
+    try dynamo.fire(at: 1) { $0 == .round }
+    try dynamo.servers.settle()
+    let reply = try dynamo.ask(.add(key: 0, element: 1), at: 0, among: [0, 1])
+    #expect((reply?.body == .done) == isPlanted)
+  }
 }
 
 /// One schedule for each known bug about siblings.

@@ -53,6 +53,10 @@ struct DynamoConfiguration: ValidatedConfiguration {
   var quorum = QuorumKind.strict
   /// Whether replicas agree on everything that is asked about a key, one request after the other.
   var isSerial = false
+  /// Whether keys hold sets, which only grow.
+  var holdsSets: Bool = false
+  /// The longest time for which the network holds a message back.
+  var holdBack: Nanoseconds = .zero
   /// How long a coordinator works on a request.
   var timeout = Nanoseconds.milliseconds(100)
   /// How long a coordinator waits for a replica before it asks a stand-in.
@@ -100,6 +104,17 @@ struct DynamoConfiguration: ValidatedConfiguration {
 
   /// How often a server hands over hints, and compares and forgets if it ever does.
   var round: Nanoseconds { antiEntropy > .zero ? antiEntropy : timeout }
+
+  /// Whether the order of writes rests on the times that a read quorum shows.
+  var ordersWritesByQuorum: Bool {
+    times == .quorum && rules.conflicts == .lastWriteWins && !isSerial
+  }
+
+  /// The setting under which a deleted value may come back; nil if none may.
+  var resurrectionWaiver: String? {
+    if tombstoneLifetime != nil { return "tombstone_lifetime" }
+    return grace > .zero && holdBack >= grace ? "network.hold_back of gc_grace or more" : nil
+  }
 
   /// Quorums have replicas only, and replicas fail apart.
   var complaint: ConfigurationComplaint? {

@@ -170,4 +170,16 @@ enum ReplicaDeed: Sendable {
   case promised(key: UInt64, HybridTime?, remembering: HybridTime?, until: JournalPosition)
   /// Replicas agreed in a ballot on what a key holds, after what it held before.
   case agreed(key: UInt64, HybridTime, from: Version?, to: Version?)
+  /// A server changed its store; the journal has the change up to this place.
+  case recorded(ReplicaStore.Change, until: JournalPosition)
+  /// A coordinator gave a write its time, knowing of these earlier times.
+  case timed(HybridTime, after: [HybridTime?])
+  /// A server answers a survey: nothing older than this tombstone is left there.
+  case confirms(KeyedCell, to: NodeID)
+  /// A coordinator spreads a cell at this time of its monotonic clock, for a request with this deadline.
+  case spreads(KeyedCell, at: LocalTime, deadline: LocalTime)
+  /// A coordinator answered a read that waits for so many copies.
+  case returned(KeyedCell, copies: Int)
+  /// A stand-in drops a hint at this time of its monotonic clock.
+  case dropsHint(ReplicaStore.HintID, ReplicaStore.Hint, at: LocalTime)
 }

@@ -57,9 +57,11 @@ extension DynamoServer {
   private mutating func write(_ number: RequestID, _ effects: inout Effects<Message>) {
     guard var task = tasks[number] else { return }
     let sight = task.request.token.sight(of: task.key)
+    let earlier = [store.latest, task.request.token.latest] + task.answers.values.map(\.latest)
     let (version, cell) = put(
       contents(of: task.request.action, seen: sight?.contents ?? []), under: task.key,
       at: time(for: task.request.token, wallClock: effects.wallClock), seen: sight?.known, &effects)
+    effects.observe(.timed(version.time, after: earlier))
     task.version = version
     task.cell = cell
     tasks[number] = task
@@ -113,6 +115,7 @@ extension DynamoServer {
     guard let task = tasks[number] else { return }
     tasks[number]?.stage = .storing
     let keyed = KeyedCell(key: task.key, cell: task.cell)
+    effects.observe(.spreads(keyed, at: effects.now, deadline: task.deadline))
     for replica in replicas(of: task) where !task.stored.contains(replica) {
       tell(.store(number, keyed, replica: nil), to: replica, &effects)
     }
@@ -139,11 +142,14 @@ extension DynamoServer {
 
   /// Whether as many replicas have what a request writes as it wants.
   func isStored(_ task: Task) -> Bool {
-    guard options.quorum == .strict, !options.defects.contains(.standInsCount) else {
-      return task.stored.count >= task.copies.told
+    var standIns = 0
+    if options.quorum == .sloppy || options.defects.contains(.standInsCount) {
+      if options.defects.contains(.leaverCounts) { return task.stored.count >= task.copies.told }
+      // They count for both rings; a replica of one ring does not count for the other.
+      standIns = task.stored.count - replicas(of: task).count { task.stored.contains($0) }
     }
     return ring.writers(of: task.key, at: task.ring).allSatisfy { replicas in
-      replicas.count { task.stored.contains($0) } >= task.copies.told
+      replicas.count { task.stored.contains($0) } + standIns >= task.copies.told
     }
   }
 
@@ -162,6 +168,7 @@ extension DynamoServer {
     }
     guard task.stage != .agreeing, !task.request.action.isRead else { return }
     let keyed = KeyedCell(key: task.key, cell: task.cell)
+    effects.observe(.spreads(keyed, at: effects.now, deadline: task.deadline))
     let missing = replicas(of: task).filter { $0 != id && !task.stored.contains($0) }
     for (place, replica) in missing.enumerated() {
       // Where all servers are replicas, the coordinator stands in.
@@ -190,6 +197,9 @@ extension DynamoServer {
     guard let task = tasks[number] else { return }
     if let version = task.version {
       effects.observe(.acknowledged(key: task.key, version, copies: task.copies.told))
+    } else {
+      effects.observe(
+        .returned(KeyedCell(key: task.key, cell: task.cell), copies: task.copies.told))
     }
     effects.note(outcome(of: task))
     effects.send(

@@ -110,6 +110,7 @@ extension DynamoServer {
   private mutating func drop(
     _ hintID: ReplicaStore.HintID, _ effects: inout Effects<Message>
   ) {
+    if let hint = store.hints[hintID] { effects.observe(.dropsHint(hintID, hint, at: effects.now)) }
     keep(.hint(hintID, nil), &effects)
     effects.observe(.stoodDown(for: hintID.replica, key: hintID.key))
   }

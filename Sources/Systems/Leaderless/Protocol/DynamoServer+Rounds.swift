@@ -92,7 +92,21 @@ extension DynamoServer {
     guard !store.hasHint(of: keyed.key) || options.defects.contains(.forgetsBeforeHints) else {
       return
     }
+    noteTime(of: keyed, &effects)
+    effects.observe(.confirms(keyed, to: asker))
     tell(.surveyed(keyed), to: asker, &effects)
+  }
+
+  /// Makes sure that its writes are later than a tombstone that it has missed.
+  ///
+  /// Once some replicas have purged it, a read quorum may not show it, and it still wins on the others.
+  private mutating func noteTime(of keyed: KeyedCell, _ effects: inout Effects<Message>) {
+    guard options.ordersWritesByQuorum, ring.isReplica(id, of: keyed.key),
+      let time = keyed.cell.latest, store.latest.map({ $0 < time }) ?? true,
+      options.defects.isDisjoint(with: [.purgeForgetsTime, .forgetsBeforeHints])
+    else { return }
+    clock.observe(time)
+    keep(.pass(time), &effects)
   }
 
   /// Notes that nothing older than a deletion is left on a server.
@@ -117,8 +131,13 @@ extension DynamoServer {
       return farewells[key] = farewell
     }
     farewells[key] = nil
-    for replica in ring.replicas(of: key, at: store.stage) {
-      tell(.forget(KeyedCell(key: key, cell: farewell.cell)), to: replica, &effects)
+    var holders = ring.replicas(of: key, at: store.stage)
+    // With sloppy quorums, read repair leaves cells on stand-ins too.
+    if !holders.contains(id), !options.defects.contains(.standInsKeepTombstones) {
+      holders.append(id)
+    }
+    for holder in holders {
+      tell(.forget(KeyedCell(key: key, cell: farewell.cell)), to: holder, &effects)
     }
   }
 

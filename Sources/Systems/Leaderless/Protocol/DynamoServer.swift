@@ -188,6 +188,7 @@ extension DynamoServer {
     store.apply(change)
     if case .forget = change { forgotten += 1 }
     effects.append(change)
+    effects.observe(.recorded(change, until: effects.journalEnd))
   }
 
   /// The name under which it makes versions of a key of which it holds nothing.

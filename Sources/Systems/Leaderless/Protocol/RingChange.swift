@@ -33,6 +33,11 @@ struct RingPlan: Sendable {
     (stage < .readingNew ? old : new).replicas(of: key)
   }
 
+  /// Whether a server is a replica of a key before or after the change.
+  func isReplica(_ node: NodeID, of key: UInt64) -> Bool {
+    old.replicas(of: key).contains(node) || new.replicas(of: key).contains(node)
+  }
+
   /// The groups of replicas each of which must give a write its quorum.
   func writers(of key: UInt64, at stage: RingStage) -> [[NodeID]] {
     switch stage {

@@ -7,24 +7,36 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   typealias Machine = DynamoServer
 
   /// A version that no write has replaced, and what its writer had seen.
-  private struct Current: Sendable {
+  struct Current: Sendable {
     let version: Version
     let seen: VersionVector
   }
 
-  private let options: DynamoConfiguration
-  private let ring: RingPlan
+  let options: DynamoConfiguration
+  let ring: RingPlan
   /// How far the change of the ring is, if there is one.
-  private var stage = RingStage.old
-  private var ghosts: DenseMap<NodeID, ReplicaGhost>
+  var stage = RingStage.old
+  var ghosts: DenseMap<NodeID, ReplicaGhost>
   /// Of every key the versions that no write has replaced, whether any replica still has them or not.
-  private var current = SortedMap<UInt64, [Current]>()
+  var current = SortedMap<UInt64, [Current]>()
   /// The latest ballot in which replicas agreed about a key, and on what.
-  private var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()
+  var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()
   /// What users were told in the event that is looked at.
   private var acknowledged: [(key: UInt64, version: Version, copies: Int)] = []
   /// Per server, the merge of all tombstones that it purged by age.
-  private var purged: DenseMap<NodeID, SortedMap<UInt64, Cell>>
+  var purged: DenseMap<NodeID, SortedMap<UInt64, Cell>>
+  var journals: DenseMap<NodeID, JournalGhost>
+  /// Of every key the dots that have been on any disk.
+  var durableDots: SortedMap<UInt64, VersionVector> = SortedMap()
+  /// What the event that is looked at has sent, to be judged by the disk.
+  var sent: [(message: DynamoMessage, recipient: NodeID)] = []
+  /// What it has returned to readers.
+  var reads: [(keyed: KeyedCell, copies: Int)] = []
+  /// The last write of every key that was acknowledged before the ring began to change.
+  var lastAcknowledged: SortedMap<UInt64, (version: Version, copies: Int)> = SortedMap()
+  var surveys: SurveyGhost = SurveyGhost()
+  /// Whether the ring had begun to change when the faults healed.
+  var wasChangingAtHeal: Bool = false
   private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<DynamoRule>()
 
@@ -34,9 +46,23 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     ring = configuration.ring
     ghosts = DenseMap(repeating: ReplicaGhost(), count: nodeCount)
     purged = DenseMap(repeating: SortedMap(), count: nodeCount)
-    if options.tombstoneLifetime != nil {
-      caveats.waive([DynamoRule.noResurrection], by: "tombstone_lifetime")
+    journals = DenseMap(repeating: JournalGhost(rules: options.rules), count: nodeCount)
+    if let setting = options.resurrectionWaiver {
+      caveats.waive([DynamoRule.noResurrection], by: setting)
     }
+    if options.readRepair != .blocking, !options.isSerial {
+      caveats.waive(
+        [DynamoRule.readIsDurable], by: "read_repair: \"\(options.readRepair.rawValue)\"")
+    }
+    if options.times == .wall {
+      caveats.waive([DynamoRule.timesFollowCauses], by: "times: \"wall\"")
+    }
+    caveats.waive(DynamoRule.allCases.filter { $0.yields(to: options.defects) }, by: "defects")
+  }
+
+  /// Whether a known bug that is switched on waives a rule.
+  func isWaived(_ rule: DynamoRule) -> Bool {
+    !options.defects.isEmpty && rule.yields(to: options.defects)
   }
 
   /// Judges what a server did.
@@ -44,7 +70,11 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     switch deed {
     case .wrote(let key, let version, let seen):
       if options.isSerial { try judgeProposal(version, of: key, by: node) }
-      current[key, default: []].removeAll { seen.contains($0.version.dot) }
+      try judgeWrite(version, of: key, seen: seen, by: node)
+      // A version whose dot comes again was lost before it was durable.
+      current[key, default: []].removeAll {
+        seen.contains($0.version.dot) || $0.version.dot == version.dot
+      }
       current[key, default: []].append(Current(version: version, seen: seen))
     case .kept(let keyed, let until):
       try judge(keyed, at: node)
@@ -56,22 +86,24 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       ghosts[node].hints[hintID] = ReplicaGhost.Hint(cell: keyed.cell, until: until)
     case .stoodDown(let replica, let key):
       ghosts[node].hints[ReplicaStore.HintID(replica: replica, key: key)] = nil
-    case .forgot(let keyed): ghosts[node].forget(keyed)
+    case .forgot(let keyed): try judgePurge(of: keyed, at: node)
+    case .returned(let keyed, let copies): reads.append((keyed, copies))
+    case .spreads(let keyed, let now, let deadline):
+      try judgeSpreading(of: keyed, isInTime: now < deadline, by: node)
     case .purged(let keyed, let until): notePurge(keyed, at: node, until: until)
-    case .released(let key): ghosts[node].drop(key)
-    case .entered(let stage): self.stage = max(self.stage, stage)
+    case .released(let key): try judgeRelease(of: key, by: node)
+    case .entered(let stage): try judgeEntry(into: stage, by: node)
     case .acknowledged(let key, let version, let copies):
       acknowledged.append((key, version, copies))
     case .promised(let key, let ballot, let remembered, let until):
-      counts[.promisesAreKept] += 1
-      if let last = ghosts[node].promised(about: key), remembered.map({ $0 < last }) ?? true {
-        throw DynamoRule.promisesAreKept.broken(
-          "a replica has forgotten a promise",
-          detail: "\(node) has forgotten its promise of \(ballot: last) for \(key: key)")
-      }
+      try judgeMemory(of: remembered, about: key, at: node)
       if let ballot { ghosts[node].promise(ballot, about: key, until: until) }
     case .agreed(let key, let ballot, let from, let to):
       try judge((ballot, to), of: key, after: from)
+    case .recorded(let change, let until): journals[node].record(change, until: until)
+    case .timed(let time, let earlier): try judge(time, after: earlier, at: node)
+    case .confirms(let keyed, let asker): surveys.answers.append((keyed, asker))
+    case .dropsHint(let id, let hint, let now): try judgeDrop(of: hint, for: id, at: now, by: node)
     }
   }
 
@@ -80,10 +112,17 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     _ machine: DynamoServer, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     ghosts[node].sync(synced)
+    try judgeJournal(of: machine, synced: synced)
+    try judgeReads(of: node)
+    try judgeConfirmations(of: machine)
     while let (key, version, copies) = acknowledged.popLast() {
       counts[.acknowledgedIsKept] += 1
       let holders = options.servers.nodes.filter { isKept(version, of: key, at: $0) }
-      guard holders.count < copies else { continue }
+      if stage == .old { lastAcknowledged[key] = (version, copies) }
+      guard holders.count < copies else {
+        try judgeRings(of: holders, keeping: version, of: key, copies: copies)
+        continue
+      }
       throw DynamoRule.acknowledgedIsKept.broken(
         "an acknowledged write is on the disks of too few replicas",
         detail: """
@@ -97,13 +136,19 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   /// Forgets what was not written.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     ghosts[node].crash(journalEnd: journalEnd)
+    journals[node].crash(journalEnd: journalEnd)
   }
 
   /// Forgets all that a server had.
-  mutating func observeWipe(of node: NodeID) { ghosts[node].wipe() }
+  mutating func observeWipe(of node: NodeID) {
+    ghosts[node].wipe()
+    journals[node].wipe()
+  }
 
   /// Notes which hints are owed back.
   mutating func observeHeal() {
+    wasChangingAtHeal = stage > .old
+    noteTombstonesAtHeal()
     for node in ghosts.keys {
       for id in ghosts[node].hints.keys { ghosts[node].hints[id]?.isOld = true }
     }
@@ -114,14 +159,27 @@ struct DynamoInvariants: Invariants, RuleKeeper {
 extension DynamoInvariants {
   /// Whether a server has a version on its disk, or had it on one that it lost, or something that came
   /// after it.
-  private func isKept(_ version: Version, of key: UInt64, at node: NodeID) -> Bool {
+  func isKept(_ version: Version, of key: UInt64, at node: NodeID) -> Bool {
     var cells = [ghosts[node].durable[key], ghosts[node].lost[key], purged[node][key]].compactMap(
       \.self)
     if options.quorum == .sloppy {
+      // Its hint may be handed off, or expire, before its acknowledgement is counted.
+      if journals[node].hasHad(version.dot, of: key) { return true }
       cells += ghosts[node].hints.filter { $0.key.key == key }.map(\.value.cell)
     }
     return cells.contains { cell in
       cell.versions.contains { $0.dot == version.dot } || isSuperseded(version, of: key, by: cell)
+    }
+  }
+
+  private mutating func judgeMemory(
+    of remembered: HybridTime?, about key: UInt64, at node: NodeID
+  ) throws(InvariantViolation) {
+    counts[.promisesAreKept] += 1
+    if let last = ghosts[node].promised(about: key), remembered.map({ $0 < last }) ?? true {
+      throw DynamoRule.promisesAreKept.broken(
+        "a replica has forgotten a promise",
+        detail: "\(node) has forgotten its promise of \(ballot: last) for \(key: key)")
     }
   }
 
@@ -188,7 +246,7 @@ extension DynamoInvariants {
     if let revived = cell.versions.first(where: {
       !$0.contents.isEmpty && deletion.known.contains($0.dot)
     }) {
-      guard options.tombstoneLifetime == nil else {
+      guard options.resurrectionWaiver == nil else {
         let loss =
           "the delete of k\(key) was undone: \(node) holds \(revived) again after purging the tombstone"
         if caveats.losses.isEmpty { caveats.losses = [loss] }
@@ -218,61 +276,5 @@ extension DynamoInvariants {
           \(newer.version.words(of: keyed.key)), whose writer had seen and replaced it
           """)
     }
-  }
-
-  /// Judges what replicas agreed on by what they had agreed on in the latest ballot before.
-  private mutating func judge(
-    _ step: (ballot: HybridTime, version: Version?), of key: UInt64, after basis: Version?
-  ) throws(InvariantViolation) {
-    counts[.agreedInOrder] += 1
-    let last = agreed[key]
-    guard last.map({ $0.ballot < step.ballot }) ?? true else { return }
-    agreed[key] = step
-    // What was agreed on in between may not be known yet: it was proposed after that ballot.
-    guard let last, basis != last.version, basis.map({ $0.time < last.ballot }) ?? true else {
-      return
-    }
-    throw DynamoRule.agreedInOrder.broken(
-      "replicas agreed on something that does not follow what they had agreed on",
-      detail: """
-        k\(key) = \(last.version?.words(of: key) ?? "nothing") was committed in \
-        \(ballot: last.ballot), but the later \(ballot: step.ballot) built on \
-        \(basis?.words(of: key) ?? "nothing") instead
-        """)
-  }
-
-  /// Judges what is left when everything has healed and settled.
-  mutating func observeEnd() throws(InvariantViolation) {
-    for node in options.servers.nodes {
-      counts[.hintsDrain] += 1
-      for (id, hint) in ghosts[node].hints where hint.isOld {
-        throw DynamoRule.hintsDrain.broken(
-          "a stand-in still keeps what it should have given back",
-          detail: """
-            \(node) never handed off its hint for \(id.replica): \
-            \(KeyedCell(key: id.key, cell: hint.cell).words)
-            """)
-      }
-    }
-    guard options.antiEntropy > .zero else { return }
-    for key in current.keys {
-      counts[.replicasAgree] += 1
-      let replicas = ring.readers(of: key, at: stage)
-      let cells = replicas.map { (node: $0, versions: left(of: key, at: $0)) }
-      guard let other = cells.first(where: { $0.versions != cells[0].versions }) else { continue }
-      throw DynamoRule.replicasAgree.broken(
-        "replicas of a key differ in the end",
-        detail: """
-          the replicas of \(key: key) never converged: \(cells[0].node) holds \
-          \(options.words(for: cells[0].versions, of: key)), and \(other.node) holds \
-          \(options.words(for: other.versions, of: key))
-          """)
-    }
-  }
-
-  /// What is left at a replica; a deletion may be forgotten on one and not yet on another.
-  private func left(of key: UInt64, at node: NodeID) -> [Version] {
-    guard let cell = ghosts[node].held[key], !cell.isDeleted else { return [] }
-    return cell.versions
   }
 }

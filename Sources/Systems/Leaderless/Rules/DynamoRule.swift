@@ -4,6 +4,20 @@ import ProtocolKit
 enum DynamoRule: Int, RuleName {
   case acknowledgedIsKept, replacedBySuccessor, siblingsAreConcurrent, noResurrection
   case replicasAgree, hintsDrain, agreedInOrder, promisesAreKept
+  case saidIsDurable, recoversAll, uniqueDots, timesFollowCauses, elementsAreCarried
+  case hintsAreKept, purgeIsConfirmed, tombstonesDrain, ringInStages, ringSettles, replicasFailApart
+  case spreadsInTime, readIsDurable
+
+  /// Whether it is waived so that the run of a known bug goes on to the damage that the bug does.
+  func yields(to defects: DynamoDefects) -> Bool {
+    self == .saidIsDurable && defects.contains(.promisesBeforeDisk)
+      || self == .readIsDurable && !defects.isEmpty
+      || self == .uniqueDots && defects.contains(.reusedActor)
+      || self == .timesFollowCauses && defects.contains(.wallClockTimes)
+      || self == .purgeIsConfirmed && defects.contains(.forgetsUnrepaired)
+      || self == .purgeIsConfirmed && defects.contains(.forgetsBeforeHints)
+      || [.saidIsDurable, .hintsAreKept].contains(self) && defects.contains(.prunedClocks)
+  }
 
   var rule: Rule {
     switch self {
@@ -71,6 +85,106 @@ enum DynamoRule: Int, RuleName {
           """
           An acceptor that forgets a promise accepts proposals from superseded ballots. Promises \
           must survive restarts, snapshots and commits.
+          """)
+    case .saidIsDurable:
+      Rule(
+        "said-is-durable", "what a server reports or confirms is on its disk",
+        because:
+          """
+          Others act on versions, acknowledgements, Paxos votes and ring stages. A power loss must \
+          not take back any of them.
+          """)
+    case .recoversAll:
+      Rule(
+        "recovers-what-it-had", "a server restarts with the state that its journal had",
+        because:
+          """
+          Versions, hints, promises, executed requests, the latest timestamp and the ring stage \
+          must all survive snapshots and restarts.
+          """)
+    case .uniqueDots:
+      Rule(
+        "unique-dots", "no two versions of a key have the same dot",
+        because:
+          """
+          A replica that knows a dot takes a new version with that dot for one that was replaced, \
+          and drops it.
+          """)
+    case .timesFollowCauses:
+      Rule(
+        "times-follow-causes", "a write is timed after all that its coordinator knows",
+        because:
+          """
+          Under last-write-wins, a write with a lower timestamp than what its client or its \
+          coordinator has seen is acknowledged and discarded.
+          """)
+    case .elementsAreCarried:
+      Rule(
+        "elements-are-carried", "a set has the elements of the versions that it replaces",
+        because:
+          """
+          Replicas drop every version in the causal context of a write. An element that the write \
+          does not carry over is lost.
+          """)
+    case .hintsAreKept:
+      Rule(
+        "hints-are-kept", "a hint is dropped only when it is delivered or has expired",
+        because:
+          """
+          A hint may be one of the W copies of an acknowledged write, or the only way by which a \
+          key reaches its new replica.
+          """)
+    case .purgeIsConfirmed:
+      Rule(
+        "purge-is-confirmed", "a tombstone is purged a grace period after all confirmed it",
+        because:
+          """
+          A replica, a hint or a message in flight that still has the deleted value brings it back \
+          once the tombstone is gone.
+          """)
+    case .tombstonesDrain:
+      Rule(
+        "tombstones-drain", "tombstones are collected after the heal",
+        because:
+          """
+          With gc_grace and all servers up, a tombstone that stays is a leak.
+          """)
+    case .ringInStages:
+      Rule(
+        "ring-changes-in-stages", "each stage of a ring change waits for the one before",
+        because:
+          """
+          Quorums overlap only between neighbouring stages, and only if the new replicas have \
+          every acknowledged write before reads turn to them.
+          """)
+    case .ringSettles:
+      Rule(
+        "ring-change-ends", "a ring change that has begun ends after the heal",
+        because:
+          """
+          Until it ends, writes need quorums of both rings and no tombstone is collected.
+          """)
+    case .replicasFailApart:
+      Rule(
+        "replicas-fail-apart", "a key has N replicas in distinct failure domains",
+        because:
+          """
+          Two replicas in one domain fail together, so one failure can take a whole write quorum.
+          """)
+    case .spreadsInTime:
+      Rule(
+        "spreads-in-time", "a coordinator spreads nothing after its timeout",
+        because:
+          """
+          After a pause, what it has read or written may be older than a tombstone that has been \
+          purged since.
+          """)
+    case .readIsDurable:
+      Rule(
+        "read-is-durable", "with blocking read repair, what a read returns is on W disks",
+        because:
+          """
+          Otherwise the next read quorum can miss a version that a client has seen.
           """)
     }
   }
