@@ -45,14 +45,19 @@ struct LockServiceOptions: ValidatedConfiguration {
     return server
   }
 
+  /// Extremes leave room for an election and for a retry within a lease, and within the bounds of liveness.
   private static let all: [ConfigurationOption<LockServiceOptions>] =
     [
-      .duration("election_timeout", \.raft.electionTimeout, atLeast: Nanoseconds(1)),
+      .duration("election_timeout", \.raft.electionTimeout, atLeast: Nanoseconds(1))
+        .extremes(.duration(.milliseconds(60)), .duration(.milliseconds(200))),
       .duration("heartbeat", \.raft.heartbeatInterval, atLeast: Nanoseconds(1)),
-      .duration("ttl", \.holder.timeToLive, atLeast: .milliseconds(10)),
+      .duration("ttl", \.holder.timeToLive, atLeast: .milliseconds(10))
+        .extremes(.duration(.milliseconds(120)), .duration(.milliseconds(500))),
       .integer("drift_bound_ppb", \.holder.driftBound, in: 0...500_000_000).withoutExtremes(),
-      .duration("margin", \.holder.margin),
-      .duration("timeout", \.holder.timeout),
+      .duration("margin", \.holder.margin).extremes(
+        .duration(.milliseconds(0)), .duration(.milliseconds(40))),
+      .duration("timeout", \.holder.timeout).extremes(
+        .duration(.milliseconds(25)), .duration(.milliseconds(150))),
       .choice("fencing", \.storage.fencing),
     ]
 }

@@ -5,7 +5,7 @@ public import SystemKit
 import Text
 
 /// Stores, then one storage without fencing, then workers.
-typealias RedlockMachine = Roles3<RedlockStore, Storage<RedlockMessage>, Worker<RedlockClient>>
+typealias RedlockMachine = Ruled<RedlockAttempts.Machine, RedlockAttempts>
 
 extension System {
   /// Redlock as published, an unfenced storage, and workers that use both.
@@ -14,7 +14,7 @@ extension System {
     summary: "Lock over independent stores with expiring keys, as published for Redis.",
     roles: [.init("store", size: 1...30), .init("storage", size: 1...1)],
     workloads: [CriticalSectionWorkload.name], defects: RedlockDefects.slugs,
-    judges: [CriticalSectionWorkload.noLostUpdate],
+    judges: [CriticalSectionWorkload.noLostUpdate, CriticalSectionWorkload.noStuckLock],
     marks: ["lock-granted", "attempt-abandoned", "delayed-restart", "write-accepted"]
       + CriticalSectionWorkload.marks
   ) { (scenario, defects) throws(ScenarioError) in
@@ -35,7 +35,7 @@ extension System {
       machine: RedlockMachine.Configuration(
         stores.nodes, play: options.store,
         and: storages, play: storage, others: worker),
-      judges: [workload.counterJudge],
+      judges: options.judges(of: workload, in: scenario.world),
       waitingFunctions: CriticalSectionWorkload.waitingFunctions)
   }
 }

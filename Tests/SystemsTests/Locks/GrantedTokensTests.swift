@@ -47,14 +47,14 @@ import Testing
     try machine.receive(write(0), from: client, &effects)
     for deed in effects.observations { try rule.observe(deed, by: storage) }
     #expect(effects.observations.count == 1)
-    #expect(rule.exercised == [0, 0], "without a token there is nothing to judge")
+    #expect(rule.exercised == [0, 0, 0], "without a token there is nothing to judge")
     effects.removeAll()
     try machine.receive(write(1), from: client, &effects)
     let violation = #expect(throws: InvariantViolation.self) {
       for deed in effects.observations { try rule.observe(deed, by: storage) }
     }
     #expect(violation?.property == "token-was-granted")
-    #expect(rule.exercised == [1, 0])
+    #expect(rule.exercised == [1, 0, 0])
   }
 
   /// Lets a storage refuse a write with token 2 because of another one.

@@ -99,6 +99,8 @@ private struct ScriptedHolder: LockHolder {
 
   init(id: NodeID, configuration: Void, incarnation: Int) {}
 
+  static func margin(in configuration: Void) -> Nanoseconds? { nil }
+
   mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {}
 
   mutating func release(_ effects: inout Effects<Message>) {}

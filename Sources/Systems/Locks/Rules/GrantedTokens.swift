@@ -1,9 +1,9 @@
 import Determinism
 import ProtocolKit
 
-/// The rules of tokens.
+/// The rules of tokens and leases.
 enum TokenRule: Int, RuleName {
-  case wasGranted, refusesTheLate
+  case wasGranted, refusesTheLate, leaseFromRequest
 
   var rule: Rule {
     switch self {
@@ -20,6 +20,11 @@ enum TokenRule: Int, RuleName {
         "refusal-has-reason",
         "a storage rejects only a token that is not above the highest that it has seen",
         because: "A resource that rejects the current holder is safe, but lets no holder work.")
+    case .leaseFromRequest:
+      Rule(
+        "lease-from-request",
+        "a client's lease ends within the TTL of its last confirmed request, less the drift bound",
+        because: "The leader may have started the TTL as soon as the request was sent.")
     }
   }
 }
@@ -29,8 +34,7 @@ enum TokenRule: Int, RuleName {
 ///
 /// A resource cannot ask whether a token is real: it believes the highest. So one that was never
 /// granted locks out every holder to come.
-struct GrantedTokens<Client: StateMachine>: Invariants, RuleKeeper
-where Client.Message == LocksMessage {
+struct GrantedTokens<Client: LockServiceUser>: Invariants, RuleKeeper {
   /// Lock servers, storages, and clients of both.
   typealias Machine = Roles3<LockServer, Storage<LocksMessage>, Client>
 
@@ -41,14 +45,29 @@ where Client.Message == LocksMessage {
   var counts = RuleCounts<TokenRule>()
   /// What each client asked of a storage last.
   private var asked = SortedMap<NodeID, StorageRequest>()
+  private var leases: SessionLeases = SessionLeases()
+  /// False with a known bug, which is there to show what comes of it.
+  private let judgesLeases: Bool
+
+  /// True: leases are about time.
+  static var watchesClocks: Bool { true }
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    if !judgesLeases { caveats.waive([TokenRule.leaseFromRequest], by: "system.defects") }
+    return caveats
+  }
 
   /// Creates the observer of a cluster before its first event.
-  init(configuration: Machine.Configuration, nodeCount: Int) {}
+  init(configuration: Machine.Configuration, nodeCount: Int) {
+    judgesLeases = configuration.first.defects == []
+  }
 
   /// Judges refusals by what was asked.
   mutating func observeSend(
     of message: LocksMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
+    leases.observeSend(of: message, from: sender, to: recipient)
     if let request = message.asStorageRequest { asked[sender] = request }
     guard let reply = message.asStorageReply, case .fenced(let mark) = reply.body,
       let request = asked[recipient], request.id == reply.id
@@ -71,12 +90,22 @@ where Client.Message == LocksMessage {
     try judge(served.request, at: node)
   }
 
-  /// Remembers what servers have granted.
+  /// Remembers what servers have granted, and judges the leases of clients.
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) {
-    if let server = machine.first { remember(server.service) }
+  ) throws(InvariantViolation) {
+    if let server = machine.first { return remember(server.service) }
+    guard judgesLeases, let client = machine.rest?.rest else { return }
+    try leases.judge(client.lockClient, at: node, &counts)
   }
+
+  /// Notes when a client asked for a renewal.
+  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
+    leases.stamp(node, clocks: clocks)
+  }
+
+  /// A client that restarts has no session.
+  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) { leases.forget(node) }
 
   private mutating func remember(_ service: LockService) {
     while seen < service.events.count {

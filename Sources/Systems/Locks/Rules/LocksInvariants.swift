@@ -4,7 +4,7 @@ import ProtocolKit
 
 /// The rules of a lock service.
 enum LocksRule: Int, RuleName {
-  case tokenOrder, liveHolder, liveOwner, fullTime, inTurn
+  case tokenOrder, liveHolder, liveOwner, fullTime, inTurn, asSpecified, silenceEnds
 
   var rule: Rule {
     switch self {
@@ -43,6 +43,17 @@ enum LocksRule: Int, RuleName {
       Rule(
         "lock-in-turn", "a lock is granted in FIFO order",
         because: "FIFO order is what keeps a waiting client from starving.")
+    case .asSpecified:
+      Rule(
+        "service-as-specified",
+        "sessions, locks, entries and events are what the committed commands give",
+        because:
+          "Servers that share a mistake agree with each other, so Raft's rules cannot see it."
+      )
+    case .silenceEnds:
+      Rule(
+        "silent-session-expires", "under a stable leader, a session without keep-alives expires",
+        because: "The locks and ephemeral entries of a dead client go only with its session.")
     }
   }
 }
@@ -61,9 +72,10 @@ struct LocksInvariants: Invariants {
   private var counts = RuleCounts<LocksRule>()
   private var times = SessionTimes()
   private var queues = LockQueues()
+  private var model: ServiceModel = ServiceModel()
   /// The last entry that any server had applied when it was seen.
   private var latest = LogIndex.zero
-  /// Whether early ends are told: a known bug is there to show what comes of them.
+  /// Whether times and single commands are judged: a known bug is there to show what comes of them.
   private let judgesTimes: Bool
 
   /// The rules of Raft, and those of locks.
@@ -74,7 +86,9 @@ struct LocksInvariants: Invariants {
 
   var caveats: Caveats {
     var caveats = raft.caveats
-    if !judgesTimes { caveats.waive([LocksRule.fullTime], by: "system.defects") }
+    if !judgesTimes {
+      caveats.waive([LocksRule.fullTime, .asSpecified, .silenceEnds], by: "system.defects")
+    }
     return caveats
   }
 
@@ -108,6 +122,7 @@ struct LocksInvariants: Invariants {
   ) throws(InvariantViolation) {
     try raft.observe(server, at: node, synced: synced)
     if judgesTimes { times.look(at: server.service) }
+    if server.isLeading { times.lead(in: server.raft.term.number) }
     let count = server.service.events.count
     if count != seen[node] {
       seen[node] = count
@@ -116,6 +131,7 @@ struct LocksInvariants: Invariants {
       try judgeOwners(of: server.service)
     }
     guard server.raft.appliedIndex > latest else { return }
+    if judgesTimes { try judgeCommands(of: server, at: node) }
     latest = server.raft.appliedIndex
     queues.look(at: server.service)
   }
@@ -135,15 +151,33 @@ struct LocksInvariants: Invariants {
   /// Tells Raft's rules that all faults have ended.
   mutating func observeHeal() {
     raft.observeHeal()
+    times.heal()
   }
 
-  /// Judges the end by Raft's rules.
+  /// Judges the end by Raft's rules, and the sessions that are left.
   mutating func observeEnd() throws(InvariantViolation) {
     try raft.observeEnd()
+    if judgesTimes { try times.judgeSilence(of: model.liveSessions, &counts) }
   }
 }
 
 extension LocksInvariants {
+  /// The first server to apply a command is compared with the model; `equal-state` covers the others.
+  private mutating func judgeCommands(
+    of server: LockServer, at node: NodeID
+  ) throws(InvariantViolation) {
+    let applied = server.raft.appliedIndex
+    for number in latest.number..<applied.number {
+      let payload = server.raft.log[LogIndex(number + 1)].payload
+      if case .command(_, _, let command) = payload { model.apply(command) }
+    }
+    counts[.asSpecified] += 1
+    guard let part = model.difference(from: server.service) else { return }
+    throw LocksRule.asSpecified.broken(
+      "a command did not do what it is specified to do",
+      detail: "after entry \(applied), \(node) has other \(part) than the commands give")
+  }
+
   /// Every grant has a token above all earlier ones of its lock.
   private mutating func judgeEvents(of service: LockService) throws(InvariantViolation) {
     while judged < service.events.count {

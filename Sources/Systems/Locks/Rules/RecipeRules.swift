@@ -9,13 +9,14 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   private var beliefs = SortedMap<NodeID, [Belief]>()
   private var beliefCount = 0
   private var watches: WatchRules
-  private let watchers: [NodeID]
+  private var watchers: [NodeID]
   /// A version whose publisher learned of it in this very event.
   private var acknowledged: UInt64?
   private var latestInstant = Instant.start
+  private var barrier: BarrierRules
 
   /// The rules of all recipes.
-  static var rules: [Rule] { [exclusivity] + WatchRules.rules }
+  static var rules: [Rule] { [exclusivity] + WatchRules.rules + BarrierRules.rules }
 
   private static var exclusivity: Rule {
     Rule(
@@ -29,12 +30,15 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   static var watchesClocks: Bool { true }
 
   /// How often each rule had something to decide.
-  var exercised: [Int] { [beliefCount] + watches.exercised }
+  var exercised: [Int] { [beliefCount] + watches.exercised + barrier.exercised }
+
+  var caveats: Caveats { barrier.caveats }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Participant<Holder>.Configuration, nodeCount: Int) {
     let workload = configuration.workload
     watches = WatchRules(bound: workload.bound)
+    barrier = BarrierRules(workload)
     let clients = configuration.clients.nodes
     watchers = workload.recipe == .configWatch ? Array(clients.dropFirst(workload.publishers)) : []
   }
@@ -49,6 +53,8 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
     _ deed: Holder.Message.Observation, by node: NodeID
   ) throws(InvariantViolation) {
     if let adoption = deed.asAdopted { try watches.observe(adoption, by: node) }
+    // Watchers of a configuration are judged by its versions, which say more to a reader.
+    if watchers.isEmpty, let step = deed.asWatched { try watches.observe(step, by: node) }
   }
 
   /// Notes what a client believes.
@@ -57,6 +63,7 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   ) {
     beliefs[node] = participant.beliefs
     acknowledged = participant.acknowledged
+    if let door = participant.door { barrier.reach(door) }
   }
 
   /// Compares what a client believes with what the others do.
@@ -67,6 +74,7 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     latestInstant = clocks.instant
+    barrier.settle(at: latestInstant)
     if let acknowledged { watches.promise(acknowledged, at: latestInstant) }
     for own in beliefs[node] ?? [] where lasts(own, at: node, clocks: clocks) {
       for (other, others) in beliefs where other != node {
@@ -86,9 +94,19 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
     beliefs[node] = nil
   }
 
-  /// Judges whether watchers have heard of what was written long enough before the end.
+  /// Nothing is owed to a watcher that never returns, and a barrier waits for a dead member for ever.
+  mutating func observeDeath(of node: NodeID) {
+    watchers.removeAll { $0 == node }
+    barrier.excuse = "faults.death"
+  }
+
+  /// From now on a barrier must move.
+  mutating func observeHeal() { barrier.heal() }
+
+  /// Judges whether watchers have heard of what was written long enough before the end, and barriers move.
   mutating func observeEnd() throws(InvariantViolation) {
     try watches.judgeEnd(at: latestInstant, watchers: watchers)
+    try barrier.judgeEnd(at: latestInstant)
   }
 
   private func lasts(_ belief: Belief, at node: NodeID, clocks: some ClockReadings) -> Bool {

@@ -17,6 +17,37 @@ struct SessionTimes: Sendable {
   private var ended: [LockSessionID] = []
   /// The lives whose instant is not known yet.
   private var renewed: [LockSessionID] = []
+  private var latest: Instant = .start
+  /// The latest term that had a leader.
+  private var term: UInt64 = 0
+  private var isHealed: Bool = false
+  /// Since when nothing is broken and one server leads.
+  private var calmSince: Instant?
+
+  /// Takes note that a server leads.
+  mutating func lead(in term: UInt64) {
+    if term > self.term { (self.term, calmSince) = (term, nil) }
+    if isHealed, term == self.term, calmSince == nil { calmSince = latest }
+  }
+
+  /// Takes note that all faults have ended.
+  mutating func heal() { isHealed = true }
+
+  /// Judges the sessions that outlive a run; twice the TTL and the grace cover drift and the commit.
+  func judgeSilence(
+    of sessions: some Sequence<LockSessionID>, _ counts: inout RuleCounts<LocksRule>
+  ) throws(InvariantViolation) {
+    guard let calmSince else { return }
+    let grace = Nanoseconds.milliseconds(300)
+    for id in sessions {
+      guard let life = lives[id], let since = life.since else { continue }
+      counts[.silenceEnds] += 1
+      guard latest - max(since, calmSince) > life.timeToLive * 2 + grace else { continue }
+      throw LocksRule.silenceEnds.broken(
+        "a session outlived its time to live",
+        detail: "session \(id) still lives \(latest - since) after its last keep-alive")
+    }
+  }
 
   /// Takes note of sessions that began or were kept alive, whichever server applied it first.
   mutating func look(at service: LockService) {
@@ -34,6 +65,7 @@ struct SessionTimes: Sendable {
   mutating func settle(at now: Instant, _ counts: inout RuleCounts<LocksRule>)
     throws(InvariantViolation)
   {
+    latest = now
     defer { ended.removeAll() }
     for id in ended {
       guard let life = lives[id], let since = life.since else { continue }

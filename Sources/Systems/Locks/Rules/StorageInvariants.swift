@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// The rules at the resource.
 enum StorageRule: Int, RuleName {
-  case mutualExclusion, oneHolderPerToken, highWaterMark, writesOnce
+  case mutualExclusion, oneHolderPerToken, highWaterMark, writesOnce, contents, durableResponse
 
   var rule: Rule {
     switch self {
@@ -36,6 +36,15 @@ enum StorageRule: Int, RuleName {
           The network can deliver a duplicate much later. Applied again, it undoes what the same \
           holder has written since.
           """)
+    case .contents:
+      Rule(
+        "storage-keeps-what-it-served",
+        "a storage holds the values and tokens that its requests left, also after a restart",
+        because: "The next holder builds on the value, and the token keeps the last one out.")
+    case .durableResponse:
+      Rule(
+        "storage-syncs-before-reply", "a storage responds only after the fsync of its record",
+        because: "A power loss would take back an acknowledged write, or the token of a read.")
     }
   }
 }
@@ -66,15 +75,33 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
   private var pending = SortedMap<NodeID, [ServedRequest]>()
   var counts = RuleCounts<StorageRule>()
   private let fencing: Storage<Message>.Fencing
+  private var shadows: SortedMap<NodeID, StorageShadow> = SortedMap()
+  /// False with a known bug, which is there to show what comes of it.
+  private let followsContents: Bool
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    guard !followsContents else { return caveats }
+    caveats.waive([StorageRule.contents, .durableResponse], by: "system.defects")
+    return caveats
+  }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Storage<Message>.Configuration, nodeCount: Int) {
     fencing = configuration.fencing
+    followsContents = configuration.defects == []
+  }
+
+  /// Notes a response.
+  mutating func observeSend(of message: Message, from sender: NodeID, to recipient: NodeID) {
+    if let reply = message.asStorageReply { shadows[sender]?.respond(reply, to: recipient) }
   }
 
   /// Remembers what a storage served until it is on the disk.
   mutating func observe(_ deed: Message.Observation, by node: NodeID) {
-    if let served = deed.asServed { pending[node, default: []].append(served) }
+    guard let served = deed.asServed else { return }
+    pending[node, default: []].append(served)
+    if followsContents { shadows[node, default: StorageShadow()].serve(served) }
   }
 
   /// Judges what a storage served, once it is on the disk and may be known to somebody, and what it
@@ -97,16 +124,19 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
       ghost.keeper = node
       ghosts[resource] = ghost
     }
+    try shadows[node]?.judge(storage.resources, at: node, synced: synced, &counts)
   }
 
   /// Forgets what no client was told of and nothing remembers.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     pending[node]?.removeAll { $0.until > journalEnd }
+    shadows[node]?.keep(through: journalEnd)
   }
 
   /// Forgets what a storage had: its tokens, too, went with its disk.
   mutating func observeWipe(of node: NodeID) {
     pending[node] = nil
+    shadows[node] = nil
     for resource in ghosts.keys where ghosts[resource]?.keeper == node {
       ghosts[resource]?.mark = .start
       ghosts[resource]?.written = .start

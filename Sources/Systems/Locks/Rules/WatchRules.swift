@@ -85,6 +85,13 @@ struct WatchRules: RuleKeeper {
     }
   }
 
+  /// Judges whether a watch went on where it had stopped.
+  mutating func observe(_ step: WatchStep, by node: NodeID) throws(InvariantViolation) {
+    try require(
+      .gapless, that: step.behind <= step.seen, otherwise: "a watcher missed an event",
+      detail: "the watch of \(node) went on after revision \(step.behind), not \(step.seen)")
+  }
+
   /// Notes when a publisher was told that a version is written.
   mutating func promise(_ version: UInt64, at time: Instant) {
     guard version > promised.last?.version ?? 0 else { return }

@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// The rules of holders.
 enum WorkerRule: Int, RuleName {
-  case exclusivity, gapless
+  case exclusivity, gapless, margin
 
   var rule: Rule {
     switch self {
@@ -17,6 +17,11 @@ enum WorkerRule: Int, RuleName {
           """)
     case .gapless:
       WatchRule.gapless.rule
+    case .margin:
+      Rule(
+        "acts-within-lease",
+        "a worker begins to read or compute only with the margin of its lease left",
+        because: "Without fencing, only the margin keeps a request from arriving after the lease.")
     }
   }
 }
@@ -32,18 +37,34 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
 
   private var beliefs = SortedMap<NodeID, LockGrant>()
   var counts = RuleCounts<WorkerRule>()
+  private var stages: SortedMap<NodeID, Worker<Holder>.Stage> = SortedMap()
+  /// Whether the event that is being judged began a step that needs the lease.
+  private var hasBegunStep: Bool = false
+  private let margin: Nanoseconds?
+
+  var caveats: Caveats {
+    var caveats = Caveats()
+    if margin == nil { caveats.waive([WorkerRule.margin], by: "system.defects") }
+    return caveats
+  }
 
   /// True: beliefs are about time.
   static var watchesClocks: Bool { true }
 
   /// Creates the observer of a cluster before its first event.
-  init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {}
+  init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {
+    margin = Holder.margin(in: configuration.holder)
+  }
 
   /// Notes what a worker believes; one that gives its lock back believes nothing any more.
   mutating func observe(
     _ worker: Worker<Holder>, at node: NodeID, synced: JournalPosition
   ) {
     beliefs[node] = worker.stage == .releasing ? nil : worker.holder.grant
+    guard stages[node] != worker.stage else { return }
+    stages[node] = worker.stage
+    if case .computing = worker.stage { hasBegunStep = true }
+    if worker.stage == .reading { hasBegunStep = true }
   }
 
   /// Judges whether a watcher went on where it had stopped.
@@ -63,6 +84,7 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
   mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
+    if hasBegunStep { try judgeMargin(of: node, clocks: clocks) }
     guard let own = beliefs[node], isRunning(own, at: node, clocks: clocks) else { return }
     for (other, grant) in beliefs where other != node && grant.lock == own.lock {
       counts[.exclusivity] += 1
@@ -75,6 +97,17 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
           \(belief(of: node, in: own, clocks: clocks))
           """)
     }
+  }
+
+  private mutating func judgeMargin(
+    of node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    hasBegunStep = false
+    guard let margin else { return }
+    let left = beliefs[node].map { $0.lease.end - clocks.monotonic(of: node) } ?? .zero
+    try require(
+      .margin, that: left > margin, otherwise: "a worker went on without enough of its lease",
+      detail: "\(node) goes on although its lease \(left.asLease); the margin is \(margin.inWords)")
   }
 
   /// By what right a lock is held and for how long, for a reader who follows the grant back.

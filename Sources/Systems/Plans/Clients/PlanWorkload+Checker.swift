@@ -17,7 +17,8 @@ extension PlanWorkload {
       let (id, ended) = (OperationID(position), operation.completedAt ?? Int.max)
       let call = operation.invocation
       switch (call.function, call.input, operation.completion) {
-      case ("apply", .integer(let plan), .ok(.boolean(true))): seen.append((plan, ended, id))
+      // A plan is rejected only if the active one is at least as new.
+      case ("apply", .integer(let plan), .ok): seen.append((plan, ended, id))
       case ("read", _, .ok(.integer(let plan))):
         seen.append((plan, ended, id))
         reads.append((plan, operation.invokedAt, id))

@@ -14,8 +14,12 @@ extension CriticalSectionWorkload: ReadableWorkload {
     System.Judge(
       "linearizable", summary: "A lock has one holder at a time, and tokens increase."),
     noLostUpdate,
-    System.Judge("no-stuck-lock", summary: "Locks are granted again after the faults heal."),
+    noStuckLock,
   ]
+
+  /// What can be asked about the liveness of any lock.
+  static let noStuckLock: System.Judge = System.Judge(
+    "no-stuck-lock", summary: "Locks are granted again after the faults heal.")
 
   /// What can be asked about the resources alone.
   static let noLostUpdate = System.Judge(
@@ -36,14 +40,19 @@ extension CriticalSectionWorkload: ReadableWorkload {
       (history) throws(SpecificationError) in
       try Self.checkLocks(history)
     }
+    return [locks] + sectionJudges(of: world, timeToLive: timeToLive)
+  }
+
+  /// The judges of any lock, with or without tokens.
+  func sectionJudges(of world: Scenario.World, timeToLive: Nanoseconds) -> [HistoryJudge] {
     let bound = timeToLive + .seconds(1)
     // Whether locks move can only be told of runs that are quiet for long enough.
-    guard world.quiet >= bound else { return [locks, counterJudge] }
+    guard world.quiet >= bound else { return [counterJudge] }
     let end = Instant.start + world.chaos + world.quiet
     let progress = HistoryJudge("no-stuck-lock", needsWholeRun: true) {
       checkProgress($0, until: end, within: bound)
     }
-    return [locks, counterJudge, progress]
+    return [counterJudge, progress]
   }
 
   /// What is asked about the resources alone.

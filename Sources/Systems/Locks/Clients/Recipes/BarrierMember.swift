@@ -19,7 +19,7 @@ struct BarrierMember<Holder: Coordinator>: Sendable {
 
   private var stage = Stage.starting
   /// The door in front of this member, from one; odd doors lead into rounds, even doors out of them.
-  private var door: Int64 = 1
+  private(set) var door: Int64 = 1
   /// The doors that the members' entries have reached.
   private var reached = SortedMap<EntryName, Int64>()
   /// How often it had to begin anew to reach a door.

@@ -73,6 +73,11 @@ struct Participant<Holder: Coordinator>: StateMachine {
     if case .publisher(let publisher) = role { publisher.acknowledged } else { nil }
   }
 
+  /// The door of a barrier that is in front of it.
+  var door: Int64? {
+    if case .member(let member) = role { member.door } else { nil }
+  }
+
   /// Thinks of a first step.
   mutating func start(_ effects: inout Effects<Message>) {
     context.think(&effects)

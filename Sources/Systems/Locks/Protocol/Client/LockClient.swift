@@ -98,6 +98,11 @@ struct LockClient: Coordinator {
     requests = RequestCounter(incarnation: incarnation)
   }
 
+  /// The configured margin, unless there is a known bug.
+  static func margin(in configuration: Configuration) -> Nanoseconds? {
+    configuration.defects == [] ? configuration.margin : nil
+  }
+
   /// The lock in its hands.
   var grant: LockGrant? {
     guard let held, let session else { return nil }

@@ -154,6 +154,9 @@ protocol LockHolder: Sendable {
   /// Creates a holder; it remembers nothing of an earlier life.
   init(id: NodeID, configuration: Configuration, incarnation: Int)
 
+  /// How much of a lease must be left when the resource is used; nil if a known bug ignores it.
+  static func margin(in configuration: Configuration) -> Nanoseconds?
+
   /// The lock in its hands; an expired lease is still named here.
   var grant: LockGrant? { get }
 

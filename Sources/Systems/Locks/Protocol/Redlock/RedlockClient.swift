@@ -73,6 +73,11 @@ struct RedlockClient: LockHolder {
     requests = RequestCounter(incarnation: incarnation)
   }
 
+  /// The configured margin.
+  static func margin(in configuration: Configuration) -> Nanoseconds? {
+    configuration.margin
+  }
+
   /// The lock in its hands.
   var grant: LockGrant? {
     switch stage {

@@ -62,12 +62,23 @@ struct KeyRemoval: Hashable, Sendable {
   let at: LocalTime
 }
 
+/// A command that a store took, with its clocks and the end of its journal afterwards.
+struct StoreCommand: Sendable {
+  let request: StoreRequest
+  let client: NodeID
+  let now: LocalTime
+  let wallClock: LocalTime
+  let until: JournalPosition
+}
+
 /// What the machines of such a cluster tell rules.
 enum RedlockObservation: StorageObservation {
   /// A storage carried a request out.
   case served(ServedRequest)
   /// A store let go of a key.
   case removed(KeyRemoval)
+  /// A store took a command.
+  case took(StoreCommand)
 
   /// The request that a storage served, if it is one.
   var asServed: ServedRequest? {

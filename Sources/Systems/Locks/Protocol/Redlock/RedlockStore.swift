@@ -87,6 +87,11 @@ struct RedlockStore: StateMachine {
       case .set(let timeToLive): set(request, timeToLive: timeToLive, &effects)
       case .delete: delete(request, &effects)
       }
+    effects.observe(
+      .took(
+        StoreCommand(
+          request: request, client: sender, now: effects.now, wallClock: effects.wallClock,
+          until: effects.journalEnd)))
     if isDone { effects.note(serving(request, of: sender, replacing: earlier)) }
     gate.promise(.stored(request.id, isDone: isDone), to: sender, &effects)
   }
