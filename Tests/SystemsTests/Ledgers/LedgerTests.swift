@@ -36,8 +36,10 @@ struct LedgerTests {
 
   /// Who keeps the entries to come, as the metadata say.
   private func bookies(_ cluster: ScriptedCluster<LedgerMachine>) -> [NodeID] {
-    cluster.deeds.compactMap { if case .decided(let ledger, _) = $0 { ledger.bookies } else { nil } }
-      .last ?? []
+    cluster.deeds.compactMap {
+      if case .decided(let ledger, _) = $0 { ledger.bookies } else { nil }
+    }
+    .last ?? []
   }
 
   /// A bookie gets what a client has sent, writes it down, and answers.

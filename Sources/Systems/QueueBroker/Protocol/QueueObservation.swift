@@ -5,8 +5,8 @@ import ProtocolKit
 enum QueueObservation: Sendable {
   /// A broker has carried out so many commands, and its queue looks like this.
   case carriedOut(UInt64, QueueFingerprint)
-  /// A broker begins to serve consumers, with these messages.
-  case serves([MessageID])
+  /// A broker begins to serve consumers, with these messages and in a term or epoch.
+  case serves([MessageID], leadership: UInt64)
   /// A broker starts as a release.
   case starts(release: UInt64)
   /// A broker's queue has changed, or it begins to serve it; by its own clock.

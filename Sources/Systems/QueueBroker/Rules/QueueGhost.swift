@@ -15,6 +15,8 @@ struct QueueGhost: Sendable {
   /// The broker that began last to serve the queue, and the messages that it had then, sorted.
   private(set) var server: NodeID?
   private(set) var served: [MessageID] = []
+  /// In which term it began.
+  var term: UInt64 = 0
   /// Whether the message at each place has been at a consumer.
   private var areKnown: ContiguousArray<Bool> = []
   /// What the queue looked like after each number of commands.

@@ -137,7 +137,12 @@ struct QueueRules: Invariants, RuleKeeper {
           \(Subject("command", name: count)) commands\(Self.deadLetter(between: fingerprint, and: first.queue)). \
           \(node) has \(fingerprint); \(first.broker) had \(first.queue)
           """)
-    case .serves(let messages):
+    case .serves(let messages, let leadership):
+      // A paused leader may learn of its first commit after a successor has; it can commit no more.
+      guard configuration.replication == .mirrored || leadership >= ghosts[place].term else {
+        return
+      }
+      ghosts[place].term = leadership
       ghosts[place].serve(messages, by: node)
       for (message, fate) in fates where fate.confirmedBy == place && !fate.isDone {
         try judgeSurvival(of: message, in: place)

@@ -130,6 +130,6 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     }
     service = QueueService(leadership: leadership, route: route)
     effects.note("\(id) starts serving the queue, with \(content.count) messages")
-    effects.observe(.serves(content.messages))
+    effects.observe(.serves(content.messages, leadership: leadership))
   }
 }
