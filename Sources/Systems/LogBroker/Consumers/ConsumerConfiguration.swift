@@ -22,6 +22,8 @@ struct ConsumerConfiguration: Sendable {
   let isOrdered: Bool
   /// Whether producers write its input in transactions.
   let hasTransactionalInput: Bool
+  /// Whether an election may lose the outcome of such a transaction, so that a later one commits its records.
+  let mayLoseOutcomes: Bool
   /// Whether compaction removes records from its input.
   let isInputCompacted: Bool
 
@@ -43,6 +45,7 @@ struct ConsumerConfiguration: Sendable {
     logWaiver = brokers.lossySetting ?? workload.lossySetting
     isOrdered = brokers.connections == .ordered
     hasTransactionalInput = workload.transactions == .on
+    mayLoseOutcomes = hasTransactionalInput && brokers.electionWaiver != nil
     isInputCompacted = brokers.cleaning.compaction == .everywhere
   }
 

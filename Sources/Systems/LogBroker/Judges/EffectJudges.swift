@@ -18,7 +18,7 @@ extension ConsumerConfiguration {
 
   var judges: [HistoryJudge] {
     guard sink != nil else { return [] }
-    let readsAborted = readsAborted
+    let readsAborted = readsAborted || mayLoseOutcomes
     let requests = { @Sendable (history: History) in
       history.translated { operation, _ in
         operation.parts(record: "request", books: "effects", readsAborted: readsAborted)

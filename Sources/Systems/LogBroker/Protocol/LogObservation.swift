@@ -15,6 +15,8 @@ enum LogObservation: Sendable {
   case changed(PartitionID, to: LogOutline, at: JournalPosition)
   /// A broker has compacted a log.
   case compacted(PartitionID, PartitionLog)
+  /// A broker has written a log to its journal anew, as these records.
+  case rewritten(PartitionID, PartitionLog, as: [BrokerRecord])
   /// A broker goes by this metadata from now on.
   case adopted(ClusterImage)
   /// A broker has written a batch.

@@ -111,7 +111,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
     case .recovered, .leads, .acknowledged, .shown, .restarted, .viewed, .produce, .replayed,
-      .changed, .compacted, .adopted, .read:
+      .changed, .compacted, .rewritten, .adopted, .read:
       break  // for the rules of brokers
     }
   }

@@ -35,7 +35,7 @@ extension SortedMap<PartitionID, CountedLog> {
       self[partition]?.shorten(node, to: end)
     case .removed(let partition): self[partition]?.shorten(node, to: .zero)
     case .recovered, .counts, .decided, .consumer, .leads, .acknowledged, .shown, .retained,
-      .restarted, .viewed, .produce, .replayed, .changed, .compacted, .adopted, .read:
+      .restarted, .viewed, .produce, .replayed, .changed, .compacted, .rewritten, .adopted, .read:
       break
     }
   }

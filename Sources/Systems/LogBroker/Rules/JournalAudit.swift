@@ -109,15 +109,41 @@ extension LogRules {
     recovered watermark: Offset, of partition: PartitionID, by node: NodeID
   ) throws(InvariantViolation) {
     partitions[partition]?.copies[node]?.recovered = watermark
+    try judge(recoverable: watermark, of: partition, by: node)
+  }
+
+  private mutating func judge(
+    recoverable watermark: Offset, of partition: PartitionID, by node: NodeID
+  ) throws(InvariantViolation) {
     guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited
     else { return }
     try require(
       .replayed,
       that: watermark <= min(copy.end, ghost.committed) && ghost.agrees(copy, upTo: watermark),
-      otherwise: "a broker recovered a high watermark above uncommitted records",
+      otherwise: "a journal has a high watermark above uncommitted records",
       detail:
-        "\(node) recovered the high watermark \(watermark) of \(partition), above records that are not committed"
+        "the journal of \(node) has the high watermark \(watermark) of \(partition), above records that are not committed"
     )
+  }
+
+  /// Judges a rewrite at once: later records soon cover up what it lacks, so a restart rarely shows it.
+  mutating func judge(
+    rewritten records: [BrokerRecord], of log: PartitionLog, in partition: PartitionID,
+    by node: NodeID
+  ) throws(InvariantViolation) {
+    var replica = Replica(of: partition, segmentSize: configuration.segmentSize)
+    for record in records { replica.recover(record) }
+    let copy = replica.log
+    try require(
+      .replayed,
+      that: copy.outline == log.outline && copy.epochs == log.epochs
+        && copy.producers.firstDifference(from: log.producers) == nil,
+      otherwise: "a rewritten journal yields another log",
+      detail: """
+        \(node) rewrote \(partition) as \(copy.outline.inWords), and its records, epochs or \
+        producer state differ from the original's
+        """)
+    try judge(recoverable: replica.highWatermark, of: partition, by: node)
   }
 
   /// Judges what a new leader knows of producers.

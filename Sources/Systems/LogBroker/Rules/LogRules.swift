@@ -56,6 +56,8 @@ struct LogRules: Invariants, RuleKeeper {
     case .changed(let partition, let outline, let position):
       try judge(outline, of: partition, by: node, at: position)
     case .compacted(let partition, let log): try judge(compacted: log, of: partition, by: node)
+    case .rewritten(let partition, let log, let records):
+      try judge(rewritten: records, of: log, in: partition, by: node)
     case .adopted(let image): try judge(adopted: image, by: node)
     case .read(let partition, let offsets, let items, let isolation):
       try judge(read: items, at: offsets, of: partition, by: node, isolation: isolation)

@@ -71,6 +71,8 @@ struct EvolutionRules: Invariants {
     records.progress.crash(of: node, journalEnd: journalEnd)
   }
 
+  mutating func observeDeath(of node: NodeID) { records.progress.dead.append(node) }
+
   mutating func observeHeal() { records.progress.heal(with: registry.subjects.map(\.count)) }
 
   mutating func observeEnd() throws(InvariantViolation) { try records.judgeEnd() }

@@ -37,6 +37,8 @@ struct ProgressGhost: Sendable {
   private var journals: SortedMap<NodeID, ChunkedLog<Checkpoint>> = SortedMap()
   /// How many versions each subject had at the heal; empty before.
   private var versionsAtHeal: [Int] = []
+  /// The nodes that never return, and so owe nothing.
+  var dead: [NodeID] = []
 
   init(
     producers: [NodeID], consumers: [NodeID], rewriter: NodeID?, topicCount: Int, lastVersion: Int,
@@ -128,9 +130,10 @@ struct ProgressGhost: Sendable {
     for index in partitions.indices { partitions[index].dueAtHeal = partitions[index].keys.count }
   }
 
-  /// The topics for which the schema of a node's release was registered by the heal.
+  /// The topics for which the schema of a node's release was registered by the heal; none if it is dead.
   private func topics(openTo node: NodeID) -> [Topic] {
-    versionsAtHeal.indices.filter { versionsAtHeal[$0] >= version(of: node) }
+    guard !dead.contains(node) else { return [] }
+    return versionsAtHeal.indices.filter { versionsAtHeal[$0] >= version(of: node) }
       .map { Topic(UInt64($0)) }
   }
 

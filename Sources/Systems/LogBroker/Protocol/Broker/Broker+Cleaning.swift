@@ -108,7 +108,11 @@ extension Broker {
     effects.mark("journal-shortened")
     let old = effects.journalEnd
     effects.append(BrokerRecord.formatted(release: release))
-    for replica in replicas { for record in replica.records { effects.append(record) } }
+    for replica in replicas {
+      let records = replica.records
+      for record in records { effects.append(record) }
+      effects.observe(.rewritten(replica.partition, replica.log, as: records))
+    }
     shortening.supersede(through: old, &effects)
     journalBegin = old
   }
