@@ -47,9 +47,8 @@ struct LogRules: Invariants, RuleKeeper {
   mutating func observe(_ deed: LogObservation, by node: NodeID) throws(InvariantViolation) {
     switch deed {
     case .decided(let image): try follow(image, by: node)
-    case .opened(let partition, let epochs, let end, let incarnation):
-      partitions[partition, default: .init()].copies[node] = PartitionGhost.Copy(
-        epochs: epochs, end: end, incarnation: incarnation)
+    case .opened(let partition, let epochs, let end, let life):
+      partitions[partition]?.copies[node] = .init(epochs: epochs, end: end, incarnation: life)
     case .recovered(let partition, let watermark):
       try judge(recovered: watermark, of: partition, by: node)
     case .replayed(let logs): try judge(replayed: logs, by: node)
