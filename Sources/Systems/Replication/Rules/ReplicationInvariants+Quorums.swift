@@ -21,18 +21,23 @@ extension ReplicationInvariants {
         && dropped.contains { $0.by == node && place <= $0.through }
   }
 
+  mutating func judgeSnapshot(of replica: Replica) throws(InvariantViolation) {
+    let (applied, snapshot) = (replica.committed, replica.log.nextBase.position)
+    let isRecent = applied.number < snapshot.number + UInt64(configuration.retained)
+    let last = LogPlace(epoch: replica.log.nextBase.history.last, position: snapshot)
+    let isOfLog = replica.log.contains(last)
+    try require(
+      .compacted, that: isOfLog && (isRecent || configuration.maxSlotRetained != nil),
+      otherwise: "a server's latest snapshot is too old, or of records that it has dropped",
+      detail: "\(replica.id) has applied LSN \(applied), and its snapshot is at LSN \(snapshot)")
+  }
+
   mutating func judgeCommit(of replica: Replica) throws(InvariantViolation) {
     let (node, place) = (replica.id, replica.log.place(at: replica.committed))
-    if configuration.maxSlotRetained == nil {
-      let snapshot = replica.log.nextBase.position
-      try require(
-        .compacted, that: place.position.number < snapshot.number + UInt64(configuration.retained),
-        otherwise: "a server let its log grow beyond what it retains",
-        detail: "\(node) has applied \(place), and its latest snapshot is at LSN \(snapshot)")
-    }
     // A leader that has only just started, from a snapshot, has committed nothing itself.
     if let leadership = replica.leadership, replica.committed > replica.log.base.position {
       try judgeCommit(of: place, by: replica, under: leadership)
+      try requireLease(of: replica, to: "committed a record")
       if place.position > committed.end { committed = (place.position, replica.log.history) }
     } else if configuration.losesNothing {
       let end = committed.end
@@ -135,7 +140,11 @@ extension ReplicationInvariants {
 
   mutating func judgeLease(of replica: Replica) throws(InvariantViolation) {
     guard let version = replica.tenure?.entry?.version else { return }
-    counts[.leaseIsOver] += 1
+    let latest = leaders.keys.last ?? .zero
+    try require(
+      .leaseIsOver, that: latest <= replica.epoch,
+      otherwise: "a leader uses its lease after a successor has taken office",
+      detail: "\(replica.id) uses its lease for epoch \(replica.epoch) in epoch \(latest)")
     guard let expired, version <= expired.version else { return }
     throw ReplicationRule.leaseIsOver.broken(
       "a leader uses a lease that a candidate has taken to be over",
@@ -143,6 +152,18 @@ extension ReplicationInvariants {
         \(replica.id) still uses renewal \(version.renewals) of its lease for epoch \
         \(version.epoch), after \(expired.by) stood for election against it
         """)
+  }
+
+  /// Whatever a leader vouches for needs its lease; one that ignores leases is judged by its answers.
+  mutating func requireLease(
+    of replica: Replica, to deed: @autoclosure () -> String
+  ) throws(InvariantViolation) {
+    guard configuration.failover == .coordinated, replica.isLeading, !isLeased,
+      !configuration.defects.contains(.noFence)
+    else { return }
+    throw ReplicationRule.leaseIsOver.broken(
+      "a leader acted after its lease had ended",
+      detail: "\(replica.id) \(deed()) without a valid lease for epoch \(replica.epoch)")
   }
 
   mutating func judge(claim: Tenure, by replica: Replica) throws(InvariantViolation) {
@@ -160,6 +181,7 @@ extension ReplicationInvariants {
     let needed = members.count - copies(for: level, among: members) + 1
     let found = members.count { member in
       guard let standing = ghosts[node].standings[member] else { return member == node }
+      guard candidacy.standings[member]?.id == candidacy.request else { return false }
       return standing.id == candidacy.request && standing.last <= replica.log.last
     }
     try require(

@@ -11,6 +11,8 @@ extension ReplicationInvariants {
     case standing(Standing, to: NodeID)
     case contents(upTo: LogPlace)
     case claim(Tenure)
+    /// A shipment that says that its sender is up to date.
+    case upToDate
   }
 
   mutating func observeSend(
@@ -28,7 +30,8 @@ extension ReplicationInvariants {
       guard case .request(let request) = message, case .command(_, _, let command) = request.body
       else { return }
       reports.append(.claim(command.tenure))
-    case .request, .register, .shipment, .poll, .appointment, .session: break
+    case .shipment(let shipment): if shipment.age == .zero { reports.append(.upToDate) }
+    case .request, .register, .poll, .appointment, .session: break
     }
   }
 
@@ -52,6 +55,7 @@ extension ReplicationInvariants {
     case .contents(let place):
       ghosts[node].shown = max(ghosts[node].shown, place.position)
       if !replica.isLeading { try requireDurable(place, in: "a read", of: replica) }
+    case .upToDate: try requireLease(of: replica, to: "told a follower that it is up to date")
     case .claim(let tenure):
       guard tenure != ghosts[node].claim else { return }
       ghosts[node].claim = tenure

@@ -11,7 +11,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   let configuration: ReplicaConfiguration
   let electorate: [NodeID]
   var ghosts: MemberMap<ServerGhost>
-  private var leaders = SortedMap<Epoch, NodeID>()
+  private(set) var leaders = SortedMap<Epoch, NodeID>()
   /// The fingerprints of records, each with the epoch of the one before it.
   private var records = SortedMap<LogPlace, Digest>()
   /// The fingerprints of databases after some of the records.
@@ -24,6 +24,8 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   var committed: (end: LogPosition, history: EpochHistory) = (.start, EpochHistory())
   /// The latest lease that a candidate has taken to be over.
   var expired: (version: Tenure.Version, by: NodeID)?
+  /// Whether the server of the event that is judged takes its lease to be valid.
+  private(set) var isLeased: Bool = false
   private(set) var isHealed: Bool = false
   /// The latest record that users were told of or shown, and which has to survive.
   private var latest = LogPlace.start
@@ -79,6 +81,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
       if let leads { try judge(leader: node, of: leads, log: replica.log) }
     }
     if replica.log.end != ghosts[node].compared { try compareRecords(of: replica, at: node) }
+    if case .leased = deeds.last { isLeased = true } else { isLeased = false }
     for place in deeds.indices { try judge(deeds[place], by: replica) }
     deeds.removeAll(keepingCapacity: true)
     for place in reports.indices { try judge(reports[place], by: replica) }
@@ -87,6 +90,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
       let isAdvance = replica.committed > ghosts[node].committed
       ghosts[node].committed = replica.committed
       try compareState(of: replica, at: node)
+      try judgeSnapshot(of: replica)
       if isAdvance { try judgeCommit(of: replica) }
     }
     if replica.isLeading { try judgeCounts(of: replica) }
@@ -168,11 +172,13 @@ extension ReplicationInvariants {
     case .shown(let place, let epoch):
       if configuration.losesNothing { latest = max(latest, place) }
       try judgeOffice(of: node, answering: place, in: epoch)
+      try requireLease(of: replica, to: "answered a read")
     case .told(let place, let level, let epoch):
       told[place.epoch] = max(told[place.epoch] ?? .start, place)
       if configuration.keeps(level) { latest = max(latest, place) }
       try judgeCopies(of: place, at: level, by: node)
       try judgeOffice(of: node, answering: place, in: epoch)
+      try requireLease(of: replica, to: "acknowledged a write")
     }
   }
 
