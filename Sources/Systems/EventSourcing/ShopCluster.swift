@@ -54,7 +54,7 @@ extension ShopCluster.Configuration {
     settings.projectors = ViewKind.allCases.flatMap { view in
       cluster.nodes(of: view.rawValue).map { ($0, view) }
     }
-    (settings.hasAuditor, settings.reconcilers) = (!nodes(.auditor).isEmpty, nodes(.reconciler))
+    (settings.auditor, settings.reconcilers) = (nodes(.auditor).first, nodes(.reconciler))
     settings.tamperers = nodes(.tamperer)
     settings.faultsEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos
     settings.defects = EventSourcingDefects(named: defects)

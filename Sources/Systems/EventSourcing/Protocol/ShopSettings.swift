@@ -9,7 +9,7 @@ struct ShopSettings: ValidatedConfiguration {
   /// The products and the stream of erasures.
   let streams: Int
   var projectors: [(node: NodeID, view: ViewKind)] = []
-  var hasAuditor: Bool = false
+  var auditor: NodeID?
   var reconcilers: [NodeID] = []
   var tamperers: [NodeID] = []
   /// When bit flips, tampering and rebuilds stop: at the heal.

@@ -145,7 +145,7 @@ extension ShopGhost {
         otherwise: "a view does not answer after the heal",
         detail: "\(node) has not answered the last \(replica.unanswered) queries")
     }
-    for node in layout.reconcilers {
+    for node in layout.reconcilers where !deadNodes.contains(node) {
       let missing = firstMissing(in: reconciled[node], upTo: due)
       try require(
         .reconcilerCatchUp, that: missing == nil,

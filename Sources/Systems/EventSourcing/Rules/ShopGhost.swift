@@ -54,6 +54,8 @@ struct ShopGhost: RuleKeeper, Sendable {
   var streams: [Stream]
   /// What was committed at the heal.
   var due: StreamVersions?
+  var isAuditorDead: Bool = false
+  private(set) var deadNodes: [NodeID] = []
 
   var commands: ChunkedMap<CommandKey, (command: ShopCommand, event: EventKey?)> = ChunkedMap()
   /// The command that each running client has no answer to.
@@ -109,6 +111,12 @@ struct ShopGhost: RuleKeeper, Sendable {
     replicas[node]?.disk.removeAll { $0.position > journalEnd }
   }
 
+  /// A node that never returns owes nothing at the end, and nobody can purge its disk.
+  mutating func observeDeath(of node: NodeID) {
+    replicas[node] = nil
+    deadNodes.append(node)
+  }
+
   mutating func heal() {
     due = committed
     for node in replicas.keys { replicas[node]?.unanswered = 0 }
@@ -125,6 +133,6 @@ struct ShopGhost: RuleKeeper, Sendable {
     try judgeViewsEnd(due: due)
     try judgeErasedCheckpoints(due: due)
     try judgeCheckpointsEnd(due: due)
-    if layout.hasAuditor { try judgeAuditEnd(due: due) }
+    if layout.hasAuditor, !isAuditorDead { try judgeAuditEnd(due: due) }
   }
 }

@@ -16,6 +16,7 @@ struct ShopRules: Invariants {
   /// The last position that the database has committed.
   private var position: UInt64 = 0
   private var watched: [Watched?]
+  private let auditor: NodeID?
 
   static var rules: [Rule] { ShopGhost.rules }
 
@@ -32,12 +33,13 @@ struct ShopRules: Invariants {
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     let settings = configuration.settings
+    auditor = settings.auditor
     records = CommittedRecords(of: settings.log)
     ghost = ShopGhost(
       ShopGhost.Layout(
         streams: settings.streams, snapshotEvery: settings.snapshotEvery,
         eventPartitions: settings.eventPartitions, projectors: settings.projectors,
-        reconcilers: settings.reconcilers, hasAuditor: settings.hasAuditor,
+        reconcilers: settings.reconcilers, hasAuditor: auditor != nil,
         handlers: configuration.handlers, tamperers: settings.tamperers))
     watched = Array(repeating: nil, count: nodeCount)
     for node in settings.servers.nodes { watched[node.denseIndex] = .server }
@@ -113,6 +115,11 @@ struct ShopRules: Invariants {
   mutating func observeWipe(of node: NodeID) {
     ghost.crash(node, journalEnd: .start)
     ghost.startAfresh(node)
+  }
+
+  mutating func observeDeath(of node: NodeID) {
+    ghost.observeDeath(of: node)
+    if node == auditor { ghost.isAuditorDead = true }
   }
 
   mutating func observeHeal() { ghost.heal() }
