@@ -170,7 +170,9 @@ struct ReplicationRuleTests {
     let write = try cluster.ask(.write(key: 1, value: 7), of: #require(cluster.leaders().last))
     try cluster.settle([n2, n3])
     #expect(cluster.answer(to: write)?.body == .done)
-    try cluster.servers.rules?.observe(asleep, at: n1, synced: .start)
+    // Its log passes; only its commit, which the rules see anew and without a lease, does not.
+    let property = try broken { try cluster.servers.rules?.observe(asleep, at: n1, synced: .start) }
+    #expect(property == "lease-is-over")
   }
 
   @Test func `a follower that never catches up is noticed`() throws {
