@@ -54,7 +54,7 @@ extension ReplicaConfiguration {
     .choice("failover", \.failover),
     // A lease must outlast a write to the coordination service, and a heartbeat a round trip.
     .duration("lease", \.lease, atLeast: .milliseconds(10))
-      .extremes(.duration(.milliseconds(100)), .duration(.milliseconds(400))),
+      .extremes(.duration(.milliseconds(110)), .duration(.milliseconds(400))),
     .integer("drift_bound_ppb", \.driftBound, in: 0...500_000_000).withoutExtremes(),
     .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(10))),
