@@ -39,9 +39,15 @@ extension Simulator {
     let response = try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.tell(node, of: failure, in: nil, in: &world)
     }
-    guard response == .stop else { return }
+    if response == .stop { try stop(node) }
+  }
+
+  /// Ends a process that gives up on its disk; the end of the fault restarts it.
+  mutating func stop(_ node: NodeID) throws(InvariantViolation) {
     recorder.note("\(node) stops")
     kill(node, losingPower: false)
+    // A paused or slow process may learn of the failure after the heal, when no fault is left to end.
+    if operationsBeforeHeal != nil { try startAgain(node) }
   }
 
   /// Takes from a node's journal what was not synced.

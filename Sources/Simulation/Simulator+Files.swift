@@ -101,9 +101,7 @@ extension Simulator {
     let response = try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.tell(node, of: failure, in: ticket, in: &world)
     }
-    guard response == .stop else { return }
-    recorder.note("\(node) stops")
-    kill(node, losingPower: false)
+    if response == .stop { try stop(node) }
   }
 
   /// Takes from the files of a node what a power loss does not spare.

@@ -41,7 +41,7 @@ import Text
     #expect(values("clients.keys") == ["1", "2", "12"])
     #expect(values("clients.attempts") == ["1", "2"])
     #expect(values("clients.concurrency") == ["4"])
-    #expect(values("clients.mix.read") == ["500"])
+    #expect(values("clients.mix.read") == ["20"])
     #expect(values("clients.think") == [#"["200us", "4ms"]"#, #"["4ms", "80ms"]"#])
     for path in ["count", "idle", "operations", "mix.cas", "retry"] {
       #expect(values("clients.\(path)").isEmpty, "\(path)")

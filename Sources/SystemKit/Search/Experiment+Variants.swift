@@ -45,9 +45,15 @@ extension Experiment {
 }
 
 extension SimulationExperiment {
-  /// Whether a run has violated something, and only what is judged when the quiet phase ends.
+  /// Whether a run is not valid only for what is judged when the quiet phase ends.
   fileprivate func failsAtEnd(_ record: RunRecord) -> Bool {
-    guard let finding = record.outcome.finding else { return false }
+    guard let finding = record.outcome.finding else {
+      // Clients that back off during a backlog leave progress undecided.
+      return record.outcome.events < record.world.eventLimit
+        && record.outcome.properties.contains {
+          $0.name == Scenario.Checks.progressName && $0.status == .unknown
+        }
+    }
     let eventual =
       judges.histories.filter(\.needsWholeRun).map(\.property) + [Scenario.Checks.progressName]
       + (record.evidence?.isAtEnd == true ? [finding.property] : [])

@@ -60,11 +60,14 @@ struct OptionLeaf: Sendable {
     }
   }
 
-  /// A rate goes to half of its range; any other number to its two least values, or to four times as much.
+  /// A rate goes up twentyfold, to half of its range at most; any other number to
+  /// its two least values, or to four times as much.
   private static func extremes(
     of own: Int128, default standard: Int128, in range: ClosedRange<Int128>
   ) -> [Int128] {
-    if range == 0...100 || range == 0...1_000 { return [range.upperBound / 2].filter { $0 > own } }
+    if range == 0...100 || range == 0...1_000 {
+      return [min(20 * own, range.upperBound / 2)].filter { $0 > own }
+    }
     let high = min(4 * (standard > 0 ? min(own, standard) : own), range.upperBound)
     return [range.lowerBound, range.lowerBound + 1].filter { $0 < own } + [high].filter { $0 > own }
   }

@@ -19,6 +19,8 @@ public struct ScenarioCoverage: Sendable {
   public init(of system: System, in scenarios: [Scenario]) throws(ScenarioError) {
     var variants: [Variant] = []
     for scenario in scenarios {
+      // Only a scenario that can run may be probed.
+      _ = try system.experiment(for: scenario)
       let all = try system.variants(of: scenario)
       variants += try ([scenario] + scenario.variants()).map { ($0, all.options(of: $0)) }
     }

@@ -38,6 +38,9 @@ public struct KeyValueStore: ReplicatedApplication {
   /// Creates an empty store.
   public init() {}
 
+  /// A write for each key, which is what a snapshot holds.
+  public var summary: [Command]? { values.map { .write(key: $0.key, value: $0.value) } }
+
   /// Carries out a command.
   public mutating func apply(_ command: Command) -> Response {
     switch command {

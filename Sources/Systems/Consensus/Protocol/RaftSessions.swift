@@ -35,7 +35,7 @@ struct SessionedApplication<Application: ReplicatedApplication>: Sendable {
   /// The state after the last applied entry; nil if the application or its responses cannot be written down.
   func snapshot(at index: LogIndex, term: RaftTerm) -> LogSnapshot<Application>? {
     guard sessions.isEmpty || SavedSession<Application>.responseType != nil,
-      let summary = application.snapshotCommands
+      let summary = application.summary
     else { return nil }
     return LogSnapshot(index: index, term: term, summary: summary, sessions: savedSessions)
   }

@@ -98,6 +98,8 @@ struct PipelineRules: Invariants {
     }
   }
 
+  // Inlined, or the whole node is copied after every event.
+  @inline(__always)
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {

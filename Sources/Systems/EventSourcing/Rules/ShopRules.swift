@@ -47,6 +47,8 @@ struct ShopRules: Invariants {
     for node in configuration.handlers { watched[node.denseIndex] = .handler }
   }
 
+  // Inlined, or the whole node is copied after every event.
+  @inline(__always)
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
