@@ -29,8 +29,9 @@ extension Simulator {
 
   /// Tells a machine that its journal failed; by default its process stops.
   mutating func failJournal(
-    of node: NodeID, failure: JournalFailure, cause: EventID
+    _ failure: JournalFailure, event: PendingEvent
   ) throws(InvariantViolation) {
+    let (node, cause) = (event.node, event.cause)
     evidence[failure == .full ? .syncsWithoutRoom : .syncsFailed] += 1
     beginEvent(.journalFailed, node: node, cause: cause)
     recordEvent(
@@ -39,15 +40,16 @@ extension Simulator {
     let response = try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.tell(node, of: failure, in: nil, in: &world)
     }
-    if response == .stop { try stop(node) }
+    if response == .stop { try stop(after: event) }
   }
 
   /// Ends a process that gives up on its disk; the end of the fault restarts it.
-  mutating func stop(_ node: NodeID) throws(InvariantViolation) {
-    recorder.note("\(node) stops")
-    kill(node, losingPower: false)
-    // A paused or slow process may learn of the failure after the heal, when no fault is left to end.
-    if operationsBeforeHeal != nil { try startAgain(node) }
+  mutating func stop(after failure: PendingEvent) throws(InvariantViolation) {
+    recorder.note("\(failure.node) stops")
+    kill(failure.node, losingPower: false)
+    // A paused or slow process may learn of it only after the heal, when no fault is left to end. A sync that
+    // fails after the heal is lasting damage, under which the process stays down.
+    if failure.hasWaited, operationsBeforeHeal != nil { try startAgain(failure.node) }
   }
 
   /// Takes from a node's journal what was not synced.

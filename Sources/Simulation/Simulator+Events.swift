@@ -9,7 +9,7 @@ extension Simulator {
     switch event.kind {
     case .start: try start(event)
     case .journalFailed(let failure):
-      try failJournal(of: event.node, failure: failure, cause: event.cause)
+      try failJournal(failure, event: event)
     case .fileSync(let ticket, let failure?): try fail(ticket, with: failure, event: event)
     case .faultBegins(let number): try beginFault(number, cause: event.cause)
     case .faultEnds(let number): try endFault(number, cause: event.cause)

@@ -101,7 +101,7 @@ extension Simulator {
     let response = try withMachines { (machines, world) throws(InvariantViolation) in
       try machines.tell(node, of: failure, in: ticket, in: &world)
     }
-    if response == .stop { try stop(node) }
+    if response == .stop { try stop(after: event) }
   }
 
   /// Takes from the files of a node what a power loss does not spare.

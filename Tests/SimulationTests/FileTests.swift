@@ -74,12 +74,12 @@ struct FileTests {
   private func world(
     _ faults: [FaultPlan.Entry],
     of deployment: Deployment = Deployment(of: Appender.self, told: ()),
-    disk: DiskModel = .sectors(count: 1_000, size: 64)
+    disk: DiskModel = .sectors(count: 1_000, size: 64), quiet: Nanoseconds = .zero
   ) throws -> World {
     var configuration = WorldConfiguration(
       cluster: ClusterShape(serverCount: 1, clientCount: 0),
       links: LinkConditions(delay: .constant(.microseconds(300))),
-      journalSync: .constant(.milliseconds(1)), chaos: .microseconds(20_500), quiet: .zero)
+      journalSync: .constant(.milliseconds(1)), chaos: .microseconds(20_500), quiet: quiet)
     configuration.disk = disk
     return try World(
       configuration: configuration, deployment: deployment, plan: FaultPlan(faults), seed: 1
@@ -138,6 +138,14 @@ struct FileTests {
     let twins = try world([during(.twins(TwinsFault(node: Self.node)))])
     #expect(appends(twins) == 20)
     #expect(try twins.eventCount >= world([]).eventCount + 2 + 5)
+  }
+
+  @Test func `a process that learns of a failed sync after the heal starts again`() throws {
+    let failing = during(.syncError(SyncErrorFault(node: Self.node, cache: .kept)))
+    let paused = FaultPlan.Entry(.pause(0), from: 5_600, to: 30_000)
+    let world = try world([failing, paused], quiet: .milliseconds(10))
+    #expect(world.evidence[.syncsFailed] == 1 && world.evidence[.restarts] == 1)
+    #expect(appends(world) > 10)
   }
 
   @Test func `wrappers pass on files, syncs and the look of rules`() throws {

@@ -42,6 +42,7 @@ extension BrokerConfiguration {
       .extremes(.duration(.milliseconds(10))),
     .duration("transaction_timeout", \.transactionTimeout, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(150)), .duration(.milliseconds(1000))),
+    .duration("metadata_max_age", \.metadataMaxAge, atLeast: .milliseconds(1)).withoutExtremes(),
     .duration("balance_interval", \.balanceInterval, atLeast: .milliseconds(1)),
     .integer("segment_batches", \.segmentSize, in: 1...100_000),
     .integer("fetch_records", \.fetchSize, in: 1...100_000).extremes(.integer(3), .integer(256)),

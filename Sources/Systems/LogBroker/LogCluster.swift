@@ -46,7 +46,7 @@ extension LogClients.Configuration {
     let client = ProducerClient.Configuration(
       workload: workload, brokers: brokers.brokers, partitions: brokers.events, clients: observers,
       deletionRetention: brokers.cleaning.deletionRetention, reads: brokers.reads,
-      groupPlaces: observers.count - clients.count)
+      groupPlaces: observers.count - clients.count, failover: brokers.failover)
     let producers = Array(clients.nodes.dropLast(workload.consumers))
     let readers = Array(clients.nodes.suffix(workload.consumers))
     self.init(

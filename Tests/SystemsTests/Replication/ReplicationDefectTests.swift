@@ -102,7 +102,7 @@ struct ReplicationDefectTests {
 
   @Test func `the latest clock wins an election against a longer log`() throws {
     #expect(
-      try breaks("elected-by-quorum", .newestClockWins) { cluster in
+      try breaks("acknowledged-survives", .newestClockWins) { cluster in
         cluster.servers.setWallClock(of: n1, to: .seconds(60))
         try cluster.ask(write(7), of: n1)
         try cluster.pass(.milliseconds(400), among: [n2, n3])
@@ -132,7 +132,6 @@ struct ReplicationDefectTests {
     }
     #expect(
       try breaks("equal-logs", .noRewind, configure: isAsync) { cluster in
-        cluster.servers.ignoredProperty = "copies-are-reported"
         try cluster.ask(write(7), of: n1)
         try cluster.settle([n1])
         try cluster.pass(.milliseconds(400), among: [n2, n3])

@@ -59,16 +59,16 @@ struct PartitionReader: Sendable {
     if reset == .latest { begin = nil }
   }
 
-  /// Asks for what comes next, unless it waits for an answer; it falls back on some brokers, if given any.
+  /// Asks for what comes next, unless it waits for an answer.
   mutating func ask(
-    as request: RequestID, patience: Nanoseconds, among brokers: Membership?,
+    as request: RequestID, patience: Nanoseconds, failover: Failover?,
     _ effects: inout Effects<LogMessage>
   ) {
     if let asked, effects.now - asked.at < patience { return }
     asked = (request, effects.now)
-    if silence.ask(at: effects.now), let brokers {
+    if let next = silence.ask(leader, at: effects.now, under: failover) {
       if home == leader { home = nil }
-      leader = brokers.wrapping(brokers.place(of: leader) + 1)
+      leader = next
     }
     let fetch = FetchRequest(
       id: request, partition: partition, reader: .consumer, offset: position, lastEpoch: lastEpoch,

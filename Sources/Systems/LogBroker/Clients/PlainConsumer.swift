@@ -55,7 +55,7 @@ struct PlainConsumer: StateMachine {
     // A consumer that was sent elsewhere waits a little, so that elections can end.
     if case .notLeader = reply.content { return }
     readers[place].ask(
-      as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
+      as: requests.next(), patience: workload.timeout, failover: configuration.failover, &effects)
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
@@ -72,7 +72,7 @@ struct PlainConsumer: StateMachine {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in readers.indices {
       readers[place].ask(
-        as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
+        as: requests.next(), patience: workload.timeout, failover: configuration.failover, &effects)
     }
   }
 

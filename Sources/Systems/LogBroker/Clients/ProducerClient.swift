@@ -18,6 +18,7 @@ struct ProducerClient: StateMachine {
     let reads: BrokerConfiguration.Reads
     /// How many places among `clients` belong to a group's consumers and their sink, which come first.
     var groupPlaces: Int = 0
+    var failover: Failover?
 
     /// The broker that a client reads a partition from whenever it can; nil for the leader.
     func home(of client: Int, in partition: PartitionID) -> NodeID? {

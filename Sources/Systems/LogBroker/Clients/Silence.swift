@@ -1,19 +1,24 @@
 import Determinism
 import ProtocolKit
 
-/// Tells a client when to give up on a broker: one that has failed for good redirects nobody.
-struct Silence: Sendable {
-  /// Longer than a restart takes, so that a client usually keeps its broker.
-  private static let limit: Nanoseconds = .seconds(1)
+/// How a client leaves a silent broker: one that has failed for good redirects nobody.
+struct Failover: Sendable {
+  let brokers: Membership
+  /// How long a broker may be silent.
+  let limit: Nanoseconds
+}
 
+/// For how long a client's requests have gone unanswered.
+struct Silence: Sendable {
   /// When the first unanswered request was sent.
   private var since: LocalTime?
 
-  /// Takes note of a request, and returns whether it should go to another broker.
-  mutating func ask(at now: LocalTime) -> Bool {
+  /// Takes note of a request for a broker; returns the next one if the request should go there instead.
+  mutating func ask(_ broker: NodeID, at now: LocalTime, under failover: Failover?) -> NodeID? {
     let first = since ?? now
     since = first
-    return now - first >= Self.limit
+    guard let failover, now - first >= failover.limit else { return nil }
+    return failover.brokers.wrapping(failover.brokers.place(of: broker) + 1)
   }
 
   /// Takes note of an answer.

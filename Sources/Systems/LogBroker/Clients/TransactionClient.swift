@@ -37,7 +37,8 @@ struct TransactionClient: StateMachine {
     session = TransactionSession(
       TransactionalID(UInt64(taken + (place - taken) / configuration.workload.sharing)),
       settings: configuration.workload.settings, brokers: configuration.brokers,
-      asking: configuration.brokers.wrapping(place), incarnation: recovery.incarnation)
+      asking: configuration.brokers.wrapping(place), incarnation: recovery.incarnation,
+      failover: configuration.failover)
   }
 
   mutating func start(_ effects: inout Effects<Message>) { open(&effects) }

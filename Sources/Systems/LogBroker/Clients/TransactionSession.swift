@@ -42,15 +42,15 @@ struct TransactionSession: Sendable {
   /// Who decides about transactions, for all that it was told, and the last question.
   private var coordinator: (node: NodeID, question: RequestID?)
   private var silence: Silence = Silence()
-  /// Whether it never leaves a silent coordinator: a known bug.
-  private let staysWithCoordinator: Bool
+  /// Nil if it never leaves a silent coordinator.
+  private let failover: Failover?
 
   /// Creates one life of the application, which asks some broker first.
   init(
     _ name: TransactionalID, settings: Producer.Settings, brokers: Membership,
-    asking broker: NodeID, incarnation: Int, staysWithCoordinator: Bool = false
+    asking broker: NodeID, incarnation: Int, failover: Failover? = nil
   ) {
-    self.staysWithCoordinator = staysWithCoordinator
+    self.failover = failover
     (self.name, self.brokers) = (name, brokers)
     requests = RequestCounter(incarnation: incarnation)
     coordinator = (broker, nil)
@@ -119,9 +119,8 @@ extension TransactionSession {
         """)
     }
     coordinator.question = request.id
-    if silence.ask(at: effects.now), !staysWithCoordinator {
-      coordinator.node = brokers.wrapping(brokers.place(of: coordinator.node) + 1)
-    }
+    coordinator.node =
+      silence.ask(coordinator.node, at: effects.now, under: failover) ?? coordinator.node
     effects.send(.transaction(request), to: coordinator.node)
   }
 }

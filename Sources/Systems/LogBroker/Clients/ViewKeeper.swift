@@ -71,7 +71,7 @@ struct ViewKeeper: StateMachine {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in drafts.indices where !drafts[place].isDone {
       drafts[place].reader.ask(
-        as: requests.next(), patience: workload.timeout, among: configuration.brokers, &effects)
+        as: requests.next(), patience: workload.timeout, failover: configuration.failover, &effects)
     }
   }
 

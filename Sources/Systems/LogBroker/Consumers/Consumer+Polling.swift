@@ -16,10 +16,10 @@ extension Consumer {
     // Who commits waits for it; who joins goes on with what it keeps.
     if case .commit = group.open?.body { return }
     let (most, patience) = (options.pollRecords, options.timeout * 3)
-    let brokers = options.defects.contains(.waitsForDeadLeader) ? nil : configuration.brokers
+    let failover = options.defects.contains(.waitsForDeadLeader) ? nil : configuration.failover
     for partition in claims.keys where claims[partition]?.arrived.count ?? 0 < most {
       claims[partition]?.reader.ask(
-        as: requests.next(), patience: patience, among: brokers, &effects)
+        as: requests.next(), patience: patience, failover: failover, &effects)
     }
     beginBatch(&effects)
   }

@@ -5,6 +5,7 @@ import ProtocolKit
 struct ConsumerConfiguration: Sendable {
   let options: ConsumerOptions
   let brokers: Membership
+  let failover: Failover?
   /// What the consumers share among them.
   let partitions: [PartitionID]
   /// Where they write results, if these go back to the log.
@@ -36,7 +37,7 @@ struct ConsumerConfiguration: Sendable {
     consumers: [NodeID], sink: NodeID?
   ) {
     options = brokers.consumers
-    self.brokers = brokers.brokers
+    (self.brokers, failover) = (brokers.brokers, brokers.failover)
     partitions = brokers.events
     results = brokers.results
     (self.consumers, self.sink) = (consumers, sink)
@@ -59,7 +60,7 @@ struct ConsumerConfiguration: Sendable {
     return TransactionSession(
       TransactionalID(UInt64(place)), settings: settings, brokers: brokers,
       asking: brokers.wrapping(place), incarnation: incarnation,
-      staysWithCoordinator: options.defects.contains(.waitsForDeadCoordinator))
+      failover: options.defects.contains(.waitsForDeadCoordinator) ? nil : failover)
   }
 
   /// A node as histories know it.

@@ -42,7 +42,8 @@ struct ResultReader: StateMachine {
     effects.setTimer(Timer.retry, after: .milliseconds(10))
     for place in readers.indices {
       readers[place].ask(
-        as: requests.next(), patience: configuration.options.timeout, among: configuration.brokers,
+        as: requests.next(), patience: configuration.options.timeout,
+        failover: configuration.failover,
         &effects)
     }
   }

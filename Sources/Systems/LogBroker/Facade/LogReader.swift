@@ -15,6 +15,7 @@ public struct LogReader: StateMachine {
   public struct Configuration: Sendable {
     let partition: PartitionID
     let brokers: Membership
+    let failover: Failover?
     let position: Position
     let lane: Int
 
@@ -27,7 +28,7 @@ public struct LogReader: StateMachine {
       lane: Int = 0
     ) {
       (self.partition, brokers) = (log.brokers.events[partition], log.brokers.brokers)
-      (self.position, self.lane) = (position, lane)
+      (self.position, self.lane, failover) = (position, lane, log.brokers.failover)
     }
   }
 
@@ -57,6 +58,7 @@ public struct LogReader: StateMachine {
   private static let timeout: Nanoseconds = .milliseconds(100)
 
   private let brokers: Membership
+  private let failover: Failover?
   private var reader: PartitionReader
   private var requests: RequestCounter
   private var arrived: [Item] = []
@@ -66,7 +68,7 @@ public struct LogReader: StateMachine {
 
   /// Creates a reader for one life of its host.
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
-    brokers = configuration.brokers
+    (brokers, failover) = (configuration.brokers, configuration.failover)
     reader = PartitionReader(
       of: configuration.partition, from: configuration.position.next,
       after: configuration.position.epoch,
@@ -81,7 +83,7 @@ public struct LogReader: StateMachine {
   public mutating func poll(_ effects: inout Effects<Message>) {
     guard arrived.isEmpty else { return }
     effects.lend(to: &sink)
-    reader.ask(as: requests.next(), patience: Self.timeout, among: brokers, &sink)
+    reader.ask(as: requests.next(), patience: Self.timeout, failover: failover, &sink)
     effects.reclaim(from: &sink, through: LogFacadeLink.self)
   }
 

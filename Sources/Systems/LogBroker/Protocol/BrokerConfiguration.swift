@@ -67,6 +67,11 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var replicaLag = Nanoseconds.milliseconds(150)
   /// How long a fetch waits for something new.
   var fetchWait = Nanoseconds.milliseconds(50)
+  /// How long a fetcher or a transactional producer stays with a silent broker; zero for ever.
+  var metadataMaxAge: Nanoseconds = .zero
+  var failover: Failover? {
+    metadataMaxAge > .zero ? Failover(brokers: brokers, limit: metadataMaxAge) : nil
+  }
   /// How often preferred leaders are looked after.
   var balanceInterval = Nanoseconds.milliseconds(500)
   /// How many batches a segment has at the most.

@@ -77,7 +77,7 @@ extension ReplicationInvariants {
     let needed = min(copies(for: nil, among: members), members.count)
     let found = members.count { isCopy(of: place, on: $0) }
     try require(
-      .committedIsCopied, that: found >= needed,
+      .committedIsCopied, that: found >= needed || yields(.electedByQuorum),
       otherwise: "a committed record has too few copies on a write quorum",
       detail: """
         \(node) has committed \(place), which is fsynced on \(found) of \
@@ -109,7 +109,7 @@ extension ReplicationInvariants {
       let epochs = ServerGhost.Epochs(ofLeader: replica.epoch, ofRecord: place.epoch)
       let reported = ghosts[node].reported[epochs] ?? .start
       try require(
-        .counted, that: position <= reported,
+        .counted, that: position <= reported || yields(.counted),
         otherwise: "a leader counts a copy that was not reported to it",
         detail: """
           \(leader) counts \(place) as fsynced on \(node), which has not reported it in epoch \

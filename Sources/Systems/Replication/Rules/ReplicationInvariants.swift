@@ -39,8 +39,15 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   private var loss: (place: LogPlace, leader: NodeID)?
   var counts = RuleCounts<ReplicationRule>()
 
+  /// Whether a rule stands back for a known bug, whose released run goes on to a later violation.
+  func yields(_ rule: ReplicationRule) -> Bool {
+    rule == .electedByQuorum && configuration.defects.contains(.newestClockWins)
+      || rule == .counted && configuration.defects.contains(.noRewind)
+  }
+
   var caveats: Caveats {
     var caveats = Caveats()
+    caveats.waive(ReplicationRule.allCases.filter(yields), by: "system.defects")
     if let setting = configuration.lossySetting {
       caveats.waive([ReplicationRule.survives, .caughtUp], by: setting)
       caveats.waive(
