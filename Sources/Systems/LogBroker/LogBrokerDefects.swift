@@ -75,6 +75,11 @@ struct LogBrokerDefects: DefectSet {
   /// Found in this implementation by `log-broker/lost-disk-swarm`.
   static let formatsBeforeRegistering: LogBrokerDefects = LogBrokerDefects(rawValue: 1 << 13)
 
+  /// A follower fetches anew before an idle leader has answered, so it never learns the high watermark.
+  ///
+  /// Found in this implementation by an extreme `fetch_wait`.
+  static let abandonsIdleFetch: LogBrokerDefects = LogBrokerDefects(rawValue: 1 << 14)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: LogBrokerDefects)] = [
     ("kafka-truncate-to-hw", .truncatesToWatermark),
@@ -91,5 +96,6 @@ struct LogBrokerDefects: DefectSet {
     ("kafka-aborted-read", .readPastStable),
     ("zombie-producer-no-fence", .unfencedProducer),
     ("broker-formats-before-registering", .formatsBeforeRegistering),
+    ("follower-abandons-idle-fetch", .abandonsIdleFetch),
   ]
 }

@@ -52,6 +52,7 @@ extension QueueWorkload: ReadableWorkload {
     .integer("consumers", \.consumers, in: 1...31),
     .choice("purpose", \.purpose),
     .choice("publish", \.publishing),
+    .flag("automatic_recovery", \.recoversAutomatically),
     .choice("acknowledge", \.acknowledgement),
     .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),

@@ -31,13 +31,18 @@ public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
   public let round: UInt64
 }
 
-extension LogSnapshot: Visitable {
+extension LogSnapshot: BinaryCodable, Visitable {
   /// Shows every field; sessions only if there are any.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(index)
     visitor.visit(term)
     visitor.visit(summary)
     if !sessions.isEmpty { visitor.visit(sessions) }
+  }
+
+  /// Reads a snapshot without sessions.
+  public init(from reader: inout ByteReader) throws(DecodingFailure) {
+    try self.init(from: &reader, hasSessions: false)
   }
 
   /// Reads a snapshot; the kind of its record says whether it has sessions.

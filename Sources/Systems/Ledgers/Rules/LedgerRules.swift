@@ -47,6 +47,13 @@ struct LedgerRules: Invariants, RuleKeeper {
 
   var caveats: Caveats {
     var caveats = Caveats()
+    // These known bugs are judged by what they lose, as in their released runs.
+    for (defect, rule) in [
+      (LedgerDefects.unfencedRead, LedgerRule.stages), (.deferredChange, .versions),
+    ]
+    where configuration.defects.contains(defect) {
+      caveats.waive([rule], by: "system.defects")
+    }
     if healedAt != nil, !hasQuorums {
       caveats.waive([LedgerRule.finishes], by: "servers that never return")
     }

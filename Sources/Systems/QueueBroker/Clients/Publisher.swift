@@ -102,7 +102,7 @@ extension Publisher {
     guard !isOver, mayRepeat else {
       // Otherwise every later message would go to a broker that may never return.
       let stays = attempt.hasTurned || configuration.defects.contains(.staysWithSilentBroker)
-      if !attempt.isRefused, !stays { line.turn(&effects) }
+      if workload.recoversAutomatically, !attempt.isRefused, !stays { line.turn(&effects) }
       return finish(.info, &effects)
     }
     if !attempt.isRefused {

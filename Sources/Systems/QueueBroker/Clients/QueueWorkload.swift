@@ -35,6 +35,8 @@ struct QueueWorkload: ValidatedConfiguration {
   var consumers = 2
   var purpose = Purpose.work
   var publishing = Publishing.untilConfirmed
+  /// Whether a publisher that gives up on a message leaves the silent broker too.
+  var recoversAutomatically: Bool = false
   var acknowledgement = Acknowledgement.afterProcessing
   /// How many messages each publisher publishes at the most.
   var operations = 1_000

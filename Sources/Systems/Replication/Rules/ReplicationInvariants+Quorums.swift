@@ -77,7 +77,7 @@ extension ReplicationInvariants {
     let needed = min(copies(for: nil, among: members), members.count)
     let found = members.count { isCopy(of: place, on: $0) }
     try require(
-      .committedIsCopied, that: found >= needed || yields(.electedByQuorum),
+      .committedIsCopied, that: found >= needed,
       otherwise: "a committed record has too few copies on a write quorum",
       detail: """
         \(node) has committed \(place), which is fsynced on \(found) of \
@@ -159,7 +159,7 @@ extension ReplicationInvariants {
     of replica: Replica, to deed: @autoclosure () -> String
   ) throws(InvariantViolation) {
     guard configuration.failover == .coordinated, replica.isLeading, !isLeased,
-      !configuration.defects.contains(.noFence)
+      !yields(.leaseIsOver)
     else { return }
     throw ReplicationRule.leaseIsOver.broken(
       "a leader acted after its lease had ended",
@@ -185,7 +185,7 @@ extension ReplicationInvariants {
       return standing.id == candidacy.request && standing.last <= replica.log.last
     }
     try require(
-      .electedByQuorum, that: found >= needed,
+      .electedByQuorum, that: found >= needed || yields(.electedByQuorum),
       otherwise: "a candidate claimed the lease without a quorum of logs behind its own",
       detail: """
         \(node) claimed epoch \(claim.epoch) with its log ending at \(replica.log.last); only \

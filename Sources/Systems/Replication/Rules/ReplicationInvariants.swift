@@ -43,6 +43,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   func yields(_ rule: ReplicationRule) -> Bool {
     rule == .electedByQuorum && configuration.defects.contains(.newestClockWins)
       || rule == .counted && configuration.defects.contains(.noRewind)
+      || rule == .leaseIsOver && configuration.defects.contains(.noFence)
   }
 
   var caveats: Caveats {

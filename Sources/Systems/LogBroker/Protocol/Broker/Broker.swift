@@ -83,6 +83,8 @@ struct Broker: StateMachine {
     awaitsFormat =
       format == nil && recovery.incarnation > 0 && configuration.flush == .beforeAnswer
       && !configuration.defects.contains(.formatsBeforeRegistering)
+      // That bug needs a broker that rejoins at once, as in its released run.
+      && !configuration.defects.contains(.zombieInSync)
     journalBegin = recovery.records.first?.position ?? .start
   }
 
@@ -185,7 +187,7 @@ extension Broker {
         review(place, &effects)
       } else {
         serve(place, &effects)
-        if replicas[place].isOverdue(at: effects.now, after: configuration.fetchWait * 2) {
+        if replicas[place].isOverdue(at: effects.now, after: configuration.fetchTimeout) {
           fetch(place, &effects)
         }
       }
