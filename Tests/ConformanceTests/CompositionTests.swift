@@ -47,7 +47,7 @@ import Text
     let record = try experiment("derived-data/steady").run(seed: 1)
     #expect(record.outcome.verdict == .valid)
     for rule in [
-      "database-acknowledged-is-copied", "database-coordinator-raft-durability",
+      "database-committed-is-copied", "database-coordinator-raft-durability",
       "log-acknowledged-counts", "log-controller-raft-durability", "cdc-no-gap", "view-converges",
     ] {
       #expect(checks(of: rule, in: record.outcome) > 0, "\(rule)")

@@ -5,7 +5,9 @@ import Text
 
 /// What the clean scenarios of one protocol never draw, less what a file beside them exempts.
 struct CoverageExamination {
-  /// The name of such a file. Each line is `PROTOCOL GAP: REASON`; `#` begins a comment.
+  /// The name of such a file.
+  ///
+  /// Each line is `PROTOCOL GAP: REASON`; `#` begins a comment.
   static let exemptionFile: String = "not-drawn.txt"
 
   /// Whether there is no gap and no exemption without a gap.

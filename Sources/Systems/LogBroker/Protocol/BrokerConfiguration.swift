@@ -67,7 +67,9 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var replicaLag = Nanoseconds.milliseconds(150)
   /// How long a fetch waits for something new.
   var fetchWait = Nanoseconds.milliseconds(50)
-  /// When a follower gives up on a fetch. A leader answers an idle one only at its first tick after the wait.
+  /// When a follower gives up on a fetch.
+  ///
+  /// A leader answers an idle one only at its first tick after the wait.
   var fetchTimeout: Nanoseconds {
     let isTickLate = heartbeat > fetchWait && !defects.contains(.abandonsIdleFetch)
     return fetchWait * 2 + (isTickLate ? heartbeat : .zero)

@@ -83,8 +83,7 @@ struct Broker: StateMachine {
     awaitsFormat =
       format == nil && recovery.incarnation > 0 && configuration.flush == .beforeAnswer
       && !configuration.defects.contains(.formatsBeforeRegistering)
-      // That bug needs a broker that rejoins at once, as in its released run.
-      && !configuration.defects.contains(.zombieInSync)
+      && !configuration.defects.contains(.zombieInSync)  // which needs it to rejoin at once
     journalBegin = recovery.records.first?.position ?? .start
   }
 
