@@ -58,7 +58,7 @@ import Text
     #expect(try drawn(any) == Set(names.map { "faults.stress=\($0)" }))
     let counts = try ["any", "heavy-loss"].map { name in
       try Repository.scenario(
-        "saga/swarm.json5", settings: [ScenarioSetting(name: "faults.stress", text: name)]
+        "raft/swarm.json5", settings: [ScenarioSetting(name: "faults.stress", text: name)]
       ).variations.count { $0.path == "faults.stress" }
     }
     #expect(counts == [1, 0])

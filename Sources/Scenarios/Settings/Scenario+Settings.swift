@@ -21,13 +21,11 @@ extension Scenario {
         scenario.axes.first { $0.name == setting.name }?.paths ?? [setting.name]
       }
       scenario.extremes?.fixed += paths
-      // The stress is drawn only while it is `any`, which a setting may well have made it.
-      scenario.variations.removeAll {
-        $0.path != Stress.path && settings.contains(where: $0.isFixed(by:))
-      }
-      if let fixed = settings.last(where: { $0.name == Stress.path }), fixed.text != "any" {
-        scenario.variations.removeAll { $0.path == Stress.path }
-      }
+      // A setting that makes the stress `any` has added the last variation, which it must not fix.
+      let isAny = settings.last { $0.name == Stress.path }?.text == "any"
+      let stress = isAny ? scenario.variations.suffix(1) : []
+      scenario.variations.removeAll { settings.contains(where: $0.isFixed(by:)) }
+      scenario.variations += stress
     }
     if isLegacy || !settings.isEmpty {
       scenario.deprecationWarning = LegacySpelling(written: written, source: source)

@@ -66,7 +66,7 @@ package enum ScenarioSchema {
     return .object(of: [("if", isNamed), ("then", .object(of: [properties(sections)]))])
   }
 
-  private static func distinct(_ names: [String]) -> [String] {
+  static func distinct(_ names: [String]) -> [String] {
     names.enumerated().filter { names.firstIndex(of: $1) == $0 }.map(\.element)
   }
 

@@ -29,7 +29,9 @@ extension Experiment {
         var record = experiment.run(seed: seed, recording: recording, without: omissions)
         record.outcome.drawn = scenario.drawn
         // A stress or an extreme value can leave a backlog that only needs more time to drain.
-        guard scenario.isIntensified, omissions == Omissions(), experiment.failsAtEnd(record),
+        // An external program may not repeat its run, so a second one would refute nothing.
+        guard scenario.isIntensified, omissions == Omissions(), unvaried.programs == nil,
+          experiment.failsAtEnd(record),
           let longer = try? scenario.changing([
             ("phases.quiet", .duration(scenario.world.quiet * Self.confirmation))
           ]),

@@ -60,8 +60,8 @@ struct OptionLeaf: Sendable {
     }
   }
 
-  /// A rate goes up twentyfold, to half of its range at most; any other number to
-  /// its two least values, or to four times as much.
+  /// A rate goes up twentyfold, to half of its range at most; any other number goes to its two least
+  /// values, or up fourfold.
   private static func extremes(
     of own: Int128, default standard: Int128, in range: ClosedRange<Int128>
   ) -> [Int128] {

@@ -26,7 +26,7 @@ public struct ScenarioVariants: Sendable {
         leaf.keys.indices.map { leaf.keys[...$0].joined(separator: ".") }
       }
     }
-    let known = paths.enumerated().filter { paths.firstIndex(of: $1) == $0 }.map(\.element)
+    let known = ScenarioSchema.distinct(paths)
     for exception in extremes.exceptions { _ = try exception.choice(of: "option", among: known) }
   }
 

@@ -122,7 +122,10 @@ extension LogRules {
       that: watermark <= min(copy.end, ghost.committed) && ghost.agrees(copy, upTo: watermark),
       otherwise: "a journal has a high watermark above uncommitted records",
       detail:
-        "the journal of \(node) has the high watermark \(watermark) of \(partition), above records that are not committed"
+        """
+        the journal of \(node) has the high watermark \(watermark) of \(partition), above records that \
+        are not committed
+        """
     )
   }
 
