@@ -47,7 +47,7 @@ import Text
     let record = try experiment("derived-data/steady").run(seed: 1)
     #expect(record.outcome.verdict == .valid)
     for rule in [
-      "database-committed-is-copied", "database-coordinator-raft-durability",
+      "database-acknowledged-is-copied", "database-coordinator-raft-durability",
       "log-acknowledged-counts", "log-controller-raft-durability", "cdc-no-gap", "view-converges",
     ] {
       #expect(checks(of: rule, in: record.outcome) > 0, "\(rule)")
@@ -63,7 +63,7 @@ import Text
   }
 
   @Test(arguments: [
-    ("repl-async-failover-loss", "database-acknowledged-is-copied"),
+    ("repl-async-failover-loss", "database-committed-is-copied"),
     ("kafka-acks-leader-only", "log-acknowledged-counts"),
   ])
   func `a bug of a part is found in the pipeline`(defect: String, property: String) throws {
