@@ -87,7 +87,15 @@ extension DynamoServer {
   ) {
     // Who holds nothing may have forgotten the deletion already.
     if store.holdings[keyed.key] != nil { take(keyed, &effects) }
-    guard store.holdings[keyed.key].map({ $0.cell == keyed.cell }) ?? true else { return }
+    if let cell = store.holdings[keyed.key]?.cell, cell != keyed.cell {
+      // Anti-entropy does not bring a stand-in the write that has replaced its tombstone.
+      guard !ring.isReplica(asker, of: keyed.key),
+        !options.defects.contains(.standInsKeepTombstones)
+      else { return }
+      let newer = KeyedCell(key: keyed.key, cell: cell)
+      return tell(
+        .exchange(leaf: HashTree.leaf(of: keyed.key), [newer], isAnswer: true), to: asker, &effects)
+    }
     tellHints(askedAbout: keyed, by: asker, &effects)
     guard !store.hasHint(of: keyed.key) || options.defects.contains(.forgetsBeforeHints) else {
       return
