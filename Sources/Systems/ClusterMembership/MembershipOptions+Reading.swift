@@ -41,7 +41,8 @@ extension MembershipOptions: ValidatedConfiguration {
       ("heartbeat_interval", heartbeats.interval),
     ]
     return if let (name, _) = bases.first(where: { $1 > .seconds(86_400) }) {
-      ConfigurationComplaint(name, text: "must be at most 24h")
+      ConfigurationComplaint(
+        name, text: "must be at most 24h", hint: "timeouts are multiples of it; try \"1s\"")
     } else if swim.probeTimeout >= swim.probeInterval {
       ConfigurationComplaint(
         "probe_timeout", text: "must be shorter than probe_interval",

@@ -73,6 +73,48 @@ struct MembershipRulesTests {
     }
   }
 
+  @Test func everyEventOfAMemberIsJudged() throws {
+    let clocks = Clocks(instant: .start + .seconds(1))
+    let discarded = try broken {
+      for _ in 0..<2 { try $0.rules.observeClocks(after: n1, clocks: clocks) }
+      try $0.rules.observeEnd()
+    }
+    #expect(discarded == "membership-inputs")
+    let unprompted = try broken {
+      $0.rules.observeSend(of: ping, from: n1, to: n2)
+      try $0.rules.observeClocks(after: n1, clocks: clocks)
+    }
+    #expect(unprompted == "membership-inputs")
+  }
+
+  /// A refutation raises the health score to one, which doubles the wait for an ack and nothing else.
+  @Test(arguments: [(true, 2), (false, 3)])
+  func localHealthDelaysOnlyAFailingProbe(isAcknowledged: Bool, next: Int64) throws {
+    var trial = try Trial(MembershipOptions(swim: SwimOptions(indirectChecks: 0)))
+    let claim = MemberUpdate(member: n1, record: MemberRecord(.suspect), origin: n2)
+    let refutation = MemberUpdate(member: n1, record: MemberRecord(.alive, at: 1), origin: n1)
+    let suspicions =
+      isAcknowledged ? [] : [MemberUpdate(member: n2, record: MemberRecord(.suspect), origin: n1)]
+    let ping = {
+      MembershipMessage.packet(.ping(RequestID($0), suspectedAt: nil), [refutation] + $1)
+    }
+    try trial.step(
+      .message(.packet(.gossip, [claim]), from: n2), changes: [(n1, refutation.record)])
+    try trial.step(.swimTimer(.probe), sends: [(ping(1, []), n2)])
+    if isAcknowledged {
+      try trial.step(.message(.packet(.ack(RequestID(1)), []), from: n2))
+    } else {
+      try trial.step(.swimTimer(.probe), at: 2)
+    }
+    let (sends, changes) = ([(ping(2, suspicions), n3)], suspicions.map { ($0.member, $0.record) })
+    var hasty = trial
+    let early = #expect(throws: InvariantViolation.self) {
+      try hasty.step(.swimTimer(.probe), at: next - 1, sends: sends, changes: changes)
+    }
+    #expect(early?.property == "membership-schedule")
+    try trial.step(.swimTimer(.probe), at: next, sends: sends, changes: changes)
+  }
+
   @Test func claimsAreEnforced() throws {
     let accused = try broken(MembershipOptions(claimsAccuracy: true)) {
       try $0.hear(MemberRecord(.dead), of: n3)
@@ -129,7 +171,7 @@ struct MembershipRulesTests {
       $0.rules.observeCrash(of: n1, journalEnd: .start)
       try $0.step(.swimTimer(.probe))
     }
-    #expect(undead == "swim-tenure")
+    #expect(undead == "swim-join-leave")
   }
 
   @Test(arguments: [MembershipOptions.Detector.timeout, .phi])

@@ -75,7 +75,7 @@ extension [MemberRecord] {
     set { self[member.denseIndex] = newValue }
   }
 
-  /// The number of live members, and the first few that are not alive.
+  /// The number of alive members, and the first few that are not alive.
   var summary: String {
     let others = indices.filter { self[$0].status != .alive }
     let named = others.prefix(4).map { "\(NodeID($0)) \(self[$0])" }
@@ -83,9 +83,21 @@ extension [MemberRecord] {
     return (["\(count - others.count) alive"] + named + more).joined(separator: ", ")
   }
 
-  /// A row for every member of a small cluster, and for the first unusual ones of a large one.
+  /// How many members have each status.
+  func counts(of statuses: [MemberRecord.Status]) -> [StateView.Fact] {
+    statuses.map { status in ("\(status)", "\(count { $0.status == status })") }
+  }
+
+  /// A row for every member of a small cluster, and for the first few of a large one that are not alive.
+  ///
+  /// Incarnation zero is left out, so that eight views fit side by side.
   var rows: [StateView.Fact] {
-    indices.filter { count <= 16 || self[$0].status != .alive }.prefix(16)
-      .map { ("\(NodeID($0))", self[$0].description) }
+    let limit = 16
+    let text = { (record: MemberRecord) in
+      record.incarnation == 0 ? "\(record.status)" : "\(record)"
+    }
+    let shown = indices.filter { count <= limit || self[$0].status != .alive }
+    return shown.prefix(limit).map { ("\(NodeID($0))", text(self[$0])) }
+      + (shown.count > limit ? [("not alive", "\(shown.count - limit) more")] : [])
   }
 }

@@ -47,7 +47,7 @@ struct HeartbeatOptions: Sendable {
 
 /// When a server joins and leaves by the script, on its own monotonic clock.
 struct Tenure: Sendable {
-  /// Nil for a founder, which is a member from the start.
+  /// Nil for a seed, which is a member from the start.
   var joins: LocalTime?
   var leaves: LocalTime?
 }
@@ -57,7 +57,7 @@ struct MembershipConfiguration: Sendable {
   let options: MembershipOptions
   /// One for each server.
   let tenures: [Tenure]
-  /// The view with which every server starts: the founders, alive.
+  /// The view with which every server starts: the seeds, alive.
   let seedView: [MemberRecord]
   let limits: SwimLimits
   let defects: MembershipDefects

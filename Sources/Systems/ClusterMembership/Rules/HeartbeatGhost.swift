@@ -61,7 +61,7 @@ struct HeartbeatGhost: Sendable {
     let silence = step.now - peers[peer.denseIndex].lastHeard
     throw MembershipRule.heartbeatVerdict.broken(
       "a verdict has no cause",
-      detail: "\(step.node) takes \(peer) for \(record.status) after a silence of \(silence)")
+      detail: "\(step.node) marks \(peer) \(record.status) after a silence of \(silence)")
   }
 
   private mutating func hear(_ sender: NodeID, _ step: inout MemberStep) throws(InvariantViolation)
@@ -72,7 +72,7 @@ struct HeartbeatGhost: Sendable {
       let isNoSample = peers[place].isHeard ? isOverdue(place, at: step.now) : true
       try step.require(
         .heartbeatVerdict, that: isNoSample != isSampled,
-        otherwise: "the window takes an outage for a sample, or drops an ordinary interval",
+        otherwise: "the window samples an outage, or drops an ordinary interval",
         detail: "\(node) \(isSampled ? "samples" : "drops") an interval of \(interval) of \(sender)"
       )
       if isSampled { peers[place].sample(interval, keeping: options.maxSampleSize) }

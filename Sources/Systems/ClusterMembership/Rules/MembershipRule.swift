@@ -3,7 +3,7 @@ import ProtocolKit
 /// What failure detectors promise: first as a whole, and then step by step.
 enum MembershipRule: Int, RuleName {
   case completeness, eventualAccuracy, convergence, strongAccuracy, detectionBound
-  case schedule, answer
+  case inputs, schedule, answer
   case heartbeatVerdict, heartbeatToAll
   case precedence, refutation, probing, replies, suspicion, dissemination, antiEntropy, tenure
 
@@ -36,6 +36,11 @@ enum MembershipRule: Int, RuleName {
         "membership-detection-bound",
         "every member has a crashed one as dead within detection_bound of the crash",
         because: "No failover starts before the failure is detected.")
+    case .inputs:
+      Rule(
+        "membership-inputs", "a member handles every message and timer, and acts only on those",
+        because: "A message that is discarded may be a refutation, or the heartbeat of a live peer."
+      )
     case .schedule:
       Rule(
         "membership-schedule",
@@ -58,7 +63,7 @@ enum MembershipRule: Int, RuleName {
       Rule(
         "swim-precedence",
         "a view takes exactly the updates that are newer by incarnation, and then by status",
-        because: "Gossip arrives late and out of order. Old news must not undo a refutation.")
+        because: "Gossip arrives late and out of order. A stale update must not undo a refutation.")
     case .refutation:
       Rule(
         "swim-refutation",
@@ -83,7 +88,8 @@ enum MembershipRule: Int, RuleName {
       Rule(
         "swim-dissemination",
         "each update is sent up to the retransmit limit, the least transmitted first",
-        because: "Too few transmissions leave members uninformed, and too many crowd out news.")
+        because: "Too few transmissions leave members uninformed, and too many delay newer updates."
+      )
     case .antiEntropy:
       Rule(
         "swim-anti-entropy",
@@ -91,8 +97,8 @@ enum MembershipRule: Int, RuleName {
         because: "Gossip ends, so only push-pull repairs what a partition or a restart has lost.")
     case .tenure:
       Rule(
-        "swim-tenure", "servers join and leave as the script says, and announce both",
-        because: "A server that leaves in silence is taken for a failure.")
+        "swim-join-leave", "servers join and leave as the script says, and announce both",
+        because: "A server that leaves unannounced is detected as a failure.")
     }
   }
 }

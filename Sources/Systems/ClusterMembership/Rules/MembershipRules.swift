@@ -13,6 +13,10 @@ struct MembershipRules: Invariants {
   private var swim: [SwimGhost?]
   private var heartbeats: [HeartbeatGhost?]
   private var isHealed: Bool = false
+  /// Whether the current event has reported its input, without which no ghost judges it.
+  private var isReported: Bool = false
+  /// The first event of a member that did not.
+  private var unreported: (node: NodeID, at: Instant)?
 
   static var rules: [Rule] { MemberStep.rules }
   static var watchesMachines: Bool { false }
@@ -34,8 +38,7 @@ struct MembershipRules: Invariants {
       caveats.waive([MembershipRule.detectionBound], by: "detection_bound: \"0s\"")
     }
     if outcome.lacksSeed {
-      let final: [MembershipRule] = [.completeness, .eventualAccuracy, .convergence]
-      caveats.waive(final, by: "the death of every seed")
+      caveats.waive([MembershipRule.eventualAccuracy, .convergence], by: "the death of every seed")
     }
     if let cause = outcome.flappingCause {
       caveats.waive([MembershipRule.eventualAccuracy, .convergence], by: cause)
@@ -70,11 +73,12 @@ struct MembershipRules: Invariants {
       try outcome.change(member, to: record, at: node, &step)
     case .sampled: step.isSampled = true
     case .handled(let input, let now):
-      (step.node, step.now) = (node, now)
+      (step.node, step.now, isReported) = (node, now, true)
       if case .joined = input { join(node) }
       guard outcome.isMember(node) else {
         throw MembershipRule.tenure.broken(
-          "a server takes part outside its tenure", detail: "\(node) acts, but is no member")
+          "a server acts before it joins or after it leaves",
+          detail: "\(node) acts, but is not a member")
       }
       if configuration.options.detector == .swim {
         try swim[node.denseIndex]?.judge(input, isHealed: isHealed, &step)
@@ -89,6 +93,7 @@ struct MembershipRules: Invariants {
   mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
+    if isServer(node) { try requireInput(of: node, at: clocks.instant) }
     try outcome.advance(to: clocks.instant, after: node, &step)
   }
 
@@ -97,12 +102,30 @@ struct MembershipRules: Invariants {
   }
 
   mutating func observeDeath(of node: NodeID) {
-    if isServer(node) { outcome.bury(node) }
+    if isServer(node) { outcome.die(node) }
   }
 
   mutating func observeHeal() { isHealed = true }
 
-  mutating func observeEnd() throws(InvariantViolation) { try outcome.judgeEnd(&step) }
+  /// A discarded input is reported last, since a wrong view that follows from it says more.
+  mutating func observeEnd() throws(InvariantViolation) {
+    try outcome.judgeEnd(&step)
+    guard let (node, instant) = unreported else { return }
+    throw MembershipRule.inputs.broken(
+      "a member discards an input",
+      detail: "\(node) ignores a message or a timer at \(instant - .start)")
+  }
+
+  private mutating func requireInput(of node: NodeID, at instant: Instant)
+    throws(InvariantViolation)
+  {
+    if !isReported, unreported == nil, outcome.isMember(node) { unreported = (node, instant) }
+    isReported = false
+    try step.require(
+      .inputs, that: step.sends.isEmpty && step.changes.isEmpty,
+      otherwise: "a server acts without an input",
+      detail: "\(node) sends a message or changes its view, but has handled nothing")
+  }
 
   private func isServer(_ node: NodeID) -> Bool { node.denseIndex < configuration.size }
 

@@ -33,7 +33,7 @@ struct OutcomeGhost: Sendable {
     servers = Array(repeating: Server(view: configuration.seedView), count: configuration.size)
   }
 
-  /// Whether servers that joined may never learn of each other, because every founder is gone.
+  /// Whether servers that joined may never learn of each other, because every seed is gone.
   var lacksSeed: Bool {
     configuration.tenures.contains { $0.joins != nil }
       && !zip(configuration.tenures, servers).contains {
@@ -86,7 +86,7 @@ struct OutcomeGhost: Sendable {
     servers[place].view = configuration.seedView
   }
 
-  mutating func bury(_ node: NodeID) { servers[node.denseIndex].isDeadForGood = true }
+  mutating func die(_ node: NodeID) { servers[node.denseIndex].isDeadForGood = true }
 
   mutating func change(
     _ member: NodeID, to record: MemberRecord, at node: NodeID, _ step: inout MemberStep
@@ -120,11 +120,10 @@ struct OutcomeGhost: Sendable {
       guard configuration.options.claimsAccuracy, !server.hasFailed else { continue }
       step.counts[.strongAccuracy] += 1
     }
-    guard !lacksSeed else { return }
     try judgeViews(.completeness, otherwise: "a failure is never detected", &step) { record, _ in
       !record.isLive
     }
-    guard flappingCause == nil else { return }
+    guard !lacksSeed, flappingCause == nil else { return }
     try judgeViews(.eventualAccuracy, otherwise: "a healthy member stays dead", &step) {
       record, _ in record.isLive
     }
@@ -145,7 +144,8 @@ struct OutcomeGhost: Sendable {
         try step.require(
           rule, that: holds(server.view[place], own[place]), otherwise: kind,
           detail: "in the end \(NodeID(observer)) has \(NodeID(place)) as \(server.view[place]), "
-            + "although that is \(rule == .completeness ? "gone" : "connected and \(own[place])")"
+            + "although \(NodeID(place)) is "
+            + "\(rule == .completeness ? "gone" : "connected and \(own[place])")"
             + "\(about: Subject.record(of: NodeID(place), at: NodeID(observer)))")
       }
     }
@@ -157,7 +157,7 @@ struct OutcomeGhost: Sendable {
     guard tenure.joins != nil || tenure.leaves != nil || server.isMember != isDue else { return }
     try step.require(
       .tenure, that: server.isMember == isDue, otherwise: "a server does not follow the script",
-      detail: "in the end \(node) is \(server.isMember ? "still a" : "no") member")
+      detail: "in the end \(node) is \(server.isMember ? "still a" : "not a") member")
   }
 
   private mutating func measure(_ member: NodeID, detectedBy node: NodeID) {

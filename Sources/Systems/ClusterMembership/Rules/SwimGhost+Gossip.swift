@@ -11,9 +11,9 @@ extension SwimGhost {
     if agenda[.gossip] == nil { agenda.plan(.gossip, at: now + options.gossipInterval) }
   }
 
-  /// A round goes on until it has reached `gossip_nodes` peers or has nothing left to say.
+  /// A round goes on until it has reached `gossip_nodes` peers or has no updates left.
   mutating func judgeGossip(_ step: inout MemberStep) throws(InvariantViolation) {
-    let (now, hadNews) = (step.now, pending > 0)
+    let (now, hadUpdates) = (step.now, pending > 0)
     try judgePiggybacks(&step)
     let wanted = pending == 0 ? min(step.sends.count, options.gossipNodes) : options.gossipNodes
     let holds =
@@ -21,9 +21,9 @@ extension SwimGhost {
       && step.sends.allSatisfy {
         if case .packet(.gossip, let updates) = $0.message { !updates.isEmpty } else { false }
       }
-    if hadNews || !holds {
+    if hadUpdates || !holds {
       try step.expectSends(
-        holds, by: .dissemination, due: "news to \(wanted) live or recently dead members")
+        holds, by: .dissemination, due: "updates to \(wanted) live or recently dead members")
     }
     if pending > 0 { agenda.plan(.gossip, at: now + options.gossipInterval) }
   }

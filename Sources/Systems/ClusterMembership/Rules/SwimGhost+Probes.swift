@@ -21,7 +21,8 @@ extension SwimGhost {
     let suspectedAt = record.status == .suspect ? record.incarnation : nil
     probe = OpenProbe(
       id: try expectPing(of: target, suspectedAt: suspectedAt, by: .probing, &step), target: target,
-      incarnation: record.incarnation, ends: step.now + options.probeInterval * Int64(health + 1))
+      incarnation: record.incarnation, began: step.now,
+      ends: step.now + options.probeInterval * Int64(health + 1))
     agenda.plan(.probe, at: step.now + options.probeTimeout)
     try takeTurn(target, &step)
   }
@@ -40,7 +41,7 @@ extension SwimGhost {
       if let open = probe, open.id == number {
         probe = nil
         changeHealth(by: -1)
-        agenda.plan(.probe, at: max(open.ends, step.now))
+        agenda.plan(.probe, at: max(open.began + options.probeInterval, step.now))
       } else if let place = relays.firstIndex(where: { $0.id == number }) {
         let relay = relays.remove(at: place)
         planRelays()

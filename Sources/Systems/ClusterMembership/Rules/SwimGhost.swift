@@ -18,6 +18,7 @@ struct SwimGhost: Sendable {
     let id: RequestID
     let target: NodeID
     let incarnation: UInt32
+    let began: LocalTime
     let ends: LocalTime
     /// Nil before the probe timeout.
     var relays: [NodeID]?
@@ -123,7 +124,7 @@ struct SwimGhost: Sendable {
     if tenure.joins != nil || tenure.leaves != nil {
       try step.require(
         .tenure, that: tenure.joins ?? now <= now && tenure.leaves.map { now < $0 } ?? true,
-        otherwise: "a server joins outside its tenure", detail: "\(node) joins against the script")
+        otherwise: "a server joins at the wrong time", detail: "\(node) joins against the script")
     }
     if tenure.joins != nil {
       try change(node, to: MemberRecord(.alive, at: 1), origin: node, by: .tenure, &step)
@@ -152,7 +153,7 @@ struct SwimGhost: Sendable {
   }
 }
 
-/// The limits of memberlist, worked out apart from `SwimLimits`.
+/// The limits of memberlist, computed independently of `SwimLimits`.
 struct ExpectedLimits: Sendable {
   let retransmits: Int
   let updatesPerPacket: Int

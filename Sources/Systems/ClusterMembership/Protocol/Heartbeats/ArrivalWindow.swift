@@ -16,6 +16,7 @@ struct ArrivalWindow: Sendable {
     add(interval + interval / 4)
   }
 
+  var count: Int { intervals.count }
   var mean: Nanoseconds { .microseconds(sum / Int64(intervals.count)) }
 
   mutating func add(_ interval: Nanoseconds) {
@@ -36,7 +37,7 @@ struct ArrivalWindow: Sendable {
   func isExceeded(by silence: Nanoseconds, score: Int64, floor: Nanoseconds) -> Bool {
     let excess = Int128((silence - mean).count / 1000)
     guard excess > 0 else { return false }
-    let (count, least) = (Int128(intervals.count), Int128(floor.count / 1000))
+    let (count, least) = (Int128(count), Int128(floor.count / 1000))
     let variance = (count * sumOfSquares - Int128(sum) * Int128(sum)) / (count * count)
     return excess * excess * 1_000_000 >= Int128(score * score) * max(variance, least * least)
   }

@@ -83,11 +83,14 @@ struct HeartbeatMember: StateMachine {
     } else if !windows.isEmpty, isHeard[place] {
       let (silence, mean) = (effects.now - lastHeard[place], windows[place].mean)
       effects.note(
-        "\(id) takes \(silence) of silence from \(peer) for an outage; its mean is \(mean)")
+        "\(id) does not sample an interval of \(silence) from \(peer): phi has reached "
+          + "\(options.threshold), with a mean interval of \(mean)")
     }
     (lastHeard[place], isHeard[place]) = (effects.now, true)
     guard !view[peer].isLive else { return }
-    effects.note("\(id) has a heartbeat of \(peer), and takes it for alive again")
+    effects.note(
+      "\(id) receives a heartbeat from \(peer), and marks it alive again"
+        + "\(about: Subject.record(of: peer, at: id))")
     effects.mark("revived")
     change(peer, to: .alive, &effects)
   }
@@ -118,10 +121,14 @@ struct HeartbeatMember: StateMachine {
   }
 
   private func verdict(on peer: NodeID, silentFor silence: Nanoseconds) -> Sentence {
-    let verdict: Sentence = "\(id) declares \(peer) dead after \(silence) without a heartbeat"
+    let verdict: Sentence =
+      "\(id) declares \(peer) dead after \(silence) without a heartbeat"
+      + "\(about: Subject.record(of: peer, at: id))"
     guard !windows.isEmpty else { return verdict }
-    let mean = windows[peer.denseIndex].mean
-    return verdict + ": phi has reached \(options.threshold), with a mean interval of \(mean)"
+    let window = windows[peer.denseIndex]
+    return verdict
+      + ": phi has reached \(options.threshold), with a mean interval of \(window.mean) "
+      + "from \(window.count) sample\(window.count == 1 ? "" : "s")"
   }
 
   private mutating func change(
@@ -134,6 +141,7 @@ struct HeartbeatMember: StateMachine {
 
 extension HeartbeatMember: StateViewProvider {
   var stateView: StateView {
-    StateView(role: "member", facts: [("live", "\(view.count { $0.isLive })")], rows: view.rows)
+    StateView(
+      role: "member", facts: view.counts(of: [.alive, .dead]), rows: view.rows)
   }
 }

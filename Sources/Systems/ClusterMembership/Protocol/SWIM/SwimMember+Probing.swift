@@ -6,7 +6,9 @@ extension SwimMember {
   mutating func advanceProbe(_ effects: inout Effects<Message>) {
     if let probe {
       if configuration.defects.contains(.noSuspicion) {
-        effects.note("\(id) has no ack from \(probe.target) in time, and asks no other member")
+        effects.note(
+          "\(id) has no ack from \(probe.target) within \(options.probeTimeout) of its ping, "
+            + "and skips indirect probes and suspicion")
         accuse(probe, as: .dead, &effects)
       } else if let silentRelays = probe.silentRelays {
         // Relays that do not even send a nack suggest that the fault is on this side.
@@ -53,9 +55,9 @@ extension SwimMember {
       return effects.setTimer(Timer.probe, after: options.probeInterval)
     }
     let (number, record) = (sequence.next(), view[target])
-    let period = options.probeInterval * Int64(awareness + 1)
+    let ends = effects.now + options.probeInterval * Int64(awareness + 1)
     probe = Probe(
-      id: number, target: target, incarnation: record.incarnation, ends: effects.now + period)
+      id: number, target: target, incarnation: record.incarnation, began: effects.now, ends: ends)
     let suspectedAt = record.status == .suspect ? record.incarnation : nil
     send(.ping(number, suspectedAt: suspectedAt), to: target, &effects)
     effects.setTimer(Timer.probe, after: options.probeTimeout)
@@ -89,7 +91,9 @@ extension SwimMember {
       if sender != probe.target { effects.mark("indirect-ack") }
       self.probe = nil
       changeAwareness(by: -1)
-      effects.setTimer(Timer.probe, after: max(probe.ends - effects.now, .zero))
+      // Local health lengthens only the wait for an ack; the next probe is due after one interval.
+      let next = probe.began + options.probeInterval
+      effects.setTimer(Timer.probe, after: max(next - effects.now, .zero))
     } else if let place = relays.firstIndex(where: { $0.id == number }) {
       let relay = relays.remove(at: place)
       send(.ack(relay.probe), to: relay.requester, &effects)

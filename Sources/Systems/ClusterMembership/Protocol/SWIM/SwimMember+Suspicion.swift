@@ -19,10 +19,10 @@ extension SwimMember {
   /// Answers a record of itself that would override its own with a higher incarnation.
   ///
   /// That may be an `alive` too: one of a life before the restart.
-  mutating func refute(_ rumour: MemberRecord, _ effects: inout Effects<Message>) {
-    guard rumour.overrides(view[id]) else { return }
-    let record = MemberRecord(.alive, at: rumour.incarnation + 1)
-    effects.note("\(id) hears that it is \(rumour), and refutes that with \(record)")
+  mutating func refute(_ claim: MemberRecord, _ effects: inout Effects<Message>) {
+    guard claim.overrides(view[id]) else { return }
+    let record = MemberRecord(.alive, at: claim.incarnation + 1)
+    effects.note("\(id) hears that it is \(claim), and refutes that with \(record)")
     effects.mark("refuted")
     changeAwareness(by: 1)
     adopt(MemberUpdate(member: id, record: record, origin: id), &effects)
@@ -34,9 +34,13 @@ extension SwimMember {
     if view[member].status == .suspect { suspicions[member] = nil }
     view[member] = update.record
     if update.record.status == .suspect {
-      let deadline = effects.now + configuration.limits.suspicionTimeouts[0]
+      let timeout = configuration.limits.suspicionTimeouts[0]
+      let deadline = effects.now + timeout
       suspicions[member] = Suspicion(
         began: effects.now, accusers: [update.origin], deadline: deadline)
+      effects.note(
+        "\(id) starts a suspicion timeout of \(timeout)"
+          + "\(about: Subject.record(of: member, at: id))")
       wake(by: deadline, &effects)
     } else if update.record.status == .dead {
       deathTimes[member.denseIndex] = effects.now
@@ -68,6 +72,10 @@ extension SwimMember {
     suspicion.deadline = suspicion.began + timeouts[suspicion.accusers.count]
     suspicion.accusers.append(update.origin)
     suspicions[update.member] = suspicion
+    effects.note(
+      "\(update.origin) confirms the suspicion of \(update.member), so the timeout at \(id) falls to "
+        + "\(suspicion.deadline - suspicion.began)\(about: Subject.record(of: update.member, at: id))"
+    )
     wake(by: suspicion.deadline, &effects)
     broadcast(update, &effects)
   }

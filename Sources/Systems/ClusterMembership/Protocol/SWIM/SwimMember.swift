@@ -20,6 +20,8 @@ struct SwimMember: StateMachine {
     let target: NodeID
     /// The target's incarnation when the probe began: a refutation since then stands.
     let incarnation: UInt32
+    let began: LocalTime
+    /// When it fails without an ack; local health postpones that.
     let ends: LocalTime
     /// The relays that have sent no nack yet; nil before the probe timeout.
     var silentRelays: [NodeID]?
@@ -60,7 +62,7 @@ struct SwimMember: StateMachine {
   /// In the order of their deadlines.
   var relays: [Relay] = []
   var sequence: RequestCounter
-  /// Lifeguard's local health: zero is healthy, and each point adds a probe interval to the period.
+  /// Lifeguard's local health: zero is healthy, and each point adds a probe interval to the wait for an ack.
   private(set) var awareness: Int = 0
 
   var options: SwimOptions { configuration.options.swim }
@@ -88,7 +90,7 @@ struct SwimMember: StateMachine {
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
   {
-    guard isMember, !shuns(sender, &effects) else { return }
+    guard isMember, !discardsMessages(from: sender, &effects) else { return }
     switch message {
     case .packet(let kind, let updates):
       for update in updates { apply(update, &effects) }
@@ -122,24 +124,26 @@ struct SwimMember: StateMachine {
     awareness = min(max(awareness + change, 0), options.awarenessMaxMultiplier - 1)
   }
 
-  private func shuns(_ sender: NodeID, _ effects: inout Effects<Message>) -> Bool {
+  private func discardsMessages(from sender: NodeID, _ effects: inout Effects<Message>) -> Bool {
     guard configuration.defects.contains(.deadIsTerminal), sender.denseIndex < view.count,
       view[sender].status == .dead
     else { return false }
-    effects.note("\(id) discards a message from \(sender), which it has as dead")
+    effects.note(
+      "\(id) discards a message from \(sender), which it has declared dead"
+        + "\(about: Subject.record(of: sender, at: id))")
     return true
   }
 
   private mutating func join(_ effects: inout Effects<Message>) {
     isMember = true
-    let isFounder = view[id].isLive
-    if !isFounder {
+    let isSeed = view[id].isLive
+    if !isSeed {
       // Incarnation 1 overrides the seed view, in which it has not joined.
       adopt(MemberUpdate(member: id, record: MemberRecord(.alive, at: 1), origin: id), &effects)
       effects.note("\(id) joins the cluster")
       effects.mark("member-joined")
     }
-    if isRestart || !isFounder { exchangeViews(&effects) }
+    if isRestart || !isSeed { exchangeViews(&effects) }
     let periods: [(Timer, Nanoseconds)] = [
       (.probe, options.probeInterval), (.pushPull, configuration.limits.pushPullInterval),
       (.reconnect, options.reconnectInterval),
@@ -166,12 +170,11 @@ struct SwimMember: StateMachine {
 
 extension SwimMember: StateViewProvider {
   var stateView: StateView {
-    guard isMember else { return StateView(role: "no member") }
+    guard isMember else { return StateView(role: "not a member") }
     return StateView(
       role: "member",
-      facts: [
-        ("incarnation", "\(view[id].incarnation)"), ("live", "\(view.count { $0.isLive })"),
-        ("suspects", "\(suspicions.count)"), ("health score", "\(awareness)"),
+      facts: view.counts(of: [.alive, .suspect, .dead, .left]) + [
+        ("incarnation", "\(view[id].incarnation)"), ("health score", "\(awareness)"),
         ("broadcasts", "\(broadcasts.count)"),
       ], rows: view.rows)
   }
