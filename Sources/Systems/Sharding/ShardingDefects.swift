@@ -1,16 +1,20 @@
 import ProtocolKit
 
 /// Known bugs of sharded stores, as switches.
+///
+/// Those without a ticket are the pitfalls of the sources in README.md.
 struct ShardingDefects: DefectSet {
   let rawValue: UInt32
 
   /// Ownership is checked when a write arrives, and not again when it is applied.
   static let oldOwnerServes: Self = Self(rawValue: 1 << 0)
 
-  /// The destination serves slots as soon as it has the map, before their data.
+  /// The destination serves slots as soon as it has the map, before their data (dgraph-io/dgraph#4496).
   static let destServesEarly: Self = Self(rawValue: 1 << 1)
 
   /// The source copies the slots that leave, and serves them until the copy is acknowledged.
+  ///
+  /// Jepsen found writes lost during a move in dgraph-io/dgraph#2338 and #4538.
   static let writeAfterCopy: Self = Self(rawValue: 1 << 2)
 
   /// A transfer has the rows without the client sessions.
@@ -22,7 +26,7 @@ struct ShardingDefects: DefectSet {
   /// The source deletes frozen data when it has sent it.
   static let gcBeforeAck: Self = Self(rawValue: 1 << 5)
 
-  /// A group trusts the router, and never checks that it serves a slot.
+  /// A group trusts the router, and never checks that it serves a slot (dgraph-io/dgraph#4496).
   static let staleRouter: Self = Self(rawValue: 1 << 6)
 
   /// An update adds the index entry of the new value, and leaves that of the old one.

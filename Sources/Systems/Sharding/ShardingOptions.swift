@@ -77,10 +77,15 @@ extension ShardingConfiguration: ValidatedConfiguration {
       return ConfigurationComplaint(
         "routing", text: "needs a routing tier", hint: "add the role router: 2")
     }
+    if rebalanceInterval > .zero, groups.count == 1 {
+      return ConfigurationComplaint(
+        "rebalance_every", text: "needs at least two shard groups",
+        hint: "write the role as shard: [3, 3]")
+    }
     guard initialGroups ?? 0 > groups.count else { return raft.complaint }
     return ConfigurationComplaint(
       "initial_groups", text: "must be at most the number of shard groups",
-      hint: "there are \(groups.count)")
+      hint: "use 1 to \(groups.count), or add groups to the role shard")
   }
 
   private func change(

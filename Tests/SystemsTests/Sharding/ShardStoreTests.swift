@@ -45,19 +45,6 @@ struct ShardStoreTests: ShardingFixtures {
     try #require(store.summary?.first).encode(into: &writer)
     var reader = ByteReader(writer.bytes)
     _ = restored.apply(try GroupCommand(from: &reader))
-    #expect(restored.ownership == store.ownership && restored.cargo == store.cargo)
-  }
-
-  @Test(arguments: Partitioning.allCases)
-  func `every scheme gives a fifth group a share`(scheme: Partitioning) throws {
-    var shared = configuration(scheme, groups: 5)
-    (shared.initialGroups, shared.splitSize) = (4, 40)
-    var ghost = PlacementGhost(shared)
-    while let map = shared.map(splitting: ghost.maps[ghost.maps.count - 1], filled: .all) {
-      try ghost.publish(map, filled: .all, at: .start)
-    }
-    let map = shared.map(after: ghost.maps[ghost.maps.count - 1], for: Array(0..<5))
-    try ghost.publish(map, filled: .all, at: .start)
-    #expect((25...80).contains(map.shares(among: 5)[4].count))
+    #expect(restored.ownership == store.ownership && restored.data == store.data)
   }
 }

@@ -23,6 +23,63 @@ struct ShardingRuleTests: ShardingFixtures {
     #expect(rule(shared.map(after: shared.firstMap, for: [0, 1])) == "shard-change-with-cause")
   }
 
+  /// No group both gains and loses here: the new one takes two partitions where one evens the load.
+  @Test func `one move more than needed is found`() {
+    var shared = configuration(groups: 3)
+    (shared.initialGroups, shared.partitions) = (2, 4)
+    var map = shared.map(after: shared.firstMap, for: [0, 1, 2])
+    for (place, owner) in [0, 1, 2, 2].enumerated() { map.partitions[place].owner = owner }
+    var ghost = PlacementGhost(shared)
+    #expect(broken { try ghost.publish(map, filled: .all, at: .start) } == "shard-fewest-moves")
+  }
+
+  @Test func `a ring without the tokens of a new member is found`() {
+    let shared = configuration(.consistentHash)
+    var (ghost, map) = (PlacementGhost(shared), shared.firstMap)
+    (map.epoch, map.members) = (1, [0, 1])
+    #expect(broken { try ghost.publish(map, filled: .all, at: .start) } == "shard-map-valid")
+  }
+
+  @Test(arguments: [(99, "shard-change-with-cause"), (100, nil)] as [(Int64, String?)])
+  func `a step of the script waits for its time`(clock: Int64, rule: String?) {
+    var shared = configuration()
+    shared.script = [ScriptedChange(time: LocalTime(nanoseconds: 100), add: [1], remove: [])]
+    var (ghost, map) = (PlacementGhost(shared), shared.map(after: shared.firstMap, for: [0, 1]))
+    map.steps = 1
+    ghost.observe(clock: LocalTime(nanoseconds: clock))
+    #expect(broken { try ghost.publish(map, filled: .all, at: .start) } == rule)
+  }
+
+  @Test func `a map too far ahead of a group is found`() {
+    var ghost = PlacementGhost(configuration())
+    #expect(broken { try ghost.judgeLead(of: ShardMap(epoch: 5), over: [4, 2]) } == nil)
+    let rule = broken { try ghost.judgeLead(of: ShardMap(epoch: 5), over: [4, 1]) }
+    #expect(rule == "shard-pending-maps")
+  }
+
+  @Test func `a group without maps or rows exercises no rule`() throws {
+    let shared = configuration()
+    var ghost = GroupGhost(shared.layout, shares: shared.firstMap.shares(among: 2))
+    let store = ShardStore(group: 0, configuration: shared)
+    try ghost.compare(store.ownership, of: 0)
+    try ghost.compare(contentsOf: store, of: 0)
+    #expect(ghost.exercised.allSatisfy { $0 == 0 })
+  }
+
+  @Test(
+    arguments: [(800, nil, false), (99, nil, true), (800, 2, true), (800, 3, false)]
+      as [(Int64, Int?, Bool)])
+  func `liveness is waived without a quorum or without time`(
+    halfQuiet: Int64, dead: Int?, isWaived: Bool
+  ) {
+    var shared = configuration()
+    shared.changesEnd = shared.chaosEnd + .milliseconds(halfQuiet)
+    var rules = ShardingRules(configuration: ShardedCluster.Configuration(shared), nodeCount: 4)
+    if let dead { rules.observeDeath(of: NodeID(dead)) }
+    let waived = ["shard-changes-done", "shard-migrations-finish", "shard-operations-finish"]
+    #expect(rules.caveats.waivers.map(\.rule) == (isWaived ? waived : []))
+  }
+
   @Test func `a range that never splits is found`() {
     var ghost = PlacementGhost(configuration(.range))
     let later = Instant.start + .seconds(1)

@@ -31,6 +31,23 @@ struct ShardingScenarioTests {
     #expect(narrated.digest == experiment.run(seed: 1, recording: .none).outcome.digest)
   }
 
+  @Test func `random rebalancing of a single group is refused`() {
+    let text = """
+      {
+        orrery: 1, name: "test", summary: "A test.",
+        system: {
+          protocol: "sharding", roles: { placement: 1, shard: 3 }, options: { rebalance_every: "1s" },
+        },
+        clients: { workload: "sharded-key-value", count: 2 },
+        phases: { chaos: "250ms", quiet: "200ms" },
+      }
+      """
+    let error = #expect(throws: ScenarioError.self) {
+      try System.sharding.experiment(for: Scenario(SourceText(text, file: "test")))
+    }
+    #expect(error.map { "\($0)".contains("at least two shard groups") } == true)
+  }
+
   @Test(arguments: [
     ("routing: 'router'", "add: 'shard/2'", "needs a routing tier"),
     ("rebalance_every: '1s'", "add: 'shard/2'", "cannot be combined"),

@@ -29,19 +29,22 @@ struct Layout: Hashable, Sendable {
   var salts: Int = 1
   var terms: Int = 3
 
-  static func hash(_ number: Int, _ domain: UInt64) -> Int {
+  static func hash(_ number: Int, _ domain: UInt64) -> UInt64 {
     var digest = Digest()
     digest.absorb(domain)
     digest.absorb(UInt64(number))
-    return Int((digest.value &* 0x9E37_79B9_7F4A_7C15) >> 56)
+    return digest.value &* 0x9E37_79B9_7F4A_7C15
   }
 
+  static func slot(ofHash hash: UInt64) -> Int { Int(hash >> 56) }
+
   func slot(ofKey key: Int) -> Int {
-    partitioning == .range ? key * SlotSet.capacity / (keys * salts) : Self.hash(key, 1)
+    partitioning == .range
+      ? key * SlotSet.capacity / (keys * salts) : Self.slot(ofHash: Self.hash(key, 1))
   }
 
   func slot(ofTerm term: Int) -> Int {
-    partitioning == .range ? term * SlotSet.capacity / terms : Self.hash(term, 2)
+    partitioning == .range ? term * SlotSet.capacity / terms : Self.slot(ofHash: Self.hash(term, 2))
   }
 
   /// The indexed attribute of a value.
@@ -104,6 +107,17 @@ struct ShardingConfiguration: Sendable {
   }
 
   func group(of node: NodeID) -> Int? { groups.firstIndex { $0.nodes.contains(node) } }
+}
+
+/// Keeps the configuration on the heap, since handling an event moves all that a node stores inline.
+@propertyWrapper
+struct SharedConfiguration: Sendable, CustomReflectable {
+  private let storage: ContiguousArray<ShardingConfiguration>
+
+  init(wrappedValue: ShardingConfiguration) { storage = [wrappedValue] }
+
+  var wrappedValue: ShardingConfiguration { _read { yield storage[0] } }
+  var customMirror: Mirror { Mirror(reflecting: wrappedValue) }
 }
 
 extension Subject {

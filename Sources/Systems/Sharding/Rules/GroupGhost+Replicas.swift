@@ -5,26 +5,18 @@ import ProtocolKit
 extension GroupGhost {
   /// The replica is at the same stage of every migration as its log says.
   mutating func compare(_ actual: Ownership, of group: Int) throws(InvariantViolation) {
-    let (name, expected) = (Subject.group(group), groups[group])
-    let map = Subject.map(actual.map.epoch)
+    let expected = groups[group]
+    // Before its first map a group has been in no migration, so no rule about them counts as exercised.
+    let isIdle = actual.map.epoch == 0 && actual.incoming.isEmpty && actual.outgoing.isEmpty
+    if isIdle, expected.epoch == 0, actual.serving == expected.serving { return }
+    var name: Subject { .group(group) }
+    var map: Subject { .map(actual.map.epoch) }
     try require(
       .mapsInOrder, that: actual.map.epoch == expected.epoch,
       otherwise: "a group skips, repeats or ignores a map",
-      detail: "\(name) is at \(map), but in order it could only be at map \(expected.epoch)")
-    for transfer in expected.outgoing {
-      let migration = transfer.migration
-      try require(
-        .frozen, that: (actual.serving & migration.slots - expected.serving).isEmpty,
-        otherwise: "the source serves slots that it has copied",
-        detail: "\(name) still accepts writes after it has copied \(migration.words)")
-      let kept = actual.outgoing.first { $0.migration == migration }?.cargo
-      try require(
-        .transferComplete, that: kept == transfer.cargo,
-        otherwise: "the source freezes other data than the slots have",
-        detail: """
-          the transfer of \(migration.words) \(kept?.difference(from: transfer.cargo) ?? "is gone")
-          """)
-    }
+      detail:
+        "\(name) is at \(map), but adopting maps one by one leaves it at map \(expected.epoch)")
+    try compare(transfersOf: actual, of: group)
     for other in groups.indices where other != group {
       let shared = actual.serving & groups[other].serving
       try require(
@@ -37,36 +29,57 @@ extension GroupGhost {
       detail:
         "\(name), at \(map), serves \(actual.serving), but has the data of \(expected.serving)")
     try require(
-      .migrationsFinish,
-      that: actual.incoming == expected.incoming
-        && actual.outgoing.count == expected.outgoing.count,
-      otherwise: "a group's open migrations are not those of its log",
-      detail:
-        "\(name), at \(map), awaits \(actual.incoming.count) and keeps \(actual.outgoing.count)")
+      .installedFirst, that: actual.incoming == expected.incoming,
+      otherwise: "a group awaits other transfers than its log says",
+      detail: """
+        \(name), at \(map), awaits \(actual.incoming.count) transfers, and its log \
+        \(expected.incoming.count)
+        """)
+  }
+
+  /// The source keeps exactly the transfers that it has not released, and serves none of their slots.
+  private mutating func compare(
+    transfersOf actual: Ownership, of group: Int
+  ) throws(InvariantViolation) {
+    let expected = groups[group]
+    for transfer in expected.outgoing {
+      let migration = transfer.migration
+      try require(
+        .frozen, that: (actual.serving & migration.slots - expected.serving).isEmpty,
+        otherwise: "the source serves slots that it has copied",
+        detail:
+          "\(Subject.group(group)) still accepts writes after it has copied \(migration.words)")
+      let kept = actual.outgoing.first { $0.migration == migration }?.data
+      try require(
+        .transferComplete, that: kept == transfer.data,
+        otherwise: "the source freezes other data than the slots have",
+        detail: """
+          the transfer of \(migration.words) \(kept?.difference(from: transfer.data) ?? "is gone")
+          """)
+    }
+    guard actual.outgoing.count > expected.outgoing.count else { return }
+    throw GroupRule.migrationsFinish.broken(
+      "the source keeps a transfer that its log does not have",
+      detail: "\(Subject.group(group)) keeps \(actual.outgoing.count) of \(expected.outgoing.count)"
+    )
   }
 
   /// The replica holds what the reference has in its slots.
   mutating func compare(contentsOf store: ShardStore, of group: Int) throws(InvariantViolation) {
-    let (actual, expected) = (store.cargo, reference.cargo(in: groups[group].serving))
-    let detail = { () -> Sentence in "\(Subject.group(group)) \(actual.difference(from: expected))"
-    }
+    let (actual, expected) = (store.data, reference.data(in: groups[group].serving))
+    if actual == SlotData(), expected == actual, store.localIndex.isEmpty { return }
+    var detail: Sentence { "\(Subject.group(group)) \(actual.difference(from: expected))" }
     try require(
       .rowsMatch, that: actual.rows == expected.rows,
-      otherwise: "a group's rows are not the committed ones of its slots", detail: detail())
+      otherwise: "a group's rows are not the committed ones of its slots", detail: detail)
     try require(
       .exactlyOnce, that: actual.sessions == expected.sessions,
-      otherwise: "a group's sessions are not those of its slots", detail: detail())
+      otherwise: "a group's sessions are not those of its slots", detail: detail)
     try require(
-      .indexMatches, that: actual == expected,
-      otherwise: "the global index or its queue differs from the committed updates",
-      detail: detail())
-    let layout = reference.layout
-    guard layout.index == .local, !expected.rows.isEmpty || !store.localIndex.isEmpty else {
-      return
-    }
-    let isEqual = expected.rows.allSatisfy {
-      store.localIndex[Posting.id(term: layout.term(of: $0.value), key: $0.key)] == $0
-    }
+      .indexMatches, that: actual.postings == expected.postings && actual.outbox == expected.outbox,
+      otherwise: "the global index or its queue differs from the committed updates", detail: detail)
+    guard reference.layout.index == .local else { return }
+    let isEqual = expected.rows.allSatisfy { store.localIndex[entry(of: $0)] == $0 }
     let difference = {
       Array(store.localIndex.values).difference(from: expected.rows) { [.key($0.key)] }
     }
@@ -77,6 +90,10 @@ extension GroupGhost {
         "the index of \(Subject.group(group)) \(difference() ?? "has a row under a wrong term")")
   }
 
+  private func entry(of row: Row) -> Int {
+    Posting.id(term: reference.layout.term(of: row.value), key: row.key)
+  }
+
   /// Whether the replica has what the reference has for the row or index entry of a command.
   func agrees(_ store: ShardStore, of group: Int, about command: GroupCommand) -> Bool {
     let (layout, serving) = (reference.layout, groups[group].serving)
@@ -84,9 +101,14 @@ extension GroupGhost {
     case .write(let write):
       let isServed = serving.contains(layout.slot(ofKey: write.key))
       let session = Session.id(slot: layout.slot(ofKey: write.key), client: write.client)
-      return store.rows[write.key] == (isServed ? reference.row(write.key) : nil)
-        && store.sessions[session] == (isServed ? reference.sessions[session] : nil)
-        && (layout.index == .global || store.localIndex.count == store.rows.count)
+      let row = isServed ? reference.row(write.key) : nil
+      guard store.rows[write.key] == row,
+        store.sessions[session] == (isServed ? reference.sessions[session] : nil)
+      else { return false }
+      guard let entry = row.map(entry) else { return true }
+      return layout.index == .global
+        ? store.outbox[entry] == reference.outbox[entry]
+        : store.localIndex[entry] == row && store.localIndex.count == store.rows.count
     case .index(let posting):
       let isServed = serving.contains(layout.slot(ofTerm: posting.term))
       return store.postings[posting.id] == (isServed ? reference.postings[posting.id] : nil)

@@ -91,7 +91,7 @@ struct GroupGhost: RuleKeeper, Sendable {
         guard source == group else { continue }
         groups[group].serving = groups[group].serving - slots
         groups[group].outgoing.append(
-          Transfer(migration: migration, cargo: reference.cargo(in: slots)))
+          Transfer(migration: migration, data: reference.data(in: slots)))
       }
     }
   }
@@ -103,11 +103,11 @@ struct GroupGhost: RuleKeeper, Sendable {
     guard groups[group].incoming.contains(migration) else {
       return migration.epoch > groups[group].epoch ? .refused : .applied
     }
-    let expected = reference.cargo(in: migration.slots)
+    let expected = reference.data(in: migration.slots)
     try require(
-      .transferComplete, that: transfer.cargo == expected,
+      .transferComplete, that: transfer.data == expected,
       otherwise: "the destination installs other data than the slots had",
-      detail: "the transfer of \(migration.words) \(transfer.cargo.difference(from: expected))")
+      detail: "the transfer of \(migration.words) \(transfer.data.difference(from: expected))")
     groups[group].incoming.removeAll { $0 == migration }
     groups[group].serving = groups[group].serving | migration.slots
     return .applied
@@ -130,11 +130,15 @@ struct GroupGhost: RuleKeeper, Sendable {
     for (key, time) in reference.writtenAt where time <= deadline {
       let ids = (0..<layout.terms).map { Posting.id(term: $0, key: key) }
       let indexed = ids.compactMap { reference.entries[$0]?.last?.row }
-      let isDrained = !ids.contains { reference.outbox[$0] != nil }
+      let queued = ids.count { reference.outbox[$0] != nil }
+      let row = reference.row(key)
       try require(
-        .indexConverges, that: indexed == [reference.row(key)] && isDrained,
+        .indexConverges, that: indexed == [row] && queued == 0,
         otherwise: "the global index never catches up with a row",
-        detail: "the index has \(indexed) for \(Subject.key(key)), whose updates stay queued")
+        detail: """
+          the index has \(indexed) for \(Subject.key(key)), which is at version \(row?.version ?? 0); \
+          queued updates: \(queued)
+          """)
     }
   }
 }

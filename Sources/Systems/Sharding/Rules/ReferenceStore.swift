@@ -70,9 +70,9 @@ struct ReferenceStore: Sendable {
     if outbox[posting.id] == posting { outbox[posting.id] = nil }
   }
 
-  func cargo(in slots: SlotSet) -> Cargo {
+  func data(in slots: SlotSet) -> SlotData {
     let has = { (key: Int) in slots.contains(layout.slot(ofKey: key)) }
-    return Cargo(
+    return SlotData(
       rows: rows.keys.filter(has).compactMap(row),
       sessions: sessions.values.filter { slots.contains($0.slot) },
       postings: postings.values.filter { slots.contains(layout.slot(ofTerm: $0.term)) },
@@ -80,9 +80,9 @@ struct ReferenceStore: Sendable {
   }
 }
 
-extension Cargo {
+extension SlotData {
   /// The first difference from what is expected, as the predicate of a sentence.
-  func difference(from expected: Cargo) -> Sentence {
+  func difference(from expected: SlotData) -> Sentence {
     rows.difference(from: expected.rows) { [.key($0.key)] }
       ?? sessions.difference(from: expected.sessions) { _ in [] }
       ?? postings.difference(from: expected.postings) { [.key($0.row.key)] }

@@ -2,7 +2,7 @@ import ProtocolKit
 
 /// What the placement service promises.
 enum PlacementRule: Int, RuleName {
-  case mapValid, fewestMoves, changeWithCause, scriptDone
+  case mapValid, fewestMoves, changeWithCause, pendingMaps, scriptDone
 
   var rule: Rule {
     switch self {
@@ -18,8 +18,12 @@ enum PlacementRule: Int, RuleName {
     case .changeWithCause:
       Rule(
         "shard-change-with-cause",
-        "a map follows a step of the script, a requested change or an oversized range",
+        "a map follows a step of the script that is due, a requested change or an oversized range",
         because: "A placement service that moves data at will breaks no other rule.")
+    case .pendingMaps:
+      Rule(
+        "shard-pending-maps", "no map is more than max_pending_maps ahead of the slowest group",
+        because: "The service drops older maps, and a group cannot skip one.")
     case .scriptDone:
       Rule(
         "shard-changes-done",
@@ -54,8 +58,10 @@ enum GroupRule: Int, RuleName {
       Rule(
         "shard-transfer-complete",
         "a transfer has exactly the rows, sessions, index entries and pending updates of its slots",
-        because:
-          "The source deletes them afterwards. Without its session, a retry is applied again.")
+        because: """
+          The source deletes them afterwards. Without its session, a retry is applied again; without \
+          its pending updates, the global index stays stale.
+          """)
     case .installedFirst:
       Rule(
         "shard-installed-before-serving", "the destination serves slots once it has installed them",
@@ -96,7 +102,7 @@ enum GroupRule: Int, RuleName {
     case .indexConverges:
       Rule(
         "shard-index-converges", "after the heal, the global index equals the rows",
-        because: "An asynchronous index may lag, but not for ever.")
+        because: "An asynchronous index may lag, but not indefinitely.")
     }
   }
 }

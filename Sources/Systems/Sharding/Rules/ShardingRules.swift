@@ -12,9 +12,8 @@ struct ShardingRules: Invariants {
   private var placement: PlacementGhost
   private var groups: GroupGhost
   private var results: ResultGhost = ResultGhost()
+  private let configuration: ShardingConfiguration
   private let groupOfNode: [Int?]
-  private let isIndexGlobal: Bool
-  private let halfQuiet: Nanoseconds
   /// How many entries each shard server has applied.
   private var applied: [Int]
   /// What the node of the current event has answered; sends are shown before the machine.
@@ -22,6 +21,7 @@ struct ShardingRules: Invariants {
   private var deeds: [ShardingMessage.Observation] = []
   private var now: Instant = .start
   private var heal: (time: Instant, filled: SlotSet)?
+  private var dead: [NodeID] = []
 
   static var rules: [Rule] { PlacementGhost.rules + GroupGhost.rules + ResultGhost.rules }
   static var watchesClocks: Bool { true }
@@ -33,8 +33,15 @@ struct ShardingRules: Invariants {
     if groups.reference.layout.partitioning == .hashModulo {
       caveats.waive([PlacementRule.fewestMoves], by: "partitioning: hash-modulo")
     }
+    let isIndexGlobal = configuration.layout.index == .global
     if !isIndexGlobal {
       caveats.absent = [GroupRule.indexAcknowledged, .indexConverges].map(\.rule.slug)
+    }
+    if let cause = livenessWaiver {
+      caveats.waive([PlacementRule.scriptDone], by: cause)
+      caveats.waive(
+        [GroupRule.migrationsFinish] + (isIndexGlobal ? [.indexConverges] : []), by: cause)
+      caveats.waive([ResultRule.answered], by: cause)
     }
     caveats.metrics = [
       placement.moved, groups.busiest, Metric("scan latency", durations: results.scans),
@@ -44,13 +51,28 @@ struct ShardingRules: Invariants {
     return caveats
   }
 
+  private var halfQuiet: Nanoseconds { configuration.changesEnd - configuration.chaosEnd }
+
+  /// Why liveness is not promised: what it needs is dead, or the deadline leaves no time for a retry.
+  private var livenessWaiver: String? {
+    if halfQuiet / 2 < configuration.callTimeout {
+      return "phases.quiet under 4 times call_timeout"
+    }
+    for members in configuration.groups + [configuration.placement]
+    where members.nodes.count(where: dead.contains) * 2 >= members.count {
+      return "faults.death of a Raft group's quorum"
+    }
+    let isCutOff =
+      configuration.routing == .router && configuration.routers.allSatisfy(dead.contains)
+    return isCutOff ? "faults.death of every router" : nil
+  }
+
   init(configuration: Machine.Configuration, nodeCount: Int) {
     let shared = configuration.first
     placement = PlacementGhost(shared)
     groups = GroupGhost(shared.layout, shares: placement.shares[0])
     groupOfNode = (0..<nodeCount).map { shared.group(of: NodeID($0)) }
-    isIndexGlobal = shared.layout.index == .global
-    halfQuiet = shared.changesEnd - shared.chaosEnd
+    self.configuration = shared
     applied = Array(repeating: 0, count: nodeCount)
   }
 
@@ -76,7 +98,8 @@ struct ShardingRules: Invariants {
         try groups.judge(response, by: node, of: group, applying: before..<count)
       }
     } else if let maps = machine.rest?.first?.embedded.inner.application.maps {
-      for map in maps.dropFirst(placement.maps.count) {
+      for map in maps where map.epoch >= placement.maps.count {
+        try placement.judgeLead(of: map, over: groups.groups.map(\.epoch))
         try placement.publish(map, filled: groups.reference.filled, at: now)
       }
     }
@@ -105,6 +128,9 @@ struct ShardingRules: Invariants {
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     now = clocks.instant
+    if !configuration.script.isEmpty, configuration.placement.nodes.contains(node) {
+      placement.observe(clock: clocks.monotonic(of: node))
+    }
     while !deeds.isEmpty {
       switch deeds.removeFirst() {
       case .began(let operation):
@@ -120,11 +146,13 @@ struct ShardingRules: Invariants {
     results.forget(node)
   }
 
+  mutating func observeDeath(of node: NodeID) { dead.append(node) }
+
   mutating func observeHeal() { heal = (now, groups.reference.filled) }
 
   /// What began before the last quarter of the quiet phase must be done at its end.
   mutating func observeEnd() throws(InvariantViolation) {
-    guard let heal else { return }
+    guard let heal, livenessWaiver == nil else { return }
     let deadline = heal.time + halfQuiet + halfQuiet / 2
     try groups.judgeEnd(under: placement, deadline: deadline)
     try results.judgeEnd(deadline: deadline)

@@ -25,15 +25,15 @@ enum GroupCommand: Hashable, Sendable {
   /// Take the next map: freeze the slots that leave, and await those that come.
   case adopt(ShardMap)
   /// At the destination: take the data and serve it.
-  case install(Transfer)
+  indirect case install(Transfer)
   /// At the source: delete the frozen data.
-  case release(Migration)
+  indirect case release(Migration)
   /// At the owner of a term: update the global index.
   case index(Posting)
   /// At the owner of a row: the global index has the update.
   case indexed(Posting)
   /// The whole state, in a snapshot.
-  indirect case restore(Ownership, Cargo)
+  indirect case restore(Ownership, SlotData)
 }
 
 extension GroupCommand: Visitable, BinaryCodable, CustomStringConvertible {
@@ -57,10 +57,10 @@ extension GroupCommand: Visitable, BinaryCodable, CustomStringConvertible {
     case .indexed(let posting):
       visitor.visit(case: 6)
       visitor.visit(posting)
-    case .restore(let ownership, let cargo):
+    case .restore(let ownership, let data):
       visitor.visit(case: 7)
       visitor.visit(ownership)
-      visitor.visit(cargo)
+      visitor.visit(data)
     }
   }
 
@@ -72,7 +72,7 @@ extension GroupCommand: Visitable, BinaryCodable, CustomStringConvertible {
     case 4: self = .release(try Migration(from: &reader))
     case 5: self = .index(try Posting(from: &reader))
     case 6: self = .indexed(try Posting(from: &reader))
-    case 7: self = .restore(try Ownership(from: &reader), try Cargo(from: &reader))
+    case 7: self = .restore(try Ownership(from: &reader), try SlotData(from: &reader))
     default: throw reader.failure("a command of a shard group")
     }
   }

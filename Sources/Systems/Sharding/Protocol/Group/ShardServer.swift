@@ -12,17 +12,18 @@ struct ShardServer: EmbeddingHost {
 
   private let id: NodeID
   private let group: Int
-  private let configuration: ShardingConfiguration
+  @SharedConfiguration private var configuration: ShardingConfiguration
   var embedded: Embedded<GroupLink>
   private var router: Router
   private var isTicking: Bool = false
   private var seen: (applied: LogIndex, epoch: Int, incoming: Int, outgoing: Int) = (.zero, 0, 0, 0)
   /// What was pushed and acknowledged since the last tick; the entry that says so is on its way.
-  private var acknowledged: [GroupCommand] = []
+  private var acknowledged: [Operation] = []
 
   init(id: NodeID, configuration: ShardingConfiguration, recovery: Recovery) throws(RecoveryFailure)
   {
-    (self.id, self.configuration) = (id, configuration)
+    self.id = id
+    _configuration = SharedConfiguration(wrappedValue: configuration)
     group = Self.group(of: id, in: configuration)
     router = Router(id: id, configuration: configuration, incarnation: recovery.incarnation)
     embedded = Embedded(
@@ -102,10 +103,11 @@ struct ShardServer: EmbeddingHost {
   }
 
   private mutating func acknowledge(_ operation: Operation, _ effects: inout Effects<Message>) {
-    guard case .command(let command) = operation else { return }
-    acknowledged.append(command)
-    if case .install(let transfer) = command { propose(.release(transfer.migration), &effects) }
-    if case .index(let posting) = command { propose(.indexed(posting), &effects) }
+    acknowledged.append(operation)
+    if case .command(.install(let transfer)) = operation {
+      propose(.release(transfer.migration), &effects)
+    }
+    if case .command(.index(let posting)) = operation { propose(.indexed(posting), &effects) }
   }
 
   /// Ends a step with the leader's work: at every tick, and whenever entries were applied.
@@ -138,7 +140,7 @@ struct ShardServer: EmbeddingHost {
   }
 
   private mutating func push(_ command: GroupCommand, _ effects: inout Effects<Message>) {
-    guard !acknowledged.contains(command) else { return }
+    guard !acknowledged.contains(.command(command)) else { return }
     router.submit(.command(command), for: nil, &effects)
     if case .install(let transfer) = command, configuration.defects.contains(.gcBeforeAck) {
       effects.note("\(id) has sent \(transfer.migration.words), and releases them at once")
@@ -151,10 +153,16 @@ extension ShardServer: StateViewProvider {
   var stateView: StateView {
     var view = embedded.inner.stateView
     let ownership = store.ownership
-    view.facts += [("map", "\(ownership.map.epoch)"), ("serves", "\(ownership.serving)")]
-    view.facts += ownership.incoming.map { ("awaits", $0.words.text) }
-    view.facts += ownership.outgoing.map { ("frozen", $0.migration.words.text) }
-    if !store.outbox.isEmpty { view.facts.append(("index updates", "\(store.outbox.count)")) }
+    let awaited = ownership.incoming.reduce(0) { $0 + $1.slots.count }
+    let frozen = ownership.outgoing.reduce(0) { $0 + $1.migration.slots.count }
+    view.facts += [
+      ("group", Subject.group(group).name), ("map", "\(ownership.map.epoch)"),
+      ("slots served", "\(ownership.serving.count)"), ("slots awaited", "\(awaited)"),
+      ("slots frozen", "\(frozen)"),
+    ]
+    if store.layout.index == .global {
+      view.facts.append(("index backlog", "\(store.outbox.count)"))
+    }
     view.rows = store.rows.values.map { ("k\($0.key)", "\($0.value)") }
     return view
   }

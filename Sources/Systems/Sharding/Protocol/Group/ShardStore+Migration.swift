@@ -23,10 +23,10 @@ extension ShardStore {
   }
 
   private mutating func freeze(_ migration: Migration) {
-    var frozen = cargo(in: migration.slots)
+    var frozen = data(in: migration.slots)
     if defects.contains(.sessionsNotMoved) { frozen.sessions = [] }
     if defects.contains(.outboxNotMoved) { frozen.outbox = [] }
-    ownership.outgoing.append(Transfer(migration: migration, cargo: frozen))
+    ownership.outgoing.append(Transfer(migration: migration, data: frozen))
     if !defects.contains(.writeAfterCopy) { drop(migration.slots) }
   }
 
@@ -37,7 +37,7 @@ extension ShardStore {
     guard let place = ownership.incoming.firstIndex(of: migration) else { return .applied }
     ownership.incoming.remove(at: place)
     ownership.serving = ownership.serving | migration.slots
-    load(transfer.cargo)
+    load(transfer.data)
     return .applied
   }
 
@@ -48,19 +48,19 @@ extension ShardStore {
     if defects.contains(.writeAfterCopy) { drop(migration.slots) }
   }
 
-  mutating func load(_ cargo: Cargo) {
-    for row in cargo.rows {
+  mutating func load(_ data: SlotData) {
+    for row in data.rows {
       rows[row.key] = row
       guard layout.index == .local else { continue }
       post(Posting(term: layout.term(of: row.value), row: row, isLive: true))
     }
-    for session in cargo.sessions { sessions[session.id] = session }
-    for posting in cargo.postings { postings[posting.id] = posting }
-    for posting in cargo.outbox { outbox[posting.id] = posting }
+    for session in data.sessions { sessions[session.id] = session }
+    for posting in data.postings { postings[posting.id] = posting }
+    for posting in data.outbox { outbox[posting.id] = posting }
   }
 
-  private func cargo(in slots: SlotSet) -> Cargo {
-    Cargo(
+  private func data(in slots: SlotSet) -> SlotData {
+    SlotData(
       rows: rows.values.filter { slots.contains(layout.slot(ofKey: $0.key)) },
       sessions: sessions.values.filter { slots.contains($0.slot) },
       postings: postings.values.filter { slots.contains(layout.slot(ofTerm: $0.term)) },
@@ -68,7 +68,7 @@ extension ShardStore {
   }
 
   private mutating func drop(_ slots: SlotSet) {
-    let gone = cargo(in: slots)
+    let gone = data(in: slots)
     ownership.serving = ownership.serving - slots
     for row in gone.rows {
       rows[row.key] = nil

@@ -23,7 +23,7 @@ extension ShardStore {
     case .adopt: return ownership.map == earlier.ownership.map ? nil : adoption(after: earlier)
     case .install(let transfer):
       guard ownership.incoming != earlier.ownership.incoming else { return nil }
-      return "\(name) installs \(transfer.migration.words): \(transfer.cargo.words)"
+      return "\(name) installs \(transfer.migration.words): \(transfer.data.words)"
     case .release(let migration):
       guard ownership.outgoing.count < earlier.ownership.outgoing.count else { return nil }
       return "\(name) deletes its frozen copy of \(migration.words)"
@@ -43,7 +43,7 @@ extension ShardStore {
     guard let row = rows[write.key], response == .outcome(.applied) else {
       return "\(name.name) fails a compare-and-set of \(key)\(aside)"
     }
-    let terms = localIndex.filter { $0.value.key == row.key }.map { "term \($0.key >> 32)" }
+    let terms = localIndex.filter { $0.value.key == row.key }.map { "search term \($0.key >> 32)" }
     let entries = terms.isEmpty ? "" : ", indexed under \(Sentence.list(terms))"
     return "\(name.name) stores \(row)\(entries)\(aside)\(about: key)"
   }
@@ -55,7 +55,7 @@ extension ShardStore {
     for transfer in ownership.outgoing where transfer.migration.epoch == epoch {
       let (slots, to) = (transfer.migration.slots, Subject.group(transfer.migration.destination))
       let verb = ownership.serving.covers(slots) ? "copies, and goes on serving," : "freezes"
-      words = words + "; it \(verb) \(slots) for \(to) (\(transfer.cargo.words))"
+      words = words + "; it \(verb) \(slots) for \(to) (\(transfer.data.words))"
     }
     for migration in ownership.incoming {
       let verb = ownership.serving.covers(migration.slots) ? "already serves" : "awaits"
@@ -65,7 +65,7 @@ extension ShardStore {
   }
 }
 
-extension Cargo {
+extension SlotData {
   var words: Sentence {
     Sentence(
       "rows: \(rows.count), sessions: \(sessions.count), pending index updates: \(outbox.count)",

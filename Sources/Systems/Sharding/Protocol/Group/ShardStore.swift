@@ -25,13 +25,13 @@ struct ShardStore: ReplicatedApplication {
     ownership = Ownership(map: map, serving: map.shares(among: groupCount)[group])
   }
 
-  var cargo: Cargo {
-    Cargo(
+  var data: SlotData {
+    SlotData(
       rows: Array(rows.values), sessions: Array(sessions.values), postings: Array(postings.values),
       outbox: Array(outbox.values))
   }
 
-  var summary: [GroupCommand]? { [.restore(ownership, cargo)] }
+  var summary: [GroupCommand]? { [.restore(ownership, data)] }
 
   func serves(_ slots: SlotSet) -> Bool {
     ownership.serving.covers(slots) || defects.contains(.staleRouter)
@@ -47,9 +47,9 @@ struct ShardStore: ReplicatedApplication {
     case .indexed(let posting):
       // A later write may have replaced the update meanwhile.
       if outbox[posting.id] == posting { outbox[posting.id] = nil }
-    case .restore(let saved, let cargo):
+    case .restore(let saved, let data):
       ownership = saved
-      load(cargo)
+      load(data)
     }
     return .outcome(.applied)
   }
@@ -103,7 +103,7 @@ struct ShardStore: ReplicatedApplication {
       let isInRange = { (row: Row) in (first...last).contains(row.key % layout.keys) }
       found = rows.values.filter { isInRange($0) && isAsked($0) }
       if defects.contains(.returnsOrphans) {
-        found += ownership.outgoing.flatMap(\.cargo.rows).filter(isInRange)
+        found += ownership.outgoing.flatMap(\.data.rows).filter(isInRange)
       }
     case .term(let term) where layout.index == .local:
       found = localIndex.values[localIndex.positions(in: Posting.ids(of: term))].filter(isAsked)

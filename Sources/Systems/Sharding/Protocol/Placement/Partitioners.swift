@@ -65,13 +65,17 @@ extension ShardingConfiguration {
     }
   }
 
-  /// A slot belongs to the nearest token at or below it; the lowest group wins a collision.
+  /// The positions of a group's virtual nodes on the ring.
+  func tokens(of group: Int) -> [UInt64] {
+    (0..<virtualNodes).map { Layout.hash(group << 16 | $0, 3) }
+  }
+
+  /// A slot belongs to the last token in it or before it, so no group is favoured where tokens collide.
   private func ring(of members: [Int]) -> [ShardMap.Partition] {
-    var tokens = SortedMap<Int, Int>()
-    for member in members.reversed() {
-      for node in 0..<virtualNodes { tokens[Layout.hash(member << 16 | node, 3)] = member }
-    }
-    if tokens[0] == nil { tokens[0] = tokens.values.last }
-    return tokens.map { ShardMap.Partition(start: $0.key, owner: $0.value) }
+    let ring = members.flatMap { member in tokens(of: member).map { ($0, member) } }
+    var owners = SortedMap<Int, Int>()
+    for (token, member) in ring.sorted(by: <) { owners[Layout.slot(ofHash: token)] = member }
+    if owners[0] == nil { owners[0] = owners.values.last }
+    return owners.map { ShardMap.Partition(start: $0.key, owner: $0.value) }
   }
 }

@@ -2,40 +2,13 @@ import Consensus
 import Determinism
 import ProtocolKit
 
-/// The replicated state of the placement service: every map so far, because groups take them in order.
-struct MapHistory: ReplicatedApplication {
-  private(set) var maps: [ShardMap] = []
-
-  init() {}
-
-  init(first: ShardMap) { maps = [first] }
-
-  var latest: ShardMap { maps[maps.count - 1] }
-  var summary: [ShardMap]? { Array(maps.dropFirst()) }
-
-  /// A map that was computed from an outdated one is dropped.
-  mutating func apply(_ map: ShardMap) -> UInt64 {
-    if map.epoch == maps.count { maps.append(map) }
-    return UInt64(latest.epoch)
-  }
-
-  func answer(_ query: UInt64) -> UInt64 { UInt64(latest.epoch) }
-
-  func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(maps) }
-
-  func telling(of map: ShardMap, to earlier: Self, response: UInt64) -> Sentence? {
-    guard maps.count > earlier.maps.count else { return nil }
-    return "the placement service publishes \(map)\(about: Subject.map(map.epoch))"
-  }
-}
-
 /// A replica of the placement service; its leader computes maps and hands them to the groups.
 struct PlacementServer: EmbeddingHost {
   typealias Message = ShardingMessage
   typealias Rules = EmbeddedRules<Self>
   typealias Timer = NestedTimer<Alarm, Raft<MapHistory>.Timer>
 
-  private let configuration: ShardingConfiguration
+  @SharedConfiguration private var configuration: ShardingConfiguration
   var embedded: Embedded<PlacementLink>
   /// The latest epoch that each group has reported.
   private var reported: [Int]
@@ -45,12 +18,12 @@ struct PlacementServer: EmbeddingHost {
 
   init(id: NodeID, configuration: ShardingConfiguration, recovery: Recovery) throws(RecoveryFailure)
   {
-    self.configuration = configuration
+    _configuration = SharedConfiguration(wrappedValue: configuration)
     reported = configuration.groups.map { _ in 0 }
     embedded = Embedded(
       try Raft(
         id: id, configuration: configuration.raft, recovery: recovery,
-        from: MapHistory(first: configuration.firstMap)))
+        from: MapHistory(configuration)))
   }
 
   static func groups(in configuration: ShardingConfiguration) -> [RaftConfiguration] {
@@ -59,6 +32,7 @@ struct PlacementServer: EmbeddingHost {
 
   var isLeading: Bool { embedded.inner.isLeading }
   private var maps: [ShardMap] { embedded.inner.application.maps }
+  private var latest: ShardMap { embedded.inner.application.latest }
 
   mutating func start(_ effects: inout Effects<Message>) throws(InvariantViolation) {
     try embedded.start(&effects)
@@ -74,13 +48,14 @@ struct PlacementServer: EmbeddingHost {
       announce(&effects)
     case .fetchMap(let epoch):
       // Maps never change, so any replica may answer.
-      if let latest = maps.last, latest.epoch > epoch { effects.send(.map(latest), to: sender) }
+      if latest.epoch > epoch { effects.send(.map(latest), to: sender) }
     case .report(let group, let epoch, let slots):
       reported[group] = max(reported[group], epoch)
       filled = filled | slots
-      guard isLeading, epoch + 1 < maps.count else { return }
+      // A report from before the retained maps is outdated: its group has moved on since.
+      guard isLeading, let next = maps.first(where: { $0.epoch == epoch + 1 }) else { return }
       let skips = configuration.defects.contains(.configSkip)
-      effects.send(.nextMap(maps[skips ? maps.count - 1 : epoch + 1]), to: sender)
+      effects.send(.nextMap(skips ? latest : next), to: sender)
     case .group, .map, .nextMap, .request, .reply: break
     }
   }
@@ -103,7 +78,6 @@ struct PlacementServer: EmbeddingHost {
 
   /// The next map: a step of the script, else a split, else perhaps a random change of members.
   private func plan(_ effects: inout Effects<Message>) -> ShardMap? {
-    let latest = embedded.inner.application.latest
     guard reported.allSatisfy({ latest.epoch < $0 + configuration.maxPendingMaps }) else {
       return nil
     }
@@ -120,19 +94,20 @@ struct PlacementServer: EmbeddingHost {
       effects.choose().between(.zero, interval) <= configuration.reportInterval
     else { return nil }
     let candidates = configuration.groups.indices.filter { [$0] != latest.members }
-    guard let group = effects.choose().element(of: candidates) else { return nil }
+    guard let group = effects.choose().element(of: candidates) else {
+      preconditionFailure("rebalance_every is refused with a single group")
+    }
     let others = latest.members.filter { $0 != group }
     return configuration.map(
       after: latest, for: others == latest.members ? others + [group] : others)
   }
 
   private mutating func announce(_ effects: inout Effects<Message>) {
-    let epoch = maps.count - 1
-    guard epoch > announced else { return }
-    announced = epoch
+    guard latest.epoch > announced else { return }
+    announced = latest.epoch
     guard isLeading else { return }
     effects.mark("map-published")
-    let hasSplit = maps[epoch].partitions.count > maps[epoch - 1].partitions.count
+    let hasSplit = latest.partitions.count > maps[maps.count - 2].partitions.count
     if hasSplit, configuration.layout.partitioning == .range { effects.mark("range-split") }
   }
 }
@@ -140,10 +115,12 @@ struct PlacementServer: EmbeddingHost {
 extension PlacementServer: StateViewProvider {
   var stateView: StateView {
     var view = embedded.inner.stateView
-    let latest = embedded.inner.application.latest
     view.facts.append(("map", "\(latest.epoch)"))
-    view.rows = latest.shares(among: reported.count).enumerated().map {
-      (Subject.group($0).name, "\($1); has reported map \(reported[$0])")
+    for (group, share) in latest.shares(among: reported.count).enumerated() {
+      let name = Subject.group(group).name
+      view.facts += [
+        ("slots of \(name)", "\(share.count)"), ("map at \(name)", "\(reported[group])"),
+      ]
     }
     return view
   }

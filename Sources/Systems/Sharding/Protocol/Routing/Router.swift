@@ -34,7 +34,7 @@ struct Router: Sendable {
   }
 
   private let id: NodeID
-  private let configuration: ShardingConfiguration
+  @SharedConfiguration private var configuration: ShardingConfiguration
   private(set) var epoch: Int = 0
   private var shares: [SlotSet]
   /// The presumed leader of each group.
@@ -44,7 +44,8 @@ struct Router: Sendable {
   private var alarm: LocalTime?
 
   init(id: NodeID, configuration: ShardingConfiguration, incarnation: Int) {
-    (self.id, self.configuration) = (id, configuration)
+    self.id = id
+    _configuration = SharedConfiguration(wrappedValue: configuration)
     shares = configuration.firstMap.shares(among: configuration.groups.count)
     leaders = configuration.groups.map { $0.wrapping(id.denseIndex) }
     requests = RequestCounter(incarnation: incarnation)
@@ -120,6 +121,7 @@ struct Router: Sendable {
     case .response(.rows(let rows, _)):
       tasks[task].calls.remove(at: place)
       tasks[task].rows += rows
+      if configuration.defects.contains(.returnsOrphans) { noteOrphans(rows, of: call, &effects) }
       return tasks[task].calls.isEmpty ? gather(task, &effects) : nil
     case .response(.wrongShard), .response(.outcome(.refused)):
       effects.mark("request-misrouted")
@@ -136,6 +138,13 @@ struct Router: Sendable {
     tasks[task].calls[place] = Call(slots: call.slots, group: call.group, due: due)
     wake(at: due, &effects)
     return nil
+  }
+
+  private func noteOrphans(_ rows: [Row], of call: Call, _ effects: inout Output) {
+    for row in rows where !call.slots.contains(configuration.layout.slot(ofKey: row.key)) {
+      let (key, group) = (Subject.key(row.key), Subject.group(call.group).name)
+      effects.note("\(id) gathers \(key) from \(group): an orphan, whose slot has moved away")
+    }
   }
 
   private mutating func gather(_ task: Int, _ effects: inout Output) -> Result? {

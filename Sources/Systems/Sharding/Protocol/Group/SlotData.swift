@@ -32,7 +32,7 @@ struct Posting: Hashable, Sendable {
 }
 
 /// All that belongs to some slots, each list in the order of its identifiers.
-struct Cargo: Hashable, Sendable {
+struct SlotData: Hashable, Sendable {
   var rows: [Row] = []
   var sessions: [Session] = []
   /// Entries of the global index, which belong to the slot of their term.
@@ -59,7 +59,7 @@ struct Migration: Hashable, Sendable {
 /// A migration with its frozen data.
 struct Transfer: Hashable, Sendable {
   let migration: Migration
-  let cargo: Cargo
+  let data: SlotData
 }
 
 extension Row: Visitable, BinaryCodable, CustomStringConvertible {
@@ -90,7 +90,7 @@ extension Session: Visitable, BinaryCodable, CustomStringConvertible {
       outcome: Outcome(from: &reader))
   }
 
-  var description: String { "session \(client) at sequence \(sequence) in slot \(slot)" }
+  var description: String { "session of client \(client) in slot \(slot) (sequence \(sequence))" }
 }
 
 extension Posting: Visitable, BinaryCodable, CustomStringConvertible {
@@ -104,10 +104,10 @@ extension Posting: Visitable, BinaryCodable, CustomStringConvertible {
     try self.init(term: reader.readInt(), row: Row(from: &reader), isLive: reader.readFlag())
   }
 
-  var description: String { "\(isLive ? "entry" : "tombstone") of term \(term) for \(row)" }
+  var description: String { "\(isLive ? "entry" : "tombstone") of search term \(term) for \(row)" }
 }
 
-extension Cargo: Visitable, BinaryCodable {
+extension SlotData: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(rows)
     visitor.visit(sessions)
@@ -140,10 +140,10 @@ extension Migration: Visitable, BinaryCodable {
 extension Transfer: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(migration)
-    visitor.visit(cargo)
+    visitor.visit(data)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
-    try self.init(migration: Migration(from: &reader), cargo: Cargo(from: &reader))
+    try self.init(migration: Migration(from: &reader), data: SlotData(from: &reader))
   }
 }
