@@ -22,6 +22,7 @@ import Testing
         drift: {
           means: "ppb of drift", step: 1000, up_to: 1000000, set: { "clocks.drift_ppb": "$" },
         },
+        loss: { means: "of loss", origin: 0.1, step: 0.005, up_to: 0.9, set: { "network.loss": "$" } },
       },
     }
     """
@@ -85,6 +86,16 @@ import Testing
     #expect(error.message.contains("drift must be a whole number"))
   }
 
+  @Test(arguments: [(0, "0", "0.1"), (5_000, "0.005", "0.105"), (900_000, "0.9", "1")])
+  func `an axis of probabilities is exact`(millionths: Int64, text: String, sum: String) throws {
+    let axis = try #require(try scenario("a").axes.last)
+    #expect(axis.step == 5_000 && axis.bound == 900_000 && !axis.isTime)
+    #expect(axis.setting(to: millionths).text == text && axis.text(of: millionths) == text)
+    #expect(
+      try scenario("a?loss=\(text)").world.links
+        == scenario("a?network.loss=\(sum)").world.links)
+  }
+
   @Test func `what an axis says of a value can be read back`() throws {
     let axis = try #require(try scenario("a").axes.first)
     for span in [0, 1, 999, 1_500_000, 2_000_000_000, 90_000_000_000] as [Int64] {
@@ -101,6 +112,10 @@ import Testing
     ("a?name.x=1", "leads nowhere"),
     ("a?faults.pause.lasts.2=1s", "the list has no element \"2\""),
     ("a?pause=42", "pause needs a unit"),
+    ("a?loss=5%", "such as loss=0.005"),
+    ("a?loss=0.0000001", "at most 6 decimal places"),
+    ("a?loss=0.95", "loss must be at most 0.9"),
+    ("a?axes.loss.up_to=1", "origin plus up_to must be at most 1"),
   ])
   func `a setting that makes no sense says why`(reference: String, complaint: String) throws {
     let error = try #require(throws: ScenarioError.self) { try scenario(reference) }

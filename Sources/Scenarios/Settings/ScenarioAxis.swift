@@ -10,20 +10,21 @@ import Determinism
 ///       set: { "faults.aimed-pause.pause": ["$", "$"] },
 ///     }
 ///
-/// Each `$` stands for origin plus the value asked for. Times are written with a unit, anything else
-/// as whole numbers, whose unit `means` should name.
+/// Each `$` stands for origin plus the value asked for. Times are written with a unit, probabilities
+/// with a decimal point in `step`, and anything else as whole numbers, whose unit `means` should name.
 public struct ScenarioAxis: Sendable {
   /// The name, as settings use it.
   public let name: String
   /// What the values measure, as in "42 ms of pause beyond the lease".
   public let means: String
-  /// Whether values are times in nanoseconds; otherwise they are plain numbers.
-  public let isTime: Bool
+  /// Whether values are times in nanoseconds; otherwise they are plain numbers, or millionths of a probability.
+  public var isTime: Bool { unit == .time }
   /// The finest difference worth telling apart, above zero.
   public let step: Int64
   /// The largest value to try.
   public let bound: Int64
 
+  private let unit: AxisUnit
   private let origin: Int64
   private let templates: [JSON5Member]
 
@@ -37,14 +38,17 @@ public struct ScenarioAxis: Sendable {
     self.name = name
     means = try section.required("means").string()
     let stepValue = try section.required("step")
-    isTime = if case .string = stepValue.value.kind { true } else { false }
-    step = try Self.quantity(stepValue, isTime: isTime)
+    unit = AxisUnit(ofStep: stepValue.value)
+    step = try unit.read(stepValue)
     guard step > 0 else { throw stepValue.failure("step must be above zero") }
     let boundValue = try section.required("up_to")
-    bound = try Self.quantity(boundValue, isTime: isTime)
+    bound = try unit.read(boundValue)
     guard bound >= step else { throw boundValue.failure("up_to must be at least one step") }
     if let value = section.optional("origin") {
-      origin = try Self.quantity(value, isTime: isTime)
+      origin = try unit.read(value)
+      guard unit != .probability || origin + bound <= unit.largest else {
+        throw value.failure("origin plus up_to must be at most 1")
+      }
     } else {
       origin = 0
     }
@@ -55,48 +59,28 @@ public struct ScenarioAxis: Sendable {
     templates = members
   }
 
-  private static func quantity(
-    _ value: StrictValue, isTime: Bool
-  ) throws(ScenarioError) -> Int64 {
-    isTime ? try value.duration().count : try value.integer(in: 0...Int64.max)
-  }
-
   /// The paths of the values that it sets.
   var paths: [String] { templates.map(\.key) }
 
   /// A value as a person reads it, such as `42 ms`.
   public func text(of value: Int64) -> String {
-    isTime ? DurationText.describe(Nanoseconds(value)) : "\(value)"
+    isTime ? DurationText.describe(Nanoseconds(value)) : unit.text(of: value)
   }
 
   /// The setting that turns the axis to a value.
   public func setting(to value: Int64) -> ScenarioSetting {
-    ScenarioSetting(name: name, text: isTime ? DurationText.format(Nanoseconds(value)) : "\(value)")
+    ScenarioSetting(name: name, text: unit.text(of: value))
   }
 
   /// The document with the axis turned to what a setting says.
   func apply(
     _ setting: ScenarioSetting, to document: JSON5Value
   ) throws(ScenarioError) -> JSON5Value {
-    var value: Int64
-    if isTime {
-      do throws(MalformedText) {
-        value = try DurationText.parseVirtual(setting.text).count
-      } catch {
-        throw setting.failure("\(name) \(error.complaint)", hint: error.hint)
-      }
-    } else {
-      guard let number = Int64(setting.text), number >= 0 else {
-        throw setting.failure("\(name) must be a whole number", hint: "such as \(name)=\(step)")
-      }
-      value = number
+    let value = try unit.read(setting, step: step)
+    guard value <= unit.largest - origin else {
+      throw setting.failure("\(name) must be at most \(text(of: unit.largest - origin))")
     }
-    guard value <= .max - origin else {
-      throw setting.failure("\(name) must be at most \(text(of: .max - origin))")
-    }
-    value += origin
-    let kind: JSON5Value.Kind =
-      isTime ? .string(DurationText.format(Nanoseconds(value))) : .integer(Int128(value))
+    let kind = unit.kind(of: origin + value)
     var changed = document
     for template in templates {
       let path = template.key.split(separator: ".").map(String.init)

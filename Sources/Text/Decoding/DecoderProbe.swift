@@ -45,7 +45,7 @@ package struct DecoderProbe {
       switch expected {
       case .list: [list()]
       case .object: [object(), duration()]
-      case .integer: [expected, list(), duration()]
+      case .integer: [expected, list(), duration(), probability()]
       case .text: [expected, list()]
       case .flag: [expected, object()]
       default: [expected]
@@ -59,6 +59,10 @@ package struct DecoderProbe {
 
   private func duration() -> ValueForm? {
     expectation(for: .string("?")) == .value(.duration) ? .duration : nil
+  }
+
+  private func probability() -> ValueForm? {
+    decode(JSON5Value(.decimal("0.5"), at: Self.span))?.span == Self.span ? nil : .probability
   }
 
   private func list() -> ValueForm? {
@@ -116,7 +120,7 @@ extension ValueForm {
     switch self {
     case .anything, .text: return [JSON5Value(made: .string("n1"))]
     case .flag: return [JSON5Value(made: .boolean(false))]
-    case .probability: return [JSON5Value(made: .integer(1))]
+    case .probability: return [JSON5Value(made: .decimal("0.5"))]
     case .duration: return [second]
     case .durationRange: return [JSON5Value(made: .array([second, second]))]
     case .integer(let range):
