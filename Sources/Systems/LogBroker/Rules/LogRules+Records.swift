@@ -45,8 +45,20 @@ extension LogRules {
     watermark end: Offset, of partition: PartitionID, by node: NodeID
   ) throws(InvariantViolation) {
     partitions[partition, default: .init()].copies[node, default: .init()].watermark = end
-    guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited
+    // A ghost that is still held while it changes would have its whole log copied.
+    guard let (copy, committed) = try agreeingCopy(upTo: end, of: partition, at: node),
+      end > committed
     else { return }
+    try commit(from: committed, upTo: end, of: partition, as: copy)
+    try judgeHeirs(of: partition)
+  }
+
+  /// A broker's log, which must agree with what is committed below its high watermark, and the committed offset.
+  private mutating func agreeingCopy(
+    upTo end: Offset, of partition: PartitionID, at node: NodeID
+  ) throws(InvariantViolation) -> (PartitionGhost.Copy, Offset)? {
+    guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited
+    else { return nil }
     let known = min(end, ghost.committed)
     try require(
       .equalBelowWatermark, that: end <= copy.end && ghost.agrees(copy, upTo: known),
@@ -55,9 +67,7 @@ extension LogRules {
         \(node) raised its high watermark to \(end) but lacks \
         \(ghost.lack(of: copy, in: partition))
         """)
-    guard end > ghost.committed else { return }
-    try commit(from: ghost.committed, upTo: end, of: partition, as: copy)
-    try judgeHeirs(of: partition)
+    return (copy, ghost.committed)
   }
 
   /// Takes note of what counts from now on.
