@@ -1,8 +1,8 @@
-import Text
+public import Text
 
 extension StrictValue {
   /// The weights of some kinds of operation, in the order of their names; at least one is above zero.
-  func weights(_ names: [String]) throws(ScenarioError) -> [UInt64] {
+  public func weights(_ names: [String]) throws(ScenarioError) -> [UInt64] {
     let weights = try object { (section) throws(ScenarioError) in
       var weights: [UInt64] = []
       for name in names {
@@ -19,7 +19,7 @@ extension StrictValue {
 
 extension JSON5Value {
   /// Weights as a scenario writes them, without those that are zero.
-  static func weights(_ weights: [(name: String, weight: UInt64)]) -> JSON5Value {
+  public static func weights(_ weights: [(name: String, weight: UInt64)]) -> JSON5Value {
     .object(of: weights.filter { $0.weight > 0 }.map { ($0.name, .integer($0.weight)) })
   }
 }
