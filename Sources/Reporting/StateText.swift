@@ -49,17 +49,15 @@ public struct StateText {
     let names = present.joined().map(\.name).reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
-    guard let label = names.map(\.count).max() else { return [] }
-    let room = max(8, (width - 2 - label) / nodes.count - 2)
-    let rows = names.map { name in
-      [name]
-        + zip(present, earlier).map { now, before in
-          let value = now.first { $0.name == name }?.value
-          let isNew = before.map { $0.first { $0.name == name }?.value != value } ?? false
-          return TextLayout.truncated((isNew ? "*" : "") + (value ?? "-"), to: room)
-        }
+    let columns = nodes.indices.map { place in
+      let cells = names.map { name in
+        let value = present[place].first { $0.name == name }?.value
+        let isNew = earlier[place].map { $0.first { $0.name == name }?.value != value } ?? false
+        return (isNew ? "*" : "") + (value ?? "-")
+      }
+      return (nodes[place].id.description, cells)
     }
-    return TextLayout.columns([[""] + nodes.map(\.id.description)] + rows)
+    return SideBySide(names: names, columns: columns).lines(width: width - 2)
   }
 
   /// The replicas of each log that has entries.

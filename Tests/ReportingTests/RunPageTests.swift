@@ -35,6 +35,28 @@ struct RunPageTests {
     #expect(bands.map(\.to) == [3, nil] && bands.map(\.ends) == [5_000, 7_000])
   }
 
+  @Test func `a death outlasts the heal, in the story and on the page`() throws {
+    var run = ScriptedRun()
+    let begin = run.fault(.death(DeathFault(node: NodeID(2))), from: 1, to: 5)
+    run.end(5, of: begin)
+    run.add(5, .heal, at: 1)
+    run.message(7, from: 1, to: 3, sentBy: begin, .told("n3 is missed"))
+    let story = try #require(Story(run.record))
+    #expect(story.happened.first?.text == "F1 stops n3 permanently.")
+    #expect(story.faults.map(\.ends_ns) == [10_000_000_000])
+    #expect(!story.diagram.rows.contains { $0.note == "ends" })
+    let band = try #require(FaultBand.all(in: run.record, story: story).first)
+    #expect(band.kind == .down && band.lanes == [2] && band.to == nil && band.ends == 7_000)
+  }
+
+  @Test func `every lane of the largest cluster has a letter of its own`() {
+    var run = ScriptedRun(servers: 256)
+    for node in 1...256 { run.message(Int64(node), from: 257 - node, to: node, sentBy: 0) }
+    let data = PageData(run.record, story: nil, diary: nil)
+    #expect(data.lane.utf16.map { Int($0) - 48 } == Array(0..<256))
+    #expect(data.sender.utf16.map { Int($0) - 48 } == (1...256).reversed())
+  }
+
   @Test func `percentiles are nearest ranks of the operations that succeeded`() {
     var run = ScriptedRun(clients: 1)
     for latency in Int64(1)...201 {

@@ -6,8 +6,7 @@ import Terminal
 
 /// What machines remember, with what the last event changed.
 extension StudyView {
-  func state(_ words: StudyWords) throws(StudyComplaint) -> [String] {
-    let nodes = try words.nodes(orAll: cluster.servers)
+  func state(of nodes: [NodeID]) -> [String] {
     // Nodes of one role have the same fields, and stand beside each other.
     let roles = cluster.roles.map { $0.nodes.filter(nodes.contains) }.filter { !$0.isEmpty }
     let hasView = { (role: [NodeID]) in role.contains { world.stateView(of: $0) != nil } }
@@ -33,16 +32,12 @@ extension StudyView {
       if !names.contains(name) { names.append(name) }
     }
     guard !names.isEmpty else { return nodes.flatMap(list) }
-    let label = names.map(\.count).max() ?? 0
-    let room = max(8, (width - 2 - label) / nodes.count - 2)
-    let rows = names.map { name in
-      [name]
-        + states.map { fields in
-          let text = fields.first { $0.name == name }?.text ?? "-"
-          return text.count > room ? String(text.prefix(room - 2)) + ".." : text
-        }
+    let columns = zip(nodes, states).map { node, fields in
+      (node.description, names.map { name in fields.first { $0.name == name }?.text ?? "-" })
     }
-    return table([""] + nodes.map(\.description), rows: rows)
+    return SideBySide(names: names, columns: columns).lines(width: width - 2).map {
+      TextLayout.truncated("  \($0)".trimmingBlanks, to: width)
+    }
   }
 
   /// What a node remembers, with a star before what the last event changed.

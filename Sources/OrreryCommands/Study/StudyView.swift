@@ -11,6 +11,9 @@ import Terminal
 struct StudyView {
   /// How many events, operations or causes are shown unless somebody asks for more.
   static let mostRows = 12
+  /// Views of more nodes than this show only a few, unless they are named.
+  private static let mostNodes: Int = 64
+  private static let fewNodes: Int = 4
 
   let run: StudiedRun
   let width: Int
@@ -28,10 +31,10 @@ struct StudyView {
     case .events: return try events(words).flatMap { EventLog.lines($0) }
     case .diagram:
       return Diagram(of: try events(words), among: cluster.everyone).lines(width: width)
-    case .state: return try state(words)
+    case .state: return try about(words, orAll: cluster.servers, state)
     case .nodes: return nodes
     case .net: return messages(at: try words.nodes(orAll: cluster.everyone))
-    case .timers: return timers(at: try words.nodes(orAll: cluster.everyone))
+    case .timers: return try about(words, orAll: cluster.everyone, timers)
     case .journal: return journals
     case .clocks: return clocks
     case .faults: return faults
@@ -42,6 +45,21 @@ struct StudyView {
     case .goal: return goal
     default: preconditionFailure("\(verb) shows nothing")
     }
+  }
+
+  /// A view of the named nodes, or else of all; in a large cluster, of a few around the last event.
+  private func about(
+    _ words: StudyWords, orAll all: [NodeID], _ view: ([NodeID]) -> [String]
+  ) throws(StudyComplaint) -> [String] {
+    guard words.all.isEmpty, all.count > Self.mostNodes else {
+      return view(try words.nodes(orAll: all))
+    }
+    let last = world.eventCount
+    let active = (last == 0 ? [] : run.events(last...last))
+      .flatMap { [$0.node, $0.sender] }
+    let order = all.filter(active.contains) + all.filter { !active.contains($0) }
+    let note = "  (\(Self.fewNodes) of \(all.count) nodes; name others, or a role for all of it)"
+    return view(order.prefix(Self.fewNodes).sorted()) + [note]
   }
 
   /// How many rows somebody wants to see.
@@ -141,9 +159,11 @@ struct StudyView {
     table(
       ["", "state", "begins", "lasts", "fault"],
       rows: world.faults.map { fault in
-        [
-          "\(fault.number + 1)", fault.status.rawValue, "\(fault.begins)", "\(fault.lasts)",
-          "\(fault.fault)",
+        let isPermanent = fault.fault.kind.isPermanent
+        let status = isPermanent && fault.status == .over ? .active : fault.status
+        return [
+          "\(fault.number + 1)", status.rawValue, "\(fault.begins)",
+          isPermanent ? "permanent" : "\(fault.lasts)", "\(fault.fault)",
         ]
       })
   }

@@ -45,7 +45,7 @@ struct FaultBand: Encodable {
       }
       open.removeAll { bands[$0.place].to != nil }
       for begun in event.begunFaults(among: nodes) {
-        open.append((begun.key, bands.count))
+        if let key = begun.key { open.append((key, bands.count)) }
         bands.append(
           FaultBand(
             name: story?.faults.first { $0.entry == event.entry }?.name, text: begun.text,
@@ -58,7 +58,8 @@ struct FaultBand: Encodable {
 }
 
 extension TraceEvent {
-  fileprivate typealias Begun = (key: String, text: String, kind: FaultBand.Kind, nodes: [NodeID])
+  /// A permanent fault has no key, since nothing ends it.
+  fileprivate typealias Begun = (key: String?, text: String, kind: FaultBand.Kind, nodes: [NodeID])
 
   /// The key of the fault that ends here.
   fileprivate var endedFault: String? {
@@ -79,6 +80,7 @@ extension TraceEvent {
     guard kind == .faultBegins, case .fault(let fault, let entry, _) = content else { return begun }
     // A fault that waits for a mark hits nothing yet.
     if fault.kind.isAimed { return begun + [("fault \(entry)", "\(fault)", .other, [])] }
+    if fault.kind.isPermanent { return begun + [(nil, "\(fault)", .down, fault.victims)] }
     let cuts = nodes.map { node in
       nodes.count { fault.obstructs(from: node, to: $0) || fault.obstructs(from: $0, to: node) }
     }

@@ -64,7 +64,7 @@ extension HTMLPage {
     .why b, .rows .bad { color: var(--broken); } .rows { position: relative; }
     .rows div { position: absolute; left: 0; right: 0; height: 22px; line-height: 22px; white-space: nowrap;
       overflow: hidden; text-overflow: ellipsis; } .rows span { color: var(--dim); margin-left: .8rem; }
-    .rows time { display: inline-block; width: 3.6rem; margin-right: .5rem; padding: 0; }
+    .rows time { display: inline-block; min-width: 3.6rem; margin-right: .5rem; padding: 0; }
     .inspector { display: flex; flex-direction: column; min-height: 0; font-size: .8rem; }
     .with-state .inspector { flex: 1.05 1 0; }
     .details { background: var(--pane); border-radius: 6px 6px 0 0; padding: .25rem .6rem; flex: none;

@@ -26,15 +26,15 @@ struct StoryFaults {
       switch (event.kind, event.content) {
       case (.faultBegins, .fault(let fault, let entry, let lasts)):
         // A run may end before its faults do.
-        let end = event.instant + lasts
+        let end = fault.kind.isPermanent ? record.world.endsAt : event.instant + lasts
         members.append(Member(entry: entry, fault: fault, begins: event.instant, ends: end))
-      case (.faultEnds, .fault(_, let entry, _)):
+      case (.faultEnds, .fault(let fault, let entry, _)) where !fault.kind.isPermanent:
         for index in members.indices where members[index].entry == entry {
           members[index].ends = event.instant
         }
       case (.heal, _):
-        for index in members.indices where members[index].ends > event.instant {
-          members[index].ends = event.instant
+        for index in members.indices where !members[index].fault.kind.isPermanent {
+          members[index].ends = min(members[index].ends, event.instant)
         }
       default: break
       }

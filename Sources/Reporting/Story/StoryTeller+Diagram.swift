@@ -80,7 +80,8 @@ extension StoryTeller {
     guard let first = slice.places.first, let last = slice.places.last else { return [] }
     let span = events[first].instant...events[last].instant
     let begins = faults.named.map { ($0, $0.begins, "begins") }
-    let ends = faults.named.filter { span.contains($0.ends) }.map { ($0, $0.ends, "ends") }
+    let ends = faults.named.filter { span.contains($0.ends) && !$0.fault.kind.isPermanent }
+      .map { ($0, $0.ends, "ends") }
     let rows = (begins + ends).map { member, instant, word in
       var row = Diagram.Row(kind: .fault, ns: instant.nanosecondsSinceStart)
       row.node = member.fault.victims.first { nodes.contains($0) }?.description
@@ -161,10 +162,11 @@ extension StoryTeller {
   private var faultSpans: [Diagram.Span] {
     faults.members.flatMap { member in
       member.fault.victims.filter(nodes.contains).compactMap { node in
-        guard member.fault.isDowntime || member.fault.isPause else { return nil }
+        let isDown = member.fault.isDowntime || member.fault.kind.isPermanent
+        guard isDown || member.fault.isPause else { return nil }
         return Diagram.Span(
           node: node.description, begins_ns: member.begins.nanosecondsSinceStart,
-          ends_ns: member.ends.nanosecondsSinceStart, is_down: member.fault.isDowntime)
+          ends_ns: member.ends.nanosecondsSinceStart, is_down: isDown)
       }
     }
   }

@@ -98,7 +98,7 @@ extension StoryTeller {
     case .fault(let fault, let entry, let lasts):
       let name = faults.name(ofEntry: entry) ?? "A fault"
       let span = StoryWords.milliseconds(UInt64(lasts.count))
-      let duration = lasts == .zero ? "." : ", for \(span) ms."
+      let duration = lasts == .zero || fault.kind.isPermanent ? "." : ", for \(span) ms."
       // What waits for a mark may never happen, and what happens lasts by a time of its own.
       let isAimed = fault.kind.isAimed
       sentences.append(

@@ -27,6 +27,14 @@ import Testing
     #expect(result.output.contains("term@n1 is 0 since"))
   }
 
+  @Test func `a large cluster is shown by a few nodes, and any other by name`() throws {
+    let result = try study("membership/large@1", ["goto 300", "state", "timers", "state n70 n71"])
+    #expect(
+      result.output.contains("(4 of 250 nodes; ") && result.output.contains("(4 of 251 nodes; "))
+    #expect(result.lines.contains { $0.split(separator: " ") == ["n70", "n71"] })
+    #expect(result.code == 0 && result.lines.count < 100)
+  }
+
   @Test func `what is done by hand is kept by a file that replays it`() throws {
     let result = try study(
       "raft/steady@1",
