@@ -35,7 +35,7 @@ extension StateField {
       if let inner = value as? any StateMachine { return fields(of: inner) }
       let text = ReflectedText.of(value)
       // What a machine is told never changes, and its sinks are empty between events.
-      return text.isEmpty || child.label == "configuration"
+      return text.isEmpty || ["configuration", "_configuration"].contains(child.label)
         ? [] : [StateField(name: child.label ?? "", text: text)]
     }
   }

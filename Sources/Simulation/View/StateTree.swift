@@ -40,7 +40,7 @@ package enum StateTree {
       if let inner = child.value as? any StateMachine { return leaves(of: inner) }
       let name = child.label ?? ""
       guard !(type(of: child.value) is any AbsentMachine.Type),
-        !["id", "configuration"].contains(name)
+        !["id", "configuration", "_configuration"].contains(name)
       else { return [] }
       var found: [Leaf] = []
       collect(child.value, at: [name], into: &found)

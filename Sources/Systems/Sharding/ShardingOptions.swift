@@ -127,9 +127,11 @@ extension ShardedWorkload: ReadableWorkload {
     .choice("distribution", \.distribution),
     .integer("celebrity_share", \.celebrityShare, in: 0...100),
     .integer("scan_length", \.scanLength, in: 1...10_000),
-    .integer("reads", \.mix[0], in: 0...100), .integer("writes", \.mix[1], in: 0...100),
-    .integer("cas", \.mix[2], in: 0...100), .integer("scans", \.mix[3], in: 0...100),
-    .integer("searches", \.mix[4], in: 0...100),
+    ConfigurationOption("mix") { (value, workload) throws(ScenarioError) in
+      workload.mix = try value.weights(functions)
+    } written: {
+      .weights(Array(zip(functions, $0.mix)))
+    },
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
   ]
@@ -137,7 +139,7 @@ extension ShardedWorkload: ReadableWorkload {
   var complaint: ConfigurationComplaint? {
     if mix[0] + mix[1] + mix[2] == 0 {
       return ConfigurationComplaint(
-        "reads", text: "must not be zero when writes and cas are", hint: "set reads: 1")
+        "mix", text: "needs a read, write or cas", hint: "add read: 1")
     }
     guard thinkLongest == .zero else { return nil }
     return ConfigurationComplaint("think", text: "must not be zero", hint: "use 100us or more")
