@@ -35,6 +35,11 @@ import Testing
     #expect(result.code == 0 && result.lines.count < 100)
   }
 
+  @Test func `the fields of a node leave out a shared configuration`() throws {
+    let result = try study("sharding/steady@1", ["goto 100", "state n4"])
+    #expect(result.output.contains("isTicking") && !result.output.contains("_configuration"))
+  }
+
   @Test func `what is done by hand is kept by a file that replays it`() throws {
     let result = try study(
       "raft/steady@1",

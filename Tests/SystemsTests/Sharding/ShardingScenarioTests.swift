@@ -31,21 +31,25 @@ struct ShardingScenarioTests {
     #expect(narrated.digest == experiment.run(seed: 1, recording: .none).outcome.digest)
   }
 
-  @Test func `random rebalancing of a single group is refused`() {
+  @Test(arguments: [
+    ("rebalance_every: '1s'", "read: 1", "at least two shard groups"),
+    ("", "scan: 1, search: 1", "mix needs a read, write or cas"),
+  ])
+  func `a single group and a mix are checked`(options: String, mix: String, words: String) {
     let text = """
       {
         orrery: 1, name: "test", summary: "A test.",
         system: {
-          protocol: "sharding", roles: { placement: 1, shard: 3 }, options: { rebalance_every: "1s" },
+          protocol: "sharding", roles: { placement: 1, shard: 3 }, options: { \(options) },
         },
-        clients: { workload: "sharded-key-value", count: 2 },
+        clients: { workload: "sharded-key-value", count: 2, mix: { \(mix) } },
         phases: { chaos: "250ms", quiet: "200ms" },
       }
       """
     let error = #expect(throws: ScenarioError.self) {
       try System.sharding.experiment(for: Scenario(SourceText(text, file: "test")))
     }
-    #expect(error.map { "\($0)".contains("at least two shard groups") } == true)
+    #expect(error.map { "\($0)".contains(words) } == true)
   }
 
   @Test(arguments: [
