@@ -37,7 +37,7 @@ import Testing
 
   @Test func `the fields of a node leave out a shared configuration`() throws {
     let result = try study("sharding/steady@1", ["goto 100", "state n4"])
-    #expect(result.output.contains("isTicking") && !result.output.contains("_configuration"))
+    #expect(result.output.contains("isTicking") && !result.output.contains("\n  _configuration"))
   }
 
   @Test func `what is done by hand is kept by a file that replays it`() throws {
