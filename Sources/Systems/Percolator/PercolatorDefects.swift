@@ -71,6 +71,11 @@ struct PercolatorDefects: DefectSet {
   /// Found in this implementation: a secondary that is locked late can raise the timestamp after the primary expired.
   static let recoveryWithoutWait: PercolatorDefects = PercolatorDefects(rawValue: 1 << 12)
 
+  /// A coordinator rolls back a committed transaction when a delayed copy of one of its reads is refused.
+  ///
+  /// Found in this implementation: the GC safe point had passed the start timestamp at a key that it only read.
+  static let lateRefusalAborts: PercolatorDefects = PercolatorDefects(rawValue: 1 << 13)
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: PercolatorDefects)] = [
     ("perc-resolve-secondary-first", .secondaryFirst),
@@ -86,5 +91,6 @@ struct PercolatorDefects: DefectSet {
     ("parcommit-recovery-abort", .rollsBackCommitted),
     ("spanner-no-commit-wait", .noCommitWait),
     ("perc-recovery-no-commit-wait", .recoveryWithoutWait),
+    ("perc-late-refusal-aborts", .lateRefusalAborts),
   ]
 }

@@ -32,6 +32,18 @@ struct PercolatorDefectTests {
       })
   }
 
+  @Test func `a key that was only read is refused after the primary is committed`() throws {
+    #expect(
+      try breaks("one-fate", .lateRefusalAborts) { cluster in
+        try cluster.ask()
+        try cluster.workUpToDecision()
+        let start = try #require(cluster.transaction()).start
+        try cluster.hand(cluster.nodes.take { _ in true })
+        try cluster.nodes.hand(.transaction(start, Key(2), .tooOld), from: n2, to: n4)
+        try cluster.nodes.settle()
+      })
+  }
+
   @Test func `a key that was rolled back is locked again by a message that was late`() throws {
     #expect(
       try breaks("one-fate", .noRollbackRecord) { cluster in

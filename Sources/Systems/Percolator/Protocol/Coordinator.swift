@@ -183,6 +183,9 @@ extension Coordinator {
     case (.locked, .locking), (.ended(.committed), .deciding), (.ended, .spreading),
       (.tooOld, .spreading):
       break
+    case (.tooOld, _)
+    where open[operation]?.survivesRefusal(of: key) == true && !defects.contains(.lateRefusalAborts):
+      return
     case (.ended(.committed(let time)), .locking): return spread(operation, at: time, &effects)
     case (.ended(.rolledBack), .locking), (.ended(.rolledBack), .deciding), (.tooOld, .reading),
       (.tooOld, .locking), (.tooOld, .deciding):

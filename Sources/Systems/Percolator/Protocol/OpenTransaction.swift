@@ -67,6 +67,9 @@ struct OpenTransaction: Sendable {
     }
   }
 
+  /// Whether a key's "too old" says nothing of its fate: it may be committed, and only read that key.
+  func survivesRefusal(of key: Key) -> Bool { isDeciding && !changes.contains { $0.key == key } }
+
   /// Begins to see the keys as they were at a time.
   mutating func begin(at time: Timestamp, reading keys: [Key]) {
     start = time
