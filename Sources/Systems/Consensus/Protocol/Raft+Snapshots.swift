@@ -24,7 +24,9 @@ extension Raft {
       }
     }
     if configuration.defects.contains(.snapDropsSessions) {
-      effects.note("\(id) takes a snapshot up to entry \(appliedIndex) without its sessions")
+      effects.note(
+        "\(id) takes a snapshot up to entry \(appliedIndex) without its sessions"
+          + "\(about: Subject.sessions(of: id))")
       complete.sessions = []
     }
     write(complete, &effects)
@@ -87,12 +89,16 @@ extension Raft {
     guard follow(leader, &effects), let snapshot = assemble(message, from: leader, &effects)
     else { return }
     if snapshot.index < appliedIndex, configuration.defects.contains(.snapInstallOlder) {
-      effects.note("\(id) restores a snapshot up to entry \(snapshot.index), which it has passed")
+      effects.note(
+        "\(id) restores a snapshot up to entry \(snapshot.index), which it has passed"
+          + "\(about: Subject.sessions(of: id))")
       state.restore(snapshot)
     }
     if snapshot.index > commitIndex {
       effects.mark("snapshot-installed")
-      effects.note("\(id) installs the snapshot of \(leader) up to entry \(snapshot.index)")
+      effects.note(
+        "\(id) installs the snapshot of \(leader) up to entry \(snapshot.index)"
+          + "\(about: Subject.sessions(of: id))")
       // Entries behind another one than the leader's are not the leader's either.
       if log.term(at: snapshot.index) != snapshot.term { truncate(from: log.start.next) }
       if configuration.defects.contains(.snapTermRegress) { term = snapshot.term }
@@ -103,4 +109,9 @@ extension Raft {
       term: term, round: message.round, outcome: .matched(snapshot.index), generation: generation)
     promise(.appendReply(reply), to: leader, &effects)
   }
+}
+
+extension Subject {
+  /// A server's session table, which snapshots save and replace.
+  static func sessions(of node: NodeID) -> Subject { Subject("sessions", name: "\(node)") }
 }

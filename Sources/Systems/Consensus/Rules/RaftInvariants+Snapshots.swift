@@ -41,7 +41,8 @@ extension RaftInvariants {
     guard server.state.sessionsDigest != sessionTables[entries - 1] else { return }
     throw RaftRule.equalState.broken(
       "a server has other sessions than its log gives",
-      detail: "\(node) has a wrong session table after \(entries) entries")
+      detail: "\(node) has a wrong session table after \(entries) entries"
+        + "\(about: Subject.sessions(of: node))")
   }
 
   /// An acknowledged snapshot is on the disk; its entries are committed already, so no commit will ask.
