@@ -12,7 +12,8 @@ import Text
 enum Drafts {
   static func digests(of path: String, seed: UInt64, events: Int = 4_000) throws -> [UInt64] {
     let scenario = try Repository.scenario(path, settings: [.events(events)])
-    let text = try scenario.draft(for: seed).text
+    let variants = try OrreryCatalog.systems.system(of: scenario).variants(of: scenario)
+    let text = try variants.scenario(for: seed).draft(for: seed).text
     let again = try Scenario(SourceText(text, file: path))
     return try [scenario, again].map { scenario in
       try OrreryCatalog.systems.experiment(for: scenario).run(seed: seed).outcome.digest.value

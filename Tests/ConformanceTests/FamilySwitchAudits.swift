@@ -56,6 +56,6 @@ import Testing
     let (targets, errors) = try evaluate(families: "Locks,Raft")
     #expect(targets == nil)
     #expect(errors.contains("unknown family \"Raft\""))
-    #expect(errors.contains("the families are AtomicCommit, Consensus, "))
+    #expect(errors.contains("the families are AtomicCommit, ") && errors.contains(", Consensus, "))
   }
 }

@@ -35,7 +35,9 @@ import Testing
       try outcome.operations.ok > 0 || longer().operations.ok > 0,
       "orrery run \(scenario.name) --seed 2")
     let known =
-      system.judges.map(\.name) + system.rules.map(\.slug) + ["progress", "never", "no-data-loss"]
+      system.judges.map(\.name) + system.rules.map(\.slug) + [
+        "progress", "availability", "never", "no-data-loss",
+      ]
     for property in outcome.properties where property.kind != .sometimes {
       #expect(known.contains(property.name), "\(system.name) does not declare \(property.name)")
     }
