@@ -1,6 +1,8 @@
 import Terminal
 
-/// A table with a row for each name and a column for each node. Columns that do not fit continue below.
+/// A table with a row for each name and a column for each node.
+///
+/// Columns that do not fit continue below.
 package struct SideBySide {
   private static let narrowest: Int = 8
   private static let gap: Int = 2

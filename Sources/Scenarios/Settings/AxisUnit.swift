@@ -1,7 +1,9 @@
 import Determinism
 import Text
 
-/// What the values of an axis are. All are integers, so that a search over them is exact.
+/// What the values of an axis are.
+///
+/// All are integers, so that a search over them is exact.
 enum AxisUnit: Sendable {
   /// Nanoseconds.
   case time
