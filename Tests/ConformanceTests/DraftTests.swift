@@ -19,6 +19,17 @@ enum Drafts {
       try OrreryCatalog.systems.experiment(for: scenario).run(seed: seed).outcome.digest.value
     }
   }
+
+  /// The faults of a seed and those of its draft, including any that a short run never reaches.
+  static func plans(of path: String, seed: UInt64) throws -> [FaultPlan] {
+    let scenario = try Repository.scenario(path)
+    let varied = try OrreryCatalog.systems.system(of: scenario).variants(of: scenario)
+      .scenario(for: seed)
+    let plan = varied.profile.plan(
+      for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed),
+      besides: varied.script)
+    return [plan, try Scenario(SourceText(varied.draft(for: seed).text, file: path)).script]
+  }
 }
 
 @Suite struct DraftTests {
@@ -26,6 +37,13 @@ enum Drafts {
   func `a seed written down runs the same, event by event`(path: String) throws {
     let digests = try Drafts.digests(of: path, seed: 1)
     #expect(digests[0] == digests[1])
+  }
+
+  @Test(arguments: ["raft/leader-fails.json5", "viewstamped/lost-disk.json5"])
+  func `a fault at the leader stays aimed at it`(path: String) throws {
+    let plans = try Drafts.plans(of: path, seed: 1)
+    #expect(plans[0].entries.contains { $0.fault.isAtLeader })
+    #expect(plans[0] == plans[1])
   }
 
   @Test func `nothing is left to draw before the run`() throws {

@@ -51,18 +51,28 @@ extension Scenario {
   /// run of that seed is the same, event by event. Axes and expectations are left out.
   public func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
     let varied = try varied(for: seed)
-    let plan = varied.profile.plan(
-      for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed),
-      besides: varied.script)
+    let drawn = varied.profile.plan(
+      for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed))
     var faults: [(String, JSON5Value)] = []
     // A swarm draws how bad the network is as well.
     if varied.profile.isSwarm { faults.append(("swarm", JSON5Value(made: .boolean(true)))) }
-    let script =
-      plan.entries.map(JSON5Value.init(scripting:)) + varied.reconfigurations.map(\.value.value)
+    let script = drawn.entries.map(JSON5Value.init(scripting:)) + varied.scriptSteps
     faults.append(("script", JSON5Value(made: .array(script))))
     return ScenarioDraft(
       varied.document.removing(["varies", "axes", "expect", Capsule.key])
         .setting("faults", to: .object(of: faults)))
+  }
+
+  /// The script with one step for each fault, so that shrinking can drop each by itself.
+  ///
+  /// A script that names the leader stays as written: only the run decides which node that is.
+  private var scriptSteps: [JSON5Value] {
+    if script.entries.contains(where: \.fault.isAtLeader),
+      case .array(let written) = document[["faults", "script"]]?.kind
+    {
+      return written
+    }
+    return script.entries.map(JSON5Value.init(scripting:)) + reconfigurations.map(\.value.value)
   }
 }
 
