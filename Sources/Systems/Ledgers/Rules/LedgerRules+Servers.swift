@@ -12,7 +12,9 @@ extension LedgerRules {
     of node: NodeID, with shelves: SortedMap<LedgerID, Bookie.Shelf>, from end: JournalPosition
   ) throws(InvariantViolation) {
     bookies[node.denseIndex].restart(from: end)
-    if end == .start, absent.contains(node), !configuration.formatsEmptyDisks { blank.insert(node) }
+    let isRestart = started.contains(node)
+    started.insert(node)
+    if end == .start, isRestart, !configuration.formatsEmptyDisks { blank.insert(node) }
     if !blank.contains(node) { absent.remove(node) }
     try require(
       .recovers, that: bookies[node.denseIndex].matches(shelves),

@@ -16,6 +16,8 @@ struct LedgerRules: Invariants, RuleKeeper {
   /// What a server has answered in this event; it is judged when the disk's state is known.
   var replies: [(reply: BookieReply, client: NodeID)] = []
   var lists: [(reply: MetadataReply, client: NodeID)] = []
+  /// The bookies that have started; one that is down at time zero has no disk to lose yet.
+  var started: NodeSet = NodeSet()
   /// The bookies that have restarted with an empty disk, and must stay silent.
   var blank: NodeSet = NodeSet()
   /// The servers that are down or blank.
