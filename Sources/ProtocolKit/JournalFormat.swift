@@ -16,7 +16,8 @@ import Determinism
 /// "a valid frame follows" holds after honest power losses too, and does not hold for the last one.
 ///
 /// One damaged copy of the mark is no reason to refuse, since a power loss may tear one of them
-/// and either covers all that was reported. Two damaged copies are.
+/// and either covers all that was reported. Two damaged copies are, so recovery rewrites a damaged
+/// or missing one before the next sync can tear the other.
 public enum JournalFormat {
   /// The bytes in front of every record.
   static let headerSize = 16

@@ -40,6 +40,14 @@ public struct JournalMark: Hashable, Sendable {
     self.durable = JournalPosition(durable)
   }
 
+  /// Whether a block holds only the front of a mark, and zero bytes where its end would be.
+  static func isTornOnBlank(_ block: ArraySlice<UInt8>) -> Bool {
+    guard let last = block.lastIndex(where: { $0 != 0 }) else { return false }
+    let front = block[...last]
+    return front.count < JournalFormat.markSize
+      && zip(front, JournalFormat.markName).allSatisfy { $0 == $1 }
+  }
+
   private static func checksum(of content: ArraySlice<UInt8>) -> UInt32 {
     var sum = Checksum()
     sum.add(content)

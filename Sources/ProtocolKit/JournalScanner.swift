@@ -18,6 +18,8 @@ public struct JournalScanner: Sendable {
   private let unreadable: [Range<Int>]
   /// The mark that counts.
   public let mark: JournalMark
+  /// The readable blocks without a whole copy of the mark, which recovery must rewrite; none if both are blank.
+  public let marksToRepair: [Int]
   /// The records that were found, oldest first.
   public private(set) var records: [Recovery.Record] = []
   /// The places behind the records, in the same order.
@@ -36,29 +38,36 @@ public struct JournalScanner: Sendable {
   ) throws(RecoveryFailure) {
     self.bytes = bytes
     self.unreadable = unreadable
-    mark = try Self.mark(in: bytes, blockSize: blockSize, unreadable: unreadable)
+    (mark, marksToRepair) = try Self.mark(in: bytes, blockSize: blockSize, unreadable: unreadable)
     try scan()
   }
 
   private static func mark(
     in bytes: [UInt8], blockSize: Int, unreadable: [Range<Int>]
-  ) throws(RecoveryFailure) -> JournalMark {
-    var isDamaged = false
+  ) throws(RecoveryFailure) -> (JournalMark, toRepair: [Int]) {
+    var toRepair: [Int] = []
+    var (isDamaged, mayHaveSynced) = (false, false)
     var best: JournalMark?
-    for begin in JournalFormat.marksBegin(blockSize: blockSize) {
+    for (number, begin) in JournalFormat.marksBegin(blockSize: blockSize).enumerated() {
       let block = bytes.dropFirst(begin).prefix(blockSize)
-      let isReadable = !unreadable.contains { $0.overlaps(begin..<begin + blockSize) }
-      if isReadable, let mark = JournalMark(block) {
+      if unreadable.contains(where: { $0.overlaps(begin..<begin + blockSize) }) {
+        mayHaveSynced = true
+      } else if let mark = JournalMark(block) {
         best = best.map { $0.durable < mark.durable ? mark : $0 } ?? mark
-      } else if !isReadable || block.contains(where: { $0 != 0 }) {
+      } else {
+        toRepair.append(number)
+        guard block.contains(where: { $0 != 0 }) else { continue }
+        // One torn copy beside a blank one is a first sync that never completed.
+        if isDamaged || !JournalMark.isTornOnBlank(block) { mayHaveSynced = true }
         isDamaged = true
       }
     }
-    if let best { return best }
-    guard !isDamaged else {
+    if let best { return (best, toRepair) }
+    guard !mayHaveSynced else {
       throw RecoveryFailure(position: .start, reason: "no copy of the journal's mark is whole")
     }
-    return JournalMark(begin: .start(blockSize: blockSize), durable: .start)
+    let empty = JournalMark(begin: .start(blockSize: blockSize), durable: .start)
+    return (empty, isDamaged ? toRepair : [])
   }
 
   private mutating func scan() throws(RecoveryFailure) {

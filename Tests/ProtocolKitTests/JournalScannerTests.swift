@@ -110,6 +110,18 @@ struct JournalScannerTests {
     #expect(try Sample.scan([]).records.isEmpty)
   }
 
+  @Test func `beside a blank mark a torn one is a first sync, and a corrupt one is refused`() throws
+  {
+    var bytes = Sample(records: 8, durable: 8).bytes
+    for offset in Sample.blockSize..<2 * Sample.blockSize { bytes[offset] = 0 }
+    var (torn, corrupt) = (bytes, bytes)
+    for offset in 30..<Sample.blockSize { torn[offset] = 0 }
+    let scan = try Sample.scan(torn)
+    #expect(scan.mark.durable == .start && scan.marksToRepair == [0, 1])
+    corrupt[10] ^= 1
+    #expect(throws: RecoveryFailure.self) { try Sample.scan(corrupt) }
+  }
+
   @Test func `what cannot be read is treated like what was changed`() {
     let sample = Sample(records: 8, durable: 4)
     for begin in stride(from: 0, to: sample.bytes.count, by: Sample.blockSize) {

@@ -91,6 +91,23 @@ struct SectoredJournalTests {
     }
   }
 
+  /// No sync completes between the losses, so only recovery can repair a torn copy of the mark.
+  @Test(arguments: [false, true])
+  func `power losses in a row never destroy the mark`(isSynced: Bool) throws {
+    for seed: UInt64 in 0..<40 {
+      var life = Life(seed: seed)
+      life.append()
+      if isSynced { #expect(life.sync() == nil) }
+      for loss: UInt64 in 0..<30 {
+        life.append()
+        _ = life.journal.beginSync()
+        life.journal.losePower(Randomness(seed: seed).draw(.powerLoss, loss), tears: true)
+        let isRight = try life.recover()
+        #expect(isRight, "seed \(seed), loss \(loss)")
+      }
+    }
+  }
+
   @Test(arguments: seeds(0..<16), PageCache.allCases)
   func `a failed sync costs nothing that was reported, whatever the cache does`(
     seed: UInt64, cache: PageCache

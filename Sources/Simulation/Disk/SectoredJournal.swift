@@ -128,6 +128,7 @@ struct SectoredJournal: Sendable {
     let scan = try JournalScanner(bytes, blockSize: disk.sectorSize, unreadable: unreadable)
     begin = scan.mark.begin
     durable = scan.mark.durable
+    for sector in scan.marksToRepair { disk.writeThrough(mark.bytes, toSector: sector) }
     places = scan.places.reduce(into: []) { $0.append($1) }
     disk.erase(from: end.offset)
     let certain = place(behind: durable).offset
