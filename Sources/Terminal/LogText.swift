@@ -49,6 +49,8 @@ public struct LogText: CustomStringConvertible {
       switch byte {
       case 0x09, 0x0A: break
       case 0..<0x20, 0x7F, 0xC2: return true
+      // The first two bytes of every bidirectional control.
+      case 0x9C where previous == 0xD8, 0x80...0x81 where previous == 0xE2: return true
       case UInt8(ascii: ":"), UInt8(ascii: "#"): if byte == previous { return true }
       default: break
       }

@@ -19,11 +19,13 @@ public struct PrintableText: CustomStringConvertible {
 }
 
 extension Unicode.Scalar {
-  /// Whether it is a C0 or C1 control character, or DEL.
-  var isControl: Bool { value < 0x20 || (0x7F..<0xA0).contains(value) }
+  /// Whether it is a C0 or C1 control character, DEL, or a bidirectional control, which reorders a line.
+  package var isControl: Bool {
+    value < 0x20 || (0x7F..<0xA0).contains(value) || (value >= 0x61C && properties.isBidiControl)
+  }
 
   /// The escape of JSON; for scalars of the basic plane only.
-  var escape: String {
+  package var escape: String {
     let digits = String(value, radix: 16)
     return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
   }

@@ -59,6 +59,7 @@ struct EDNWriter {
   /// Whether a character could steer a terminal.
   static func isControl(_ scalar: Unicode.Scalar) -> Bool {
     scalar.value < 0x20 || (0x7F..<0xA0).contains(scalar.value)
+      || (scalar.value >= 0x61C && scalar.properties.isBidiControl)
   }
 
   /// A string in quotes; control characters are escaped.

@@ -1,3 +1,5 @@
+import Terminal
+
 /// A page that needs no other file and no network, and in which whatever others say is text, never markup.
 struct HTMLPage {
   /// The document.
@@ -79,6 +81,7 @@ struct HTMLPage {
       case "\n", "\t": result.unicodeScalars.append(scalar)
       // XML, and so SVG and JUnit, has no way to write these.
       case "\0"..<" ", "\u{FFFE}", "\u{FFFF}": result += "\u{FFFD}"
+      case _ where scalar.isControl: result += scalar.escape
       default: result.unicodeScalars.append(scalar)
       }
     }

@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import ProtocolKit
 import Simulation
+import Terminal
 
 /// The events of a run in columns, as the script of a page reads them.
 ///
@@ -113,8 +114,16 @@ struct PageData: Encodable {
 
   /// The element that holds the data, as JSON that cannot end it.
   var element: String {
-    let bytes = Array(StableJSON.line(self).utf8).replacing("<".utf8, with: "\\u003c".utf8)
-    return "<script type=\"application/json\">\(String(decoding: bytes, as: UTF8.self))</script>"
+    var json = ""
+    for scalar in StableJSON.rawLine(self).unicodeScalars {
+      if scalar == "<" || scalar.isControl {
+        // A bidirectional control would act in the browser, so the script gets its escape as text.
+        json += (scalar.properties.isBidiControl ? "\\" : "") + scalar.escape
+      } else {
+        json.unicodeScalars.append(scalar)
+      }
+    }
+    return "<script type=\"application/json\">\(json)</script>"
   }
 
   private mutating func add(_ event: TraceEvent, at place: Int, cause: Int) {

@@ -84,7 +84,9 @@ public struct ScenarioError: Error, Equatable, Sendable {
   private func excerpt() -> (text: String, column: Int) {
     let limit = 100
     let characters = sourceLine.map { character in
-      character.unicodeScalars.allSatisfy { $0.properties.generalCategory != .control }
+      character.unicodeScalars.allSatisfy {
+        $0.properties.generalCategory != .control && !$0.properties.isBidiControl
+      }
         ? character : " "
     }
     let offset = position.column - 1
