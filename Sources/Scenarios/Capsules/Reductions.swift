@@ -40,17 +40,22 @@ extension ScenarioDraft {
     return changes
   }
 
-  /// Takes out everything that may be absent, each by itself, the deepest and the last first.
+  /// Takes out what may be absent, each by itself, the deepest and the last first.
+  ///
+  /// Known bugs and the settings of system and clients stay: a promise may rest on any of them, even on one
+  /// that changes nothing in this run because the bug ignores it.
   public var withoutMembers: [Change] {
     document.paths.reversed().filter { path in
-      !Self.kept.contains(path[0]) && Int(path[path.count - 1]) == nil
+      !Self.kept.contains(path[0]) && Int(path[path.count - 1]) == nil && !mayCarryPromise(path)
     }.map { path in { draft in draft.changing(path) { _ in nil } } }
   }
 
-  /// Lowers whole numbers: to one, by half, by one.
+  /// Lowers whole numbers other than the system's options: to one, by half, by one.
   public var withLowerNumbers: [Change] {
     document.paths.filter { !Self.kept.contains($0[0]) }.flatMap { path -> [Change] in
-      guard case .integer(let number) = document[path]?.kind, number > 1 else { return [] }
+      guard case .integer(let number) = document[path]?.kind, number > 1,
+        !path.starts(with: Self.options)
+      else { return [] }
       return [1, number / 2, number - 1].map { lower in
         { draft in
           draft.changing(path) { value in
@@ -80,6 +85,18 @@ extension ScenarioDraft {
     }
   }
 
+  /// The same scenario with its known bugs switched off; nil if it has none.
+  package var withoutDefects: ScenarioDraft? {
+    guard document[Self.defects]?.children.isEmpty == false else { return nil }
+    return changing(Self.defects) { _ in nil }
+  }
+
+  private func mayCarryPromise(_ path: [String]) -> Bool {
+    path[0] == "clients" || path == Self.defects || path.starts(with: Self.options)
+  }
+
+  private static let defects: [String] = ["system", "defects"]
+  private static let options: [String] = ["system", "options"]
   private static let script = ["faults", "script"]
   /// What says which scenario this is and what it has to show.
   private static let kept = ["orrery", "name", "summary", "check", Capsule.key]
@@ -87,7 +104,7 @@ extension ScenarioDraft {
   /// Whether a text here can only be a time, if it reads like one, and one that may be cut.
   private func mayBeShorter(_ path: [String]) -> Bool {
     // Without its time to recover a right system fails too, and no mend could ever show.
-    if path == ["phases", "quiet"] { return !judgesRecovery }
+    if path == ["phases", "quiet"] || path == ["phases", "drain"] { return !judgesRecovery }
     return path[0] == "phases" || path.starts(with: Self.script)
   }
 

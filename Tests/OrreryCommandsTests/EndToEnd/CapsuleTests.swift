@@ -35,6 +35,14 @@ import Testing
     #expect(fixed.output.hasPrefix("FIXED"))
   }
 
+  @Test func `a capsule keeps its known bug and the option that the bug ignores`() throws {
+    let bug = "raft/defects/raft-lease-no-drift-bound"
+    let found = try workbench.orrery("fuzz \(bug) --seed 1 --max-failures 1 --no-story --plain -q")
+    let seed = try #require(found.output.firstMatch(of: /0x[0-9a-f]+/)).0
+    let text = try workbench.orrery("shrink \(bug)@\(seed) --for 3s -q").output
+    #expect(text.contains("defects: ") && text.contains("max_clock_drift_ppb"), "\(text)")
+  }
+
   @Test func `a small run becomes a scenario that campaigns search`() throws {
     let result = try workbench.orrery("shrink \(run) --for 2s -q --emit scenario")
     #expect(!result.output.contains("capsule:"))

@@ -56,13 +56,13 @@ struct CapsuleMaker {
         code: .nondeterminism)
     }
     let capsule = Capsule(
-      seed: shrinker.state.best.seed, property: finding.property, kind: finding.kind,
+      seed: shrinker.best.seed, property: finding.property, kind: finding.kind,
       digest: shrinker.outcome.digest.description, events: shrinker.outcome.events,
       origin: run.description, build: Program.fingerprint)
     return Result(
-      draft: shrinker.state.best.draft, capsule: capsule, finding: finding,
+      draft: shrinker.best.draft, capsule: capsule, finding: finding,
       events: (whole.events, shrinker.outcome.events), attempts: shrinker.state.attempts,
-      isMinimal: shrinker.state.isMinimal)
+      isMinimal: shrinker.isMinimal)
   }
 
   /// Searches until nothing more can go, time is up or somebody asks for an end; what was found stays.

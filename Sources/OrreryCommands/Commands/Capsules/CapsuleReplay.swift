@@ -12,7 +12,12 @@ import Terminal
 /// breaks nothing is followed by others of the same scenario, which is small and fails often if it can.
 struct CapsuleReplay {
   /// How many other seeds must be clean before something counts as mended.
-  private static let neighbours: UInt64 = 200
+  private static let neighbourCount: UInt64 = 200
+
+  /// Those seeds, for a capsule with a seed of its own.
+  static func neighbours(of seed: UInt64) -> [UInt64] {
+    (0..<neighbourCount).compactMap(CampaignSeeds.drawn(from: seed).seed)
+  }
 
   let context: CommandContext
 
@@ -144,7 +149,7 @@ struct CapsuleReplay {
     }
     return Result(
       path: path, state: .fixed,
-      detail: "\(capsule.property) holds, with \(neighbours) other seeds as well")
+      detail: "\(capsule.property) holds, with \(neighbourCount) other seeds as well")
   }
 
   /// The result for a capsule that cannot be read; one of a later version is refused, not stale.
@@ -167,10 +172,10 @@ struct CapsuleReplay {
   private func neighbours(
     of seed: UInt64, in file: ScenarioFile, team: inout WorkerTeam<ProcessWorkers>
   ) throws(CommandFailure) -> [Outcome] {
-    let seeds = CampaignSeeds.drawn(from: seed)
+    let seeds = Self.neighbours(of: seed)
     var outcomes: [Outcome] = []
-    for start in stride(from: 0, to: Self.neighbours, by: team.count) {
-      let some = (start..<(start + UInt64(team.count))).compactMap(seeds.seed)
+    for start in stride(from: 0, to: seeds.count, by: team.count) {
+      let some = Array(seeds[start...].prefix(team.count))
       outcomes += try team.outcomes(of: some, named: file.scenario.name)
       if outcomes.contains(where: { $0.finding != nil }) { break }
     }

@@ -1,4 +1,5 @@
 import Exploration
+import Foundation
 import Scenarios
 
 /// Makes a scenario smaller for as long as a run of it breaks the same property in the same way.
@@ -18,9 +19,16 @@ struct ScenarioShrinker {
   /// What has to be shown.
   private let finding: Finding
   private var team: WorkerTeam<ProcessWorkers>
-  /// What the run of the smallest scenario so far says.
-  private(set) var outcome: Outcome
+  /// The scenarios that have shown it, each with its run, from the original to the smallest.
+  private var steps: [(witness: Witness, outcome: Outcome)]
   private(set) var state: State
+
+  /// The smallest scenario so far.
+  var best: Witness { steps[steps.count - 1].witness }
+  /// What its run says.
+  var outcome: Outcome { steps[steps.count - 1].outcome }
+  /// Whether nothing more can be left out.
+  var isMinimal: Bool { state.isMinimal && state.best.draft == best.draft }
 
   /// Begins with the scenario of a run that broke something; nil if its draft does not show the same.
   init?(
@@ -32,7 +40,7 @@ struct ScenarioShrinker {
     state = Shrinking(witness, tryingAtOnce: team.count)
     let outcomes = try Self.outcomes(of: [witness], within: whole.events, &self.team)
     guard let outcome = outcomes[0], Self.isAlike(outcome, to: finding) else { return nil }
-    self.outcome = outcome
+    steps = [(witness, outcome)]
   }
 
   /// Whether a run breaks the same property in the same way; what it is about may have another name.
@@ -44,11 +52,12 @@ struct ScenarioShrinker {
   mutating func run(in file: ScenarioFile, isEnough: (State, Outcome) -> Bool)
     throws(CommandFailure)
   {
-    let (property, finding) = (finding.property, finding)
-    var (outcome, team) = (outcome, team)
-    let isPromised = file.promises(property, in: state.best.draft.text)
-    var fewest = outcome.events
-    defer { (self.outcome, self.team) = (outcome, team) }
+    let property = finding.property
+    let isPromised = file.promises(property, in: best.draft.text)
+    // A finding that the known bugs do not cause has no fixed system to compare with.
+    let needsDefects = try !failsWhenFixed(best.draft, seed: best.seed)
+    var (state, fewest) = (state, outcome.events)
+    defer { self.state = state }
     let changes: [(ScenarioDraft) -> [Shrinking<ScenarioDraft>.Change]] = [
       { $0.judgingOnly(property) }, \.withoutFaults, \.withShorterTimes, \.withoutMembers,
       \.withLowerNumbers, \.withRoundTimes,
@@ -59,19 +68,75 @@ struct ScenarioShrinker {
       successes: { (witnesses) throws(CommandFailure) in
         // What is left out must not make the run longer, but for a few events by chance.
         let outcomes = try Self.outcomes(of: witnesses, within: fewest + fewest / 50, &team)
-        let successes = zip(witnesses, outcomes).map { witness, next in
-          guard let next, Self.isAlike(next, to: finding) else { return false }
-          // With weaker options it would fail by design, bug or not.
-          if isPromised, !file.promises(property, in: witness.draft.text) { return false }
-          // Another seed has to be worth it, or there would be no end.
-          return next.seed == outcome.seed || next.events < fewest - fewest / 10
-        }
-        if let first = successes.firstIndex(of: true), let next = outcomes[first] {
-          outcome = next
+        for (place, witness) in witnesses.enumerated() {
+          guard let next = outcomes[place], Self.isAlike(next, to: finding),
+            // Another seed has to be worth it, or there would be no end.
+            next.seed == outcome.seed || next.events < fewest - fewest / 10,
+            // With weaker options it would fail by design, bug or not.
+            !isPromised || file.promises(property, in: witness.draft.text),
+            try isSound(witness, needsDefects: needsDefects)
+          else { continue }
+          steps.append((witness, next))
           fewest = min(fewest, next.events)
+          return witnesses.indices.map { $0 == place }
         }
-        return successes
+        return witnesses.map { _ in false }
       })
+    guard needsDefects else { return }
+    var end: Date?
+    try retreatUntilFixable {
+      // Half of the time that a command has past its limit; the rest is for confirming the result.
+      if end == nil, file.limits.isOver { end = Date(timeIntervalSinceNow: 2) }
+      return end.map { Date() >= $0 } ?? false
+    }
+  }
+
+  /// Whether a run is no mere backlog, which a limit on events cannot tell, and passes without its known bugs.
+  private mutating func isSound(_ witness: Witness, needsDefects: Bool) throws(CommandFailure)
+    -> Bool
+  {
+    let whole = try Self.outcomes(of: [(witness.draft.text, witness.seed)], &team)[0]
+    guard let whole, Self.isAlike(whole, to: finding) else { return false }
+    guard needsDefects else { return true }
+    return try !failsWhenFixed(witness.draft, seed: witness.seed)
+  }
+
+  private mutating func failsWhenFixed(_ draft: ScenarioDraft, seed: UInt64) throws(CommandFailure)
+    -> Bool
+  {
+    try firstFailureWhenFixed(draft, among: [seed], isLate: { false }) != nil
+  }
+
+  /// The first seed, of those that there is time for, with which a scenario fails without its known bugs.
+  private mutating func firstFailureWhenFixed(
+    _ draft: ScenarioDraft, among seeds: [UInt64], isLate: () -> Bool
+  ) throws(CommandFailure) -> UInt64? {
+    guard let text = draft.withoutDefects?.text else { return nil }
+    for start in stride(from: 0, to: seeds.count, by: team.count) where !isLate() {
+      let runs = seeds[start...].prefix(team.count).map { (text: text, seed: $0) }
+      let failure = try Self.outcomes(of: runs, &team).first { $0?.finding != nil }
+      if let failure { return failure?.seed }
+    }
+    return nil
+  }
+
+  /// Undoes the last steps until the seeds with which `replay` tests a fix pass without the known bugs.
+  ///
+  /// If not even the original scenario does, the smallest stays.
+  private mutating func retreatUntilFixable(isLate: () -> Bool) throws(CommandFailure) {
+    var kept = steps
+    while let last = kept.last?.witness {
+      let seeds = CapsuleReplay.neighbours(of: last.seed)
+      guard let seed = try firstFailureWhenFixed(last.draft, among: seeds, isLate: isLate) else {
+        return steps = kept
+      }
+      kept.removeLast()
+      while !isLate(), let earlier = kept.last?.witness,
+        try failsWhenFixed(earlier.draft, seed: seed)
+      {
+        kept.removeLast()
+      }
+    }
   }
 
   /// Changes of a scenario, whatever the seed.
@@ -100,7 +165,7 @@ struct ScenarioShrinker {
   /// It is run as a capsule is replayed: to its own end, not to that of the search.
   func isRepeated(by fresh: WorkerTeam<ProcessWorkers>) throws(CommandFailure) -> Bool {
     var fresh = fresh
-    let run = (text: state.best.draft.text, seed: state.best.seed)
+    let run = (text: best.draft.text, seed: best.seed)
     let again = try Self.outcomes(of: [run], &fresh)[0]
     return again?.digest == outcome.digest && again.map { Self.isAlike($0, to: finding) } ?? false
   }
