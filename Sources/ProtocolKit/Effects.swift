@@ -124,6 +124,13 @@ public struct Effects<Message: WireMessage>: Sendable {
     requests.addPreemption()
   }
 
+  /// Records that this client asks for a session, or for anything else that must precede its next operation.
+  ///
+  /// The history does not show that wait, which ends with the client's next invocation; `progress` counts it.
+  public mutating func recordSessionWait() {
+    requests.addSessionWait()
+  }
+
   /// Makes this event the last of the run, for a workload that knows when it is done.
   package mutating func endRun() {
     requests.addEnd()

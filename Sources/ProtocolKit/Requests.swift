@@ -37,12 +37,17 @@ public struct Requests: Sendable {
   /// Whether a client was refused in favour of a competitor.
   public private(set) var isPreempted = false
 
+  /// Whether a client waits for something that its next operation needs first.
+  package private(set) var awaitsSession: Bool = false
+
   /// Whether nothing is to happen after this event.
   public private(set) var endsRun: Bool = false
 
   mutating func addEnd() { (isEmpty, endsRun) = (false, true) }
 
   mutating func addPreemption() { (isEmpty, isPreempted) = (false, true) }
+
+  mutating func addSessionWait() { (isEmpty, awaitsSession) = (false, true) }
 
   @inline(never)
   mutating func add(_ request: TimerRequest) {
@@ -91,13 +96,14 @@ public struct Requests: Sendable {
       clientEvents.append(.invoke(invocation))
     }
     if inner.isPreempted { isPreempted = true }
+    if inner.awaitsSession { awaitsSession = true }
     if !inner.marks.isEmpty { marks += inner.marks }
     if !inner.notes.isEmpty { notes += inner.notes }
   }
 
   /// Forgets all requests, keeping their storage.
   mutating func removeAll() {
-    (isEmpty, isPreempted, endsRun) = (true, false, false)
+    (isEmpty, isPreempted, awaitsSession, endsRun) = (true, false, false, false)
     while !timers.isEmpty { timers.removeLast() }
     if !journal.isEmpty { journal.removeAll(keepingCapacity: true) }
     if !clientEvents.isEmpty { clientEvents.removeAll(keepingCapacity: true) }

@@ -60,4 +60,16 @@ extension RuleKeeper {
     counts[name] += 1
     guard holds else { throw name.broken(kind(), detail: detail()) }
   }
+
+  /// The same for a decision that may be vacuous, such as the recovery of an empty journal.
+  ///
+  /// It is always enforced, and exercises the rule only if there was something to judge.
+  @inline(__always)
+  public mutating func require(
+    _ name: Name, counting hasSubject: Bool, that holds: Bool,
+    otherwise kind: @autoclosure () -> String, detail: @autoclosure () -> Sentence
+  ) throws(InvariantViolation) {
+    if hasSubject { counts[name] += 1 }
+    guard holds else { throw name.broken(kind(), detail: detail()) }
+  }
 }

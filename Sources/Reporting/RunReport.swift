@@ -2,6 +2,7 @@ import Simulation
 import Determinism
 public import Exploration
 import FoundationEssentials
+import Terminal
 
 /// One run as machines read it; scripts rely on these names.
 ///
@@ -71,6 +72,8 @@ public struct RunReport: Encodable, Hashable, Sendable {
   public var operations: Operations
   /// How often each kind of fault hit something.
   public var faults: [String: Int]
+  /// How often each kind of fault hit the nodes of each role.
+  public var faults_by_role: [String: [String: Int]]
   /// How often each marked place was reached.
   public var marks: [String: Int]
   /// The number of events.
@@ -108,6 +111,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
       ok: outcome.operations.ok, fail: outcome.operations.fail, info: outcome.operations.info,
       most_open: outcome.operations.mostOpen)
     faults = Dictionary(uniqueKeysWithValues: outcome.faults.map { ($0.name, $0.count) })
+    faults_by_role = RoleFaultReport.counts(of: outcome.faultsByRole)
     marks = Dictionary(uniqueKeysWithValues: outcome.marks.map { ($0.name, $0.count) })
     events = outcome.events
     virtual_ns = outcome.virtualTime.count
@@ -127,6 +131,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
   private enum CodingKeys: String, CodingKey {
     case schema, scenario, seed, digest, verdict, properties, operations, faults, marks, events
     case virtual_ns, stopped_early_of_ns, varied, losses, longest_outage_ns, metrics, finding, story
+    case faults_by_role
   }
 
   /// Writes every key, a missing finding or story as null.
@@ -140,6 +145,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
     try container.encode(properties, forKey: .properties)
     try container.encode(operations, forKey: .operations)
     try container.encode(faults, forKey: .faults)
+    try container.encode(faults_by_role, forKey: .faults_by_role)
     try container.encode(marks, forKey: .marks)
     try container.encode(events, forKey: .events)
     try container.encode(virtual_ns, forKey: .virtual_ns)
@@ -169,6 +175,13 @@ extension RunReport.FindingReport {
 public enum StableJSON {
   /// The value as one line of JSON, without a line break.
   public static func line(_ value: some Encodable) -> String {
+    let text = rawLine(value)
+    // The other controls can stand only in strings, which keep their meaning when those are escaped.
+    return text.utf8.allSatisfy { $0 < 0x7F } ? text : PrintableText(text).description
+  }
+
+  /// The same with only the C0 controls escaped.
+  static func rawLine(_ value: some Encodable) -> String {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     guard let data = try? encoder.encode(value) else {

@@ -8,13 +8,15 @@ public struct Scenario: Sendable {
   public enum Expectation: Hashable, Sendable {
     /// No run breaks anything.
     case clean
-    /// A campaign finds a violation of one of these properties; `within` estimates the runs that it needs,
-    /// and nothing enforces it.
+    /// A campaign finds a violation of one of these properties within so many runs.
     case finding([String], within: Int)
   }
 
   /// The protocol of external programs, whose clusters have Maelstrom's shape and names.
   package static let maelstromProtocol: String = "maelstrom"
+
+  /// How many clients there are unless `clients.count` says otherwise.
+  package static let defaultClientCount: Int = 3
 
   /// The name by which findings, lists and golden runs refer to it.
   public internal(set) var name: String
@@ -40,6 +42,8 @@ public struct Scenario: Sendable {
   public let checks: Checks
   /// What runs are expected to show.
   public let expectation: Expectation
+  /// Whether a setting changes the scenario, so that the expectation of its file need not hold.
+  package internal(set) var isExpectationVoid: Bool = false
   /// Every name of a place that runs can reach, for the system to check.
   public let markReferences: [StrictValue]
   /// Every name of a property that a campaign is expected to find violated, likewise.
@@ -115,8 +119,10 @@ public struct Scenario: Sendable {
     public let clockSync: ClockSync?
     /// How long faults may happen.
     public let chaos: Nanoseconds
-    /// How long the healed world runs.
+    /// How long the healed world runs, the drain included.
     public let quiet: Nanoseconds
+    /// How much of that is only there for backlogs to drain: clients stop changing data as early as without it.
+    public let drain: Nanoseconds
     /// How many events a run has at the most.
     public let eventLimit: UInt64
   }
@@ -173,7 +179,8 @@ extension Scenario {
     let example = #"{ protocol: "raft", roles: { server: 3 } }"#
     let system = try file.required("system", example: example).object(System.init)
     self.system = system
-    clients = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
+    let written = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
+    clients = system.isMaelstrom ? written : written.withClientCount(in: source)
     let nodes = try system.cluster(with: clients)
     cluster = nodes
     let world = try World(file: &file, in: nodes)
@@ -206,9 +213,11 @@ extension Scenario {
 }
 
 extension Scenario.System {
+  fileprivate var isMaelstrom: Bool { (try? protocolValue.string()) == Scenario.maelstromProtocol }
+
   /// Who is there, with the clients that their section counts; the rest of it belongs to the workload.
   fileprivate func cluster(with clients: StrictValue) throws(ScenarioError) -> ClusterShape {
-    guard (try? protocolValue.string()) != Scenario.maelstromProtocol else {
+    guard !isMaelstrom else {
       return ClusterShape(maelstrom: roles.map { ($0.name, $0.groups) })
     }
     var section = try clients.peek()
@@ -231,6 +240,13 @@ extension Scenario.System {
 }
 
 extension StrictValue {
+  /// The section `clients` with the default for `count` written out, so that cluster and workload agree on it.
+  fileprivate func withClientCount(in source: SourceText) -> StrictValue {
+    guard value[["count"]] == nil else { return self }
+    let count = JSON5Value(.integer(Int128(Scenario.defaultClientCount)), at: value.span)
+    return StrictValue(value.setting("count", to: count), label: label, in: source)
+  }
+
   /// Roles with the size of their group, or a list of sizes where there are several groups.
   fileprivate func roles() throws(ScenarioError) -> [Scenario.Role] {
     try object { (section) throws(ScenarioError) in

@@ -30,7 +30,7 @@ extension Scenario.World {
         }
         return (offset, drift, try section.optional("extremes")?.ratio() ?? .zero, sync)
       } ?? (.zero, 0, .zero, nil)
-    (chaos, quiet) = try Self.phases(of: &file)
+    (chaos, quiet, drain) = try Self.phases(of: &file)
     (eventLimit, inboxBound) =
       try file.optional("limits")?.object { (section) throws(ScenarioError) in
         let events: UInt64? = try section.optional("events")?.integer(in: 1...1_000_000_000)
@@ -41,11 +41,13 @@ extension Scenario.World {
 
   private static func phases(
     of file: inout StrictObject
-  ) throws(ScenarioError) -> (Nanoseconds, Nanoseconds) {
+  ) throws(ScenarioError) -> (chaos: Nanoseconds, quiet: Nanoseconds, drain: Nanoseconds) {
     let phases = try file.required("phases", example: #"{ chaos: "2s", quiet: "2s" }"#)
     return try phases.object { (section) throws(ScenarioError) in
       let chaos = try section.required("chaos", example: #""2s""#).duration()
-      return (chaos, try section.required("quiet", example: #""2s""#).duration())
+      let quiet = try section.required("quiet", example: #""2s""#).duration()
+      let drain = try section.optional("drain")?.duration() ?? .zero
+      return (chaos, quiet + drain, drain)
     }
   }
 }

@@ -23,6 +23,7 @@ extension Simulator {
       case .pause:
         pause(node)
         if nodes[node].process.isPaused { evidence[.aimedPauses] += 1 }
+        nodeFaults.append((.aimedPause, node))
         recorder.add(.stops(node, after: mark))
         schedule(.pauseEnds, for: node, at: now + lasts)
       case .crash, .powerLoss:
@@ -48,6 +49,7 @@ extension Simulator {
     let text = losesPower ? "\(node) loses power" : "the process of \(node) is killed"
     recordEvent(.aimedCrash, node: node, cause: event.cause, content: .other(text))
     crash(node, losingPower: losesPower)
+    nodeFaults.append((.aimedCrash, node))
     if !nodes[node].process.isUp { evidence[.aimedCrashes] += 1 }
     schedule(.aimedRestart, for: node, at: now + lasts)
   }

@@ -21,6 +21,7 @@ extension Simulator {
     if !requests.timers.isEmpty { carryOut(requests.timers, of: node, at: localNow) }
     if !requests.clientEvents.isEmpty { carryOut(requests.clientEvents, of: node) }
     if requests.isPreempted { lastPreemptions[node] = now }
+    if requests.awaitsSession, sessionWaits[node] == nil { sessionWaits[node] = now }
     if requests.endsRun { queue = EventQueue() }
     if !requests.marks.isEmpty { reach(requests.marks, at: node) }
     if recorder.isNarrating { for note in requests.notes { recorder.add(.told(note)) } }
@@ -106,6 +107,7 @@ extension Simulator {
       case .invoke(let invocation):
         let operation = history.invoke(invocation, at: now)
         askers.append(Asker(node: node, life: nodes[node].process.life))
+        if !sessionWaits.isEmpty { sessionWaits[node] = nil }
         recorder.add(.asks(operation, invocation))
       case .complete(let operation, let completion):
         let invocation = history.operations[operation.position].invocation

@@ -75,6 +75,7 @@ extension Simulator {
       .faultBegins, node: NodeID(0), cause: cause,
       content: .fault(fault, number: number, lasts: entry.lasts))
     trail.note(fault.kind.rawValue, at: fault.victims.first ?? NodeID(0))
+    nodeFaults += fault.victims.map { (fault.kind, $0) }
     try fault.behaviour.begin(in: &self)
     if now + entry.lasts < configuration.healsAt {
       schedule(.faultEnds(number), for: NodeID(0), at: now + entry.lasts)

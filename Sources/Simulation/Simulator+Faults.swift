@@ -43,6 +43,7 @@ extension Simulator: FaultTarget {
     nodes[node].process.isUp = false
     if recorder.isNarrating { recorder.noteRole(of: node, leads: false) }
     nodes[node].timers.removeAll()
+    sessionWaits[node] = nil
     for slot in nodes[node].inbox.slots { discard(slot) }
     nodes[node].inbox.slots.removeAll()
     nodes[node].inbox.messageCount = 0

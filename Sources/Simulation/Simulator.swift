@@ -1,6 +1,6 @@
 public import Determinism
 public import Histories
-import ProtocolKit
+package import ProtocolKit
 
 /// A world as a value: nodes, network, disks, clocks, faults, history and digest.
 ///
@@ -30,6 +30,10 @@ public struct Simulator: Sendable {
   public internal(set) var askers: ContiguousArray<Asker> = []
   /// When each client was last refused in favour of a competitor.
   var lastPreemptions = SortedMap<NodeID, Instant>()
+  /// Since when clients have been waiting for a session.
+  var sessionWaits: SortedMap<NodeID, Instant> = SortedMap()
+  /// The faults that hit a node itself, in order.
+  package internal(set) var nodeFaults: [(kind: FaultKind, node: NodeID)] = []
   /// Which faults hit something.
   public internal(set) var evidence = FaultEvidence()
   /// How often each place in the protocol was reached.

@@ -13,7 +13,9 @@ extension Scenario {
   public var clientMembers: Membership { cluster.members(of: ClusterShape.clientRole) }
 
   /// When clients make their last change: in the middle of the quiet phase, so that all can settle.
-  public var changesEnd: LocalTime { LocalTime(nanoseconds: 0) + world.chaos + world.quiet / 2 }
+  public var changesEnd: LocalTime {
+    LocalTime(nanoseconds: 0) + world.chaos + (world.quiet - world.drain) / 2
+  }
 
   /// Which of several workloads the clients run; throws with a suggestion if it is none of them.
   public func workload(among names: [String]) throws(ScenarioError) -> String {

@@ -33,6 +33,16 @@ public struct System: Sendable {
     public let size: ClosedRange<Int>
     /// How many groups there may be.
     public let groups: ClosedRange<Int>
+    fileprivate private(set) var holdsData: Bool = false
+
+    /// The same role, as one that holds the system's data; without any such role, the first one does.
+    ///
+    /// A campaign is inconclusive if `max_down` keeps its faults from every node that holds the data.
+    public var holdingData: Role {
+      var role = self
+      role.holdsData = true
+      return role
+    }
 
     /// Declares a role; from zero on, a scenario may leave it out.
     public init(_ name: String, size: ClosedRange<Int>, groups: ClosedRange<Int> = 1...1) {
@@ -136,6 +146,13 @@ public struct System: Sendable {
       for seed in UInt64(0)..<25 { _ = try simulate(scenario.varied(for: seed), defects) }
     }
     return Experiment(of: try variants(of: scenario), defects: defects, unvaried: fixed)
+  }
+
+  /// The roles of a cluster that hold the system's data.
+  func dataRoles(in cluster: ClusterShape) -> [String] {
+    let present = roles.filter { !cluster.groups(of: $0.name).isEmpty }
+    let declared = present.filter(\.holdsData)
+    return (declared.isEmpty ? Array(present.prefix(1)) : declared).map(\.name)
   }
 
   /// Whether the system, as a scenario configures it, promises a property that the scenario checks.

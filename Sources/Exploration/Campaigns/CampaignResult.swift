@@ -28,6 +28,10 @@ public struct CampaignResult: Codable, Sendable {
     public fileprivate(set) var properties: [String] = []
     /// What its runs showed; nil before the first, and in results of the first release.
     public fileprivate(set) var tally: ScenarioTally?
+    /// Which roles its faults can never hit; nil in results that an earlier version wrote.
+    package let reach: FaultReach?
+    /// The finding that its runs must come upon, if any.
+    let expected: ExpectedFinding?
   }
 
   /// What runs that ended early did not have to go through.
@@ -97,7 +101,8 @@ public struct CampaignResult: Codable, Sendable {
     }
     judged = experiments.reduce(into: []) { judged, experiment in
       guard !judged.contains(where: { $0.scenario == experiment.name }) else { return }
-      judged.append(Judged(scenario: experiment.name))
+      judged.append(
+        Judged(scenario: experiment.name, reach: experiment.reach, expected: experiment.expected))
     }
     namesScenarios = experiments.count > 1
   }
@@ -117,9 +122,23 @@ public struct CampaignResult: Codable, Sendable {
     namesScenarios ? "\(debt.name) in \(debt.scenario)" : debt.name
   }
 
+  /// A sentence about a scenario, with its name if the campaign has others.
+  package func words(_ text: String, about judged: Judged) -> String {
+    namesScenarios ? "\(judged.scenario): \(text)" : text
+  }
+
+  /// The scenarios whose faults can take down no node that holds the data, each with the key to change.
+  package var shieldedData: [String] {
+    judged.compactMap { judged in
+      judged.tally?.faultsByRole.flatMap { judged.reach?.shield(despite: $0) }
+        .map { words($0, about: judged) }
+    }
+  }
+
   /// Whether the campaign cannot vouch for the system although it found nothing.
   public var isInconclusive: Bool {
     unknown.count > 0 || !missedGoals.isEmpty || !idleFaults.isEmpty || !unrunScenarios.isEmpty
+      || !shieldedData.isEmpty || absentFindings.contains(where: \.isOverdue)
   }
 
   /// Takes in the outcome of the run with this number; returns the group if it is a new one.
@@ -246,7 +265,7 @@ extension CampaignResult {
 
 extension FixedWidthInteger {
   /// The sum of two counts, or the largest number if that is too large.
-  fileprivate func saturatingSum(with other: Self) -> Self {
+  func saturatingSum(with other: Self) -> Self {
     let (sum, overflows) = addingReportingOverflow(other)
     return overflows ? .max : sum
   }

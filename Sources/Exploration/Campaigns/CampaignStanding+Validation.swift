@@ -27,6 +27,7 @@ extension CampaignStanding {
       ("undecided runs", isCount(result.unknown.count)),
       ("runs that reach a goal", result.goals.map(\.runs).allSatisfy(isCount)),
       ("faults", result.faults.allSatisfy { $0.count >= 0 }),
+      ("faults by role", tallies.flatMap { $0.faultsByRole ?? [] }.allSatisfy { $0.count > 0 }),
       ("runs that stopped early", result.stoppedEarly.runs <= result.runs),
       ("virtual time", result.virtualTime >= .zero && result.stoppedEarly.saved >= .zero),
       ("behaviours", result.behaviours.isPossible(after: result.runs)),

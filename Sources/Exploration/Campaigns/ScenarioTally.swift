@@ -30,10 +30,13 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   public private(set) var loss: Loss?
   /// The longest time without service, if any run measured one.
   public private(set) var outage: LongestOutage?
+  /// How often each kind of fault hit the nodes of each role; nil if an earlier version made some runs.
+  package private(set) var faultsByRole: [RoleFaults]? = []
 
   /// Takes in the run at a place in the campaign.
   mutating func add(_ outcome: Outcome, ordinal: UInt64) {
     runs += 1
+    faultsByRole?.add(outcome.faultsByRole)
     for result in outcome.properties where result.kind != .sometimes {
       properties[place(of: result.name)].add(result)
     }
@@ -48,6 +51,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   /// Takes in the runs of another part of the campaign.
   mutating func merge(_ other: ScenarioTally) {
     runs += other.runs
+    if let hits = other.faultsByRole { faultsByRole?.add(hits) } else { faultsByRole = nil }
     for tally in other.properties { properties[place(of: tally.name)].merge(tally) }
     if let loss = other.loss { note(loss) }
     if let outage = other.outage { note(outage) }

@@ -16,6 +16,11 @@ public struct Experiment: Sendable {
   /// The external programs that it runs, if any; such runs have no futures, and cannot be studied.
   package var programs: ExternalPrograms?
 
+  /// Which roles its random faults can never hit.
+  package var reach: FaultReach = FaultReach()
+  /// The finding that a campaign must come upon, if any.
+  package var expected: ExpectedFinding?
+
   private let runWorld: @Sendable (UInt64, RecordingLevel, Omissions) -> RunRecord
   private let runFutures: @Sendable (UInt64, Turn) -> [RunRecord]
   private let openStudy: @Sendable (UInt64) -> StudiedRun?
@@ -55,7 +60,7 @@ public struct RunRecord: Sendable {
   /// What the run says about the system.
   public var outcome: Outcome
   /// What a violation rests on, if there is one.
-  public let evidence: Evidence?
+  public private(set) var evidence: Evidence?
   /// The world as the seed made it.
   public let world: WorldConfiguration
   /// The faults that were planned.
@@ -66,4 +71,10 @@ public struct RunRecord: Sendable {
   public let recorder: TraceRecorder
   /// What the rules measured, with every sample.
   public var metrics: [Metric] = []
+
+  /// Takes the finding back, which leaves the run undecided for a reason.
+  package mutating func withdrawFinding(because reason: String) {
+    outcome.withdrawFinding(because: reason)
+    evidence = nil
+  }
 }

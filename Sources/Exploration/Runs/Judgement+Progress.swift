@@ -14,9 +14,10 @@ extension Judgement {
   }
 
   mutating func judgeProgress(wasCutShort: Bool, besides waiting: [String]) {
-    guard let healed = world.operationsBeforeHeal, !wasCutShort else {
+    guard let healed = world.operationsBeforeHeal else {
       return leaveOpen("the run ended before the faults healed")
     }
+    guard !wasCutShort else { return leaveOpen("the run did not reach its end") }
     guard !world.isAtLimit else {
       return leaveOpen("the run reached its limit of \(world.eventCount) events")
     }
@@ -24,12 +25,10 @@ extension Judgement {
     let later = operations.dropFirst(healed)
     let completed = later.count { if case .ok = $0.completion { true } else { false } }
     if completed == 0 {
-      guard later.last?.invocationTime.map({ $0 >= halfTime }) ?? false else {
+      guard let demand = unmetDemand(since: healed, waiting: waiting) else {
         return leaveOpen("clients had stopped asking soon after the faults healed")
       }
-      return breakProgress(
-        "no operation completed after the faults healed",
-        detail: "\(later.count) operations were begun after \(world.configuration.healsAt)")
+      return breakProgress("no operation completed after the faults healed", detail: demand)
     }
     if let stuck = operations.indices.prefix(healed).first(where: { isStuck($0, waiting: waiting) })
     {
@@ -43,6 +42,20 @@ extension Judgement {
       Result(
         kind: .eventually, name: Self.progress, status: .holds,
         detail: "\(completed) operations completed after the faults healed"))
+  }
+
+  /// What shows that clients still wanted service in the second half of the quiet phase; nil if nothing does.
+  private func unmetDemand(since healed: Int, waiting: [String]) -> String? {
+    let operations = world.history.operations
+    let later = operations.dropFirst(healed)
+    if later.last?.invocationTime.map({ $0 >= halfTime }) ?? false {
+      return "\(later.count) operations were begun after \(world.configuration.healsAt)"
+    }
+    if let stuck = operations.indices.first(where: { isStuck($0, waiting: waiting) }) {
+      return "\(words(stuck)), got no answer"
+    }
+    guard let wait = world.longestSessionWait, wait.since < halfTime else { return nil }
+    return "\(wait.client) has been asking for a session since \(wait.since)"
   }
 
   private var halfTime: Instant {

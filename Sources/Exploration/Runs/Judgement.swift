@@ -76,7 +76,7 @@ struct Judgement {
       stoppedEarlyOf: isWhole ? nil : world.configuration.endsAt - .start, finding: finding,
       behaviours: world.trail.behaviours, losses: losses,
       metrics: metrics.isEmpty ? nil : metrics.map(MetricSummary.init),
-      outageNanoseconds: longestOutage?.count)
+      outageNanoseconds: longestOutage?.count, faultsByRole: [RoleFaults](of: world))
   }
 
   mutating func violate(

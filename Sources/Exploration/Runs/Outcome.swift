@@ -81,7 +81,7 @@ public struct Outcome: Codable, Hashable, Sendable {
   /// The fingerprint of all events.
   public let digest: Digest
   /// The answer.
-  public let verdict: Verdict
+  public private(set) var verdict: Verdict
   /// The answer for each property.
   @AsOneText public private(set) var properties: [PropertyResult]
   /// What clients did.
@@ -114,6 +114,17 @@ public struct Outcome: Codable, Hashable, Sendable {
   public var metrics: [MetricSummary]?
 
   var outageNanoseconds: Int64?
+  /// How often each kind of fault hit the nodes of each role.
+  @AsOneText package var faultsByRole: [RoleFaults] = []
+
+  /// Takes the finding back: what is violated becomes undecided, for a reason.
+  mutating func withdrawFinding(because reason: String) {
+    (verdict, finding) = (.unknown, nil)
+    properties = properties.map {
+      $0.status == .violated
+        ? PropertyResult(kind: $0.kind, name: $0.name, status: .unknown, detail: reason) : $0
+    }
+  }
 }
 
 extension Outcome {

@@ -11,6 +11,8 @@ struct RunText {
   private let servers: Int
   /// Further facts, shown after the metrics.
   var figures: [(label: String, items: [String])] = []
+  /// Which roles the scenario's faults can never hit.
+  var reach: FaultReach = FaultReach()
 
   init(_ outcome: Outcome, in context: CommandContext, reference: String, servers: Int) {
     self.outcome = outcome
@@ -54,6 +56,9 @@ struct RunText {
     let hits = outcome.faults.sorted { $0.name < $1.name }.filter { $0.count > 0 }
     let faults = hits.map { "\($0.name) \(TextLayout.grouped($0.count))" }
     line("faults", items: faults.isEmpty ? ["none took effect"] : faults)
+    let roles = RoleFaultReport(outcome, reach: reach)
+    lines("by role", sentences: roles.hitLines)
+    lines("exempt", sentences: roles.exemptionLines)
     let counts = outcome.operations
     line(
       "operations",
@@ -81,6 +86,11 @@ struct RunText {
       let head = number == 0 ? "  " + TextLayout.padded(label, to: indent - 2) : blanks(indent)
       context.print(head + part)
     }
+  }
+
+  private func lines(_ label: String, sentences: [String]) {
+    let parts = sentences.flatMap { TextLayout.wrap($0, width: width - 15) }
+    for (number, part) in parts.enumerated() { line(number == 0 ? label : "", items: [part]) }
   }
 
   private var width: Int { min(context.output.width, 100) }

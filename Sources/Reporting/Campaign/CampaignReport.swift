@@ -51,6 +51,8 @@ public enum CampaignReport {
     let missed_goals: [String]
     let idle_faults: [String]
     let faults: [String: Int]
+    let faults_by_role: [String: [String: Int]]
+    let exempt_roles: [RoleFaultReport.Exemption]
     let gaps: [String]
     let properties: [CampaignReview.Property]
     let untallied_runs: Int
@@ -65,7 +67,9 @@ public enum CampaignReport {
     /// The same with the work that is missing, without which the verdict is not `valid`.
     public init(_ review: CampaignReview, replay: (CampaignResult.Group) -> String) {
       let result = review.result
-      verdict = review.isInconclusive ? .unknown : result.verdict
+      verdict = review.isInconclusive && result.groups.isEmpty ? .unknown : result.verdict
+      let roles = RoleFaultReport(result)
+      (faults_by_role, exempt_roles) = (roles.counts, roles.exemptions)
       gaps = review.gaps
       properties = review.properties
       untallied_runs = result.untalliedRuns

@@ -34,11 +34,21 @@ public struct CampaignReview {
     guard !isPart else { return own }
     return own + result.unrunScenarios.map { "no run of \($0) has ended" }
       + result.missedGoals.map { "never reached: \($0)" }
-      + result.idleFaults.map { "configured but never hit: \($0)" }
+      + result.idleFaults.map { "configured but never hit: \($0)" } + result.shieldedData
+      + overdueFindings
   }
 
-  /// Whether it found nothing and has gaps; a finding ends runs early, which explains most gaps.
-  public var isInconclusive: Bool { result.groups.isEmpty && !gaps.isEmpty }
+  /// The expected findings that did not come within their runs.
+  private var overdueFindings: [String] {
+    isPart ? [] : result.absentFindings.filter(\.isOverdue).map(\.text)
+  }
+
+  /// Whether it found nothing and has gaps, or missed an expected finding.
+  ///
+  /// A finding ends runs early, which explains most gaps.
+  public var isInconclusive: Bool {
+    (result.groups.isEmpty && !gaps.isEmpty) || !overdueFindings.isEmpty
+  }
 
   /// How much was found in how many runs, and what keeps that from being a pass.
   public var headline: String {

@@ -15,8 +15,12 @@ struct GitHubSummary {
     let outage = review.longestOutage.map { ["\($0.text) \(Self.code($0.replay))"] } ?? []
     let counts =
       ["properties: \(review.propertyCounts)"] + [review.untalliedNote].compactMap(\.self)
+    let roles = RoleFaultReport(review.result)
+    let faults = [roles.exemptionLines, roles.hitLines.map { "faults at \($0)" }]
+      .flatMap { TextLayout.first(50, of: $0) }.map { "- \(Self.text($0))" }
     let blocks = [
-      ["### \(besides)\(review.headline)"], gaps, findings, losses, outage, counts, properties,
+      ["### \(besides)\(review.headline)"], gaps, findings, losses, outage, faults, counts,
+      properties,
     ]
     return blocks.filter { !$0.isEmpty }.flatMap { $0 + [""] }
   }

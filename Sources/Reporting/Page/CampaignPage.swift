@@ -101,6 +101,8 @@ public struct CampaignPage {
     let parts = [
       HTMLPage.section("Coverage goals", content: HTMLPage.table(goals(of: review.result))),
       HTMLPage.section("Faults injected", content: HTMLPage.table(faults(of: review.result))),
+      HTMLPage.section(
+        "Faults by role", content: HTMLPage.paragraphs(RoleFaultReport(review.result).hitLines)),
     ]
     return [
       HTMLPage.properties(table, standings: standings),
@@ -113,6 +115,7 @@ public struct CampaignPage {
     let sections = [
       ("Other checks that failed", failed.map { [$0.path, $0.failure ?? "", $0.replay] }),
       ("Gaps in coverage", review.gaps.map { [$0] }),
+      ("Roles that faults never hit", RoleFaultReport(review.result).exemptionLines.map { [$0] }),
       ("Acknowledged data that was lost", review.losses.map { [$0.text, $0.replay] }),
     ]
     return sections.map { title, rows in

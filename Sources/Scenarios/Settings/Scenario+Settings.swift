@@ -21,6 +21,9 @@ extension Scenario {
         scenario.axes.first { $0.name == setting.name }?.paths ?? [setting.name]
       }
       scenario.extremes?.fixed += paths
+      scenario.isExpectationVoid =
+        !paths.contains { ($0 + ".").hasPrefix("expect.") }
+        && paths.contains { $0 != "check.early_stop" }
       // A setting that makes the stress `any` has added the last variation, which it must not fix.
       let isAny = settings.last { $0.name == Stress.path }?.text == "any"
       let stress = isAny ? scenario.variations.suffix(1) : []

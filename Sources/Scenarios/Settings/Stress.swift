@@ -141,7 +141,7 @@ enum Stress: String, CaseIterable {
   /// A sync that begins just before the heal keeps its length, so it must be short beside the quiet phase.
   private static func slowdown(in scenario: Scenario) -> Int64 {
     let usual = max(scenario.world.journalSync.steady.shortest.count, 1)
-    return min(max(scenario.world.quiet.count / 40 / usual, 2), 200)
+    return min(max((scenario.world.quiet - scenario.world.drain).count / 40 / usual, 2), 200)
   }
 
   /// The document with some keys of a section set, and without the key that asked for the stress.

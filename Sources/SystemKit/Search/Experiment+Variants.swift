@@ -5,9 +5,6 @@ import Simulation
 import Text
 
 extension Experiment {
-  /// How many times as long the quiet phase is when a finding at the end of a run is confirmed.
-  private static var confirmation: Int64 { 4 }
-
   /// The experiment of which every seed may have a scenario of its own.
   init(of variants: ScenarioVariants, defects: [String], unvaried: SimulationExperiment) {
     let variant = {
@@ -28,39 +25,19 @@ extension Experiment {
         let (scenario, experiment) = variant(seed)
         var record = experiment.run(seed: seed, recording: recording, without: omissions)
         record.outcome.drawn = scenario.drawn
-        // A stress or an extreme value can leave a backlog that only needs more time to drain.
         // An external program may not repeat its run, so a second one would refute nothing.
-        guard scenario.isIntensified, omissions == Omissions(), unvaried.programs == nil,
-          experiment.failsAtEnd(record),
-          let longer = try? scenario.changing([
-            ("phases.quiet", .duration(scenario.world.quiet * Self.confirmation))
-          ]),
-          var second = try? variants.system.simulate(longer, defects)
-            .run(seed: seed, recording: recording),
-          second.outcome.verdict == .valid
+        guard omissions == Omissions(), unvaried.programs == nil, experiment.failsAtEnd(record)
         else { return record }
-        second.outcome.drawn = longer.drawn
-        return second
+        let backlog = BacklogTest(
+          system: variants.system, scenario: scenario, defects: defects, seed: seed)
+        return backlog.reconsider(record, recording: recording)
       })
     programs = unvaried.programs
-  }
-}
-
-extension SimulationExperiment {
-  /// Whether a run is not valid only for what is judged when the quiet phase ends.
-  fileprivate func failsAtEnd(_ record: RunRecord) -> Bool {
-    guard let finding = record.outcome.finding else {
-      // Clients that back off during a backlog leave progress undecided.
-      return record.outcome.events < record.world.eventLimit
-        && record.outcome.properties.contains {
-          $0.name == Scenario.Checks.progressName && $0.status == .unknown
-        }
-    }
-    let eventual =
-      judges.histories.filter(\.needsWholeRun).map(\.property) + [Scenario.Checks.progressName]
-      + (record.evidence?.isAtEnd == true ? [finding.property] : [])
-    return record.outcome.properties.allSatisfy {
-      $0.status != .violated || eventual.contains($0.name)
+    let base = variants.base
+    reach = FaultReach(
+      of: base.profile, in: base.cluster, dataRoles: variants.system.dataRoles(in: base.cluster))
+    if case .finding(let properties, let within) = base.expectation, !base.isExpectationVoid {
+      expected = ExpectedFinding(properties, within: within)
     }
   }
 }

@@ -13,7 +13,7 @@ extension System {
       "Accounts on several participants, with transactions that commit everywhere or nowhere.",
     roles: [
       Role(CommitConfiguration.coordinatorRole, size: 1...7),
-      Role(CommitConfiguration.participantRole, size: 1...16, groups: 1...8),
+      Role(CommitConfiguration.participantRole, size: 1...16, groups: 1...8).holdingData,
       Role(CommitConfiguration.queueRole, size: 0...1),
       Role(CommitConfiguration.consumerRole, size: 0...4),
     ],

@@ -33,7 +33,8 @@ extension PageViewCluster.Configuration {
     let producers = EventProducer.Configuration(
       of: shared.log, workload: try EventWorkload(scenario.clients),
       topics: [0..<shared.inputCount], isKeyed: false,
-      until: LocalTime(nanoseconds: 0) + scenario.world.chaos + scenario.world.quiet / 4)
+      until: LocalTime(nanoseconds: 0) + scenario.world.chaos
+        + (scenario.world.quiet - scenario.world.drain) / 4)
     self.init(
       shared.log.nodes, play: shared.log,
       others: .init(

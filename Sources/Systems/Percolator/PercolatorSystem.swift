@@ -12,7 +12,7 @@ extension System {
     summary: "Keys on several shards, with transactions that see a snapshot, after Percolator.",
     roles: [
       Role(PercolatorConfiguration.oracleRole, size: 1...1),
-      Role(PercolatorConfiguration.shardRole, size: 1...16),
+      Role(PercolatorConfiguration.shardRole, size: 1...16).holdingData,
       Role(PercolatorConfiguration.coordinatorRole, size: 1...16),
     ],
     workloads: [DatabaseWorkload.name], defects: PercolatorDefects.slugs,

@@ -21,7 +21,8 @@ extension ShardedCluster.Configuration {
 
 extension ShardingConfiguration: ValidatedConfiguration {
   static let roles: [System.Role] = [
-    System.Role("placement", size: 1...5), System.Role("shard", size: 1...5, groups: 1...16),
+    System.Role("placement", size: 1...5),
+    System.Role("shard", size: 1...5, groups: 1...16).holdingData,
     System.Role("router", size: 0...4),
   ]
 

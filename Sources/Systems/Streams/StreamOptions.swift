@@ -92,7 +92,7 @@ extension RuntimeOptions {
 
 extension StreamConfiguration {
   static let roles: [System.Role] = [
-    System.Role("coordinator", size: 1...1), System.Role("worker", size: 1...8),
+    System.Role("coordinator", size: 1...1), System.Role("worker", size: 1...8).holdingData,
   ]
 
   static let marks: [String] = [

@@ -39,7 +39,9 @@ extension KeyValueClient {
     case (.read(let query), _):
       invoke(lane, intent: task.intent, &effects)
       body = .query(query)
-    case (.change, nil): body = .openSession
+    case (.change, nil):
+      effects.recordSessionWait()
+      body = .openSession
     case (.change(let command), let session?):
       if task.sequence == 0 {
         lanes[lane].sequence += 1

@@ -45,6 +45,7 @@ struct CampaignText {
       context.print(cells.map { "\(PrintableText($0))" }.joined(separator: "\t"))
     }
     // Every row is a finding, so what is none goes to stderr.
+    for gap in result.shieldedData { StandardError.write(gap + "\n") }
     for loss in review.losses { StandardError.write("\(loss.text)\n  \(loss.replay)\n") }
   }
 
@@ -96,6 +97,7 @@ struct CampaignText {
     labelled(
       "faults",
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
+    writeRoles()
     // A violation ends its run early, and often the campaign, which explains such gaps.
     let isExplained = !result.groups.isEmpty
     if !result.goals.isEmpty {
@@ -124,7 +126,15 @@ struct CampaignText {
     if !review.isPart, !result.unrunScenarios.isEmpty {
       labelled("not run", text: "no run finished: \(Self.list(result.unrunScenarios))")
     }
+    if !review.isPart { labelled("expected", sentences: result.absentFindings.map(\.text)) }
     for omission in review.omissions { labelled("incomplete", lines: [omission]) }
+  }
+
+  private func writeRoles() {
+    let roles = RoleFaultReport(result)
+    labelled("by role", sentences: roles.hitLines)
+    labelled("exempt", sentences: roles.exemptionLines)
+    labelled("untested", sentences: result.shieldedData)
   }
 
   private func writeStandings() {
@@ -158,6 +168,11 @@ struct CampaignText {
 
   private func labelled(_ label: String, text: String) {
     labelled(label, lines: TextLayout.wrap(text, width: width - 12))
+  }
+
+  private func labelled(_ label: String, sentences: [String]) {
+    let shown = TextLayout.first(12, of: sentences)
+    labelled(label, lines: shown.flatMap { TextLayout.wrap($0, width: width - 12) })
   }
 
   private func labelled(_ label: String, lines: [String]) {

@@ -180,7 +180,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
 
   mutating func observeEnd() throws(InvariantViolation) {
     for (node, before) in underWayAtHeal {
-      counts[.resolved] += 1
+      counts[.resolved] += before.count
       guard let left = before.first(where: { underWay[node]?.contains($0) ?? false }) else {
         continue
       }

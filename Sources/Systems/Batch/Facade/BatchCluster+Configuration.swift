@@ -10,7 +10,7 @@ public import Text
 extension BatchCluster {
   /// The roles of its servers.
   public static let roles: [System.Role] = [
-    System.Role("scheduler", size: 1...1), System.Role("executor", size: 1...8),
+    System.Role("scheduler", size: 1...1), System.Role("executor", size: 1...8).holdingData,
   ]
 
   /// Its known bugs.

@@ -224,7 +224,7 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     guard members.nodes.contains(where: { ghosts[$0].isUp && ghosts[$0].leads != nil })
     else { return }
     for node in members.nodes where ghosts[node].isUp && !ghosts[node].isExcused {
-      counts[.catchUp] += 1
+      if committedAtHeal > 0 { counts[.catchUp] += 1 }
       guard ghosts[node].commitIndex.number < committedAtHeal else { continue }
       throw RaftRule.catchUp.broken(
         "a live server lacks entries that were committed before the faults healed",

@@ -35,7 +35,10 @@ struct PipelineRules: Invariants {
   static var rules: [Rule] { Promises.rules }
   static var watchesClocks: Bool { true }
 
-  var exercised: [Int] { promises.exercised }
+  /// Every rule is about rows, so all are vacuous until one has changed.
+  var exercised: [Int] {
+    source.changes.contains { !$0.isEmpty } ? promises.exercised : promises.exercised.map { _ in 0 }
+  }
 
   var caveats: Caveats {
     var caveats = promises.caveats

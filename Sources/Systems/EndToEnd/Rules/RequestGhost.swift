@@ -128,13 +128,15 @@ struct RequestGhost: RuleKeeper, Sendable {
     let command = { [facts] (token: Token) in facts.calls[token]?.command }
     let stuck = waiting.values.first
     try require(
-      .answered, that: stuck == nil, otherwise: "a request has no answer long after the heal",
+      .answered, counting: facts.calls.count > 0, that: stuck == nil,
+      otherwise: "a request has no answer long after the heal",
       detail: stuck.map {
         "request \($0), \"\(command($0)?.sentence ?? "")\", has no answer long after the heal"
       } ?? "")
     let left = facts.rows.first { $0.key.table == .pending }?.key
     try require(
-      .drained, that: left == nil, otherwise: "pending work is unfinished long after the heal",
+      .drained, counting: facts.calls.count > 0, that: left == nil,
+      otherwise: "pending work is unfinished long after the heal",
       detail: left.map { "shard \($0.shard) still has the pending row of \($0.token)" } ?? "")
   }
 }

@@ -20,7 +20,10 @@ struct ShopRules: Invariants {
 
   static var rules: [Rule] { ShopGhost.rules }
 
-  var exercised: [Int] { ghost.exercised }
+  /// Every rule is about events, so all are vacuous until one is committed.
+  var exercised: [Int] {
+    ghost.streams.contains { !$0.events.isEmpty } ? ghost.exercised : ghost.exercised.map { _ in 0 }
+  }
 
   var caveats: Caveats {
     let audits: [ShopRule] = ghost.layout.hasAuditor ? [] : [.auditVerdict, .auditCoverage]

@@ -12,8 +12,8 @@ extension DynamoInvariants {
       try judgeRingAtEnd()
       try judgeTombstonesAtEnd()
     }
+    counts[.hintsDrain] += hintsAtHeal
     for node in options.servers.nodes where isUp(node) {
-      counts[.hintsDrain] += 1
       for (id, hint) in ghosts[node].hints where hint.isOld && isUp(id.replica) {
         throw DynamoRule.hintsDrain.broken(
           "a stand-in still keeps what it should have given back",

@@ -26,7 +26,7 @@ extension DynamoInvariants {
       noteRequest(in: message, of: node)
       if case .entered(let stage) = message { try judgeRequests(of: server, at: stage) }
       try require(
-        .saidIsDurable,
+        .saidIsDurable, counting: !current.isEmpty,
         that: isWaived(.saidIsDurable) || isDurable(message, from: node, to: recipient),
         otherwise: "a server said something that is not on its disk",
         detail: "\(node) sends \(recipient) \"\(message)\" before that is on its disk")

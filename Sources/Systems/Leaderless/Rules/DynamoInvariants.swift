@@ -32,6 +32,8 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   var sent: [(message: DynamoMessage, recipient: NodeID)] = []
   /// What it has returned to readers.
   var reads: [(keyed: KeyedCell, copies: Int)] = []
+  /// How many hints were waiting when the faults healed.
+  private(set) var hintsAtHeal: Int = 0
   /// The hints that it has dropped: one for the node itself rests on the sync of this event.
   private var drops: [(id: ReplicaStore.HintID, hint: ReplicaStore.Hint, now: LocalTime)] = []
   /// The last write of every key that was acknowledged before the ring began to change.
@@ -156,6 +158,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     noteTombstonesAtHeal()
     for node in ghosts.keys {
       for id in ghosts[node].hints.keys { ghosts[node].hints[id]?.isOld = true }
+      hintsAtHeal += ghosts[node].hints.count
     }
   }
 }

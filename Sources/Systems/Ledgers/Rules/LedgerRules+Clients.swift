@@ -124,7 +124,7 @@ extension LedgerRules {
       let node = NodeID(place)
       if readers.contains(node) {
         try require(
-          .finishes,
+          .finishes, counting: length > 0,
           that: client.polled.length >= length || now - max(since, client.polled.at) <= patience,
           otherwise: "a reader stands still before the end of the closed ledgers",
           detail: "\(node) has polled \(client.polled.length) of \(length) entries")

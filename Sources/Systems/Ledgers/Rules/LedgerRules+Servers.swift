@@ -17,7 +17,7 @@ extension LedgerRules {
     if end == .start, isRestart, !configuration.formatsEmptyDisks { blank.insert(node) }
     if !blank.contains(node) { absent.remove(node) }
     try require(
-      .recovers, that: bookies[node.denseIndex].matches(shelves),
+      .recovers, counting: end > .start, that: bookies[node.denseIndex].matches(shelves),
       otherwise: "a bookie restarts with other entries or fences than it wrote",
       detail: "what \(node) has after its restart differs from its \(end.count) journal records")
   }
@@ -87,7 +87,7 @@ extension LedgerRules {
     metadata.restart(from: end)
     absent.remove(configuration.metadata)
     try require(
-      .recovers, that: ledgers == metadata.ledgers,
+      .recovers, counting: end > .start, that: ledgers == metadata.ledgers,
       otherwise: "the metadata store restarts with other ledgers than it wrote",
       detail: "its \(ledgers.count) ledgers differ from its \(end.count) journal records")
   }

@@ -124,7 +124,7 @@ extension LedgerRules {
   mutating func judgeEnd(of ledger: LedgerID) throws(InvariantViolation) {
     guard let ghost = ghosts[ledger], let end = ghost.ledger?.end else { return }
     try require(
-      .complete, that: ghost.confirmed <= end,
+      .complete, counting: ghost.confirmed.number > 0, that: ghost.confirmed <= end,
       otherwise: "a ledger was closed without an entry that was confirmed",
       detail:
         "\(ledger.words(end)) was confirmed to its writer, but the ledger was closed without it"

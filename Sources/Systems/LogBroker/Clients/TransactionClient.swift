@@ -58,6 +58,7 @@ struct TransactionClient: StateMachine {
 
   private mutating func open(_ effects: inout Effects<Message>) {
     session.open(&effects)
+    effects.recordSessionWait()
     effects.setTimer(Timer.retry, after: workload.timeout)
   }
 

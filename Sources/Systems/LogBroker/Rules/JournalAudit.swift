@@ -19,7 +19,10 @@ struct JournalAudit: Sendable {
   /// The requests that the leader alone acknowledges, by client.
   private var requests: SortedMap<NodeID, SortedMap<RequestID, ProduceRequest>> = SortedMap()
 
-  mutating func claim(_ end: Offset, of partition: PartitionID) { claims.append((partition, end)) }
+  /// Nothing needs to back a claim of an empty log.
+  mutating func claim(_ end: Offset, of partition: PartitionID) {
+    if end > .zero { claims.append((partition, end)) }
+  }
 
   mutating func send(_ message: LogMessage, from sender: NodeID, to recipient: NodeID) {
     if case .fetch(let request) = message, case .replica = request.reader {
@@ -100,7 +103,8 @@ extension LogRules {
       let found = logs.first { $0.partition == partition }?.outline ?? LogOutline()
       let had = journals.outline(of: partition, on: node)
       try require(
-        .replayed, that: found == had, otherwise: "a broker recovered another log than it had",
+        .replayed, counting: had != LogOutline(), that: found == had,
+        otherwise: "a broker recovered another log than it had",
         detail: "\(node) recovered \(partition) with \(found.inWords), but had \(had.inWords)")
     }
   }
@@ -118,7 +122,7 @@ extension LogRules {
     guard let ghost = partitions[partition], let copy = ghost.copies[node], !ghost.isForfeited
     else { return }
     try require(
-      .replayed,
+      .replayed, counting: watermark > .zero,
       that: watermark <= min(copy.end, ghost.committed) && ghost.agrees(copy, upTo: watermark),
       otherwise: "a journal has a high watermark above uncommitted records",
       detail:
@@ -159,7 +163,7 @@ extension LogRules {
     else { return }
     let wrong = producers.firstDifference(from: ghost.producers(of: copy))
     try require(
-      .producerState, that: wrong == nil,
+      .producerState, counting: copy.end > .zero, that: wrong == nil,
       otherwise: "a leader's producer state contradicts its log",
       detail:
         "\(node) leads \(partition) with a state of \(wrong ?? ProducerID(0)) that does not follow from its log"

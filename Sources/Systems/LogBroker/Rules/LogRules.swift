@@ -143,7 +143,8 @@ struct LogRules: Invariants, RuleKeeper {
       let state = cluster.partitions[partition] ?? PartitionState(replicas: [])
       // A reassignment to a dead broker waits for an operator.
       try require(
-        .settled, that: state.target?.contains(where: dead.contains) ?? true,
+        .settled, counting: state.target != nil,
+        that: state.target?.contains(where: dead.contains) ?? true,
         otherwise: "a partition is between two sets of brokers long after the heal",
         detail: "the reassignment of \(partition) to \((state.target ?? []).asSet) never finished"
       )
@@ -161,7 +162,8 @@ struct LogRules: Invariants, RuleKeeper {
       // Others may have begun since then.
       let stable = ghost.transactions.stableEnd(below: ghost.committed)
       try require(
-        .allDecided, that: stable >= committedAtHeal[partition] ?? .zero || ghost.isForfeited,
+        .allDecided, counting: !ghost.transactions.isEmpty,
+        that: stable >= committedAtHeal[partition] ?? .zero || ghost.isForfeited,
         otherwise: "a transaction is open long after the heal",
         detail: ghost.hangingTransaction(at: stable, of: partition))
     }
@@ -206,7 +208,7 @@ extension LogRules {
         cluster.brokers[node]?.incarnation == copy.incarnation
       else { continue }
       try require(
-        .inSyncComplete, that: ghost.isComplete(copy),
+        .inSyncComplete, counting: ghost.committed > .zero, that: ghost.isComplete(copy),
         otherwise: "a replica lacks what counts and may be elected",
         detail: """
           \(node) \(state.inSync.contains(node) ? "is in the ISR" : "is eligible to lead") but \
@@ -237,7 +239,7 @@ extension LogRules {
       return
     }
     try require(
-      .survives, that: ghost.isComplete(copy),
+      .survives, counting: ghost.committed > .zero, that: ghost.isComplete(copy),
       otherwise: "a new leader lacks a record that had counted",
       detail:
         "\(node) became leader in epoch \(epoch) but lacks \(ghost.lack(of: copy, in: partition))")

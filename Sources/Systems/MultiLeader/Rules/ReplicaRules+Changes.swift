@@ -198,7 +198,7 @@ extension ReplicaRules {
     for node in replicas {
       let (first, known) = (ghosts[replicas[0]].known, ghosts[node].known)
       try require(
-        ReplicaRule.allArrives, that: known == first,
+        ReplicaRule.allArrives, counting: !known.isEmpty, that: known == first,
         otherwise: "a change never got to all replicas",
         detail:
           "replication never completed: \(replicas[0]) ends at version vector \(first), and \(node) at \(known)"

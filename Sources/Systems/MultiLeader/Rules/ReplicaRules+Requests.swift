@@ -17,7 +17,7 @@ extension ReplicaRules {
     }
     let (told, durable) = (ghosts[node].told, ghosts[node].durable.known)
     try require(
-      .saidIsDurable, that: durable.covers(told),
+      .saidIsDurable, counting: !told.isEmpty, that: durable.covers(told),
       otherwise: "a replica told of a change that is not on its disk",
       detail: "\(node) has sent version vector \(told), but has only \(durable) on its disk")
   }

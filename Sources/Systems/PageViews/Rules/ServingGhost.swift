@@ -81,7 +81,8 @@ struct ServingGhost: RuleKeeper, Sendable {
         answer.offsets[feed.rawValue], servers[existing: server].durable[feed.rawValue]
       )
       try require(
-        .durable, that: offset <= synced, otherwise: "a server answered from unsynced updates",
+        .durable, counting: offset > 0, that: offset <= synced,
+        otherwise: "a server answered from unsynced updates",
         detail: """
           \(server) answers from \(architecture.name(of: feed)) below offset \(offset), but has \
           synced it only below \(synced)

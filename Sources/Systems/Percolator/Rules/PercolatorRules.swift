@@ -132,7 +132,7 @@ struct PercolatorRules: Invariants, RuleKeeper {
     case .bounded(let bound):
       let missed = lastRead.first { $0.value > bound && configuration.owner(of: $0.key) == node }
       try require(
-        .commitsAfterReads, that: missed == nil,
+        .commitsAfterReads, counting: !lastRead.isEmpty, that: missed == nil,
         otherwise: "a restarted shard would allow a commit below a read that it had served",
         detail: """
           \(node) takes \(bound) for its max read timestamp, but it has served a read at \

@@ -9,6 +9,7 @@ struct StorageGhost: Sendable {
   private var confirmed: SortedMap<NodeID, Timestamp> = SortedMap()
   /// The confirmations of the event that is judged.
   private var confirming: [Timestamp] = []
+  private var hasRecords: Bool = false
 
   init(_ configuration: PercolatorConfiguration) {
     for shard in configuration.shards.nodes {
@@ -21,6 +22,7 @@ struct StorageGhost: Sendable {
   mutating func apply(
     _ record: Columns.Record, at node: NodeID, counts: inout RuleCounts<PercolatorRule>
   ) throws(InvariantViolation) {
+    hasRecords = true
     guard case .rewritten = record, var copy = columns[node] else {
       columns[node]?.apply(record)
       return
@@ -38,7 +40,7 @@ struct StorageGhost: Sendable {
   ) throws(InvariantViolation) {
     guard var written = columns[node] else { return }
     for record in unsynced { written.apply(record) }
-    counts[.recovered] += 1
+    if hasRecords || !unsynced.isEmpty { counts[.recovered] += 1 }
     guard let part = state.difference(from: written) else { return }
     throw PercolatorRule.recovered.broken(
       "a shard's log has something other than it had written",

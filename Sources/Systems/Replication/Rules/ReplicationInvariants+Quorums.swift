@@ -27,7 +27,8 @@ extension ReplicationInvariants {
     let last = LogPlace(epoch: replica.log.nextBase.history.last, position: snapshot)
     let isOfLog = replica.log.contains(last)
     try require(
-      .compacted, that: isOfLog && (isRecent || configuration.maxSlotRetained != nil),
+      .compacted, counting: snapshot.number > 0,
+      that: isOfLog && (isRecent || configuration.maxSlotRetained != nil),
       otherwise: "a server's latest snapshot is too old, or of records that it has dropped",
       detail: "\(replica.id) has applied LSN \(applied), and its snapshot is at LSN \(snapshot)")
   }

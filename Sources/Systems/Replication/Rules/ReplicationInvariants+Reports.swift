@@ -110,7 +110,7 @@ extension ReplicationInvariants {
     let (before, after) = (steps[place].last, steps[isWhole ? place : place + 1].last)
     let kept = before.position <= after.position ? before : after
     try require(
-      .recovers, that: isWhole ? last == kept : replica.log.contains(kept),
+      .recovers, counting: end > .start, that: isWhole ? last == kept : replica.log.contains(kept),
       otherwise: "a server restarted with another log than it had journaled",
       detail: "\(node) restarted with its log ending at \(last), but had journaled \(kept)")
   }

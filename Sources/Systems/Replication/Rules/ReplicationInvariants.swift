@@ -130,7 +130,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     // A cascading follower has one source, and is cut off when that stays down.
     let cascade = nodes.dropFirst(electorate.count - 1).prefix { ghosts[$0].isUp }.dropFirst()
     for node in electorate + cascade where ghosts[node].isUp {
-      counts[.caughtUp] += 1
+      if committedAtHeal.number > 0 { counts[.caughtUp] += 1 }
       guard ghosts[node].committed < committedAtHeal else { continue }
       throw ReplicationRule.caughtUp.broken(
         "a live server lacks records that counted before the faults healed",

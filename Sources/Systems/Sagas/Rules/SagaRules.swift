@@ -101,7 +101,8 @@ struct SagaRules: Invariants, RuleKeeper {
       let done = ghost.fates.filter { $0.value == .done }.map(\.key)
       let missing = SagaStep.allCases.filter { !done.contains($0) }
       try require(
-        .endsWhole, that: done.isEmpty || missing.isEmpty, otherwise: "a saga ended half done",
+        .endsWhole, counting: !done.isEmpty, that: done.isEmpty || missing.isEmpty,
+        otherwise: "a saga ended half done",
         detail: """
           saga \(saga) ended half done: \(Sentence.list(done.map { "\($0)" })) executed and never \
           compensated, \(Sentence.list(missing.map { "\($0)" })) not in effect

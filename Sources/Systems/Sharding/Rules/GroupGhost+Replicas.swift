@@ -70,10 +70,11 @@ extension GroupGhost {
     if actual == SlotData(), expected == actual, store.localIndex.isEmpty { return }
     var detail: Sentence { "\(Subject.group(group)) \(actual.difference(from: expected))" }
     try require(
-      .rowsMatch, that: actual.rows == expected.rows,
+      .rowsMatch, counting: !expected.rows.isEmpty, that: actual.rows == expected.rows,
       otherwise: "a group's rows are not the committed ones of its slots", detail: detail)
     try require(
-      .exactlyOnce, that: actual.sessions == expected.sessions,
+      .exactlyOnce, counting: !expected.sessions.isEmpty,
+      that: actual.sessions == expected.sessions,
       otherwise: "a group's sessions are not those of its slots", detail: detail)
     try require(
       .indexMatches, that: actual.postings == expected.postings && actual.outbox == expected.outbox,

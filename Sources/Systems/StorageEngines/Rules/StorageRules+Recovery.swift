@@ -81,12 +81,13 @@ extension StorageRules {
     let (sequence, model, promised) = (recovered.sequence, model, promised)
     if durabilityWaiver == nil, promised > 0 {
       try require(
-        .durable, that: sequence >= promised, otherwise: "recovery lacks an acknowledged batch",
+        .durable, counting: promised > 0, that: sequence >= promised,
+        otherwise: "recovery lacks an acknowledged batch",
         detail: "\(who) lacks batch \(Subject.batch(sequence + 1)); "
           + "replies have covered all up to batch \(Subject.batch(promised))")
     }
     try require(
-      .prefix, that: sequence <= model.sequence,
+      .prefix, counting: model.sequence > 0, that: sequence <= model.sequence,
       otherwise: "recovery finds a batch that was undone",
       detail: "\(who) has batch \(Subject.batch(sequence)), but the last is \(model.sequence)")
     guard scans else { return }
@@ -99,7 +100,7 @@ extension StorageRules {
     }
     let expected = model.rows(after: sequence)
     try require(
-      .prefix, that: rows == expected,
+      .prefix, counting: model.sequence > 0, that: rows == expected,
       otherwise: "recovery yields a state that the store never had",
       detail: "\(who) is at batch \(Subject.batch(sequence)), but "
         + model.difference(rows, from: expected))

@@ -84,7 +84,8 @@ extension TransactionRules {
   mutating func judgeVacuum(of server: Server) throws(InvariantViolation) {
     let (node, left) = (server.id, server.versions.chains.count + server.conflicts.entries.count)
     try require(
-      .vacuumCatchesUp, that: left == 0, otherwise: "vacuum left something behind",
+      .vacuumCatchesUp, counting: server.lastCommit > 0, that: left == 0,
+      otherwise: "vacuum left something behind",
       detail: "\(node) keeps \(left) version chains and SIREAD entries with no transaction open")
   }
 }

@@ -171,7 +171,8 @@ struct TransactionRules: Invariants, RuleKeeper {
   private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
     let (needed, primary) = (exposed, store.primary)
     try require(
-      .commitsAreDurable, that: csn >= needed, otherwise: "a restart lost an exposed commit",
+      .commitsAreDurable, counting: needed > 0, that: csn >= needed,
+      otherwise: "a restart lost an exposed commit",
       detail: "\(primary) recovered commit \(csn), but had exposed commit \(needed)")
     history.truncate(after: csn)
     for client in commits.keys { commits[client]?.removeAll { $0.csn > csn } }

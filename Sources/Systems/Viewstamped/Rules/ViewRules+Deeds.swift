@@ -18,7 +18,7 @@ extension ViewRules {
       found.take(state)
       let written = ghosts[node].written
       try steps.require(
-        .restartState, that: found == written,
+        .restartState, counting: journalEnd > .start, that: found == written,
         otherwise: "a replica restarted with another state than it wrote",
         detail: "\(node) restarts with \(found.words), but wrote \(written.words)")
     case .wrote(let record, let position):

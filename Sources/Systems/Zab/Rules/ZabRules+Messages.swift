@@ -37,7 +37,7 @@ extension ZabRules {
       detail: "\(node) prefers \(vote.words) to \(floor.words) in round \(round)")
     let owed = lineage.lastCommitted(before: own.epoch)
     try keeper.require(
-      .epochHistory, that: lineage.history(own.last, holds: owed),
+      .epochHistory, counting: own.epoch > .zero, that: lineage.history(own.last, holds: owed),
       otherwise: "a server stands for election with an epoch whose history it lacks",
       detail: "\(node) stands with \(own.words), without the committed zxid \(owed)")
   }

@@ -127,7 +127,7 @@ struct ZabRules: Invariants {
       accepted: server.acceptedEpoch, current: server.currentEpoch, last: server.history.last)
     let written = ghosts[server.id].written
     try keeper.require(
-      .recovery, that: found == written,
+      .recovery, counting: written != Disk(), that: found == written,
       otherwise: "a server recovered another state than it wrote",
       detail: "\(server.id) recovers \(found.words); its log holds \(written.words)")
   }

@@ -164,6 +164,7 @@ extension LockClient {
     guard let session else {
       let open = LockService.Command.Body.open(configuration.timeToLive)
       let nobody = LockSessionID(0)
+      effects.recordSessionWait()
       return ask(LockService.Command(session: nobody, sequence: 0, body: open), &effects)
     }
     let body: LockService.Command.Body

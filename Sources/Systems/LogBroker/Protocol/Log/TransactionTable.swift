@@ -19,6 +19,9 @@ struct TransactionTable: Sendable {
   /// Those that have ended, in the order of their markers.
   private var ended: [Ending] = []
 
+  /// Whether it knows of no transaction.
+  var isEmpty: Bool { open.isEmpty && ended.isEmpty }
+
   /// Whether a transaction has written here and goes on.
   func isOpen(_ producer: ProducerID, in epoch: ProducerEpoch) -> Bool {
     open[producer]?.stamp.epoch == epoch

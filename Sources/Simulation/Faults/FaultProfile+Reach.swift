@@ -1,0 +1,83 @@
+import ProtocolKit
+
+/// Why a kind of random fault can never hit a role.
+package enum FaultObstacle: String, Codable, Hashable, Sendable, CaseIterable {
+  case maxDown, assumedMaxDown, bothMaxDown, majority, assumedFaults, domains, victims
+
+  /// Whether the scenario aims the fault elsewhere, as opposed to a bound that keeps it from its victims.
+  package var isChoiceOfVictims: Bool { self == .victims || self == .domains }
+
+  /// The key to change, and how.
+  package var remedy: String {
+    switch self {
+    case .maxDown: "raise faults.max_down (the default spares a group of one or two)"
+    case .assumedMaxDown: "raise assumes.max_down (the default spares a group of one or two)"
+    case .bothMaxDown:
+      "raise faults.max_down and assumes.max_down (the default spares a group of one or two)"
+    case .majority: "put it into faults.script (a random death spares a majority of each group)"
+    case .assumedFaults: "add it to assumes.faults"
+    case .domains: "add the role's nodes to faults.domains"
+    case .victims: "add the role to victims"
+    }
+  }
+}
+
+extension FaultKind {
+  /// The kinds that restart every server in turn, whatever `victims` says.
+  private static let rolling: [FaultKind] = [.rollingRestart, .rollingUpgrade]
+
+  /// The kinds whose victims count against `max_down`.
+  package static let boundedByMaxDown: [FaultKind] =
+    rolling + [
+      .death, .crash, .powerLoss, .crashLoop, .fullDisk, .syncError, .bitRot, .latentSectorError,
+      .misdirectedWrite,
+    ]
+
+  /// Whether it can take a node down.
+  package var takesDown: Bool { (Self.boundedByMaxDown + [.aimedCrash, .wipe]).contains(self) }
+
+  fileprivate var isRolling: Bool { Self.rolling.contains(self) }
+
+  fileprivate var hitsNodes: Bool { type is any NodeFaultType.Type || isAimed || isRolling }
+}
+
+extension FaultProfile {
+  /// What keeps the faults of an entry from every node of a role; nil if they can hit one, or only hit links.
+  package func obstacle(
+    to entry: Entry, at role: ClusterShape.Role, in cluster: ClusterShape
+  ) -> FaultObstacle? {
+    let kind = entry.parameters.kind
+    guard kind.hitsNodes else { return nil }
+    guard kind.isRolling || role.nodes.contains(where: entry.victims.contains) else {
+      return .victims
+    }
+    guard contract?.kinds.contains(kind) ?? true else { return .assumedFaults }
+    let targets = targets(of: entry, touching: role, in: cluster)
+    guard !targets.isEmpty else { return .domains }
+    guard FaultKind.boundedByMaxDown.contains(kind) else { return nil }
+    let forbids = { (budget: DownBudget) -> Bool in
+      // A rolling fault is planned whole or not at all.
+      let refused = targets.count { cluster.exceeds(budget, down: $0) }
+      return kind.isRolling ? refused > 0 : refused == targets.count
+    }
+    if kind.isPermanent, forbids(.minority) { return .majority }
+    switch (forbids(maxDown), contract.map { forbids($0.maxDown) } ?? false) {
+    case (true, true): return .bothMaxDown
+    case (true, false): return .maxDown
+    case (false, true): return .assumedMaxDown
+    case (false, false): return nil
+    }
+  }
+
+  /// The sets of nodes that are down together in the occurrences that hit a role.
+  private func targets(
+    of entry: Entry, touching role: ClusterShape.Role, in cluster: ClusterShape
+  ) -> [[NodeID]] {
+    guard !entry.parameters.kind.isRolling else { return cluster.servers.map { [$0] } }
+    let sets =
+      FaultScope(of: entry.parameters.values) == .domain
+      ? domains.map { $0.filter(entry.victims.contains) } : entry.victims.map { [$0] }
+    let nodes = role.nodes
+    return sets.filter { $0.contains(where: nodes.contains) }
+  }
+}

@@ -1,0 +1,66 @@
+import Determinism
+import Exploration
+import Scenarios
+import Simulation
+import Text
+
+/// Tells overload from a liveness bug: a backlog drains when the run gets more time, and a bug stays.
+struct BacklogTest {
+  /// How many times as long the additional time is as what it is derived from.
+  private static let factor: Int64 = 4
+
+  let system: System
+  let scenario: Scenario
+  let defects: [String]
+  let seed: UInt64
+
+  /// What counts in place of a run that fails only at its end.
+  func reconsider(_ record: RunRecord, recording: RecordingLevel) -> RunRecord {
+    let world = scenario.world
+    // The backlog grows with the time under load. The drain adds no load, so no later write hides a defect.
+    let drain = world.drain + (world.chaos + world.quiet - world.drain) * Self.factor
+    guard !scenario.isIntensified else {
+      // Nobody chose this intensity for these phases, so the run that has time for it counts.
+      return validRun(with: "phases.quiet", (world.quiet - world.drain) * Self.factor, recording)
+        ?? validRun(with: "phases.drain", drain, recording) ?? record
+    }
+    guard record.outcome.finding != nil, validRun(with: "phases.drain", drain, .none) != nil else {
+      return record
+    }
+    var undecided = record
+    undecided.withdrawFinding(
+      because: "the run ended before its backlog had drained; it passes with "
+        + "phases.drain=\(DurationText.format(drain))")
+    return undecided
+  }
+
+  private func validRun(
+    with path: String, _ length: Nanoseconds, _ recording: RecordingLevel
+  ) -> RunRecord? {
+    guard let longer = try? scenario.changing([(path, .duration(length))]),
+      var record = try? system.simulate(longer, defects).run(seed: seed, recording: recording),
+      record.outcome.verdict == .valid
+    else { return nil }
+    record.outcome.drawn = longer.drawn
+    return record
+  }
+}
+
+extension SimulationExperiment {
+  /// Whether a run is not valid only for what is judged when the quiet phase ends.
+  func failsAtEnd(_ record: RunRecord) -> Bool {
+    guard let finding = record.outcome.finding else {
+      // Clients that back off during a backlog leave progress undecided.
+      return record.outcome.events < record.world.eventLimit
+        && record.outcome.properties.contains {
+          $0.name == Scenario.Checks.progressName && $0.status == .unknown
+        }
+    }
+    let eventual =
+      judges.histories.filter(\.needsWholeRun).map(\.property) + [Scenario.Checks.progressName]
+      + (record.evidence?.isAtEnd == true ? [finding.property] : [])
+    return record.outcome.properties.allSatisfy {
+      $0.status != .violated || eventual.contains($0.name)
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import Determinism
+import Exploration
+import Histories
+import Testing
+
+/// Overload is no violation, and more time hides no defect.
+@Suite struct BacklogTests {
+  @Test func `a backlog leaves the run undecided, and the drain that it names is enough`() throws {
+    let run = { (drain: String) in
+      try Repository.run(
+        "streams/steady",
+        with: [
+          "network.delay": "20ms", "check": "{}",
+          "phases": "{chaos: '1s', quiet: '1s', drain: '\(drain)'}",
+        ]
+      ).outcome
+    }
+    let outcome = try run("0s")
+    #expect(outcome.verdict == .unknown && outcome.finding == nil)
+    #expect(outcome.properties.first(where: \.isInconclusive)?.detail.hasSuffix("drain=8s") == true)
+    #expect(try run("8s").verdict == .valid)
+  }
+
+  @Test func `a drain adds time and no load`() throws {
+    let plain = try Repository.run("log-broker/steady")
+    let drained = try Repository.run("log-broker/steady", with: ["phases.drain": "1s"])
+    let sends = { (record: RunRecord) in
+      record.history.operations.count { $0.invocation.function == "send" }
+    }
+    #expect(drained.outcome.virtualTime > plain.outcome.virtualTime + .milliseconds(900))
+    #expect(sends(plain) > 0 && sends(drained) == sends(plain))
+  }
+}

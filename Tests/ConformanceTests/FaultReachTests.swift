@@ -1,0 +1,48 @@
+import Determinism
+import ProtocolKit
+import Scenarios
+import Testing
+import Text
+
+@testable import Simulation
+
+/// What is said about the reach of a fault agrees with the plans that seeds draw.
+@Suite struct FaultReachTests {
+  @Test(arguments: ["raft/swarm", "raft/failures-swarm", "replication/swarm", "log-broker/swarm"])
+  func `no plan hits a role that is called exempt`(name: String) throws {
+    let scenario = try Repository.scenario("\(name).json5")
+    for budget in [DownBudget.minority, .atMost(0), .atMost(1)] {
+      var profile = scenario.profile
+      let cluster = scenario.cluster
+      (profile.maxDown, profile.isSwarm) = (budget, false)
+      for entry in profile.entries {
+        var alone = profile
+        alone.entries = [entry]
+        let hit = (UInt64(0)..<20).flatMap {
+          alone.plan(for: cluster, within: .seconds(10), by: Randomness(seed: $0)).entries
+        }.flatMap(\.fault.victims)
+        for role in cluster.roles where !role.nodes.isEmpty && !hit.isEmpty {
+          let isExempt = profile.obstacle(to: entry, at: role, in: cluster) != nil
+          #expect(
+            isExempt == !role.nodes.contains(where: hit.contains),
+            "\(entry.parameters.kind) at \(role.name)")
+        }
+      }
+    }
+  }
+
+  @Test func `the kinds that max_down bounds are those that take a node down`() throws {
+    var seen: Set<FaultKind> = []
+    for path in Repository.files(in: "Scenarios", suffix: "swarm.json5")
+    where seen.count < FaultKind.allCases.count {
+      let scenario = try Repository.scenario(path)
+      let plan = scenario.profile.plan(
+        for: scenario.cluster, within: scenario.world.chaos, by: Randomness(seed: 1))
+      for fault in plan.entries.map(\.fault) where seen.insert(fault.kind).inserted {
+        #expect(
+          FaultKind.boundedByMaxDown.contains(fault.kind) == (fault.behaviour.nodeDown != nil))
+      }
+    }
+    #expect(seen.isSuperset(of: FaultKind.boundedByMaxDown))
+  }
+}
