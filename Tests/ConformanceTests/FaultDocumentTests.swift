@@ -6,7 +6,7 @@ import Scenarios
 import Simulation
 import Testing
 
-/// `docs/faults.md`, `disk-faults.md` and `clock-faults.md` are the catalogue, and their examples run.
+/// `docs/faults.md` and the pages of network, disk and clock faults are the catalogue, and their examples run.
 @Suite struct FaultDocumentTests {
   /// The text with every run of white space as one blank.
   private func folded(_ text: String) -> String {
@@ -14,8 +14,10 @@ import Testing
   }
 
   private func catalogue() throws -> String {
-    try ["faults", "disk-faults", "clock-faults"].map { try Repository.text("docs/\($0).md") }
-      .joined(separator: "\n")
+    try ["faults", "network-faults", "disk-faults", "clock-faults"].map {
+      try Repository.text("docs/\($0).md")
+    }
+    .joined(separator: "\n")
   }
 
   @Test(arguments: FaultKind.allCases)
