@@ -126,7 +126,7 @@ public struct Effects<Message: WireMessage>: Sendable {
 
   /// Records that this client asks for a session, or for anything else that must precede its next operation.
   ///
-  /// The history does not show that wait, which ends with the client's next invocation; `progress` counts it.
+  /// The history does not show that wait. Call this for every attempt, so that `progress` can count it.
   public mutating func recordSessionWait() {
     requests.addSessionWait()
   }

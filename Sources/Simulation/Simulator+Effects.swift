@@ -21,7 +21,7 @@ extension Simulator {
     if !requests.timers.isEmpty { carryOut(requests.timers, of: node, at: localNow) }
     if !requests.clientEvents.isEmpty { carryOut(requests.clientEvents, of: node) }
     if requests.isPreempted { lastPreemptions[node] = now }
-    if requests.awaitsSession, sessionWaits[node] == nil { sessionWaits[node] = now }
+    if requests.awaitsSession { sessionWaits[node] = (sessionWaits[node]?.lowerBound ?? now)...now }
     if requests.endsRun { queue = EventQueue() }
     if !requests.marks.isEmpty { reach(requests.marks, at: node) }
     if recorder.isNarrating { for note in requests.notes { recorder.add(.told(note)) } }

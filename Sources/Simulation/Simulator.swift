@@ -30,8 +30,8 @@ public struct Simulator: Sendable {
   public internal(set) var askers: ContiguousArray<Asker> = []
   /// When each client was last refused in favour of a competitor.
   var lastPreemptions = SortedMap<NodeID, Instant>()
-  /// Since when clients have been waiting for a session.
-  var sessionWaits: SortedMap<NodeID, Instant> = SortedMap()
+  /// When running clients first and last asked for a session, since their last invocation.
+  package internal(set) var sessionWaits: SortedMap<NodeID, ClosedRange<Instant>> = SortedMap()
   /// The faults that hit a node itself, in order.
   package internal(set) var nodeFaults: [(kind: FaultKind, node: NodeID)] = []
   /// Which faults hit something.

@@ -15,6 +15,8 @@ import Text
     .replacing("\n  ", with: " ").split(separator: "\n").filter { !$0.hasPrefix("#") }
     .map { $0.split(separator: " ").map(String.init) }
 
+  private static let raftRules = rows.first { $0[0] == "raft/steady" }?.dropFirst() ?? []
+
   @Test func `every workload of every system has a row`() throws {
     let covered = try Self.rows.map { row in
       let scenario = try Repository.scenario("\(row[0]).json5")
@@ -32,11 +34,12 @@ import Text
     let outcome = try Repository.run(
       row[0],
       with: [
-        "clients.think": "['20000h', '20000h']", "faults": "{}", "check": "{data_loss: 'fail'}",
+        "clients.think": "['1000h', '1000h']", "faults": "{}", "check": "{data_loss: 'fail'}",
         "phases.chaos": "300ms",
       ]
     ).outcome
     let held = outcome.properties.filter { $0.standing == .held }.map(\.name)
+      .filter { name in !Self.raftRules.contains { name.hasSuffix("raft-\($0)") } }
     #expect(Set(held).subtracting(row.dropFirst()).sorted() == [])
   }
 

@@ -51,11 +51,15 @@ extension Judgement {
     if later.last?.invocationTime.map({ $0 >= halfTime }) ?? false {
       return "\(later.count) operations were begun after \(world.configuration.healsAt)"
     }
-    if let stuck = operations.indices.first(where: { isStuck($0, waiting: waiting) }) {
-      return "\(words(stuck)), got no answer"
+    let unanswered = operations.indices.first { place in
+      let operation = operations[place]
+      guard let end = operation.completionTime else { return isStuck(place, waiting: waiting) }
+      return end >= halfTime && operation.completion == .info
+        && !waiting.contains(operation.invocation.function)
     }
-    guard let wait = world.longestSessionWait, wait.since < halfTime else { return nil }
-    return "\(wait.client) has been asking for a session since \(wait.since)"
+    if let unanswered { return "\(words(unanswered)), got no answer" }
+    return world.sessionWaits.first { $0.value.contains(halfTime) }
+      .map { "\($0.key) asked for a session from \($0.value.lowerBound) to \($0.value.upperBound)" }
   }
 
   private var halfTime: Instant {

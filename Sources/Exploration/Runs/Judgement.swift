@@ -113,6 +113,9 @@ struct Judgement {
     do throws(SpecificationError) {
       let assessment = try judge.examine(world.history)
       switch assessment.outcome {
+      case .valid where operationCounts.ok > 0 && world.history.isWithoutData:
+        results.append(
+          Result(kind: .always, name: name, status: .holds, detail: "not exercised", checked: 0))
       case .valid:
         let completed = operationCounts.ok
         results.append(
@@ -230,5 +233,16 @@ struct Judgement {
       counts.mostOpen = max(counts.mostOpen, open)
     }
     return counts
+  }
+}
+
+extension History {
+  /// Whether clients only looked for data and found none, which no checker can object to.
+  fileprivate var isWithoutData: Bool {
+    operations.allSatisfy { operation in
+      guard ["read", "dequeue"].contains(operation.invocation.function) else { return false }
+      guard case .ok(let value) = operation.completion else { return true }
+      return value == .none || value == .list([])
+    }
   }
 }

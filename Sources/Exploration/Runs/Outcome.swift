@@ -121,7 +121,7 @@ public struct Outcome: Codable, Hashable, Sendable {
   mutating func withdrawFinding(because reason: String) {
     (verdict, finding) = (.unknown, nil)
     properties = properties.map {
-      $0.status == .violated
+      $0.status == .violated || $0.isInconclusive
         ? PropertyResult(kind: $0.kind, name: $0.name, status: .unknown, detail: reason) : $0
     }
   }

@@ -17,11 +17,6 @@ extension Simulator {
   /// When a client was last refused in favour of a competitor, if ever.
   public func lastPreemption(of client: NodeID) -> Instant? { lastPreemptions[client] }
 
-  /// The running client that has been waiting longest for a session, if any is.
-  package var longestSessionWait: (client: NodeID, since: Instant)? {
-    sessionWaits.min { $0.value < $1.value }.map { ($0.key, $0.value) }
-  }
-
   func isLeading(_ node: NodeID) -> Bool {
     nodes[node].process.isUp && machines.isLeading(at: seat(of: node))
   }

@@ -77,7 +77,9 @@ struct LedgerAuthor: StateMachine {
       }
       stage = .writing(writer)
       ask(&effects)
-    case (.retry, _): ask(&effects)
+    case (.retry, _):
+      effects.recordSessionWait()
+      ask(&effects)
     case (.think, _): break
     }
   }

@@ -176,6 +176,7 @@ extension Enactor {
       effects.note(
         Sentence("\(id) asks the store to \(command)", about: PlanStore.subjects(of: command)))
     }
+    if !client.isBusy { effects.recordSessionWait() }
     let request = requests.next()
     self.request = request
     effects.setTimer(Timer.answer, after: workload.timeout)

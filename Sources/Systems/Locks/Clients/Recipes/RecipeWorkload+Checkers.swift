@@ -26,6 +26,8 @@ extension RecipeWorkload {
   func checkElections(
     _ history: History, healedAt start: Instant, until end: Instant, timeToLive: Nanoseconds
   ) -> Assessment {
+    // Without a candidate nobody can be elected; `progress` judges those that wait for a session.
+    guard !history.operations.isEmpty else { return Assessment(.valid) }
     let checker = ElectionChecker(history)
     return Self.assessment(checker.vacancy(from: start, until: end, longest: timeToLive + bound))
   }
