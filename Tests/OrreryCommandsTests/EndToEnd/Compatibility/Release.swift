@@ -15,16 +15,24 @@ struct Release: Sendable, CustomStringConvertible {
   /// The release whose scenarios count `system.servers`.
   static let dc912e9 = Release(description: "dc912e9")
   static let b8dfd47 = Release(description: "b8dfd47")
+  static let e9be9229 = Release(description: "e9be9229")
 
   /// The commit.
   let description: String
 
+  /// The recorded runs; one that was wrong is as `corrections.txt` says.
   func runs() throws -> [Run] {
-    let text = try String(contentsOf: Self.folder.appending(path: "\(self).tsv"), encoding: .utf8)
-    return text.split(separator: "\n").map { line in
-      let fields = line.split(separator: "\t").map(String.init)
+    let corrections = try Self.rows(of: "corrections.txt").filter { $0[0] == description }
+      .map { Array($0.dropFirst()) }
+    return try Self.rows(of: "\(self).tsv").map { row in
+      let fields = corrections.first { $0[..<2] == row[..<2] } ?? row
       return Run(scenario: fields[0], seed: fields[1], digest: fields[2], verdict: fields[3])
     }
+  }
+
+  private static func rows(of file: String) throws -> [[String]] {
+    try String(contentsOf: folder.appending(path: file), encoding: .utf8).split(separator: "\n")
+      .map { $0.split(separator: "\t").map(String.init) }
   }
 
   /// A workbench with the scenarios of this release in place of today's, and with its stored files.

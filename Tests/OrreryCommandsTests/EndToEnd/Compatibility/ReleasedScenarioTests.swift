@@ -3,7 +3,9 @@ import Testing
 
 /// The scenarios of each release are read, and a sample runs; `scripts/compatibility` runs all.
 @Suite struct ReleasedScenarioTests {
-  @Test(arguments: [(Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0)])
+  @Test(arguments: [
+    (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
+  ])
   func `every scenario is read, and has a recorded run`(
     release: Release, scenarios: Int, warnings: Int
   ) throws {
@@ -15,7 +17,7 @@ import Testing
     #expect(Set(names) == Set(try release.runs().map(\.scenario)))
   }
 
-  @Test(arguments: [(Release.dc912e9, 15), (Release.b8dfd47, 45)])
+  @Test(arguments: [(Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120)])
   func `a sample keeps its runs`(release: Release, step: Int) throws {
     let (workbench, runs) = (try release.workbench(), try release.runs())
     for run in stride(from: step / 2, to: runs.count, by: step).map({ runs[$0] }) {
