@@ -122,5 +122,11 @@ extension ReaderAudit {
     [x==0 x:=2]
     """,
     "[a:=1]\n---\n---\n[a==1 b==0]",
+    """
+    {"params": {"id": 0}, "data": [
+    [{"events": [{"Write": {"variable": 0, "version": 1}}, ["r", 1, null]], "committed": true}],
+    [{"events": [{"write": false, "variable": 0, "value": 1, "success": true}], "success": true}]]}
+    """,
+    #"[[], [{"events": [["w", "x", 1], {"Read": {"variable": "x", "version": 1}}], "committed": false}]]"#,
   ]
 }

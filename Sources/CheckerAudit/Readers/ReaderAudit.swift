@@ -41,6 +41,14 @@ public enum ReaderAudit {
     return read(bytes, seed: seed, format: .store)
   }
 
+  /// Lets the reader of dbcop's binary files read one with damage.
+  static func runBincode(_ seed: UInt64) -> Audit.Comparison {
+    var mutator = BinaryMutator(seed: seed)
+    var bytes = DbcopFile.bytes(of: DbcopFile.sample)
+    mutator.damage(&bytes)
+    return read(bytes, seed: seed, format: .dbcop)
+  }
+
   private static func read(
     _ bytes: [UInt8], seed: UInt64, format: HistoryFormat
   ) -> Audit.Comparison {
@@ -116,6 +124,7 @@ extension Audits {
     } + [
       Audit("reader gzip", compare: ReaderAudit.runPacked),
       Audit("reader store, binary", compare: ReaderAudit.runStored),
+      Audit("reader dbcop, binary", compare: ReaderAudit.runBincode),
     ]
   }
 }

@@ -7,6 +7,17 @@ public enum StoredTest {
     file(of: blocks(events: events))
   }
 
+  /// The file of a named test that was run for some isolation levels.
+  package static func file(name: String, levels: [String], events: [UInt8] = []) -> [UInt8] {
+    var blocks = blocks(events: events)
+    if events.isEmpty { blocks[1].data.replaceSubrange(0..<8, with: bigEndian(0, length: 8)) }
+    var test: [UInt8] = [0xC0, 0xEA] + keyword("name") + string(name)
+    test += keyword("consistency-models") + [0xEC, UInt8(levels.count)] + levels.flatMap(keyword)
+    test += keyword("history") + [0xEF] + string("block-ref") + [1, 2]
+    blocks[2].data = test
+    return file(of: blocks)
+  }
+
   /// The type and the data of a block.
   typealias Block = (kind: UInt64, data: [UInt8])
 

@@ -46,7 +46,7 @@ extension History {
       let call = operations[place].invocation
       if call.input == .none, Self.mutators.contains(call.function) {
         operations[place].invocation.input = result
-      } else if call.function == "write", call.input != result {
+      } else if call.function == "write", call.input != result, !call.input.isTransaction {
         contradictions.append(OperationID(place))
       }
     }

@@ -15,6 +15,9 @@ struct HistoryBuilder {
     return processNames.indices.contains(place) ? processNames[place] : "\(process.number)"
   }
 
+  /// The operation that a process has not completed.
+  func openOperation(of process: ProcessID) -> OperationID? { open[process] }
+
   /// What a process is waiting for.
   func openInvocation(of process: ProcessID) -> Invocation? {
     open[process].map { history.operations[$0.position].invocation }

@@ -19,7 +19,11 @@ public struct HistoryFile: Sendable {
   /// The first invocation that is marked `:final?`, by its place in the order of events.
   public internal(set) var firstFinalEvent: Int?
   /// The name of the test that recorded the history, where the file has it.
-  public internal(set) var testName: String?
+  public package(set) var testName: String?
+  /// The isolation levels that the test was run for, by Elle's names.
+  package var testLevels: [String] = []
+  /// The first operation that read a set of several elements, whose order was lost by sorting them.
+  package internal(set) var firstReadOfSet: OperationID?
   /// Whether the order of events was made from the times of operations.
   var isInOrderOfTime = false
   /// What was assumed about the file that a user who trusts the verdict should know, in sentences.
@@ -59,6 +63,7 @@ public struct HistoryFile: Sendable {
     foreignEvents = events.foreignEvents
     nemesisEvents = events.nemesisEvents
     firstFinalEvent = events.firstFinalEvent
+    firstReadOfSet = events.firstReadOfSet
     notices = [
       events.processes.notice(in: events.notation),
       events.options.order == .file

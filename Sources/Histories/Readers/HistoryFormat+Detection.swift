@@ -3,6 +3,7 @@ extension HistoryFormat {
   ///
   /// Looks at the first value only, except for logs, whose first lines may be anything.
   public static func detect(_ bytes: [UInt8]) -> HistoryFormat {
+    if DbcopBinaryReader.recognizes(bytes) { return .dbcop }
     if [JepsenStoreReader.magic, JepsenStoreReader.missingHeader].contains(where: bytes.starts) {
       return .store
     }
@@ -39,6 +40,7 @@ extension HistoryFormat {
       if beginsTransaction(source) { return .dbcop }
       if source.takeInteger() != nil, source.skip(UInt8(ascii: "]")) { return .violin }
       source.skipComments()
+      if DbcopJSONReader.beginsSessions(source) { return .dbcop }
       if source.skip(UInt8(ascii: "{")) {
         source.skipSpace()
         return source.next == UInt8(ascii: "\"") ? ofObjects(in: bytes) : .edn
@@ -83,6 +85,7 @@ extension HistoryFormat {
     guard let first = try? reader.nextElement() else { return .json }
     let has = { first[$0] != nil }
     if has(OrreryHistory.schemaKey) { return .ndjson }
+    if has("data"), !has("type"), !has("kind"), !has("call") { return .dbcop }
     if has("ClientId") { return .go }
     if has("kind") || has("call") { return .jsonl }
     let isStateright = has("type") ? has("op") || has("ret") : has("model") || has("init")

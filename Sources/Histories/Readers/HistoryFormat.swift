@@ -24,7 +24,7 @@ public enum HistoryFormat: String, CaseIterable, Sendable {
   case polylin
   /// Operations of fptlin with their times.
   case fptlin
-  /// Sessions of transactions as dbcop writes them, without times.
+  /// Sessions of transactions as dbcop writes them, without times: its text, JSON or binary files.
   case dbcop
   /// Sessions of transactions as AWDIT's tests have them, without times.
   case awdit
@@ -49,7 +49,7 @@ public enum HistoryFormat: String, CaseIterable, Sendable {
     case .violin: "Violin, LiMo: [1] call push(7), then [1] return"
     case .polylin: "PolyLin: method, value and the times of call and return"
     case .fptlin: "fptlin: process, times, method and value"
-    case .dbcop: "dbcop: sessions of transactions such as [x:=1 y==2]"
+    case .dbcop: "dbcop, PolySI: sessions as text such as [x:=1 y==2], JSON or bincode"
     case .awdit: "AWDIT: sessions of transactions of lines such as w 1 5"
     case .plume: "Plume, PolySI: w(key,value,session,transaction)"
     }

@@ -35,17 +35,34 @@ public enum HistoryReader {
         if file.hasRealTimeOrder, file.history.answersInPairs { throw error }
       }
     }
+    if options.keys == .evident, file.history.pairsKeysWithTransactions {
+      var splitting = options
+      splitting.keys = .independent
+      file = try splitTransactions(of: file, in: bytes, options: splitting)
+    } else if options.keys != .independent {
+      file.settleStores(separating: options.separatesStores)
+    }
     try requireSorted(file, by: options.order)
     file.history.rename(by: options.renames)
     file.notices += file.history.completeArguments()
     return file
   }
 
+  /// Reads the values of Jepsen's events again, as pairs; other formats have no such pairs.
+  private static func splitTransactions(
+    of file: HistoryFile, in bytes: [UInt8], options: HistoryReadingOptions
+  ) throws(HistoryError) -> HistoryFile {
+    guard [.edn, .json, .log, .store].contains(file.format) else { return file }
+    var split = try completions(of: bytes, format: file.format, options: options)
+    split.notices.append("all values are [key transaction]: each key is taken for a separate store")
+    return split
+  }
+
   /// A text whose lines end in carriage returns alone, with line feeds: else a comment hides the rest.
   private static func withLineFeeds(_ bytes: [UInt8]) -> [UInt8] {
     let (feed, carriage) = (UInt8(ascii: "\n"), UInt8(ascii: "\r"))
     guard !bytes.contains(feed), bytes.contains(carriage),
-      !bytes.starts(with: JepsenStoreReader.magic)
+      !bytes.starts(with: JepsenStoreReader.magic), !DbcopBinaryReader.recognizes(bytes)
     else { return bytes }
     return bytes.map { $0 == carriage ? feed : $0 }
   }
@@ -111,18 +128,22 @@ public enum HistoryReader {
     of bytes: [UInt8], format: HistoryFormat?, options: HistoryReadingOptions
   ) throws(HistoryError) -> HistoryFile {
     let format = format ?? .detect(bytes)
+    if format == .dbcop, DbcopBinaryReader.recognizes(bytes) {
+      return try DbcopBinaryReader.read(bytes)
+    }
     if format != .store { try requireText(bytes) }
     return switch format {
     case .edn: try JepsenHistoryReader.read(bytes, options: options)
     case .json: try JepsenJSONReader.read(bytes, options: options)
     case .log, .porcupine: try JepsenLogReader.read(bytes, format: format, options: options)
     case .store: try JepsenStoreReader.read(bytes, options: options)
-    case .ndjson: try OrreryHistoryReader.read(bytes, order: options.order)
+    case .ndjson: try OrreryHistoryReader.read(bytes, options: options)
     case .jsonl: try PorcupineEventsReader.read(bytes)
     case .go: try GoOperationsReader.read(bytes)
     case .stateright: try StaterightReader.read(bytes)
     case .violin: try ViolinReader.read(bytes)
     case .polylin, .fptlin: try IntervalLinesReader.read(bytes, format: format)
+    case .dbcop where DbcopJSONReader.recognizes(bytes): try DbcopJSONReader.read(bytes)
     case .dbcop: try DbcopReader.read(bytes)
     case .awdit: try AwditReader.read(bytes)
     case .plume: try PlumeReader.read(bytes)

@@ -6,7 +6,8 @@ public struct HistoryReadingOptions: Hashable, Sendable {
     case whole
     /// The pair `[key value]` of Jepsen's independent tests: a 2 for the object 1.
     case independent
-    /// A pair of key and value if some read was invoked with `[key nil]`, which says so; else whole.
+    /// A pair of key and value if some read was invoked with `[key nil]`, or all values are
+    /// `[key transaction]`; else whole.
     case evident
   }
 
@@ -37,6 +38,10 @@ public struct HistoryReadingOptions: Hashable, Sendable {
   public var loneCompletions: LoneCompletions
   /// What puts events in order.
   public var order: Order
+  /// Whether transactions with different keys of their own belong to different stores.
+  ///
+  /// If nil, they do unless the key is a `:key` of Jepsen's and no write occurs under two keys.
+  public var separatesStores: Bool?
   /// New names for functions, by their names in the file.
   public var renames: [String: String]
   /// Whether a failed `cas` says that the value was another one; else it may have failed otherwise.

@@ -6,8 +6,9 @@ struct OrreryHistoryReader {
   private var builder = HistoryBuilder()
 
   static func read(
-    _ bytes: [UInt8], order: HistoryReadingOptions.Order
+    _ bytes: [UInt8], options: HistoryReadingOptions
   ) throws(HistoryError) -> HistoryFile {
+    let order = options.order
     var file = OrreryHistoryReader(reader: JSONReader(bytes))
     let header = try file.header()
     if order == .file {
@@ -23,12 +24,19 @@ struct OrreryHistoryReader {
         fix: promised > count
           ? "it was cut off: record it again" : "correct \"events\" in the first line")
     }
-    return HistoryFile(
+    var content = HistoryFile(
       file.builder, of: file.reader.source, format: .ndjson, suggestedModel: header.model)
+    if !header.hasRealTime, options.loneCompletions != .instantaneous {
+      content.hasRealTimeOrder = false
+      content.notices.append("the first line says that the events are not in real-time order")
+    }
+    return content
   }
 
   /// Reads the first line, which says what the rest is.
-  private mutating func header() throws(HistoryError) -> (events: Int64?, model: String?) {
+  private mutating func header() throws(HistoryError) -> (
+    events: Int64?, model: String?, hasRealTime: Bool
+  ) {
     let source = reader.source
     guard let line = try reader.next(), line[OrreryHistory.schemaKey] != nil else {
       throw source.error(
@@ -45,7 +53,8 @@ struct OrreryHistoryReader {
     try requireKnown(try source.integer("version", of: line), of: line)
     return (
       line["events"] == nil ? nil : try source.integer("events", of: line),
-      line["model"] == nil ? nil : try source.text("model", of: line)
+      line["model"] == nil ? nil : try source.text("model", of: line),
+      line["real_time"] == nil ? true : try source.flag("real_time", of: line)
     )
   }
 

@@ -29,9 +29,12 @@ public struct MultiRegisterSpecification: DeterministicSpecification, OpenRegist
 
   /// Translates `txn`; reads whose result is not known constrain nothing.
   ///
-  /// Some clients call a transaction `read` or `write` after what its steps do.
+  /// Some clients call a transaction after what its steps do, such as `read` or `transfer`.
   public func action(for operation: Operation) throws(SpecificationError) -> [Step]? {
-    guard ["txn", "read", "write"].contains(operation.invocation.function) else {
+    guard
+      ["txn", "read", "write"].contains(operation.invocation.function)
+        || operation.invocation.input.isTransaction
+    else {
       throw operation.unknownFunction(of: "a multi-register", use: "txn")
     }
     let transaction = operation.output ?? operation.invocation.input

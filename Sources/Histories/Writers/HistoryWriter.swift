@@ -35,6 +35,7 @@ public enum HistoryWriter {
   ///   that failed or may have, unless it reported something.
   /// * A `cas` that completed with `false`, the value being another one, becomes a failed one.
   /// * After `info` a process goes on under a number that nothing else has.
+  /// * Transactions on several stores have their keys in pairs, since readers ignore their `:key`.
   /// * JSON has no keywords; they become strings. In EDN only those do that EDN cannot spell.
   ///
   /// NDJSON keeps everything, and the name of a model for the next reader. Time and memory are
@@ -42,12 +43,25 @@ public enum HistoryWriter {
   public static func write(
     _ history: History, format: Format, keys: Keys = .field, model: String? = nil
   ) -> String {
-    let events = HistoryEvent.all(of: history, retiring: format != .ndjson)
-    return switch format {
-    case .edn: EDNWriter(keys: keys).text(of: events)
-    case .json: JepsenJSONWriter(keys: keys).text(of: events)
-    case .ndjson: OrreryHistoryWriter.text(of: events, model: model)
+    write(HistoryFile(history, format: .ndjson, suggestedModel: model), format: format, keys: keys)
+  }
+
+  /// The text of a file's history, which claims no real-time order that the file does not have.
+  ///
+  /// Without that order, EDN and JSON get completions alone, and NDJSON says so in its first line.
+  public static func write(_ file: HistoryFile, format: Format, keys: Keys = .field) -> String {
+    var events = HistoryEvent.all(of: file.history, retiring: format != .ndjson)
+    guard format != .ndjson else {
+      return OrreryHistoryWriter.text(
+        of: events, model: file.suggestedModel, hasRealTime: file.hasRealTimeOrder)
     }
+    if !file.hasRealTimeOrder { events.removeAll { !$0.isCompletion } }
+    let hasStores =
+      file.history.hasKeyedTransactions
+      && file.history.operations.allSatisfy { $0.invocation.key != .none }
+    let keys = hasStores ? .independent : keys
+    return format == .edn
+      ? EDNWriter(keys: keys).text(of: events) : JepsenJSONWriter(keys: keys).text(of: events)
   }
 }
 

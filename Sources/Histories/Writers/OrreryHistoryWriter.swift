@@ -9,8 +9,8 @@ import Determinism
 /// ```
 ///
 /// * The first line names the schema and its version. `events` is the number of lines that follow,
-///   so that a file which was cut off is noticed; `model` is a name for `orrery check`. Both are
-///   optional.
+///   so that a file which was cut off is noticed; `model` is a name for `orrery check`;
+///   `"real_time":false` says that only the events of each process are ordered. All are optional.
 /// * `i` is the place in the order of events, `t` the time in nanoseconds, `p` the process. A
 ///   completion belongs to the one open operation of its process.
 /// * `k` and `v` are key and value: the arguments of an invocation, the result of `ok`, what a
@@ -30,10 +30,11 @@ enum OrreryHistory {
 
 /// Writes events as lines of Orrery's own format.
 enum OrreryHistoryWriter {
-  static func text(of events: [HistoryEvent], model: String?) -> String {
+  static func text(of events: [HistoryEvent], model: String?, hasRealTime: Bool) -> String {
     var text = "{\"\(OrreryHistory.schemaKey)\":\"\(OrreryHistory.schema)\""
     text += ",\"version\":\(OrreryHistory.version),\"events\":\(events.count)"
     if let model { text += ",\"model\":\(EDNWriter.quoted(model))" }
+    if !hasRealTime { text += ",\"real_time\":false" }
     text += "}\n"
     for (index, event) in events.enumerated() {
       text += "{\"i\":\(index)"

@@ -29,6 +29,8 @@ struct FressianReader {
   /// The deepest level that the value which is being cached has reached.
   private var deepest = 0
   private var structures: [Structure] = []
+  /// The sets in the value that was read last.
+  private(set) var sets: SortedSets = SortedSets()
 
   init(_ bytes: [UInt8], in range: Range<Int>) {
     self.bytes = bytes
@@ -39,7 +41,8 @@ struct FressianReader {
 
   /// Reads the next value, or returns nil at the end.
   mutating func next() throws(HistoryError) -> Value? {
-    offset < end ? try value(depth: 0) : nil
+    sets = SortedSets()
+    return offset < end ? try value(depth: 0) : nil
   }
 
   private func damage(_ reason: String = "no Fressian value fits") -> HistoryError {
@@ -154,6 +157,7 @@ struct FressianReader {
   ) throws(HistoryError) -> Value {
     let fields = try values(fieldCount, depth: depth)
     guard let value = FressianStructure.value(of: tag, fields: fields) else { throw damage() }
+    if FressianStructure.setTags.contains(tag) { sets.add(value) }
     return value
   }
 

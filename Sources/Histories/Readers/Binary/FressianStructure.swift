@@ -1,5 +1,6 @@
 /// What the tagged structures of Fressian stand for in a stored test.
 enum FressianStructure {
+  static let setTags: [String] = ["set", "persistent-hash-set", "persistent-sorted-set"]
   /// What stands before the hexadecimal digits of an array of bytes.
   private static var bytesTag: String { "#bytes \"" }
 
@@ -8,7 +9,7 @@ enum FressianStructure {
     switch (tag, fields.count) {
     case ("jepsen.history.Op", 7): return event(fields)
     case ("map", 1): return fields[0].elements.flatMap(map)
-    case ("set", 1), ("persistent-hash-set", 1), ("persistent-sorted-set", 1):
+    case (_, 1) where setTags.contains(tag):
       // An empty set is written as the sequence of its elements, which is nil.
       let elements = fields[0] == .none ? [] : fields[0].elements
       return elements.map { .list($0.sorted { $0.precedes($1) }) }

@@ -22,6 +22,7 @@ struct JepsenEvents {
   private(set) var nemesisEvents: [NemesisEvent] = []
   /// The first invocation that is marked `:final?`, by its place among the events of clients.
   private(set) var firstFinalEvent: Int?
+  private(set) var firstReadOfSet: OperationID?
   /// Where values go if they are not to be kept with their operations.
   var packed: PackedTransactions?
 
@@ -41,10 +42,10 @@ struct JepsenEvents {
       return
     }
     guard packed == nil else { return try pack(event, of: process, at: time) }
-    let value =
+    let (value, sets) =
       try event.value.map { place throws(HistoryError) in
-        try notation.value(at: place, of: source)
-      } ?? .none
+        try notation.valueAndSets(at: place, of: source)
+      } ?? (.none, SortedSets())
     switch try typeWord(of: event) {
     case "invoke":
       if firstFinalEvent == nil, let mark = event.finality,
@@ -55,7 +56,10 @@ struct JepsenEvents {
       try builder.invoke(
         try invocation(by: process, of: event, value: value), at: event.offset, of: source,
         time: time)
-    case "ok": try complete(process, event: event, outcome: .ok(value), value: value, time: time)
+    case "ok":
+      let open = sets.isEmpty ? nil : builder.openOperation(of: process)
+      try complete(process, event: event, outcome: .ok(value), value: value, time: time)
+      if firstReadOfSet == nil, !sets.isEmpty { noteRead(by: open, among: sets) }
     case "fail": try complete(process, event: event, outcome: .fail, value: value, time: time)
     case "info": try complete(process, event: event, outcome: .info, value: value, time: time)
     case let other:
@@ -64,6 +68,18 @@ struct JepsenEvents {
         at: event.type ?? event.offset,
         message: "unknown type \(notation.spelling(other.prefix(40)))",
         fix: "use \(names) or \(notation.spelling("info"))")
+    }
+  }
+
+  /// Keeps an operation that has just completed if it read one of some sets; nil for a lone completion.
+  private mutating func noteRead(by open: OperationID?, among sets: SortedSets) {
+    let id = open ?? OperationID(builder.history.operations.count - 1)
+    let operation = builder.history.operations[id.position]
+    guard let output = operation.output else { return }
+    // What repeats an argument was not read, but a lone completion is its own argument.
+    let isRead = open == nil || output != operation.invocation.input
+    if isRead && sets.contains(output) || output.readResults.contains(where: sets.contains) {
+      firstReadOfSet = id
     }
   }
 

@@ -11,15 +11,23 @@ enum JepsenNotation {
 
   /// The value that begins at an offset of a text.
   func value(at offset: Int, of source: SourceText) throws(HistoryError) -> Value {
+    try valueAndSets(at: offset, of: source).value
+  }
+
+  /// The value that begins at an offset of a text, and the sets in it.
+  func valueAndSets(
+    at offset: Int, of source: SourceText
+  ) throws(HistoryError) -> (value: Value, sets: SortedSets) {
     var source = source
     source.offset = offset
     switch self {
     case .edn:
       var reader = EDNReader(source)
-      return try reader.next() ?? .none
+      let value = try reader.next() ?? .none
+      return (value, reader.sets)
     case .json:
       var reader = JSONReader(source)
-      return try reader.next()?.value(in: source).namingMicroOperations ?? .none
+      return (try reader.next()?.value(in: source).namingMicroOperations ?? .none, SortedSets())
     }
   }
 

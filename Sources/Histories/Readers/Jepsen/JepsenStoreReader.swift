@@ -21,6 +21,8 @@ struct JepsenStoreReader {
     case value, partialMap, stream, bigVector
   }
 
+  private typealias Event = (fields: Value, sets: SortedSets)
+
   private struct Block {
     var kind: Kind
     var data: Range<Int>
@@ -39,14 +41,14 @@ struct JepsenStoreReader {
     var text = ""
     let test = try store.test()
     for event in try store.history(of: test) {
-      guard let parts = event.elements else { throw store.damage(at: 0) }
+      guard let parts = event.fields.elements else { throw store.damage(at: 0) }
       text += "{"
       for part in parts {
         guard let pair = part.elements, pair.count == 2 else { throw store.damage(at: 0) }
         guard fields.contains(pair[0]) else { continue }
         EDNWriter.append(pair[0], to: &text)
         text += " "
-        EDNWriter.append(pair[1], to: &text)
+        append(pair[1], with: event.sets, to: &text)
         text += " "
       }
       text += "}\n"
@@ -57,7 +59,7 @@ struct JepsenStoreReader {
       if text.isEmpty {
         file.notices.append("the test has not saved any event: it still runs, or it crashed")
       }
-      if case .text(let name) = test.field("name") { file.testName = name }
+      file.describeTest(test)
       file.places?.isTranscript = true
       return file
     } catch {
@@ -65,6 +67,26 @@ struct JepsenStoreReader {
       throw HistoryError(
         line: 1, column: 1, message: "event \(error.line - 1): \(error.message)", fix: error.fix)
     }
+  }
+
+  /// The map of the test in a file, without its events.
+  fileprivate static func test(in bytes: [UInt8]) throws(HistoryError) -> Value {
+    var store = JepsenStoreReader(bytes: bytes)
+    return try store.test()
+  }
+
+  /// Appends a value as EDN in which sets are sets again.
+  private static func append(_ value: Value, with sets: SortedSets, to text: inout String) {
+    guard !sets.isEmpty, let elements = value.elements else {
+      return EDNWriter.append(value, to: &text)
+    }
+    let isSet = sets.contains(value)
+    text += isSet ? "#{" : "["
+    for (place, element) in elements.enumerated() {
+      if place > 0 { text += " " }
+      append(element, with: sets, to: &text)
+    }
+    text += isSet ? "}" : "]"
   }
 
   private init(bytes: [UInt8]) {
@@ -96,7 +118,7 @@ struct JepsenStoreReader {
       let block = try block(numbered: next)
       let pointer = block.kind == .partialMap ? 4 : 0
       guard block.kind == .value || block.kind == .partialMap, block.data.count > pointer,
-        let part = try values(in: block.data.dropFirst(pointer)).first?.elements
+        let part = try values(in: block.data.dropFirst(pointer)).first?.fields.elements
       else { throw damage(at: block.data.lowerBound) }
       entries += part
       next = number(at: block.data.lowerBound, length: pointer)
@@ -104,10 +126,10 @@ struct JepsenStoreReader {
     return .list(entries)
   }
 
-  private mutating func history(of test: Value) throws(HistoryError) -> [Value] {
+  private mutating func history(of test: Value) throws(HistoryError) -> [Event] {
     switch test.field("history") {
     case .integer(let number): return try events(ofBlock: UInt64(bitPattern: number), depth: 0)
-    case .list(let events): return events
+    case .list(let events): return events.map { ($0, SortedSets()) }
     default:
       throw SourceText(bytes).error(
         at: 0, message: "this test has no history yet", fix: "let the test end, then try again")
@@ -115,19 +137,19 @@ struct JepsenStoreReader {
   }
 
   /// The events in a block and in those that it lists.
-  private mutating func events(ofBlock number: UInt64, depth: Int) throws(HistoryError) -> [Value] {
+  private mutating func events(ofBlock number: UInt64, depth: Int) throws(HistoryError) -> [Event] {
     let block = try block(numbered: number)
     let data = block.data
     switch block.kind {
     case .stream: return try values(in: data)
     case .value:
       // The history is nil from the start of a test until its first events are saved.
-      guard let value = try values(in: data).first,
-        let events = value == .none ? [] : value.elements
+      guard let whole = try values(in: data).first,
+        let events = whole.fields == .none ? [] : whole.fields.elements
       else { break }
-      return events
+      return events.map { ($0, whole.sets) }
     case .bigVector where data.count % 12 == 8 && depth < SourceText.maximumDepth:
-      var all: [Value] = []
+      var all: [Event] = []
       for entry in stride(from: data.lowerBound + 8, to: data.upperBound, by: 12) {
         all += try events(ofBlock: self.number(at: entry + 8, length: 4), depth: depth + 1)
       }
@@ -139,10 +161,10 @@ struct JepsenStoreReader {
     throw damage(at: data.lowerBound)
   }
 
-  private func values(in data: Range<Int>) throws(HistoryError) -> [Value] {
+  private func values(in data: Range<Int>) throws(HistoryError) -> [Event] {
     var reader = FressianReader(bytes, in: data)
-    var all: [Value] = []
-    while let value = try reader.next() { all.append(value) }
+    var all: [Event] = []
+    while let value = try reader.next() { all.append((value, reader.sets)) }
     return all
   }
 
@@ -182,5 +204,23 @@ struct JepsenStoreReader {
     SourceText(bytes).error(
       at: offset, message: "this file of Jepsen's is damaged at byte \(offset), or cut off",
       fix: "copy it again, or use the history.edn beside it")
+  }
+}
+
+extension HistoryFile {
+  /// Takes the name and the isolation levels of the test from its `test.jepsen`.
+  package mutating func describeTest(storedIn bytes: [UInt8]) throws(HistoryError) {
+    describeTest(try JepsenStoreReader.test(in: bytes))
+  }
+
+  fileprivate mutating func describeTest(_ test: Value) {
+    if case .text(let name) = test.field("name") { testName = name }
+    // Maelstrom has the first; Jepsen's tests of SQL databases have the second.
+    let levels =
+      test.field("consistency-models")?.elements
+      ?? test.field("expected-consistency-model").map { [$0] } ?? []
+    testLevels = levels.filter { $0 != .none }.map { level in
+      if case .keyword(let name) = level { name } else { level.description }
+    }
   }
 }

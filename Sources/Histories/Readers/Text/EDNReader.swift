@@ -14,6 +14,7 @@ struct EDNReader {
   var takesSymbols = false
   /// Whether a symbol is an error, as on a command line, where it is a string without its quotes.
   var refusesSymbols = false
+  private(set) var sets: SortedSets = SortedSets()
 
   init(_ bytes: [UInt8]) {
     source = SourceText(bytes)
@@ -104,6 +105,7 @@ struct EDNReader {
     for (element, next) in zip(elements, elements.dropFirst()) where element == next {
       throw try duplicate(element, in: "set", openedAt: start, step: 1)
     }
+    sets.add(.list(elements))
     return elements
   }
 

@@ -21,6 +21,16 @@ extension SourceText {
     return number
   }
 
+  /// A field that is `true` or `false`.
+  func flag(_ name: String, of line: JSONValue) throws(HistoryError) -> Bool {
+    let field = try field(name, of: line)
+    guard case .scalar(.boolean(let flag)) = field.form else {
+      throw error(
+        at: field.offset, message: "\"\(name)\" is true or false", fix: "write \"\(name)\": true")
+    }
+    return flag
+  }
+
   /// A field that is a string.
   func text(_ name: String, of line: JSONValue) throws(HistoryError) -> String {
     let field = try field(name, of: line)
