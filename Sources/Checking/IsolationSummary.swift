@@ -32,6 +32,8 @@ public struct IsolationSummary: Hashable, Sendable {
   public var violated: [String] = []
   /// The examined levels that were neither shown to hold nor refuted.
   public var undecided: [String] = []
+  /// What qualifies the verdict, in sentences.
+  package var notes: [String] = []
 
   /// Creates a summary without findings.
   public init(level: String, isSurvey: Bool) {

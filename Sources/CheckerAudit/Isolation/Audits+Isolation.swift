@@ -85,7 +85,7 @@ private struct IsolationTwin: Sendable {
   private func refutedAssumption(about history: History, holding: [IsolationLevel]) throws
     -> String?
   {
-    guard checker == "rw-register" else { return nil }
+    guard definitions == .adya else { return nil }
     let implied: [(IsolationLevel, String)] = [
       (.strictSerializable, "linearizable"), (.strongSessionSerializable, "sequential"),
     ]

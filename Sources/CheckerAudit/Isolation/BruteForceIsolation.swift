@@ -99,8 +99,9 @@ struct BruteForceIsolation {
   private func allows(_ next: Int, after order: [Int]) -> Bool {
     let reads = reads[next]
     guard reads.allSatisfy({ isCommitted($0, of: next, after: order) }) else { return false }
-    let seesOwn = reads.allSatisfy { hasLists || $0.own.isEmpty || $0.values == $0.own.suffix(1) }
-    if hasSessions, !seesOwn { return false }
+    guard reads.allSatisfy({ $0.own.isEmpty || $0.values.last == $0.own.last }) else {
+      return false
+    }
     let isMonotonic = reads.indices.allSatisfy { place in
       sees(reads[..<place].flatMap(writers), in: reads[place], of: next, after: order)
     }

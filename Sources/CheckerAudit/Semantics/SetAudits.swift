@@ -12,6 +12,9 @@ extension Audits {
       .semantic("set-full?linearizable=yes", runs: setRuns(finalReads: 2)) {
         SetTwin($0).everyRead(linearizable: true)
       },
+      .semantic("set-full?duplicates=allowed", runs: setRuns(finalReads: 2)) {
+        SetTwin($0).everyRead(linearizable: false, allowsDuplicates: true)
+      },
     ]
   }
 
@@ -122,7 +125,7 @@ private struct SetTwin {
   }
 
   /// The rules of `set-full`.
-  func everyRead(linearizable: Bool) -> Expectation {
+  func everyRead(linearizable: Bool, allowsDuplicates: Bool = false) -> Expectation {
     let fates = attempted.map(fate)
     var (duplicated, unexpected, revived) = (0, 0, 0)
     for (operation, elements) in reads {
@@ -136,7 +139,8 @@ private struct SetTwin {
     let stale = fates.count { $0 == .stale }
     let stable = fates.count { $0 == .stable } + stale
     return Expectation(
-      isWrong: lost + duplicated + unexpected + revived > 0 || linearizable && stale > 0,
+      isWrong: lost + unexpected + revived > 0 || !allowsDuplicates && duplicated > 0
+        || linearizable && stale > 0,
       isDoubtful: stable == 0,
       counts: [
         (["lost-count"], lost), (["stale-count"], stale), (["stable-count"], stable),

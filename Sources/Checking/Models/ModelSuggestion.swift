@@ -9,6 +9,9 @@ extension Models {
   /// `enqueue` and `dequeue` are those of a queue with order and of one without.
   public static func suggested(for history: History) -> String? {
     guard let traits = HistoryTraits(history) else { return nil }
+    if !traits.uses(only: ["txn"]), history.consistsOfTransactions {
+      return history.appendsInTransactions ? nil : "multi-register"
+    }
     return register(traits) ?? byFunctions(traits) ?? byValues(traits)
   }
 

@@ -8,7 +8,10 @@ extension HistoryFile {
     if let packed { return packed.hasAppends ? "list-append" : "rw-register" }
     if [.dbcop, .awdit, .plume].contains(format) { return "rw-sessions" }
     var (hasReads, hasWrites, readsLists) = (false, false, false)
-    for operation in history.operations where operation.invocation.function == "txn" {
+    let takesAll =
+      history.operations.contains { $0.invocation.function != "txn" }
+      && history.consistsOfTransactions
+    for operation in history.operations where takesAll || operation.invocation.function == "txn" {
       for step in operation.invocation.input.elements ?? [] {
         let name = step.elements?.first?.word
         if name == "append" { return "list-append" }

@@ -28,8 +28,8 @@ public struct IsolationCheck: Sendable {
     hasRealTime = definitions == .adya && options.word("real-time") == "known"
     assumptions.hasRealTime = hasRealTime
     if datatype == .register { assumptions.initial = options.initialValues("initial") }
-    if name == "rw-register", let place = Self.keyOrders.firstIndex(of: options.word("keys")) {
-      assumptions.keys = TransactionOrder.allCases[place]
+    if definitions == .adya, let place = Self.keyOrders.firstIndex(of: options.word("keys")) {
+      assumptions.keys = min(TransactionOrder.allCases[place], hasRealTime ? .realtime : .process)
     }
   }
 

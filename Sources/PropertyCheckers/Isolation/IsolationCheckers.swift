@@ -20,6 +20,12 @@ extension CheckerOption {
       meaning: "whether events stand in real-time order; if not, no level that needs it is claimed")
   }
 
+  fileprivate static var keyOrder: CheckerOption {
+    CheckerOption(
+      "keys", values: .word(IsolationCheck.keyOrders),
+      meaning: "what each key by itself is assumed to be, for inferring its version order")
+  }
+
   fileprivate static var initialRegisters: CheckerOption {
     CheckerOption("initial", values: .initialValues, meaning: "what keys hold before any write")
   }
@@ -40,7 +46,7 @@ extension Checker {
           {:process 0 :type :ok :f :txn :value [[:r 1 []] [:append 2 1]]}
           {:process 1 :type :ok :f :txn :value [[:r 2 []] [:append 1 1]]}
           """),
-      options: [.consistency(.adya), .realTime]
+      options: [.consistency(.adya), .realTime, .keyOrder]
     ) { (history, options, limits) throws(SpecificationError) in
       try IsolationCheck("list-append", options: options).assess(history, limits: limits)
     }
@@ -60,12 +66,7 @@ extension Checker {
           {:process 0 :type :ok :f :txn :value [[:w 1 1] [:w 2 1]]}
           {:process 1 :type :ok :f :txn :value [[:r 1 nil] [:r 2 1]]}
           """),
-      options: [
-        .consistency(.adya), .realTime, .initialRegisters,
-        CheckerOption(
-          "keys", values: .word(IsolationCheck.keyOrders),
-          meaning: "what each key by itself is assumed to be, for inferring its version order"),
-      ]
+      options: [.consistency(.adya), .realTime, .initialRegisters, .keyOrder]
     ) { (history, options, limits) throws(SpecificationError) in
       try IsolationCheck("rw-register", options: options).assess(history, limits: limits)
     }

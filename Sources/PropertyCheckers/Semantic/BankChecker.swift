@@ -80,18 +80,22 @@ private struct BankAnalysis {
     }
   }
 
-  /// The pairs of an account and its balance in a read.
+  /// The pairs of an account and its balance in a read; a vector has the accounts 0, 1 and so on.
   private func balances(
     in output: Value, of operation: Operation
   ) throws(SpecificationError) -> [(account: Value, Int64?)] {
     var balances: [(account: Value, Int64?)] = []
-    for entry in output.elements ?? [.none] {
+    for (place, entry) in (output.elements ?? [output]).enumerated() {
+      if output.elements != nil, entry == .none || entry.integer != nil {
+        balances.append((.integer(Int64(place)), entry.integer))
+        continue
+      }
       guard case .list(let pair) = entry, pair.count == 2,
         pair[1] == .none || pair[1].integer != nil
       else {
         throw SpecificationError(
           operation, message: "\(output) is not a map of balances",
-          fix: "record what a read returned as {account balance}")
+          fix: "record what a read returned as {account balance}, or as a vector of balances")
       }
       balances.append((pair[0], pair[1].integer))
     }

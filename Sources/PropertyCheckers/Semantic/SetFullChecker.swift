@@ -25,11 +25,15 @@ extension Checker {
       options: [
         CheckerOption(
           "linearizable", values: .word(["no", "yes"]),
-          meaning: "whether a read that misses an element for a while makes the history invalid")
+          meaning: "whether a read that misses an element for a while makes the history invalid"),
+        CheckerOption(
+          "duplicates", values: .word(["forbidden", "allowed"]),
+          meaning: "whether a read may list an element twice"),
       ]
     ) { (history, options, _) throws(SpecificationError) in
       var analysis = SetFullAnalysis(
-        history, mustBeLinearizable: options.word("linearizable") == "yes")
+        history, mustBeLinearizable: options.word("linearizable") == "yes",
+        allowsDuplicates: options.word("duplicates") == "allowed")
       for object in ObjectHistory.all(of: history) {
         analysis.add(try Membership(object, checker: "set-full"))
       }
@@ -46,6 +50,7 @@ extension Checker {
 private struct SetFullAnalysis {
   private let history: History
   private let mustBeLinearizable: Bool
+  private let allowsDuplicates: Bool
   private var findings = Findings("lost", "duplicated", "unexpected", "revived", "stale")
   private var attempts = 0
   private var stable = 0
@@ -55,7 +60,8 @@ private struct SetFullAnalysis {
   /// Nanoseconds from when elements were known until they were seen for the last time.
   private var lostLatencies: [Int64] = []
 
-  init(_ history: History, mustBeLinearizable: Bool) {
+  init(_ history: History, mustBeLinearizable: Bool, allowsDuplicates: Bool) {
+    self.allowsDuplicates = allowsDuplicates
     self.history = history
     self.mustBeLinearizable = mustBeLinearizable
   }
@@ -89,7 +95,7 @@ private struct SetFullAnalysis {
     for number in read.numbers {
       guard sightings[number].latest != place else {
         findings.add(
-          "duplicated", key: set.key, operations: [read.id],
+          "duplicated", isHarmless: allowsDuplicates, key: set.key, operations: [read.id],
           text: "a read\(ofKey: set.key) returned \(value: set.value(number)) twice")
         continue
       }

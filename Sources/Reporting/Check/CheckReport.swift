@@ -129,7 +129,8 @@ public struct CheckReport: Encodable, Sendable {
     let idleness = assessment.outcome == .valid ? NemesisReport.notice(about: file) : nil
     let isIsolated = assessment.outcome == .valid && assessment.isolation != nil
     let turns = isIsolated ? IsolationReport.notice(about: file) : nil
-    self.notices = file.notices + notices + [idleness, turns].compactMap(\.self)
+    let notes = assessment.isolation?.notes ?? []
+    self.notices = file.notices + notices + notes + [idleness, turns].compactMap(\.self)
     isolation = assessment.isolation.map(IsolationReport.init)
     nemesis = NemesisReport.all(of: file)
     unlisted_anomalies = Self.unlisted(in: assessment)

@@ -86,7 +86,10 @@ extension Observations {
       }
       earlier = table[earlier].previous
     }
-    if earlier >= 0, rest != table.elements(of: table[earlier]) {
+    guard earlier >= 0, rest != table.elements(of: table[earlier]) else { return }
+    if let own = appendBefore(number), table.elements(of: table[number]).last != table[own].value {
+      flaws.add(.missedOwnWrite, shown: Flaw(step: number, others: [own]))
+    } else {
       flaws.add(.nonRepeatableRead, shown: Flaw(step: number, others: [earlier]))
     }
   }

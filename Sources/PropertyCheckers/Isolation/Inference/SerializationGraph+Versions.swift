@@ -1,10 +1,11 @@
 extension SerializationGraph {
-  /// Infers the data dependencies; `assumed` are pairs of register writes in version order.
+  /// Infers the data dependencies; `assumed` are pairs of writes in version order.
   init(_ observed: Observations, assumed: [VersionAssumptions.Pair]) {
     self.init(transactionCount: observed.table.transactions.count)
     addReads(of: observed.table)
     if observed.table.datatype == .list {
       addLists(observed)
+      for pair in assumed { add(pair.earlier, overwrittenBy: pair.later, in: observed.table) }
     } else {
       addRegisters(observed, assumed: assumed)
     }

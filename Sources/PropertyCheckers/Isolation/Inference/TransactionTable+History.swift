@@ -24,7 +24,7 @@ extension TransactionTable {
       (value, isAnswered) = (.list(result), true)
     }
     guard case .list(let steps) = value else {
-      guard value == .none, operation.invocation.function == "txn" else {
+      guard value == .none, operation.invocation.function == "txn" || operation.output == nil else {
         throw SpecificationError(
           operation, message: "this is no transaction",
           fix: "give it a list of \(examples), or leave the operation out of the history")

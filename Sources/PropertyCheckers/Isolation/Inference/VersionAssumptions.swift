@@ -1,6 +1,6 @@
 import Histories
 
-/// What is known about the version order of registers beyond what the history shows.
+/// What is known about the version order of keys beyond what the history shows.
 struct VersionAssumptions: Sendable {
   typealias Step = TransactionTable.Step
 
@@ -34,14 +34,28 @@ struct VersionAssumptions: Sendable {
     return pairs
   }
 
+  /// The order of appends that reads spell out, then those that nobody read; not where reads disagree.
+  private static func appendOrder(in observed: Observations) -> [Pair] {
+    let (table, writes) = (observed.table, observed.writesByKey())
+    var pairs: [Pair] = []
+    for (key, branch) in table.latestBranch.enumerated()
+    where branch >= 0 && table.branches[Int(branch)].rival < 0 {
+      let appends = observed.appends[Int(branch)].filter { $0 >= 0 }
+      guard let last = appends.last else { continue }
+      pairs += zip(appends, appends.dropFirst()).map { Pair(earlier: $0, later: $1) }
+      let unread = writes[Int32(key)].filter { table[$0].length < 0 }
+      pairs += unread.map { Pair(earlier: last, later: $0) }
+    }
+    return pairs
+  }
+
   /// The pairs that follow from the assumptions; a key whose pairs contradict each other is a flaw.
   func pairs(in observed: inout Observations) -> [Pair] {
-    guard observed.table.datatype == .register, keys != .data || !commitOrder.isEmpty else {
-      return []
-    }
+    let hasLists = observed.table.datatype == .list
+    guard keys != .data || !hasLists && !commitOrder.isEmpty else { return [] }
     let table = observed.table
     var isCyclic = [Bool](repeating: false, count: table.keyCount)
-    var pairs = installed(in: table)
+    var pairs = hasLists ? [] : installed(in: table)
     for (earlier, later) in successiveAccesses(in: table) {
       let (old, new) = (version(at: earlier, in: table), version(at: later, in: table))
       guard old >= 0, old != new, new != Step.nothing else { continue }
@@ -52,9 +66,8 @@ struct VersionAssumptions: Sendable {
         observed.flaws.add(.cyclicVersions, shown: Flaw(step: later, others: [earlier]))
       }
     }
-    let edges = (pairs + Self.writesFollowingReads(in: table)).map {
-      (Int($0.earlier), Int($0.later))
-    }
+    let shown = hasLists ? Self.appendOrder(in: observed) : Self.writesFollowingReads(in: table)
+    let edges = (pairs + shown).map { (Int($0.earlier), Int($0.later)) }
     let graph = DependencyGraph(nodeCount: table.steps.count, edges: edges)
     for component in graph.cyclicComponents() where !isCyclic[Int(table.steps[component[0]].key)] {
       let cycle = graph.cycle(in: component).map { Int32($0) }

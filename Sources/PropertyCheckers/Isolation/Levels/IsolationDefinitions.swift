@@ -110,7 +110,8 @@ package enum IsolationDefinitions: Sendable {
     case .garbageRead, .duplicateElements, .cyclicVersions: [.readUncommitted]
     case .abortedRead, .intermediateRead, .dirtyUpdate, .futureRead, .incompatibleOrder:
       [.readCommitted]
-    case .missedOwnWrite: self == .adya ? [.readAtomic] : [.readCommitted]
+    // In Adya's model too a transaction sees its own writes; Elle asks that only from read atomic on.
+    case .missedOwnWrite: [.readCommitted]
     case .nonRepeatableRead: self == .adya ? [.readAtomic] : [.repeatableRead]
     case .lostUpdate: self == .adya ? [.cursorStability, .updateAtomic] : [.snapshotIsolation]
     }

@@ -34,7 +34,12 @@ package enum IsolationLevel: String, CaseIterable, Sendable {
     ("PL-CS", .cursorStability), ("PL-MSR", .monotonicSnapshotRead),
     ("PL-FCV", .forwardConsistentView), ("PL-SI", .snapshotIsolation),
     ("PL-2.99", .repeatableRead), ("PL-3U", .updateSerializable), ("PL-3", .serializable),
-    ("PL-SS", .strictSerializable),
+    ("PL-SS", .strictSerializable), ("strong-session-PL-1", .strongSessionReadUncommitted),
+    ("strong-session-PL-2", .strongSessionReadCommitted), ("strong-PL-1", .strongReadUncommitted),
+    ("strong-PL-2", .strongReadCommitted),
+    // Any version order that fits the reads will do, so serializable already means these.
+    ("view-serializable", .serializable), ("1SR", .serializable),
+    ("session-serializable", .strongSessionSerializable),
   ]
 
   /// The level with a name or an alias.
