@@ -231,7 +231,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryCommandsTests",
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
-      "Supervisor", "TestKit",
+      "Supervisor", "TestKit", "CheckerAudit",
     ]
   ),
 ]

@@ -15,6 +15,7 @@ struct ArgumentParser {
   /// What other tools call some options.
   private static let synonyms = [
     "shard": "part", "budget": "for", "shrink-budget": "shrink", "test-count": "runs",
+    "consistency-models": "consistency",
   ]
 
   private let table: CommandTable

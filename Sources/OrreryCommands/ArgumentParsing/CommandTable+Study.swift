@@ -14,7 +14,7 @@ extension CommandSpecification {
       .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),
       .value(
-        .consistency, "LEVEL", .choice(IsolationChoice.names),
+        .consistency, "LEVEL", .several(IsolationChoice.values),
         help: "The isolation level to check a history for."),
       .flag(.noDiagram, help: "Omit the space-time diagram."),
       .value(.svg, "FILE", .text, help: "Also write the diagram as SVG."),

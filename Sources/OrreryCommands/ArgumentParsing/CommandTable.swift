@@ -152,7 +152,7 @@ extension CommandSpecification {
       .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),
       .value(
-        .consistency, "LEVEL", .choice(IsolationChoice.names),
+        .consistency, "LEVEL", .several(IsolationChoice.values),
         help: "The isolation level to check a history for."),
       .flag(.noStory, help: "Omit the story of a violation."),
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
@@ -181,14 +181,14 @@ extension CommandSpecification {
         .checker, "NAME", .text,
         help: "The property (default: linearizable, or that of the Maelstrom workload)."),
       .value(
-        .consistency, "LEVEL", .choice(IsolationChoice.names),
-        help: "The isolation level, by Elle's name (default: report all that hold)."),
+        .consistency, "LEVEL", .several(IsolationChoice.values),
+        help: "Isolation levels by Elle's names, or all (default: the test's, else all)."),
       .value(
         .format, "FORMAT", .choice(["auto"] + HistoryFormat.allCases.map(\.rawValue)),
         help: "The input format; see list formats (default: auto)."),
       .value(
-        .key, "MEANING", .choice(["none", "independent"]),
-        help: "Whether values are [key value] pairs (default: detected from reads)."),
+        .key, "MEANING", .choice(["none", "field", "independent"]),
+        help: "Whether :key or [key value] pairs name separate objects (default: detected)."),
       .value(
         .order, "ORDER", .choice(HistoryReadingOptions.Order.allCases.map(\.rawValue)),
         help: "What determines the order of events (default: file)."),

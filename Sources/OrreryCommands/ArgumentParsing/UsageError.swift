@@ -1,5 +1,10 @@
+import Terminal
+
 /// A command line that cannot be obeyed; the process ends with `ExitCode.usage`.
 struct UsageError: Error, Equatable {
+  /// A list of choices that is longer than this gets lines of its own.
+  private static let listWidth: Int = 78
+
   let message: String
 
   /// What to do about it, such as `did you mean "fuzz"?`.
@@ -16,7 +21,10 @@ struct UsageError: Error, Equatable {
 
   /// The error as text for stderr, ending in a line break.
   func render() -> String {
-    let remedy = hint.map { "; \($0)" } ?? ""
+    var remedy = hint.map { "; \($0)" } ?? ""
+    if let hint, hint.hasPrefix("one of "), hint.count > Self.listWidth {
+      remedy = TextLayout.wrap(hint, width: Self.listWidth).map { "\n  \($0)" }.joined()
+    }
     return
       "\(Program.name): \(message)\(remedy)\nSee: \(Program.name) \(verb.map { "help \($0)" } ?? "--help")\n"
   }

@@ -13,6 +13,8 @@ enum ValueKind: Sendable {
   case duration
   case size
   case choice([String])
+  /// One of these words, or several with commas between them.
+  case several([String])
   /// Any text; shells complete these words.
   case word(suggesting: [String])
   /// The name of a scenario, or its file.
@@ -22,7 +24,21 @@ enum ValueKind: Sendable {
 
   /// The only texts that will do, or nothing if that cannot be listed.
   var choices: [String] {
-    if case .choice(let names) = self { names } else { [] }
+    switch self {
+    case .choice(let names), .several(let names): names
+    default: []
+    }
+  }
+
+  /// Refuses a word that is none of some names, and offers the likeliest of them.
+  private static func require(_ word: String, among names: [String]) throws(MalformedText) {
+    guard !names.contains(word) else { return }
+    let longer = word.count < 3 ? [] : names.filter { $0.hasPrefix(word) }
+    let completion = longer.count == 1 ? "did you mean \"\(longer[0])\"?" : nil
+    throw MalformedText(
+      "cannot be \"\(word)\"",
+      hint: Suggestion.hint(for: word, among: names) ?? completion
+        ?? "one of \((longer.isEmpty ? names : longer).joined(separator: ", "))")
   }
 
   /// The value that a text stands for.
@@ -41,11 +57,11 @@ enum ValueKind: Sendable {
       return .duration(duration)
     case .size: return .integer(try Self.bytes(text))
     case .choice(let names):
-      guard names.contains(text) else {
-        throw MalformedText(
-          "cannot be \"\(text)\"",
-          hint: Suggestion.hint(for: text, among: names)
-            ?? "one of \(names.joined(separator: ", "))")
+      try Self.require(text, among: names)
+      return .text(text)
+    case .several(let names):
+      for word in text.split(separator: ",", omittingEmptySubsequences: false) {
+        try Self.require(String(word), among: names)
       }
       return .text(text)
     case .part: return .part(try CampaignPart(text))

@@ -16,11 +16,10 @@ public struct HistoryPage {
     _ report: CheckReport, after assessment: Assessment, of history: History, text: CheckText,
     command: String
   ) {
-    let subject = report.model.map { "\(report.checker), model \($0)" } ?? report.checker
     let name = PrintableText(report.file ?? "history").description
     let headline =
       report.isolation?.title(report.verdict.rawValue)
-      ?? "\(report.verdict), \(PrintableText(subject))"
+      ?? PrintableText(Self.title(of: report)).description
     html =
       HTMLPage(
         title: name, headline: "\(name): \(headline)",
@@ -32,6 +31,18 @@ public struct HistoryPage {
           HTMLPage.section("In words", content: HTMLPage.lines(text.lines)),
         ]
       ).text
+  }
+
+  /// The verdict and what it is about: a model has a property, and a history passes a checker.
+  private static func title(of report: CheckReport) -> String {
+    let subject = report.model.map { "\(report.checker), model \($0)" } ?? report.checker
+    let relation =
+      switch report.verdict {
+      case .valid: report.model == nil ? "passes " : ""
+      case .invalid: report.model == nil ? "fails " : "not "
+      case .unknown: "undecided: "
+      }
+    return "\(report.verdict), \(relation)\(subject)"
   }
 
   /// The first chart of the page as an SVG document; where the page has none, the first operations.

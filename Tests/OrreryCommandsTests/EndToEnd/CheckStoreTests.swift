@@ -50,9 +50,10 @@ import Testing
     #expect(result.errors == "")
     #expect(
       result.lines == [
-        "store/broadcast/1/history.edn\tset-full\tvalid", "store/echo/1/history.edn\techo\tinvalid",
+        "store/broadcast/1/history.edn\tset-full?duplicates=allowed\tvalid",
+        "store/echo/1/history.edn\techo\tinvalid",
         "store/g-counter/1/history.edn\tconvergence?agreement=optional&from=4\tvalid",
-        "store/g-set/1/history.edn\tset-full\tvalid",
+        "store/g-set/1/history.edn\tset-full?duplicates=allowed\tvalid",
         "store/unique-ids/1/history.edn\tunique-ids\tinvalid",
       ])
     #expect(try workbench.orrery("check store/g-set/latest").code == 0)

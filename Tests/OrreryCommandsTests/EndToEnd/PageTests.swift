@@ -37,7 +37,7 @@ import Testing
     try workbench.write(history, to: "h.edn")
     #expect(try workbench.orrery("report h.edn -o h.html").output == "wrote h.html\n")
     let page = try workbench.read("h.html")
-    #expect(page.contains("h.edn: invalid, linearizable"))
+    #expect(page.contains("h.edn: invalid, not linearizable"))
     #expect(page.contains("class=\"blamed\"") && page.contains("here it can only be"))
     #expect(!page.contains("<script"))
     let line =

@@ -64,6 +64,7 @@ struct CheckCommand {
   /// Writes the files of a judgement and prints it, and returns its exit code.
   func show(_ judgement: Judgement, on thread: WorkThread) throws(CommandFailure) -> ExitCode {
     var text = judgement.output.text
+    if !judgement.output.warning.isEmpty { StandardError.write(judgement.output.warning) }
     let files = [
       (judgement.output.page, context.arguments[.page]), (judgement.output.picture, picture),
     ]

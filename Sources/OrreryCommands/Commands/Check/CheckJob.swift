@@ -40,7 +40,7 @@ final class CheckJob: Sendable {
     let file = try read(bytes)
     if let format = arguments[.export].flatMap(HistoryWriter.Format.init) {
       note(step: "exporting") { $0.file = file }
-      return layout.export(file, as: format)
+      return try layout.export(file, as: format)
     }
     note(step: "judging") { $0.file = file }
     let name = file.testName ?? input.paths.first.flatMap(StoreFolder.testName)
@@ -66,7 +66,8 @@ final class CheckJob: Sendable {
     let others = [OptionName<String>.model, .checker, .export, .format, .key, .order, .rename]
     let isAsked = arguments[.consistency] != nil
     guard others.allSatisfy({ arguments[$0] == nil }), !layout.draws,
-      var file = HistoryReader.readPacked(bytes, takesWrites: isAsked),
+      var file = HistoryReader.readPacked(bytes, takesWrites: isAsked)?
+        .inRun(of: input, arguments: arguments), !file.isOfMaelstromRegisters,
       isAsked || file.packed?.hasAppends == true
     else { return false }
     let criterion = try Criterion(for: file, ofTest: nil, arguments: arguments)
@@ -100,6 +101,7 @@ final class CheckJob: Sendable {
     let options = try options()
     do throws(HistoryError) {
       return try HistoryReader.readFile(bytes, format: format, options: options)
+        .inRun(of: input, arguments: arguments)
     } catch {
       throw CommandFailure(
         badInput: Self.complaint(
@@ -111,13 +113,15 @@ final class CheckJob: Sendable {
     let keys: HistoryReadingOptions.Keys =
       switch arguments[.key] {
       case "independent": .independent
-      case "none": .whole
+      case "none", "field": .whole
       default: .evident
       }
-    return HistoryReadingOptions(
+    var options = HistoryReadingOptions(
       keys: keys, loneCompletions: arguments[.loneCompletions] == nil ? .evident : .instantaneous,
       order: arguments[.order].flatMap(HistoryReadingOptions.Order.init) ?? .file,
       renames: try renames())
+    options.separatesStores = arguments[.key].map { $0 != "none" }
+    return options
   }
 
   private func renames() throws(CommandFailure) -> [String: String] {

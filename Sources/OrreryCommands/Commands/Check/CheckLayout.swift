@@ -9,6 +9,8 @@ import Terminal
 struct CheckOutput: Sendable {
   /// What goes to stdout.
   var text = ""
+  /// What goes to stderr.
+  var warning: String = ""
   var page: String?
   var picture: String?
   var code = ExitCode.clean
@@ -42,11 +44,29 @@ struct CheckLayout: Sendable {
   }
 
   /// The history in another format.
-  func export(_ file: HistoryFile, as format: HistoryWriter.Format) -> CheckOutput {
+  func export(
+    _ file: HistoryFile, as format: HistoryWriter.Format
+  ) throws(CommandFailure) -> CheckOutput {
+    if file.firstReadOfSet != nil,
+      file.transactionWorkload == "list-append"
+        || Models.suggested(for: file.history) == "append-list"
+    {
+      throw CommandFailure(
+        badInput: "\(name): error: reads of lists return sets, whose order an export would invent\n"
+          + "  record reads as vectors, in the order in which the database returned them\n")
+    }
     let keys: HistoryWriter.Keys = context.arguments[.key] == "independent" ? .independent : .field
-    return CheckOutput(
-      text: HistoryWriter.write(
-        file.history, format: format, keys: keys, model: file.suggestedModel))
+    var output = CheckOutput(text: HistoryWriter.write(file, format: format, keys: keys))
+    var notices = file.notices
+    if !file.hasRealTimeOrder {
+      let form = format == .ndjson ? "says so in its first line" : "has completions alone"
+      notices.append("the history has no real-time order, so the export \(form)")
+    }
+    output.warning = notices.map { notice in
+      TextLayout.wrap("\(PrintableText("note: \(name): \(notice)"))", width: 78)
+        .map { "\(InertLine($0))\n" }.joined(separator: "  ")
+    }.joined()
+    return output
   }
 
   /// The verdict; after a stop, without the evidence that takes long to describe.
@@ -58,12 +78,6 @@ struct CheckLayout: Sendable {
       notices.append("\(stop.reason) while \(known.step) the history: the evidence is cut short")
       assessment.linearization = nil
       assessment.anomalies = Array(assessment.anomalies.prefix(Self.mostLateAnomalies))
-    }
-    if assessment.anomalies.first?.name == "garbage-read", file.transactionWorkload != "list-append"
-    {
-      notices.append(
-        "registers are taken to start as nil; if they start as 0, add --checker "
-          + "'\(file.transactionWorkload ?? "rw-register")?initial=0'")
     }
     var report = CheckReport(
       assessment, of: file, checker: known.criterion?.checker ?? "history",
@@ -117,7 +131,7 @@ struct CheckLayout: Sendable {
       + context.arguments.words.map { $0.hasPrefix("-") && $0 != "-" ? "./\($0)" : $0 }
     if let model = report.model, report.isolation == nil { words += ["--model", model] }
     if report.isolation != nil {
-      for option in [OptionName<String>.checker, .consistency] {
+      for option in [OptionName<String>.model, .checker, .consistency] {
         if let value = context.arguments[option] { words += ["--\(option.text)", value] }
       }
     } else if report.checker != ModelProperty.linearizable.rawValue, report.checker != "history" {

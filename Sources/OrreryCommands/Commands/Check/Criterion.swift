@@ -1,5 +1,6 @@
 import PropertyCheckers
 import Checking
+import Determinism
 import Histories
 import Text
 import Terminal
@@ -18,6 +19,10 @@ struct Criterion: Sendable {
   private let kind: Kind
   /// The isolation checker whose survey of all levels goes with the verdict of a model.
   private var survey: Checker?
+  /// The isolation checker at other levels that have to hold too.
+  private var furtherLevels: [Checker] = []
+  /// A read that returned a set where the order of elements is judged.
+  private var unorderedRead: OperationID?
 
   /// The model's name.
   var model: String? { if case .property(_, let model) = kind { model.name } else { nil } }
@@ -26,8 +31,9 @@ struct Criterion: Sendable {
   init(for file: HistoryFile, ofTest test: String?, arguments: ParsedArguments)
     throws(CommandFailure)
   {
-    var name = arguments[.checker] ?? ModelProperty.linearizable.rawValue
-    if arguments[.checker] == nil, arguments[.model] == nil, file.suggestedModel == nil,
+    let named = CriterionNames(arguments)
+    var name = named.checker ?? ModelProperty.linearizable.rawValue
+    if named.checker == nil, named.model == nil, file.suggestedModel == nil,
       let workload = file.maelstromWorkload(ofTest: test)
     {
       name = workload.checker
@@ -35,13 +41,15 @@ struct Criterion: Sendable {
         "the checker is chosen as Maelstrom does for its workload \(workload.name); "
           + "--checker or --model chooses another")
     }
-    if let isolation = try IsolationChoice.checker(for: file, arguments: arguments) {
+    if let isolation = try IsolationChoice(for: file, arguments: arguments) {
       // Registers that a model can judge keep its verdict, which also takes repeated values.
-      let isOpen = arguments[.checker] == nil && arguments[.consistency] == nil
-      if isOpen, isolation == "rw-register", (try? Self.model(nil, for: file)) != nil {
-        survey = Checkers.named(isolation)
+      let isOpen = named.checker == nil && arguments[.consistency] == nil
+      if isOpen, isolation.checkers == ["rw-register"], (try? Self.model(nil, for: file)) != nil {
+        survey = Checkers.named("rw-register")
+        notices += isolation.notices
       } else if !isOpen || notices.isEmpty {
-        (name, notices) = (isolation, [])
+        (name, notices) = (isolation.checkers[0], isolation.notices)
+        furtherLevels = isolation.checkers.dropFirst().compactMap { Checkers.named($0) }
       }
     }
     if let event = file.firstFinalEvent, name.prefix(while: { $0 != "?" }) == "convergence",
@@ -51,21 +59,23 @@ struct Criterion: Sendable {
       notices.append("reads count from the first one that is marked :final?")
     }
     checker = name
-    kind = try Self.kind(named: name, for: file, arguments: arguments)
+    kind = try Self.kind(named: name, model: named.model, for: file)
+    let bare = (model ?? name).prefix { $0 != "?" }
+    if ["list-append", "append-list"].contains(bare) { unorderedRead = file.firstReadOfSet }
   }
 
   private static func kind(
-    named name: String, for file: HistoryFile, arguments: ParsedArguments
+    named name: String, model given: String?, for file: HistoryFile
   ) throws(CommandFailure) -> Kind {
     guard let property = ModelProperty(rawValue: name) else {
-      guard arguments[.model] == nil else {
+      guard given == nil else {
         throw CommandFailure(
           "\(Program.name) check: --checker \(name) takes no model\n  leave --model out\n",
           code: .usage)
       }
       return .checker(try Self.checker(name))
     }
-    let model = try Self.model(arguments[.model], for: file)
+    let model = try Self.model(given, for: file)
     if property == .linearizable, !file.hasRealTimeOrder {
       throw CommandFailure(
         "\(Program.name) check: this history (\(file.format.rawValue)) has no real-time order, "
@@ -79,6 +89,12 @@ struct Criterion: Sendable {
   func judge(
     _ history: History, within limits: SearchLimits, interim: (Assessment) -> Void
   ) throws(SpecificationError) -> Assessment {
+    if let unorderedRead {
+      throw SpecificationError(
+        history.operations[unorderedRead.position],
+        message: "a read returned a set, which has no order, but the order of a list is judged",
+        fix: "record reads as vectors, in the order in which the database returned them")
+    }
     switch kind {
     case .property(let property, let model):
       guard let levels = try? survey?.check(history, limits: limits),
@@ -94,13 +110,26 @@ struct Criterion: Sendable {
       (both.linearization, both.explanation) = (other.linearization, other.explanation)
       return both
     case .checker(let checker):
-      return try checker.check(history, limits: limits).supported(byReadsOf: history)
+      // The first level that is violated, or else the first that is undecided.
+      var verdict = try checker.check(history, limits: limits)
+      var levels = [verdict.isolation?.level].compactMap(\.self)
+      for other in furtherLevels where verdict.outcome != .invalid {
+        let next = try other.check(history, limits: limits)
+        if next.outcome == .invalid || verdict.outcome == .valid { verdict = next }
+        levels += [next.isolation?.level].compactMap(\.self)
+      }
+      if verdict.outcome == .valid, levels.count > 1 {
+        verdict.isolation?.strongest = levels
+        verdict.isolation?.notes.append(
+          "each of these levels holds: \(levels.joined(separator: ", "))")
+      }
+      return verdict.supported(byReadsOf: history)
     }
   }
 
   /// Judges a packed file; nil if it has to be read whole.
   func judge(packed file: HistoryFile, within limits: SearchLimits) -> Assessment? {
-    guard case .checker(let checker) = kind else { return nil }
+    guard case .checker(let checker) = kind, furtherLevels.isEmpty else { return nil }
     return IsolationCheck(checker)?.assess(packed: file, limits: limits)
   }
 
@@ -143,6 +172,10 @@ struct Criterion: Sendable {
     guard candidates.isEmpty else {
       return "\(Program.name) check: the history's functions fit several models\n"
         + "  choose one with --model: \(candidates.joined(separator: ", "))\n"
+    }
+    guard !history.pairsKeysWithTransactions else {
+      return "\(Program.name) check: the values of this history are [key transaction]\n"
+        + "  --key independent takes each key for a separate store\n"
     }
     var functions: [String] = []
     for operation in history.operations where functions.count < 10 {

@@ -24,6 +24,16 @@ enum StoreFolder {
     return parts.dropLast(2).last
   }
 
+  /// The `test.jepsen` of the run that a history or a log belongs to, if it has one.
+  static func storedTest(beside path: String) -> String? {
+    let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
+    guard stored.contains(file.lastPathComponent) || file.lastPathComponent == log else {
+      return nil
+    }
+    let test = file.deletingLastPathComponent().appending(path: "test.jepsen").path
+    return FileManager.default.fileExists(atPath: test) ? test : nil
+  }
+
   private static func contents(of folder: String) -> (paths: [String], hasRuns: Bool) {
     // A folder that cannot be listed is left to the reader, who says so.
     guard let names = try? FileManager.default.contentsOfDirectory(atPath: folder) else {
