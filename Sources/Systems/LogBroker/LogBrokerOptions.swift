@@ -43,6 +43,9 @@ extension BrokerConfiguration {
     .duration("transaction_timeout", \.transactionTimeout, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(150)), .duration(.milliseconds(1000))),
     .duration("metadata_max_age", \.metadataMaxAge, atLeast: .milliseconds(1)).withoutExtremes(),
+    .duration("retry_backoff", \.backoff.longest, atLeast: .milliseconds(1)).withoutExtremes(),
+    .duration("controller_election_timeout", \.controllerElectionTimeout, atLeast: .milliseconds(1))
+      .withoutExtremes(),
     .duration("balance_interval", \.balanceInterval, atLeast: .milliseconds(1)),
     .integer("segment_batches", \.segmentSize, in: 1...100_000),
     .integer("fetch_records", \.fetchSize, in: 1...100_000).extremes(.integer(3), .integer(256)),
@@ -52,6 +55,11 @@ extension BrokerConfiguration {
     // It has to outlast every reader and every outage of a follower.
     .duration("deletion_retention", \.cleaning.deletionRetention).withoutExtremes(),
     ConsumerOptions.section,
+  ]
+
+  /// The options that only a system that embeds the log has: the others' clients have their own.
+  static let hostOptions: [ConfigurationOption<BrokerConfiguration>] = [
+    .duration("request_timeout", \.requestTimeout, atLeast: .milliseconds(1)).withoutExtremes()
   ]
 
   /// The marks of ordered connections, which no system that embeds the log has.

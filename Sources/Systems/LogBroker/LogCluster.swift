@@ -48,7 +48,8 @@ extension LogClients.Configuration {
       partitions: brokers.events.filter { !brokers.hostTransactions.contains($0.place) },
       clients: observers,
       deletionRetention: brokers.cleaning.deletionRetention, reads: brokers.reads,
-      groupPlaces: observers.count - clients.count, failover: brokers.failover)
+      groupPlaces: observers.count - clients.count, failover: brokers.failover,
+      backoff: brokers.backoff)
     let producers = Array(clients.nodes.dropLast(workload.consumers))
     let readers = Array(clients.nodes.suffix(workload.consumers))
     self.init(

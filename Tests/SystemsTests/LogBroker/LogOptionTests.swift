@@ -1,3 +1,4 @@
+import Consensus
 import Determinism
 import Exploration
 import ProtocolKit
@@ -63,6 +64,38 @@ struct LogOptionTests {
     for name in ["log", "committed-survives", "every-record-takes-effect"] {
       #expect(waived.contains(name))
     }
+  }
+
+  @Test(arguments: ["", #"consumers: { effect: "results" }"#])
+  func `consumers leave a dead broker by default`(options: String) throws {
+    let text = """
+      {
+        orrery: 1, name: "test", summary: "A test.",
+        system: {
+          protocol: "log-broker", roles: { broker: 3, controller: 1, consumer: 1, sink: 1 },
+          options: { partitions: 1, \(options) },
+        },
+        clients: { workload: "log", count: 2, operations: 12, think: ["40ms", "60ms"] },
+        network: { delay: "1ms" }, phases: { chaos: "400ms", quiet: "5s" },
+        faults: { max_down: 1, script: [{ at: "300ms", do: "death", node: "n1" }] },
+      }
+      """
+    let scenario = try Scenario(SourceText(text, file: "test.json5"))
+    #expect(try System.logBroker.experiment(for: scenario).run(seed: 1).outcome.verdict == .valid)
+  }
+
+  @Test func `a host's requests outlast an idle fetch, unless it sets their timeout`() throws {
+    let slow = #"fetch_wait: "200ms", replica_lag: "1s""#
+    let timeouts = try ["", slow, slow + #", request_timeout: "3s""#].map {
+      try BrokerConfiguration(scenario($0), hasGroup: true, first: BrokerConfiguration.hostOptions)
+        .hostSettings.timeout
+    }
+    #expect(timeouts == [.milliseconds(100), .milliseconds(450), .seconds(3)])
+  }
+
+  @Test func `the controllers' heartbeats follow their election timeout`() throws {
+    let raft = Controller.groups(in: try read(#"controller_election_timeout: "3s""#))[0]
+    #expect(raft.electionTimeout == .seconds(3) && raft.heartbeatInterval == .seconds(1))
   }
 
   @Test(arguments: [false, true])

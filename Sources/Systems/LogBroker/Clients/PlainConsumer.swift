@@ -69,7 +69,7 @@ struct PlainConsumer: StateMachine {
 
   /// Asks for every partition of which nothing is on its way.
   private mutating func ask(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.retry, after: .milliseconds(10))
+    effects.setTimer(Timer.retry, after: configuration.backoff.betweenFetches)
     for place in readers.indices {
       readers[place].ask(
         as: requests.next(), patience: workload.timeout, failover: configuration.failover, &effects)

@@ -17,8 +17,8 @@ struct Producer: Sendable {
     let timeout: Nanoseconds
     /// Whether requests travel on ordered connections.
     var isOrdered: Bool = false
-    /// How many leader hints it follows between two retries; nil for any number.
-    var redirectLimit: Int?
+    /// How many leader hints it may follow without a pause.
+    var redirects: RedirectBudget = RedirectBudget()
   }
 
   /// A batch on its way.
@@ -50,7 +50,9 @@ struct Producer: Sendable {
   /// Who leads each partition, for all that it was told.
   private var leaders = SortedMap<PartitionID, NodeID>()
   private var deliveries: [Delivery] = []
-  private var redirects: Int = 0
+  /// The place of the first delivery that is not done.
+  private var first: Int = 0
+  private var redirects: RedirectBudget
   var connections: ClientConnections
 
   /// Creates one life of a producer; no two lives of any share an identity.
@@ -59,20 +61,20 @@ struct Producer: Sendable {
     incarnation: Int
   ) {
     (self.id, self.transactional) = (id, transactional)
-    (self.settings, self.brokers) = (settings, brokers)
+    (self.settings, self.brokers, redirects) = (settings, brokers, settings.redirects)
     requests = RequestCounter(incarnation: incarnation)
     connections = ClientConnections(
       .producer, incarnation: incarnation, isOrdered: settings.isOrdered)
   }
 
   /// Whether everything that it was given is written.
-  var isDone: Bool { deliveries.allSatisfy(\.isDone) }
+  var isDone: Bool { first == deliveries.count }
 
   /// Begins to write records, each to its partition, in this order.
   mutating func write(
     _ records: [(partition: PartitionID, record: Record)], _ effects: inout Effects<LogMessage>
   ) {
-    deliveries.removeAll()
+    (deliveries, first) = ([], 0)
     for (partition, record) in records {
       if let last = deliveries.lastIndex(where: { $0.partition == partition }),
         deliveries[last].batch.records.count < settings.batchSize
@@ -98,9 +100,8 @@ struct Producer: Sendable {
 
   /// Sends what waits, as far as the window lets it.
   private mutating func send(_ effects: inout Effects<LogMessage>) {
-    for place in deliveries.indices {
+    for place in first..<deliveries.count {
       // Whatever comes again must be among the last batches that its partition recognises.
-      let first = deliveries.firstIndex { !$0.isDone } ?? place
       guard place < first + settings.inFlight else { return }
       guard case .waiting = deliveries[place].stage else { continue }
       let delivery = deliveries[place]
@@ -108,9 +109,14 @@ struct Producer: Sendable {
         id: delivery.request, partition: delivery.partition,
         acknowledgement: settings.acknowledgement, batch: delivery.batch)
       connections.send(.produce(request), to: leader(of: delivery.partition), &effects)
-      deliveries[place].stage =
-        settings.acknowledgement == .none ? .done(nil) : .sent(effects.now)
+      deliveries[place].stage = .sent(effects.now)
+      if settings.acknowledgement == .none { finish(place, at: nil) }
     }
+  }
+
+  private mutating func finish(_ place: Int, at base: Offset?) {
+    deliveries[place].stage = .done(base)
+    while first < deliveries.count, deliveries[first].isDone { first += 1 }
   }
 
   private func leader(of partition: PartitionID) -> NodeID {
@@ -119,23 +125,20 @@ struct Producer: Sendable {
 
   /// Whether it waits for an answer.
   func awaits(_ reply: ProduceReply) -> Bool {
-    deliveries.contains { $0.request == reply.id && !$0.isDone }
+    deliveries[first...].contains { $0.request == reply.id && !$0.isDone }
   }
 
   /// Hears what became of a batch; returns whether it is worth to wait a little and to try again.
   mutating func hear(_ reply: ProduceReply, _ effects: inout Effects<LogMessage>) -> Bool {
-    guard let place = deliveries.firstIndex(where: { $0.request == reply.id && !$0.isDone })
+    guard
+      let place = deliveries[first...].firstIndex(where: { $0.request == reply.id && !$0.isDone })
     else { return false }
     switch reply.outcome {
-    case .written(let base): deliveries[place].stage = .done(base)
+    case .written(let base): finish(place, at: base)
     case .notLeader(let hint?) where hint != leader(of: deliveries[place].partition):
       leaders[deliveries[place].partition] = hint
       deliveries[place].stage = .waiting
-      // Two brokers can name each other, and each duplicate of a refusal would start another chase.
-      if let limit = settings.redirectLimit {
-        redirects += 1
-        if redirects > limit { return true }
-      }
+      guard redirects.spend() else { return true }
     case .notLeader:
       leaders[deliveries[place].partition] = brokers.choose(effects.choose())
       deliveries[place].stage = .waiting
@@ -150,7 +153,7 @@ struct Producer: Sendable {
 
   /// Sends again what no broker has answered for too long, perhaps to another broker.
   mutating func retry(_ effects: inout Effects<LogMessage>) {
-    redirects = 0
+    redirects.refill()
     for place in deliveries.indices {
       guard case .sent(let time) = deliveries[place].stage, effects.now - time >= settings.timeout
       else { continue }
@@ -181,7 +184,7 @@ struct Producer: Sendable {
 
   /// Begins to count anew, in another epoch.
   mutating func begin(in epoch: ProducerEpoch) {
-    deliveries.removeAll()
+    (deliveries, first) = ([], 0)
     guard epoch != self.epoch else { return }
     self.epoch = epoch
     sequences.removeAll()

@@ -19,6 +19,7 @@ struct ProducerClient: StateMachine {
     /// How many places among `clients` belong to a group's consumers and their sink, which come first.
     var groupPlaces: Int = 0
     var failover: Failover?
+    var backoff: Backoff = Backoff()
 
     /// The broker that a client reads a partition from whenever it can; nil for the leader.
     func home(of client: Int, in partition: PartitionID) -> NodeID? {
@@ -64,7 +65,7 @@ struct ProducerClient: StateMachine {
     guard case .produced(let reply) = message, client.isBusy else { return }
     if producer.hear(reply, &effects) {
       effects.setTimer(
-        Timer.retry, after: effects.choose().between(.milliseconds(2), .milliseconds(20)))
+        Timer.retry, after: configuration.backoff.afterRefusal(by: effects.choose()))
     }
     finish(&effects)
   }

@@ -87,7 +87,7 @@ struct TransactionClient: StateMachine {
     case nil: return
     case .wait:
       effects.setTimer(
-        Timer.retry, after: effects.choose().between(.milliseconds(2), .milliseconds(20)))
+        Timer.retry, after: configuration.backoff.afterRefusal(by: effects.choose()))
     case .written: end(outcome, &effects)
     case .ready(let outcome, let written):
       let isCommitted = outcome == .committed
@@ -103,7 +103,7 @@ struct TransactionClient: StateMachine {
     client.complete(completion, &effects)
     effects.cancelTimer(Timer.retry)
     effects.setTimer(
-      Timer.think, after: effects.choose().between(.milliseconds(100), .milliseconds(500)))
+      Timer.think, after: configuration.backoff.afterFencing(by: effects.choose()))
   }
 
   private func think(_ effects: inout Effects<Message>) {

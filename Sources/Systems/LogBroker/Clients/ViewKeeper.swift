@@ -68,7 +68,7 @@ struct ViewKeeper: StateMachine {
   }
 
   private mutating func ask(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.retry, after: .milliseconds(10))
+    effects.setTimer(Timer.retry, after: configuration.backoff.betweenFetches)
     for place in drafts.indices where !drafts[place].isDone {
       drafts[place].reader.ask(
         as: requests.next(), patience: workload.timeout, failover: configuration.failover, &effects)

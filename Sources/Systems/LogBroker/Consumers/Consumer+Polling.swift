@@ -4,9 +4,6 @@ import ProtocolKit
 
 /// The poll loop, and what changes hands in it.
 extension Consumer {
-  /// How long it waits before it looks again.
-  static let pause = Nanoseconds.milliseconds(5)
-
   /// One turn of the loop, unless the application still works.
   mutating func poll(_ effects: inout Effects<Message>) {
     if batch != nil, handsOff, group.open == nil, !group.mustJoin { autoCommit(&effects) }

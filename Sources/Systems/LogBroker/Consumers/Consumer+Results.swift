@@ -42,7 +42,7 @@ extension Consumer {
     switch news {
     case .wait:
       effects.setTimer(
-        Timer.transaction, after: effects.choose().between(.milliseconds(2), .milliseconds(20)))
+        Timer.transaction, after: configuration.backoff.afterRefusal(by: effects.choose()))
     case .written:
       guard let batch, let done = batch.done else { return end(.aborted, &effects) }
       if commitsOutside { return end(.committed, &effects) }

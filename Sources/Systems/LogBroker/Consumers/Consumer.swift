@@ -80,7 +80,7 @@ struct Consumer: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     autoCommittedAt = effects.now
     effects.setTimer(Timer.heartbeat, after: options.group.heartbeat)
-    effects.setTimer(Timer.poll, after: Self.pause)
+    effects.setTimer(Timer.poll, after: configuration.backoff.betweenPolls)
     if session != nil { openSession(&effects) }
     poll(&effects)
   }
@@ -111,7 +111,7 @@ struct Consumer: StateMachine {
     switch timer {
     case .heartbeat: beat(&effects)
     case .poll:
-      effects.setTimer(Timer.poll, after: Self.pause)
+      effects.setTimer(Timer.poll, after: configuration.backoff.betweenPolls)
       poll(&effects)
     case .group:
       guard group.open != nil else { return }

@@ -5,7 +5,8 @@ import ProtocolKit
 struct ConsumerConfiguration: Sendable {
   let options: ConsumerOptions
   let brokers: Membership
-  let failover: Failover?
+  let failover: Failover
+  let backoff: Backoff
   /// What the consumers share among them.
   let partitions: [PartitionID]
   /// Where they write results, if these go back to the log.
@@ -37,7 +38,7 @@ struct ConsumerConfiguration: Sendable {
     consumers: [NodeID], sink: NodeID?
   ) {
     options = brokers.consumers
-    (self.brokers, failover) = (brokers.brokers, brokers.failover)
+    (self.brokers, failover, backoff) = (brokers.brokers, brokers.failover, brokers.backoff)
     partitions = brokers.events
     results = brokers.results
     (self.consumers, self.sink) = (consumers, sink)

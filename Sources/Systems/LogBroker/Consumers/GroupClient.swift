@@ -32,6 +32,7 @@ struct GroupClient: Sendable {
   private var heartbeat: RequestID?
   /// The latest auto-commit, until it is answered or another request supersedes it.
   private var autoCommit: (id: RequestID, offsets: [GroupOffset])?
+  private var redirects: RedirectBudget = RedirectBudget()
   var connections: ClientConnections
 
   init(_ member: MemberID, brokers: Membership, isOrdered: Bool) {
@@ -47,6 +48,7 @@ struct GroupClient: Sendable {
   ) {
     let request = GroupRequest(id: id, group: .only, member: member, body: body)
     (open, autoCommit) = (request, nil)
+    redirects.refill()
     send(request, &effects)
   }
 
@@ -68,6 +70,7 @@ struct GroupClient: Sendable {
   /// Asks again what no broker has answered, perhaps at another broker.
   mutating func askAgain(_ effects: inout Effects<LogMessage>) {
     guard let open else { return }
+    redirects.refill()
     coordinator = brokers.choose(effects.choose())
     send(open, &effects)
   }
@@ -99,7 +102,7 @@ extension GroupClient {
       guard reply.id == open?.id || reply.id == heartbeat || reply.id == autoCommit?.id
       else { return nil }
       coordinator = hint ?? coordinator
-      if reply.id == open?.id, let open, hint != nil { send(open, &effects) }
+      if reply.id == open?.id, let open, hint != nil, redirects.spend() { send(open, &effects) }
       return nil
     }
     if reply.id == heartbeat {

@@ -39,7 +39,7 @@ struct ResultReader: StateMachine {
   }
 
   private mutating func ask(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.retry, after: .milliseconds(10))
+    effects.setTimer(Timer.retry, after: configuration.backoff.betweenFetches)
     for place in readers.indices {
       readers[place].ask(
         as: requests.next(), patience: configuration.options.timeout,

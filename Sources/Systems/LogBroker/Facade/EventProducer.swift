@@ -90,8 +90,6 @@ public struct EventProducer: StateMachine {
     }
   }
 
-  private static let retryInterval: Nanoseconds = .milliseconds(20)
-
   private let configuration: Configuration
   private var writer: LogWriter
 
@@ -129,7 +127,7 @@ public struct EventProducer: StateMachine {
       }
       _ = writer.write(records, &effects)
     }
-    effects.setTimer(Timer.retry, after: Self.retryInterval)
+    effects.setTimer(Timer.retry, after: configuration.log.brokers.backoff.longest)
   }
 
   private func think(_ effects: inout Effects<Message>) {

@@ -15,7 +15,8 @@ public struct LogReader: StateMachine {
   public struct Configuration: Sendable {
     let partition: PartitionID
     let brokers: Membership
-    let failover: Failover?
+    let failover: Failover
+    let timeout: Nanoseconds
     let position: Position
     let lane: Int
 
@@ -32,6 +33,7 @@ public struct LogReader: StateMachine {
     ) {
       (self.partition, brokers) = (log.brokers.events[partition], log.brokers.brokers)
       (self.position, self.lane, failover) = (position, lane, log.brokers.failover)
+      timeout = log.requestTimeout
     }
   }
 
@@ -58,10 +60,9 @@ public struct LogReader: StateMachine {
     public var offset: UInt64 { next.offset - 1 }
   }
 
-  private static let timeout: Nanoseconds = .milliseconds(100)
-
   private let brokers: Membership
-  private let failover: Failover?
+  private let failover: Failover
+  private let timeout: Nanoseconds
   private var reader: PartitionReader
   private var requests: RequestCounter
   private var arrived: [Item] = []
@@ -77,6 +78,7 @@ public struct LogReader: StateMachine {
   /// Creates a reader for one life of its host.
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     (brokers, failover) = (configuration.brokers, configuration.failover)
+    timeout = configuration.timeout
     reader = PartitionReader(
       of: configuration.partition, from: configuration.position.next,
       after: configuration.position.epoch,
@@ -92,7 +94,7 @@ public struct LogReader: StateMachine {
   public mutating func poll(_ effects: inout Effects<Message>) {
     guard arrived.isEmpty else { return }
     effects.lend(to: &sink)
-    reader.ask(as: requests.next(), patience: Self.timeout, failover: failover, &sink)
+    reader.ask(as: requests.next(), patience: timeout, failover: failover, &sink)
     effects.reclaim(from: &sink, through: LogFacadeLink.self)
   }
 

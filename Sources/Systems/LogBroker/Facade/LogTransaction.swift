@@ -50,8 +50,6 @@ public struct LogTransaction: StateMachine {
     case fenced
   }
 
-  static let timeout: Nanoseconds = .milliseconds(100)
-
   /// Its ID and epoch.
   public let handle: Handle
   /// How far it is.
@@ -60,6 +58,7 @@ public struct LogTransaction: StateMachine {
   public private(set) var backlog: Int = 0
 
   private let partitions: [PartitionID]
+  private let timeout: Nanoseconds
   private var session: TransactionSession
   private var queued: [RecordSource.Addressed] = []
   private var intent: Int64
@@ -70,13 +69,9 @@ public struct LogTransaction: StateMachine {
   /// Creates the client of a transaction; nothing is sent before `write` or `commit`.
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     let brokers = configuration.log.brokers
-    var workload = LogWorkload()
-    workload.batch = 16
-    var settings = workload.settings
-    settings.redirectLimit = brokers.hostRedirectLimit
-    (handle, partitions) = (configuration.handle, brokers.events)
+    (handle, partitions, timeout) = (configuration.handle, brokers.events, brokers.requestTimeout)
     session = TransactionSession(
-      TransactionalID(handle.id), settings: settings, brokers: brokers.brokers,
+      TransactionalID(handle.id), settings: brokers.hostSettings, brokers: brokers.brokers,
       asking: brokers.brokers.wrapping(PartitionID.transactions.place),
       incarnation: RequestCounter.incarnation(of: recovery, lane: configuration.lane),
       failover: brokers.failover)
@@ -109,7 +104,7 @@ public struct LogTransaction: StateMachine {
   /// Sends again what was refused or has timed out.
   public mutating func retry(_ effects: inout Effects<Message>) {
     if status == .committing {
-      if let askedAt, effects.now - askedAt < Self.timeout { return }
+      if let askedAt, effects.now - askedAt < timeout { return }
       askedAt = effects.now
     } else if status != .open || backlog == 0 {
       return

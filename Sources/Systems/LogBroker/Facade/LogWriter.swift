@@ -24,12 +24,8 @@ public struct LogWriter: StateMachine {
     precondition(id.denseIndex < 1_000, "writers are told apart by three digits")
     let identity = life * 1_000 + id.denseIndex
     partitions = configuration.brokers.events
-    var workload = LogWorkload()
-    workload.batch = 16
-    var settings = workload.settings
-    settings.redirectLimit = configuration.brokers.hostRedirectLimit
     producer = Producer(
-      id: ProducerID(UInt64(identity)), settings: settings,
+      id: ProducerID(UInt64(identity)), settings: configuration.brokers.hostSettings,
       brokers: configuration.brokers.brokers, incarnation: life)
     client = SequentialClient(place: id.denseIndex, of: 1_000, incarnation: life)
     // A life has fewer than ten million records.

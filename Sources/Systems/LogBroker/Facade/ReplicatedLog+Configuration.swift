@@ -1,4 +1,4 @@
-import Determinism
+package import Determinism
 public import Exploration
 public import ProtocolKit
 public import Scenarios
@@ -41,7 +41,9 @@ extension ReplicatedLog {
 
     /// Reads the roles and the options, which are a section of `Scenario.sections` in a host.
     public init(_ scenario: Scenario, defects: [String]) throws(ScenarioError) {
-      self.init(try BrokerConfiguration(scenario, hasGroup: false), in: scenario, defects: defects)
+      let brokers = try BrokerConfiguration(
+        scenario, hasGroup: false, first: BrokerConfiguration.hostOptions)
+      self.init(brokers, in: scenario, defects: defects)
     }
 
     /// The same for a host that needs a number of partitions, and writes some of them with `LogTransaction`.
@@ -51,9 +53,11 @@ extension ReplicatedLog {
     public init(
       _ scenario: Scenario, defects: [String], partitions: Int, transactional: Range<Int>
     ) throws(ScenarioError) {
-      let brokers = try BrokerConfiguration(scenario, hasGroup: false) {
+      let brokers = try BrokerConfiguration(
+        scenario, hasGroup: false, first: BrokerConfiguration.hostOptions
+      ) {
         ($0.partitionCount, $0.hostTransactions) = (partitions, transactional)
-        $0.hostRedirectLimit = 8
+        $0.hostRedirects = RedirectBudget(capacity: 8)
         $0.hasTransactions = !transactional.isEmpty
         ($0.transactionTimeout, $0.metadataMaxAge) = (.seconds(3_600), .milliseconds(500))
       }
@@ -72,6 +76,7 @@ extension ReplicatedLog {
       let readers = scenario.cluster.members(of: ReplicatedLog.readerRole)
       var workload = LogWorkload()
       (workload.clients, workload.consumers) = (readers.count, readers.count)
+      workload.timeout = brokers.requestTimeout
       self.brokers = brokers
       cluster = LogCluster.Configuration(brokers, workload: workload, clients: readers)
       nodes = ReplicatedLog.roles.flatMap { scenario.cluster.nodes(of: $0.name) }
@@ -79,6 +84,9 @@ extension ReplicatedLog {
 
     /// The number of partitions of the topic.
     public var partitionCount: Int { brokers.partitionCount }
+
+    /// The option `request_timeout`, by which a host can pace its own questions to the brokers.
+    package var requestTimeout: Nanoseconds { brokers.requestTimeout }
 
     /// Whether every acknowledged record is kept.
     public var losesNothing: Bool { brokers.losesNothing }

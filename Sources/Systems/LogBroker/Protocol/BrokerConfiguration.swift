@@ -74,10 +74,21 @@ struct BrokerConfiguration: ValidatedConfiguration {
     let isTickLate = heartbeat > fetchWait && !defects.contains(.abandonsIdleFetch)
     return fetchWait * 2 + (isTickLate ? heartbeat : .zero)
   }
-  /// How long a fetcher or a transactional producer stays with a silent broker; zero for ever.
-  var metadataMaxAge: Nanoseconds = .zero
-  var failover: Failover? {
-    metadataMaxAge > .zero ? Failover(brokers: brokers, limit: metadataMaxAge) : nil
+  /// How long a fetcher or a transactional producer stays with a silent broker; longer than most restarts.
+  var metadataMaxAge: Nanoseconds = .seconds(2)
+  var failover: Failover { Failover(brokers: brokers, limit: metadataMaxAge) }
+  /// How long clients pause before they ask again.
+  var backoff: Backoff = Backoff()
+  /// The shortest election timeout of the controllers.
+  var controllerElectionTimeout: Nanoseconds = .milliseconds(150)
+  private var chosenRequestTimeout: Nanoseconds?
+  /// How long the clients of a host wait for an answer; by default longer than a broker holds an idle fetch.
+  var requestTimeout: Nanoseconds {
+    get {
+      let (usual, held) = (LogWorkload().timeout, fetchWait + heartbeat)
+      return chosenRequestTimeout ?? (held <= usual ? usual : held * 2)
+    }
+    set { chosenRequestTimeout = newValue }
   }
   /// How often preferred leaders are looked after.
   var balanceInterval = Nanoseconds.milliseconds(500)
@@ -97,8 +108,8 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var hasTransactions = false
   /// The partitions of events that a host writes in transactions, which are not in the history.
   var hostTransactions: Range<Int> = 0..<0
-  /// How many leader hints a host's producers follow between two retries; nil for any number.
-  var hostRedirectLimit: Int?
+  /// How many leader hints a host's producers may follow without a pause.
+  var hostRedirects: RedirectBudget = RedirectBudget()
   /// How long a transaction may take.
   var transactionTimeout = Nanoseconds.milliseconds(500)
   /// Known bugs that are switched on.
@@ -120,6 +131,13 @@ struct BrokerConfiguration: ValidatedConfiguration {
   /// Every partition, in order.
   var partitions: [PartitionID] {
     events + results + (hasGroup ? [.groups] : []) + (hasTransactions ? [.transactions] : [])
+  }
+
+  /// How the producers of a host write.
+  var hostSettings: Producer.Settings {
+    Producer.Settings(
+      acknowledgement: .all, isIdempotent: true, inFlight: ProducerTable.remembered, batchSize: 16,
+      timeout: requestTimeout, redirects: hostRedirects)
   }
 
   /// The brokers that have a copy of a partition, its preferred leader first.

@@ -47,7 +47,10 @@ struct Controller: EmbeddingHost {
   }
 
   static func groups(in configuration: BrokerConfiguration) -> [RaftConfiguration] {
-    [RaftConfiguration(members: configuration.controllers)]
+    var raft = RaftConfiguration(members: configuration.controllers)
+    raft.electionTimeout = configuration.controllerElectionTimeout
+    raft.heartbeatInterval = raft.electionTimeout / 3
+    return [raft]
   }
 
   private var raft: Raft<ClusterMetadata> { _read { yield embedded.inner } }
