@@ -38,8 +38,9 @@ struct LedgerClient: Sendable {
   mutating func askMetadata(changing change: Ledger? = nil, _ effects: inout Effects<LedgerMessage>)
   {
     var request = MetadataRequest(id: requests.next(), change: change)
-    if configuration.ledgers.readsIncrementally {
-      request.first = LedgerID(UInt64(starts.count - 1))
+    let closed = starts.count - 1
+    if configuration.ledgers.readsIncrementally ?? (closed >= LedgerConfiguration.shortList) {
+      request.first = LedgerID(UInt64(closed))
     }
     effects.send(.ask(request), to: configuration.ledgers.metadata)
   }

@@ -3,6 +3,9 @@ import ProtocolKit
 
 /// What everybody around ledgers is told.
 struct LedgerConfiguration: ValidatedConfiguration {
+  /// How many closed ledgers a client needs to know before it stops asking for all by default.
+  static let shortList: Int = 64
+
   var bookies: Membership
   var metadata: NodeID
   /// How many bookies are asked to keep each entry.
@@ -10,7 +13,9 @@ struct LedgerConfiguration: ValidatedConfiguration {
   /// How many must have it before its author goes by that.
   var ackQuorum = 2
   /// Whether clients ask the metadata store only for ledgers that they do not know to be closed.
-  var readsIncrementally = false
+  ///
+  /// If nil, they do so once they know `shortList` closed ones, which bounds the cost of a reply.
+  var readsIncrementally: Bool?
   /// Whether a bookie that restarts with an empty disk serves; safe only if no disk is ever lost.
   var formatsEmptyDisks: Bool = false
   /// Known bugs that are switched on.
