@@ -18,6 +18,8 @@ extension JobOptions {
     .duration("max_out_of_orderness", \.outOfOrderness),
     .duration("idle_timeout", \.idleTimeout)
       .extremes(.duration(.milliseconds(10)), .duration(.milliseconds(400))),
+    .choice("resumed_input", \.resumedInput),
+    .choice("touching_sessions", \.touchingSessions),
     .integer("partitions", \.partitions, in: 1...16).extremes(.integer(1), .integer(4)),
     .integer("min_value", \.leastValue, in: 0...1_000),
   ]
@@ -40,6 +42,11 @@ extension JobOptions {
       return ConfigurationComplaint(
         "slide", text: "must be between size / 64 and size",
         hint: "each event is in size / slide windows, and size is \(DurationText.format(size))")
+    }
+    if `operator` != .session, touchingSessions == .merge {
+      return ConfigurationComplaint(
+        "touching_sessions", text: "applies only to session windows",
+        hint: "set operator: \"session\", or leave it out")
     }
     if allowedLateness > .zero, !`operator`.allowsLateness || time == .processing {
       return ConfigurationComplaint(
@@ -76,6 +83,7 @@ extension RuntimeOptions {
     .duration("heartbeat_timeout", \.heartbeatTimeout, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(130)), .duration(.milliseconds(600))),
     .duration("restart_delay", \.restartDelay),
+    .duration("registration_delay", \.registrationDelay).withoutExtremes(),
   ]
 
   var complaint: ConfigurationComplaint? {

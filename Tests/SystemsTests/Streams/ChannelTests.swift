@@ -36,4 +36,28 @@ struct ChannelTests {
     for input in [1, 0] { valve.idle(input) }
     #expect(valve.watermark == Watermark(9))
   }
+
+  @Test(arguments: JobOptions.ResumedInput.allCases)
+  func `a resumed input holds the watermark back, or is left out until it has caught up`(
+    resumed: JobOptions.ResumedInput
+  ) {
+    var valve = WatermarkValve([.none, .none], resumed: resumed)
+    valve.raise(0, to: Watermark(5))
+    valve.idle(0)
+    let steps: [(input: Int, time: Int64)] = [(1, 20), (0, 5), (1, 30), (0, 30), (1, 40), (0, 35)]
+    let times = steps.map { input, time in
+      valve.raise(input, to: Watermark(time))
+      return valve.watermark.time
+    }
+    #expect(times == (resumed == .holdsBack ? [20, 5, 5, 30, 30, 35] : [20, 20, 30, 30, 30, 35]))
+  }
+
+  @Test func `an input that is catching up keeps the valve from flushing`() {
+    var valve = WatermarkValve([.none, .none], resumed: .catchesUp)
+    valve.idle(0)
+    valve.raise(1, to: Watermark(20))
+    valve.raise(0, to: Watermark(5))
+    valve.idle(1)
+    #expect(valve.watermark == Watermark(20) && !valve.isIdle)
+  }
 }

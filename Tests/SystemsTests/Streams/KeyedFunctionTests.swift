@@ -11,10 +11,13 @@ private struct Keyed {
   var watermark = Watermark.none
   var events: [EventRecord] = []
 
-  init(_ kind: JobOptions.Operator, size: Int64 = 10, slide: Int64 = 5, lateness: Int64 = 0) {
+  init(
+    _ kind: JobOptions.Operator, size: Int64 = 10, slide: Int64 = 5, lateness: Int64 = 0,
+    touching: JobOptions.TouchingSessions = .separate
+  ) {
     let job = JobOptions(
       operator: kind, size: .milliseconds(size), slide: .milliseconds(slide),
-      allowedLateness: .milliseconds(lateness), partitions: 1)
+      allowedLateness: .milliseconds(lateness), partitions: 1, touchingSessions: touching)
     function = KeyedFunction(job: job, defects: [])
   }
 
@@ -58,6 +61,14 @@ struct KeyedFunctionTests {
     #expect(keyed.add(5).map(\.window) == [0..<20])
   }
 
+  @Test func `sessions that touch can merge, and then wait for an event at their end`() {
+    var keyed = Keyed(.session, touching: .merge)
+    for time: Int64 in [10, 0, 31] { keyed.add(time) }
+    #expect(keyed.advance(20).isEmpty)
+    keyed.add(20)
+    #expect(keyed.advance(42).sorted { $0.slot < $1.slot }.map(\.window) == [0..<30, 31..<41])
+  }
+
   @Test func `a sliding window ends with each event`() {
     var keyed = Keyed(.sliding)
     for time: Int64 in [0, 9, 10] { keyed.add(time) }
@@ -89,7 +100,9 @@ struct KeyedFunctionTests {
 
   @Test(arguments: JobOptions.Operator.allCases, 0..<20 as Range<UInt64>)
   func `the last revisions are the oracle's results`(kind: JobOptions.Operator, seed: UInt64) {
-    var keyed = Keyed(kind, size: 7, slide: 3, lateness: kind.allowsLateness ? Int64(seed % 9) : 0)
+    var keyed = Keyed(
+      kind, size: 7, slide: 3, lateness: kind.allowsLateness ? Int64(seed % 9) : 0,
+      touching: kind == .session && seed % 2 == 1 ? .merge : .separate)
     var latest = SortedMap<OutputSlot, StreamOutput>()
     for step in 0...60 as ClosedRange<Int64> {
       let draw = Randomness(seed: seed).draw(.nodeChoice, UInt64(step))

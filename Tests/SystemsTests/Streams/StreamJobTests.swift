@@ -28,6 +28,10 @@ struct StreamJobTests {
     ("runtime: { rescale_to: 3 }", nil),
     ("job: { idle_timeout: '5s', partitions: 16 }", nil),
     (
+      "job: { idle_timeout: '10ms', max_out_of_orderness: '0ms', resumed_input: 'catches-up' }", nil
+    ),
+    ("job: { operator: 'session', size: '3ms', touching_sessions: 'merge' }", nil),
+    (
       "runtime: { checkpoint_timeout: '1ms', heartbeat_interval: '1ms', poll_interval: '2s' }",
       "streams-job-recovers"
     ),
@@ -68,6 +72,7 @@ struct StreamJobTests {
     ("job: { operator: 'hopping', slide: '300ms' }", "slide must be between"),
     ("job: { operator: 'sliding', slide: '10ms' }", "applies only to hopping windows"),
     ("runtime: { rescale_at: '1s' }", "no effect without rescale_to"),
+    ("job: { touching_sessions: 'merge' }", "applies only to session windows"),
     ("job: { size: '1500us' }", "size must be whole milliseconds"),
     ("job: { operator: 'sliding', allowed_lateness: '5ms' }", "allowed_lateness needs"),
     ("job: { operator: 'session', time: 'processing' }", "only for tumbling windows"),

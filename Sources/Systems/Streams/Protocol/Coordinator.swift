@@ -50,7 +50,7 @@ struct Coordinator: StateMachine {
     // Every worker that is up registers within one interval and the time of its heartbeat.
     let delay = record.attempt > 0 ? runtime.restartDelay : .zero
     let registration = max(runtime.heartbeatInterval, configuration.startsAt - effects.now)
-    effects.setTimer(Timer.schedule, after: registration + max(delay, .milliseconds(20)))
+    effects.setTimer(Timer.schedule, after: registration + max(delay, runtime.registrationDelay))
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout JobEffects) {

@@ -19,6 +19,17 @@ struct JobOptions: ValidatedConfiguration {
   /// Which clock assigns an event to its window.
   enum Time: String, Hashable, Sendable, CaseIterable { case event, processing }
 
+  /// What an operator does about a channel that was idle, and resumes behind its watermark.
+  enum ResumedInput: String, Hashable, Sendable, CaseIterable {
+    /// The watermark waits for it.
+    case holdsBack = "holds-back"
+    /// It is left out until it has caught up, as in Flink.
+    case catchesUp = "catches-up"
+  }
+
+  /// What becomes of two events that are exactly one session gap apart.
+  enum TouchingSessions: String, Hashable, Sendable, CaseIterable { case separate, merge }
+
   var `operator`: Operator = .tumbling
   var time: Time = .event
   /// The length of a window, the gap of a session, or the interval of a stream-stream join.
@@ -32,6 +43,8 @@ struct JobOptions: ValidatedConfiguration {
   var partitions: Int = 2
   /// The source drops events with a lower value.
   var leastValue: Int64 = 0
+  var resumedInput: ResumedInput = .holdsBack
+  var touchingSessions: TouchingSessions = .separate
 
   var inputCount: Int { `operator`.isJoin ? 2 * partitions : partitions }
 
@@ -63,6 +76,8 @@ struct RuntimeOptions: ValidatedConfiguration {
   var heartbeatInterval: Nanoseconds = .milliseconds(40)
   var heartbeatTimeout: Nanoseconds = .milliseconds(300)
   var restartDelay: Nanoseconds = .milliseconds(20)
+  /// How long a coordinator that starts allows for the workers' heartbeats to travel.
+  var registrationDelay: Nanoseconds = .milliseconds(20)
 
   /// The parallelism that is asked for at a time.
   func parallelism(at now: LocalTime) -> Int {

@@ -8,6 +8,8 @@ struct AttemptGhost: Sendable {
   struct Input: Sendable {
     var watermark: Watermark = .none
     var isIdle: Bool = false
+    /// Whether it has resumed behind the other inputs, and is left out until it has caught up.
+    var isBehind: Bool = false
   }
 
   struct Partition: Sendable {
@@ -26,6 +28,8 @@ struct AttemptGhost: Sendable {
   struct Subtask: Sendable {
     var sourceWatermark: Watermark = .none
     var inputs: [Input]
+    /// The highest watermark that its inputs have justified in this attempt.
+    var justified: Watermark = .none
     var watermark: Watermark = .none
     /// The operator's watermark before the one whose timers fire now.
     var previous: Watermark = .none
@@ -88,8 +92,9 @@ extension [AttemptGhost.Input] {
     var (lowest, highest): (Watermark?, Watermark) = (nil, .none)
     for input in self {
       highest = Swift.max(highest, input.watermark)
-      if !input.isIdle { lowest = Swift.min(lowest ?? .final, input.watermark) }
+      guard !input.isIdle, !input.isBehind else { continue }
+      lowest = Swift.min(lowest ?? .final, input.watermark)
     }
-    return lowest ?? highest
+    return lowest ?? (allSatisfy(\.isIdle) ? highest : .none)
   }
 }

@@ -93,9 +93,13 @@ extension JobRules {
         otherwise: "a watermark stayed behind those of the active inputs",
         detail: "\(task) has \(watermark), but its active inputs have reached \(owed)")
     }
-    self[task].previous = .none
+    (self[task].previous, self[task].justified) = (.none, max(self[task].justified, owed))
     switch element {
-    case .watermark(let new): self[task].inputs[source] = .init(watermark: new)
+    case .watermark(let new):
+      let old = self[task].inputs[source]
+      let isResuming = job.resumedInput == .catchesUp && (old.isIdle || old.isBehind)
+      let isBehind = isResuming && new < self[task].justified
+      self[task].inputs[source] = .init(watermark: new, isBehind: isBehind)
     case .idle: self[task].inputs[source].isIdle = true
     case .event(let event):
       let isBehind = event.time < watermark.time && job.operator != .tableTable
@@ -124,7 +128,8 @@ extension JobRules {
       return try require(
         .lateHasCause, that: watermark >= limit, otherwise: "an event was called late too early",
         detail: "\(task) emits \(output.name) at \(watermark); it is late from \(limit)")
-    case .window(_, let end): due = end
+    // An event at a session's very end still merges with it.
+    case .window(_, let end): due = job.touchingSessions == .merge ? end + 1 : end
     case .enrichment(let id): due = (logged(id)?.event.time ?? 0) + 1
     }
     try require(

@@ -68,9 +68,8 @@ struct SequentialJob: Sendable {
         windows[.window(start: start, end: start + size)] = recent(
           in: events[...place], from: start)
       } else if job.operator == .session {
-        guard place + 1 == events.count || events[place + 1].time - event.time >= size else {
-          continue
-        }
+        let gap = place + 1 == events.count ? .max : events[place + 1].time - event.time
+        guard gap > size || gap == size && job.touchingSessions == .separate else { continue }
         let slot = OutputSlot.window(start: events[first].time, end: event.time + size)
         (windows[slot], first) = (Array(events[first...place]), place + 1)
       } else {

@@ -30,6 +30,8 @@ struct KeyedFunction: Sendable {
 
   var size: Int64 { job.size.milliseconds }
   var lateness: Int64 { job.allowedLateness.milliseconds }
+  /// How far behind its end an event still joins a window, which has to wait that much longer.
+  var reach: Int64 { job.touchingSessions == .merge ? 1 : 0 }
 
   /// Takes in an event at a watermark.
   func process(_ event: EventRecord, at watermark: Watermark, in state: inout KeyState)

@@ -26,13 +26,13 @@ extension KeyedFunction {
     return late + fire(at: watermark, in: &state)
   }
 
-  /// Merges the sessions that an event is less than a gap away from.
+  /// Merges the sessions that an event is less than a gap away from, or exactly one if touching ones merge.
   func mergeSession(of event: EventRecord, at watermark: Watermark, in state: inout KeyState)
     -> [StreamOutput]
   {
     var merged = OpenWindow(start: event.time, end: event.time + size, events: [event])
     let touches = { (other: OpenWindow) in
-      event.time < other.end && other.start < event.time + size
+      event.time < other.end + reach && other.start < event.time + size + reach
     }
     for session in state.windows where touches(session) {
       merged.start = min(merged.start, session.start)
@@ -47,14 +47,14 @@ extension KeyedFunction {
   func fire(at watermark: Watermark, in state: inout KeyState) -> [StreamOutput] {
     var results: [StreamOutput] = []
     for place in state.windows.indices
-    where state.windows[place].end <= watermark.time && !state.windows[place].hasFired {
+    where state.windows[place].end + reach <= watermark.time && !state.windows[place].hasFired {
       state.windows[place].hasFired = true
       let window = state.windows[place]
       results.append(
         StreamOutput(
           .window(start: window.start, end: window.end), key: state.key, of: window.events))
     }
-    state.windows.removeAll { $0.end + lateness <= watermark.time }
+    state.windows.removeAll { $0.end + reach + lateness <= watermark.time }
     return results
   }
 

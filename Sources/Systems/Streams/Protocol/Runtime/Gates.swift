@@ -84,22 +84,37 @@ struct InputGate: Sendable {
 /// The watermark of several inputs: the lowest of those that are not idle, or the highest if all are.
 struct WatermarkValve: Sendable {
   private var inputs: [(watermark: Watermark, isIdle: Bool)]
+  private let resumed: JobOptions.ResumedInput
+  /// An input below this is left out; it rises with the watermark only if resumed inputs have to catch up.
+  private var floor: Watermark = .none
 
-  init(_ watermarks: [Watermark]) { inputs = watermarks.map { ($0, false) } }
+  init(_ watermarks: [Watermark], resumed: JobOptions.ResumedInput = .holdsBack) {
+    (inputs, self.resumed) = (watermarks.map { ($0, false) }, resumed)
+  }
 
   var isIdle: Bool { inputs.allSatisfy(\.isIdle) }
   var highest: Watermark { inputs.map(\.watermark).max() ?? .none }
-  var watermark: Watermark { inputs.lazy.filter { !$0.isIdle }.map(\.watermark).min() ?? highest }
+  var watermark: Watermark {
+    let counted = inputs.lazy.filter { [floor] in !$0.isIdle && $0.watermark >= floor }
+    return counted.map(\.watermark).min() ?? (isIdle ? highest : floor)
+  }
 
   var inWords: String {
-    Sentence.list(inputs.map { "\($0.watermark)\($0.isIdle ? " (idle)" : "")" })
+    Sentence.list(
+      inputs.map {
+        "\($0.watermark)\($0.isIdle ? " (idle)" : $0.watermark < floor ? " (catching up)" : "")"
+      })
   }
 
   func isIdle(_ input: Int) -> Bool { inputs[input].isIdle }
 
   mutating func raise(_ input: Int, to watermark: Watermark) {
     inputs[input] = (max(inputs[input].watermark, watermark), false)
+    if resumed == .catchesUp { floor = self.watermark }
   }
 
-  mutating func idle(_ input: Int) { inputs[input].isIdle = true }
+  mutating func idle(_ input: Int) {
+    inputs[input].isIdle = true
+    if resumed == .catchesUp { floor = watermark }
+  }
 }

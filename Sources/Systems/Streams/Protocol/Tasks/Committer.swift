@@ -32,11 +32,11 @@ extension TransactionalName {
 struct Committer: Sendable {
   private typealias Transaction = Embedded<LogLink<LogTransaction>>
 
-  private static let listInterval: Nanoseconds = .milliseconds(200)
-
   private let id: TaskID
   private let job: Int
   private let defects: StreamDefects
+  /// A list that has not come by the next question is given up.
+  private let listInterval: Nanoseconds
   private var open: Transaction?
   private var precommitted: [(checkpoint: Int, transaction: Transaction)] = []
   /// The next transactions of used IDs, each free once a checkpoint is complete that lacks the last one.
@@ -54,6 +54,7 @@ struct Committer: Sendable {
     (self.id, job, defects) = (id, context.configuration.number, context.configuration.defects)
     (snapshotted, completed) = (record.checkpoint.number, record.checkpoint.number)
     restored = record.state.transactions
+    listInterval = context.configuration.log.requestTimeout * 2
     if id.index == 0, id.attempt > 1, !defects.contains(.leavesLingering) {
       lingering = context.clients.lingering()
     }
@@ -120,7 +121,7 @@ struct Committer: Sendable {
       precommitted[place].transaction.act(&effects) { $0.retry(&$1) }
     }
     // A zombie may begin a transaction at any time.
-    guard listedAt.map({ effects.now - $0 >= Self.listInterval }) ?? true else { return }
+    guard listedAt.map({ effects.now - $0 >= listInterval }) ?? true else { return }
     listedAt = effects.now
     lingering?.act(&effects) { $0.list(&$1) }
   }

@@ -18,7 +18,9 @@ struct OperatorTask: Sendable {
     let (configuration, deployment) = (context.configuration, context.deployment)
     (self.id, input, output) = (id, context.inputGate(of: id), context.outputGate(of: id))
     function = KeyedFunction(job: configuration.job, defects: configuration.defects)
-    valve = WatermarkValve(Array(repeating: .none, count: deployment.parallelism))
+    valve = WatermarkValve(
+      Array(repeating: .none, count: deployment.parallelism),
+      resumed: configuration.job.resumedInput)
     for state in deployment.record.state.keys
     where StreamConfiguration.owner(of: state.key, among: deployment.parallelism) == id.index {
       states[state.key] = state
