@@ -7,6 +7,7 @@ extension BatchOptions {
   static let all: [ConfigurationOption<BatchOptions>] = [
     .choice("job", \.job),
     .duration("job_interval", \.jobInterval, atLeast: .milliseconds(1)),
+    .integer("events_per_interval", \.eventsPerInterval, in: 0...1_000_000).withoutExtremes(),
     .duration("window", \.window, atLeast: .milliseconds(1)),
     .integer("shuffle_partitions", \.shufflePartitions, in: 1...16),
     .choice("intermediate", \.intermediate),

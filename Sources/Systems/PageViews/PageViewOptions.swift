@@ -58,7 +58,7 @@ struct PageViewOptions {
     job.size = .milliseconds(500)
     try job.read(
       job: sections[2], runtime: sections[3],
-      omitting: ["operator", "time", "slide", "min_value", "sink"])
+      omitting: ["operator", "time", "slide", "min_value", "touching_sessions", "sink"])
     try sections[5].system.read(NewVersionOptions.all, into: &version)
     try sections[6].system.read(Self.serving, into: &serving)
     let inputs = job.inputCount

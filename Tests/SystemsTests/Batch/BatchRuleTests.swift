@@ -31,6 +31,16 @@ struct BatchRuleTests {
     #expect(throws: InvariantViolation.self, performing: step)?.property
   }
 
+  @Test(
+    arguments: [
+      ("", 999, 200), ("", 1_000, 400), ("", 3_000, 1_200), ("", 9_000, 1_500),
+      ("batch: { events_per_interval: 0 }", 9_000, 200),
+    ] as [(String, UInt64, Int64)])
+  func jobsGetRarerAsTheirInputGrows(options: String, events: UInt64, milliseconds: Int64) throws {
+    let start = try configuration(options).start(after: JobRecord(ends: [events - 7, 7]))
+    #expect(start.nanoseconds == Nanoseconds.milliseconds(milliseconds).count)
+  }
+
   /// A ghost that has seen attempts at the first import, each with an empty block.
   private func tasks(attempts: Int) throws -> (ghost: TaskGhost, first: AttemptID) {
     let configuration = try configuration()

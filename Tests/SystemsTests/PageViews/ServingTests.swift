@@ -61,6 +61,26 @@ struct ServingTests {
     #expect(broken { try answer([1, 1], isSwapped: false, to: &ghost) } == "page-views-monotonic")
   }
 
+  @Test(
+    arguments: [(nil, "page-views-matches-outputs"), (2, "page-views-no-overcount")]
+      as [(Int?, String)])
+  func aCountThatChangesWithoutAnOutputIsJudgedAgain(count: Int?, rule: String) throws {
+    var ghost = try ghost(resultsIn: [.live])
+    try answer([1, 0], isSwapped: false, to: &ghost)
+    var counts = SortedMap<Cell, Int>()
+    counts[cell] = count
+    let wrong = Answer(offsets: [1, 0], isSwapped: false, counts: counts)
+    #expect(broken { try ghost.judge(wrong, from: ghost.configuration.servers[0]) } == rule)
+  }
+
+  @Test func soIsACountThatStaysDespiteAnOutput() throws {
+    var ghost = try ghost(resultsIn: [.live])
+    let server = ghost.configuration.servers[0]
+    try ghost.judge(Answer(offsets: [0, 0], isSwapped: false, counts: SortedMap()), from: server)
+    let stale = Answer(offsets: [1, 0], isSwapped: false, counts: SortedMap())
+    #expect(broken { try ghost.judge(stale, from: server) } == "page-views-matches-outputs")
+  }
+
   @Test func aStoppedVersionWaivesOnlyTheSwap() throws {
     var ghost = try ghost(resultsIn: Feed.allCases)
     try answer([1, 0], isSwapped: false, to: &ghost)

@@ -23,6 +23,8 @@ struct BatchOptions: ValidatedConfiguration {
 
   var job: JobKind = .pageViews
   var jobInterval: Nanoseconds = .milliseconds(200)
+  /// How many events a job may read for each `jobInterval` until the next one; zero for any number.
+  var eventsPerInterval: Int = 500
   var window: Nanoseconds = .milliseconds(500)
   var shufflePartitions: Int = 2
   var intermediate: Intermediate = .lineage
@@ -70,4 +72,16 @@ struct BatchConfiguration: Sendable {
   let lastStart: LocalTime
   var options: BatchOptions = BatchOptions()
   var defects: BatchDefects = []
+
+  /// When the job after one is due.
+  ///
+  /// Every job reads the whole input. At a fixed interval a run's cost would grow with the square of its length.
+  func start(after job: JobRecord) -> LocalTime {
+    let events = Int(job.ends.reduce(0, +))
+    let intervals = options.eventsPerInterval > 0 ? max(1, events / options.eventsPerInterval) : 1
+    guard intervals <= (lastStart - job.startedAt).count / options.jobInterval.count else {
+      return lastStart
+    }
+    return job.startedAt + Nanoseconds(options.jobInterval.count * Int64(intervals))
+  }
 }

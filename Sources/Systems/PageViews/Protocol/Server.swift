@@ -113,7 +113,7 @@ struct Server: StateMachine {
       effects.mark("version-swapped")
       effects.note("\(id) swaps to \(name(of: .reprocessed)): \(progress)")
     }
-    for (cell, events) in views.live.events where events.contains(where: views.batch.covers) {
+    for (cell, events) in views.spanning {
       effects.mark("window-spans-seam")
       effects.note(
         """

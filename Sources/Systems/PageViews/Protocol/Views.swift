@@ -11,12 +11,15 @@ struct StreamView: Sendable {
   /// The start of the newest window that has had a result.
   private(set) var newest: Int64?
 
-  mutating func apply(_ record: TopicRecord) {
+  /// Returns the cell that has changed.
+  mutating func apply(_ record: TopicRecord) -> Cell {
     guard let output = StreamOutput(record), let start = output.window?.lowerBound else {
       preconditionFailure("partition \(record.partition) has only the results of windows")
     }
-    events[Cell(page: output.key, window: start)] = output.events
+    let cell = Cell(page: output.key, window: start)
+    events[cell] = output.events
     newest = max(newest ?? start, start)
+    return cell
   }
 }
 
@@ -32,15 +35,17 @@ struct BatchView: Sendable {
 
   func covers(_ event: EventRecord.ID) -> Bool { event.offset < ends[event.partition] }
 
-  /// Counts and seam change together, at the manifest.
-  mutating func apply(_ record: TopicRecord) {
+  /// Counts and seam change together, at the manifest; returns whether this was one.
+  mutating func apply(_ record: TopicRecord) -> Bool {
     switch BatchRecord(record) {
     case .row(_, let row)?: loading[Cell(page: row.key, window: row.group)] = Int(row.value)
     case .manifest(let job, let ends, _)?:
       (self.job, self.ends, counts) = (job, ends, loading)
       loading = SortedMap()
+      return true
     case nil: preconditionFailure("only the scheduler writes partition \(record.partition)")
     }
+    return false
   }
 }
 
@@ -53,6 +58,10 @@ struct Views: Sendable {
   private(set) var batch: BatchView
   private(set) var reprocessed: StreamView = StreamView()
   private(set) var isSwapped: Bool = false
+  /// The merged views, kept up to date so that a query need not go through every window.
+  private var counts: SortedMap<Cell, Int> = SortedMap()
+  /// The live results of which the batch view has a part.
+  private(set) var spanning: SortedMap<Cell, [EventRecord.ID]> = SortedMap()
 
   init(_ configuration: PageViewConfiguration) {
     (architecture, defects) = (configuration.architecture, configuration.defects)
@@ -60,11 +69,7 @@ struct Views: Sendable {
   }
 
   var answer: Answer {
-    var counts = batch.counts
-    for (cell, events) in (isSwapped ? reprocessed : live).events {
-      counts[cell, default: 0] += added(by: events)
-    }
-    return Answer(offsets: positions.map(\.offset), isSwapped: isSwapped, counts: counts)
+    Answer(offsets: positions.map(\.offset), isSwapped: isSwapped, counts: counts)
   }
 
   /// How many events of a stream result count on top of the batch view.
@@ -79,21 +84,28 @@ struct Views: Sendable {
     if isSwapped, update.feed == .live { return }
     assert(update.next.offset > positions[update.feed.rawValue].offset, "an update applies once")
     positions[update.feed.rawValue] = update.next
+    let wasSwapped = isSwapped
+    var (changed, hasNewSeam): ([Cell], Bool) = ([], false)
     for record in update.records {
       switch (update.feed, architecture) {
-      case (.live, _): live.apply(record)
-      case (.reprocessed, .lambda): batch.apply(record)
-      case (.reprocessed, .kappa): reprocessed.apply(record)
+      case (.live, _): changed.append(live.apply(record))
+      case (.reprocessed, .lambda): if batch.apply(record) { hasNewSeam = true }
+      case (.reprocessed, .kappa): changed.append(reprocessed.apply(record))
       }
     }
-    if architecture == .lambda { expire() } else { swapIfCaughtUp() }
+    if architecture == .kappa { swapIfCaughtUp() }
+    if hasNewSeam || isSwapped != wasSwapped {
+      (counts, changed) = (batch.counts, Array((isSwapped ? reprocessed : live).events.keys))
+    }
+    for cell in changed { merge(cell) }
   }
 
-  /// Drops the results that the batch view has all of.
-  private mutating func expire() {
-    for (cell, events) in live.events where events.allSatisfy(batch.covers) {
-      live.events[cell] = nil
-    }
+  /// Counts a cell anew, and drops its stream result if the batch view has all of it.
+  private mutating func merge(_ cell: Cell) {
+    if live.events[cell]?.allSatisfy(batch.covers) == true { live.events[cell] = nil }
+    spanning[cell] = live.events[cell].flatMap { $0.contains(where: batch.covers) ? $0 : nil }
+    let (base, events) = (batch.counts[cell], (isSwapped ? reprocessed : live).events[cell])
+    counts[cell] = events.map { (base ?? 0) + added(by: $0) } ?? base
   }
 
   private mutating func swapIfCaughtUp() {

@@ -79,15 +79,20 @@ struct OutputPrefix: Sendable {
 
   func newest(of feed: Feed) -> Int64 { results[feed.rawValue].keys.last?.window ?? .min }
 
-  mutating func extend(to next: [UInt64], in log: LogGhost) {
+  /// Returns the cells with a new result; nil if a batch job may have changed any.
+  mutating func extend(to next: [UInt64], in log: LogGhost) -> [Cell]? {
+    var changed: [Cell]? = []
     for (feed, outputs) in log.outputs.enumerated() {
       for place in outputs.positions(in: offsets[feed]..<next[feed]) {
         switch outputs.values[place] {
-        case .result(let cell, let events): results[feed][cell] = events
-        case .manifest(let ends): self.ends = ends
+        case .result(let cell, let events):
+          results[feed][cell] = events
+          changed?.append(cell)
+        case .manifest(let ends): (self.ends, changed) = (ends, nil)
         }
       }
     }
     offsets = next
+    return changed
   }
 }

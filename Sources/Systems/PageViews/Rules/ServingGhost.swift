@@ -44,23 +44,29 @@ struct ServingGhost: RuleKeeper, Sendable {
     let last = servers[existing: server].answer
     try judgeDurability(of: answer, from: server)
     try judgeOrder(of: answer, after: last, from: server)
-    // The same counts at the same offsets have been judged, and the log only grows.
-    if let last, last.offsets == answer.offsets, last.isSwapped == answer.isSwapped,
-      last.counts.keys == answer.counts.keys, last.counts.values == answer.counts.values
-    {
-      return
-    }
-    servers[existing: server].prefix.extend(to: answer.offsets, in: log)
+    let renewed = servers[existing: server].prefix.extend(to: answer.offsets, in: log)
     servers[existing: server].answer = answer
     let prefix = servers[existing: server].prefix
     if answer.isSwapped, last?.isSwapped != true { try judgeSwap(at: prefix, by: server) }
-    for (cell, count) in answer.counts {
+    // The same count of the same outputs has been judged, and the log only grows.
+    var cells: [Cell]
+    if let last, let renewed, last.isSwapped == answer.isSwapped {
+      cells = renewed + answer.cells(differingFrom: last)
+    } else {
+      cells = Array(answer.counts.keys + log.events.keys)
+    }
+    cells.sort()
+    cells = cells.indices.filter { $0 == 0 || cells[$0 - 1] != cells[$0] }.map { cells[$0] }
+    for cell in cells {
+      guard let count = answer.counts[cell] else { continue }
       let logged = log.events[cell]?.count ?? 0
       try require(
         .noOvercount, that: count <= logged, otherwise: "a count is higher than the log's",
         detail: "\(server) answers \(count) for \(cell), but the log has \(logged) such events")
     }
-    for cell in log.events.keys { try judge(cell, in: answer, at: prefix, from: server) }
+    for cell in cells where log.events.contains(key: cell) {
+      try judge(cell, in: answer, at: prefix, from: server)
+    }
   }
 
   mutating func judge(abandoned feed: Feed, by server: NodeID) throws(InvariantViolation) {
@@ -163,4 +169,18 @@ struct ServingGhost: RuleKeeper, Sendable {
 extension Answer {
   /// The stream job's output that it reflects.
   var feed: Feed { isSwapped ? .reprocessed : .live }
+
+  /// The cells for which another answer has another count, or only one of them has any.
+  func cells(differingFrom other: Answer) -> [Cell] {
+    let (new, old) = (counts, other.counts)
+    if new.keys == old.keys, new.values == old.values { return [] }
+    // Most often only the latest windows differ.
+    var same = 0
+    while same < min(new.count, old.count), new.keys[same] == old.keys[same],
+      new.values[same] == old.values[same]
+    {
+      same += 1
+    }
+    return (Array(new.keys[same...]) + old.keys[same...]).filter { new[$0] != old[$0] }
+  }
 }

@@ -6,7 +6,6 @@ import ProtocolKit
 struct Publisher: Sendable {
   /// Transactional IDs from here on are the scheduler's.
   static let firstID: UInt64 = 1 << 31
-  private static let sweepInterval: Nanoseconds = .milliseconds(100)
 
   private let id: NodeID
   private let log: ReplicatedLog.Configuration
@@ -50,7 +49,7 @@ struct Publisher: Sendable {
   /// Retries, and looks for the transactions of earlier lives, which a late write can open at any time.
   mutating func tick(_ effects: inout Effects<BatchMessage>) {
     transaction?.act(&effects) { $0.retry(&$1) }
-    guard recovery.incarnation > 0, sweptAt.map({ effects.now - $0 >= Self.sweepInterval }) ?? true
+    guard recovery.incarnation > 0, sweptAt.map({ effects.now - $0 >= log.requestTimeout }) ?? true
     else { return }
     sweptAt = effects.now
     lingering.act(&effects) { $0.list(&$1) }

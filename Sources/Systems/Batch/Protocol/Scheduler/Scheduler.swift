@@ -144,7 +144,7 @@ struct Scheduler: StateMachine {
   /// Asks for the high watermarks of the input once the next job is due.
   private mutating func probe(_ effects: inout Effects<Message>) {
     if probes.isEmpty {
-      let due = min(job.startedAt + configuration.options.jobInterval, configuration.lastStart)
+      let due = configuration.start(after: job)
       guard job.startedAt < configuration.lastStart, effects.now >= due else { return }
       probes = configuration.inputs.map { partition in
         let source = LogReader.Configuration(
