@@ -1,4 +1,4 @@
-package import Determinism
+public import Determinism
 public import Exploration
 public import ProtocolKit
 public import Scenarios
@@ -86,7 +86,7 @@ extension ReplicatedLog {
     public var partitionCount: Int { brokers.partitionCount }
 
     /// The option `request_timeout`, by which a host can pace its own questions to the brokers.
-    package var requestTimeout: Nanoseconds { brokers.requestTimeout }
+    public var requestTimeout: Nanoseconds { brokers.requestTimeout }
 
     /// Whether every acknowledged record is kept.
     public var losesNothing: Bool { brokers.losesNothing }
