@@ -12,7 +12,7 @@ struct Producer: Sendable {
     /// How many batches may be under way, counted from the first that is not confirmed.
     let inFlight: Int
     /// How many records a batch has at the most.
-    let batchSize: Int
+    var batchSize: Int
     /// After how long a batch is sent again.
     let timeout: Nanoseconds
     /// Whether requests travel on ordered connections.

@@ -32,6 +32,9 @@ public struct LogTransaction: StateMachine {
     let handle: Handle
     let lane: Int
 
+    /// How many records a batch has at the most; nil for the usual 16.
+    package var batchSize: Int?
+
     /// Names a new transaction, or one to commit; those of one life of a host need different lanes.
     public init(of log: ReplicatedLog.Configuration, handle: Handle, lane: Int) {
       (self.log, self.handle, self.lane) = (log, handle, lane)
@@ -70,8 +73,10 @@ public struct LogTransaction: StateMachine {
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     let brokers = configuration.log.brokers
     (handle, partitions, timeout) = (configuration.handle, brokers.events, brokers.requestTimeout)
+    var settings = brokers.hostSettings
+    settings.batchSize = configuration.batchSize ?? settings.batchSize
     session = TransactionSession(
-      TransactionalID(handle.id), settings: brokers.hostSettings, brokers: brokers.brokers,
+      TransactionalID(handle.id), settings: settings, brokers: brokers.brokers,
       asking: brokers.brokers.wrapping(PartitionID.transactions.place),
       incarnation: RequestCounter.incarnation(of: recovery, lane: configuration.lane),
       failover: brokers.failover)

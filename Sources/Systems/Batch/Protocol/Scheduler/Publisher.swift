@@ -30,13 +30,15 @@ struct Publisher: Sendable {
   /// Writes records under a transactional ID that no life has used.
   mutating func write(_ records: [TopicRecord], _ effects: inout Effects<BatchMessage>) {
     let name = Self.firstID | UInt64((recovery.incarnation & 0x3fff) << 17 | count & 0x1ffff)
-    resume(LogTransaction.Handle(id: name))
+    // In small batches a large output would take hundreds of round trips, and so would its readers.
+    resume(LogTransaction.Handle(id: name), batchSize: records.count > 1_024 ? 256 : nil)
     transaction?.act(&effects) { $0.write(records, &$1) }
   }
 
-  mutating func resume(_ handle: LogTransaction.Handle) {
+  mutating func resume(_ handle: LogTransaction.Handle, batchSize: Int? = nil) {
     count += 1
-    let source = LogTransaction.Configuration(of: log, handle: handle, lane: count % 0xffff)
+    var source = LogTransaction.Configuration(of: log, handle: handle, lane: count % 0xffff)
+    source.batchSize = batchSize
     transaction = Embedded(LogTransaction(id: id, configuration: source, recovery: recovery))
   }
 
