@@ -64,6 +64,7 @@ struct DbcopFileTests {
     (#"[[{"events": [["x", 1, 1]], "committed": true}]]"#, "1:15: this event is neither"),
     (#"[[{"events": [["w", 1, null]], "committed": true}]]"#, "1:24: a version is a number"),
     (#"[[{"events": [], "committed": "yes"}]]"#, #"1:31: "committed" is true or false"#),
+    (#"[[{"events": [["w", 1, 1], ["r", "1", 1]]}]]"#, "1:34: some variables are numbers"),
     (#"{"data": [1]}"#, "1:11: an array of transactions"),
   ])
   func `malformed JSON is refused at its place`(text: String, complaint: String) {

@@ -5,6 +5,8 @@
 /// wrote `{"write": true, "variable": 0, "value": 1, "success": true}`, and `"success"` for `"committed"`.
 struct DbcopJSONReader {
   private let source: SourceText
+  /// Whether the variables so far are names; dbcop has either those or numbers.
+  private var hasNames: Bool?
 
   /// Whether a text begins with an object, or with arrays in an array; dbcop's own notation does neither.
   static func recognizes(_ bytes: [UInt8]) -> Bool {
@@ -29,7 +31,7 @@ struct DbcopJSONReader {
 
   static func read(_ bytes: [UInt8]) throws(HistoryError) -> HistoryFile {
     var values = JSONReader(bytes)
-    let reader = DbcopJSONReader(source: values.source)
+    var reader = DbcopJSONReader(source: values.source)
     var history = SessionHistory(sessions: [])
     if let root = try values.next() {
       let data = if case .object = root.form { try reader.field("data", of: root) } else { root }
@@ -49,7 +51,9 @@ struct DbcopJSONReader {
     return history.file(.dbcop, of: reader.source)
   }
 
-  private func transaction(_ object: JSONValue) throws(HistoryError) -> SessionHistory.Transaction {
+  private mutating func transaction(_ object: JSONValue) throws(HistoryError)
+    -> SessionHistory.Transaction
+  {
     var events: [DbcopEvent] = []
     for element in try elements(of: field("events", of: object), being: "events") {
       events.append(try event(element))
@@ -59,7 +63,7 @@ struct DbcopJSONReader {
       events, isCommitted: try flag(name, of: object), offset: object.offset)
   }
 
-  private func event(_ element: JSONValue) throws(HistoryError) -> DbcopEvent {
+  private mutating func event(_ element: JSONValue) throws(HistoryError) -> DbcopEvent {
     if case .list(let parts) = element.form, parts.count == 3, let name = parts[0].text,
       name == "r" || name == "w"
     {
@@ -84,7 +88,7 @@ struct DbcopJSONReader {
         value: field("value", of: element)), hasSucceeded: try flag("success", of: element))
   }
 
-  private func access(
+  private mutating func access(
     isWrite: Bool, to variable: JSONValue, value: JSONValue
   ) throws(HistoryError) -> SessionHistory.Access {
     let (name, version) = (try variable.value(in: source), try value.value(in: source))
@@ -92,6 +96,12 @@ struct DbcopJSONReader {
       throw source.error(
         at: variable.offset, message: "a variable is a number or a name", fix: "write 0 or \"x\"")
     }
+    guard hasNames != (variable.text == nil) else {
+      throw source.error(
+        at: variable.offset, message: "some variables are numbers and some are names",
+        fix: "use only one of the two")
+    }
+    hasNames = variable.text != nil
     switch version {
     case .integer, .number: break
     case .none where !isWrite: break
