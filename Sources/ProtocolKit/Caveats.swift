@@ -28,11 +28,26 @@ public struct Caveats: Hashable, Sendable {
   /// The slugs of rules about a role that the cluster does not have; they are not reported.
   public var absent: [String] = []
   /// Losses of acknowledged data that the configuration allows, each as a clause.
+  ///
+  /// `report` adds to them, and also names the setting and what a story is to follow.
   public var losses: [String] = []
   /// The evidence of the first of `losses`; without it a story starts from the end of the run.
   public var lossEvidence: LossEvidence?
   /// Whether the rules would report such a loss.
   public var watchesLosses: Bool = false
+
+  package private(set) var occurrences: [DataAnomaly.Occurrence] = []
+  package private(set) var causes: [DataAnomaly.Cause] = []
+  /// One entry for each call of `watch`.
+  private var watches: [Watch] = []
+  /// The setting under which this run has done what ends all promises about its history.
+  package var historyWaiver: String?
+
+  private struct Watch: Hashable, Sendable {
+    let kind: DataAnomaly
+    let count: Int
+    var isEmbedded: Bool = false
+  }
 
   /// What the rules have measured on the way, for reports and comparisons.
   public var metrics: [Metric] = []
@@ -45,11 +60,49 @@ public struct Caveats: Hashable, Sendable {
     waivers += names.map { Waiver(rule: $0.rule.slug, setting: setting) }
   }
 
+  /// Reports lost, duplicated or reordered data, with the setting that allows it as a scenario writes it.
+  ///
+  /// Its story consists of the notes that share a subject with `detail`, from the first note about the
+  /// first subject until `instant`. Only the first report of a kind for each setting is kept.
+  public mutating func report(
+    _ kind: DataAnomaly, _ detail: Sentence, allowedBy setting: String?, at instant: Instant? = nil
+  ) {
+    guard !occurrences.contains(where: { $0.kind == kind && $0.setting == setting }) else { return }
+    occurrences.append(DataAnomaly.Occurrence(kind, detail, setting: setting, at: instant))
+    if kind == .loss { losses.append(detail.text) }
+  }
+
+  /// Says that the rules would notice these anomalies, and in how many acknowledged writes they have looked.
+  public mutating func watch(_ kinds: DataAnomaly..., among count: Int) {
+    watches += kinds.map { Watch(kind: $0, count: count) }
+    if kinds.contains(.loss) { watchesLosses = true }
+  }
+
+  /// In how many writes the rules have looked for an anomaly; nil if they do not say.
+  ///
+  /// An embedded machine also counts its host's own writes, so it stands in only if the host does not look,
+  /// and for no more writes than clients have had `acknowledged`.
+  package func examined(for kind: DataAnomaly, acknowledged: @autoclosure () -> Int) -> Int? {
+    let all = watches.filter { $0.kind == kind }
+    let own = all.filter { !$0.isEmbedded }
+    guard own.isEmpty else { return own.map(\.count).reduce(0, +) }
+    return all.isEmpty ? nil : min(all.map(\.count).reduce(0, +), acknowledged())
+  }
+
+  /// Names the setting behind an anomaly that a history judge may find in some data, or in any other.
+  package mutating func attribute(
+    _ kind: DataAnomaly, of subjects: [Subject]? = nil, to setting: String,
+    following leads: [Subject] = []
+  ) {
+    causes.append(DataAnomaly.Cause(kind: kind, setting: setting, subjects: subjects, leads: leads))
+  }
+
   /// The same caveats for rules whose slugs have a prefix.
   func prefixed(_ prefix: String) -> Caveats {
     var lifted = self
     lifted.waivers = waivers.map { Waiver(rule: prefix + $0.rule, setting: $0.setting) }
     lifted.absent = absent.map { prefix + $0 }
+    lifted.watches = watches.map { Watch(kind: $0.kind, count: $0.count, isEmbedded: true) }
     return lifted
   }
 
@@ -60,6 +113,10 @@ public struct Caveats: Hashable, Sendable {
     both.absent += right.absent
     both.losses += right.losses
     if left.losses.isEmpty { both.lossEvidence = right.lossEvidence }
+    both.occurrences += right.occurrences
+    both.causes += right.causes
+    both.watches += right.watches
+    both.historyWaiver = left.historyWaiver ?? right.historyWaiver
     both.metrics += right.metrics
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both

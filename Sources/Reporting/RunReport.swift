@@ -1,3 +1,4 @@
+import ProtocolKit
 import Simulation
 import Determinism
 public import Exploration
@@ -86,6 +87,10 @@ public struct RunReport: Encodable, Hashable, Sendable {
   public var varied: [String]
   /// Losses of acknowledged data that the settings allow.
   public var losses: [String]
+  /// Duplicates that the settings allow; absent if there are none.
+  public var duplicates: [String]?
+  /// Reorderings that the settings allow; absent if there are none.
+  public var reorderings: [String]?
   /// The longest time without service, in nanoseconds; absent if no client asked.
   public var longest_outage_ns: Int64?
   /// What the rules measured; absent if nothing.
@@ -118,6 +123,10 @@ public struct RunReport: Encodable, Hashable, Sendable {
     stopped_early_of_ns = outcome.stoppedEarlyOf?.count
     varied = outcome.drawn
     losses = outcome.losses
+    let allowed = { (kind: DataAnomaly) in
+      outcome.allowed(kind).isEmpty ? nil : outcome.allowed(kind)
+    }
+    (duplicates, reorderings) = (allowed(.duplication), allowed(.reordering))
     longest_outage_ns = outcome.longestOutage?.count
     metrics = outcome.metrics
     finding = outcome.finding.map(FindingReport.init)
@@ -131,7 +140,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
   private enum CodingKeys: String, CodingKey {
     case schema, scenario, seed, digest, verdict, properties, operations, faults, marks, events
     case virtual_ns, stopped_early_of_ns, varied, losses, longest_outage_ns, metrics, finding, story
-    case faults_by_role
+    case faults_by_role, duplicates, reorderings
   }
 
   /// Writes every key, a missing finding or story as null.
@@ -152,6 +161,8 @@ public struct RunReport: Encodable, Hashable, Sendable {
     try container.encodeIfPresent(stopped_early_of_ns, forKey: .stopped_early_of_ns)
     try container.encode(varied, forKey: .varied)
     try container.encode(losses, forKey: .losses)
+    try container.encodeIfPresent(duplicates, forKey: .duplicates)
+    try container.encodeIfPresent(reorderings, forKey: .reorderings)
     try container.encodeIfPresent(longest_outage_ns, forKey: .longest_outage_ns)
     try container.encodeIfPresent(metrics, forKey: .metrics)
     try container.encode(finding, forKey: .finding)

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 import Text
 
 /// How the sections `check` and `expect` are read.
@@ -17,8 +18,11 @@ extension Scenario.Checks {
     goals = try section.optional("sometimes").map(marks) ?? []
     forbidden = try section.optional(Self.neverName).map(marks) ?? []
     stopsEarly = try section.optional("early_stop")?.boolean() ?? false
-    failsOnLoss =
-      try section.optional("data_loss")?.choice(of: "policy", among: ["report", "fail"]) == "fail"
+    for anomaly in DataAnomaly.allCases {
+      let policy = try section.optional(anomaly.option)?.choice(
+        of: "policy", among: ["report", "fail"])
+      if policy == "fail" { failsOn.append(anomaly) }
+    }
     maxOutage = try section.optional("max_outage")?.duration()
     invariants = try always?.contains(Self.invariantsName) ?? true
     progress = try eventually?.contains(Self.progressName) ?? true

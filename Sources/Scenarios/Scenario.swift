@@ -1,5 +1,6 @@
 public import Text
 public import Determinism
+public import ProtocolKit
 public import Simulation
 
 /// What a scenario file says: a system, its clients, a world, its faults and what must hold.
@@ -151,7 +152,9 @@ public struct Scenario: Sendable {
     /// Places that no run may reach.
     public let forbidden: [String]
     /// Whether a loss of acknowledged data is a violation even where the settings allow it.
-    public internal(set) var failsOnLoss = false
+    public var failsOnLoss: Bool { failsOn.contains(.loss) }
+    /// The anomalies that are violations even where the settings allow them.
+    public internal(set) var failsOn: [DataAnomaly] = []
     /// The longest time without service that is no violation; nil for any.
     public internal(set) var maxOutage: Nanoseconds?
   }

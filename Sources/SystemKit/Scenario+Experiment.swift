@@ -20,7 +20,9 @@ extension Scenario {
       histories: asked, progress: checks.progress && setup.judgesProgress, goals: checks.goals,
       forbidden: checks.forbidden, waitingFunctions: setup.waitingFunctions)
     bench.unasked = judges.filter { judge in !asked.contains { $0.property == judge.property } }
-    (bench.failsOnLoss, bench.maxOutage) = (checks.failsOnLoss, checks.maxOutage)
+    (bench.failsOn, bench.maxOutage) = (checks.failsOn, checks.maxOutage)
+    bench.named = asked.filter { ($0.needsWholeRun ? checks.eventually : checks.always) != nil }
+      .map(\.property)
     var world = worldConfiguration
     world.linkExceptions = setup.links + world.linkExceptions
     return SimulationExperiment(

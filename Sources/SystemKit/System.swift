@@ -166,7 +166,7 @@ public struct System: Sendable {
   private var properties: [String] {
     rules.map(\.slug) + judges.map(\.name)
       + [Scenario.Checks.progressName, Scenario.Checks.neverName, "no-trap", "recovery"]
-      + [ScenarioJudges.lossProperty, ScenarioJudges.outageProperty]
+      + DataAnomaly.allCases.map(\.property) + [ScenarioJudges.outageProperty]
   }
 }
 

@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 import Reporting
 import Testing
 
@@ -67,6 +68,28 @@ struct CampaignStandingTests {
       #expect(review.losses.allSatisfy { $0.text.hasSuffix("record 1 is gone") })
       #expect(review.longestOutage?.text == "longest outage: 90.000 ms")
       #expect(review.longestOutage?.replay == "a@0x1")
+    }
+  }
+
+  @Test func `duplicates and reorderings are counted apart, and by setting`() {
+    let allowed: [[(DataAnomaly, String)]] = [
+      [(.duplication, "b")], [(.duplication, "a"), (.reordering, "c")], [(.duplication, "a")], [],
+    ]
+    let outcomes = allowed.enumerated().map { seed, anomalies in
+      var outcome = outcome(.held, seed: UInt64(seed))
+      outcome.allowances = anomalies.map { .init(kind: $0, setting: $1, text: "by \($1)") }
+      return outcome
+    }
+    var merged = result(of: Array(outcomes[2...]))
+    merged.merge(result(of: Array(outcomes[..<2])))
+    for result in [result(of: outcomes), result(of: outcomes.reversed()), merged] {
+      let review = CampaignReview(result)
+      #expect(review.headline.hasSuffix("acknowledged data duplicated in 3, reordered in 1"))
+      #expect(review.losses.isEmpty)
+      #expect(review.allowedAnomalies.map(\.replay) == ["a@0x0", "a@0x1"])
+      #expect(review.allowedAnomalies[0].text.hasSuffix("(a in 2; b in 1). In the first: by b"))
+      let page = CampaignPage(review, command: "") { _ in "" }.html
+      #expect(page.contains("that was reordered") && !page.contains("<h1 class=\"holds\">"))
     }
   }
 

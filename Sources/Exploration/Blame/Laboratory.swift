@@ -1,5 +1,6 @@
 import Checking
 import Determinism
+import ProtocolKit
 import Simulation
 
 /// Reruns a finding's seed with things left out, within limits, and never makes a run twice.
@@ -92,7 +93,8 @@ struct Laboratory {
     // Checkers of other properties cost time, and their findings would hide this one.
     var focused = simulation
     focused?.judges.histories.removeAll { $0.property != finding.property }
-    if finding.property != ScenarioJudges.lossProperty { focused?.judges.unasked = [] }
+    focused?.judges.failsOn.removeAll { $0.property != finding.property }
+    if focused?.judges.failsOn.isEmpty == true { focused?.judges.unasked = [] }
     let source = source(of: arm, in: focused)
     events += source.sharedEvents
     series.append(Series(arm: arm, source: source))

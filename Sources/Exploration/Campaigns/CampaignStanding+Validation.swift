@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 
 /// A standing that was read from a file has to be one that a campaign can reach before it is used.
 extension CampaignStanding {
@@ -32,7 +33,7 @@ extension CampaignStanding {
       ("virtual time", result.virtualTime >= .zero && result.stoppedEarly.saved >= .zero),
       ("behaviours", result.behaviours.isPossible(after: result.runs)),
       ("runs of a scenario", tallies.map(\.runs).allSatisfy(isCount) && result.untalliedRuns >= 0),
-      ("losses", tallies.compactMap(\.loss?.runs).allSatisfy(isSighting)),
+      ("losses", tallies.flatMap(\.anomalyCounts).allSatisfy(isSighting)),
       // Several judges of a run may report on one property.
       (
         "standings",
@@ -40,5 +41,14 @@ extension CampaignStanding {
       ),
     ]
     return checks.first { !$0.holds }?.name
+  }
+}
+
+extension ScenarioTally {
+  /// Every count of runs that lost, duplicated or reordered data.
+  fileprivate var anomalyCounts: [Int] {
+    DataAnomaly.allCases.compactMap { self[$0] }.flatMap {
+      [$0.runs] + ($0.settings ?? []).map(\.count)
+    }
   }
 }

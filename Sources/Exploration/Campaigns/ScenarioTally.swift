@@ -1,16 +1,32 @@
 public import Determinism
+public import ProtocolKit
 
 /// What the runs of one scenario showed besides findings; it does not depend on their order.
 public struct ScenarioTally: Codable, Hashable, Sendable {
-  /// The runs that lost acknowledged data as their settings allow, with the first of them.
+  /// The runs that lost, duplicated or reordered acknowledged data as their settings allow, with the first of them.
   public struct Loss: Codable, Hashable, Sendable {
     /// How many runs that were.
     public fileprivate(set) var runs: Int
     /// The seed of the first.
     public let seed: UInt64
-    /// What it lost, each with the option that makes that a failure.
+    /// What happened in it, each with the option that makes that a failure.
     public let details: [String]
     let ordinal: UInt64
+    /// In how many of the runs each setting was a cause, by name; nil in older results.
+    public fileprivate(set) var settings: [Outcome.NamedCount]?
+
+    /// Both together, with the earlier one as their first.
+    fileprivate func merged(with other: Loss?) -> Loss {
+      guard let other else { return self }
+      var both = other.ordinal < ordinal ? other : self
+      var counts = SortedMap<String, Int>()
+      for setting in (settings ?? []) + (other.settings ?? []) {
+        counts[setting.name, default: 0] += setting.count
+      }
+      both.runs = runs + other.runs
+      both.settings = counts.map { Outcome.NamedCount(name: $0.key, count: $0.value) }
+      return both
+    }
   }
 
   /// The longest time without service, with the first run that had it.
@@ -28,10 +44,24 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   public private(set) var properties: [PropertyTally] = []
   /// Permitted losses of acknowledged data, if any run had one.
   public private(set) var loss: Loss?
+  private var duplication: Loss?
+  private var reordering: Loss?
   /// The longest time without service, if any run measured one.
   public private(set) var outage: LongestOutage?
   /// How often each kind of fault hit the nodes of each role; nil if an earlier version made some runs.
   package private(set) var faultsByRole: [RoleFaults]? = []
+
+  /// The runs with an anomaly that their settings allow, if there are any.
+  public private(set) subscript(kind: DataAnomaly) -> Loss? {
+    get { kind == .loss ? loss : kind == .duplication ? duplication : reordering }
+    set {
+      switch kind {
+      case .loss: loss = newValue
+      case .duplication: duplication = newValue
+      case .reordering: reordering = newValue
+      }
+    }
+  }
 
   /// Takes in the run at a place in the campaign.
   mutating func add(_ outcome: Outcome, ordinal: UInt64) {
@@ -40,8 +70,12 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     for result in outcome.properties where result.kind != .sometimes {
       properties[place(of: result.name)].add(result)
     }
-    if !outcome.losses.isEmpty {
-      note(Loss(runs: 1, seed: outcome.seed, details: outcome.losses, ordinal: ordinal))
+    for kind in DataAnomaly.allCases where !outcome.allowed(kind).isEmpty {
+      let settings = Set(outcome.settings(allowing: kind)).sorted()
+      let run = Loss(
+        runs: 1, seed: outcome.seed, details: outcome.allowed(kind), ordinal: ordinal,
+        settings: settings.map { Outcome.NamedCount(name: $0, count: 1) })
+      self[kind] = run.merged(with: self[kind])
     }
     if let length = outcome.longestOutage {
       note(LongestOutage(length: length, seed: outcome.seed, ordinal: ordinal))
@@ -53,7 +87,9 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     runs += other.runs
     if let hits = other.faultsByRole { faultsByRole?.add(hits) } else { faultsByRole = nil }
     for tally in other.properties { properties[place(of: tally.name)].merge(tally) }
-    if let loss = other.loss { note(loss) }
+    for kind in DataAnomaly.allCases {
+      self[kind] = other[kind]?.merged(with: self[kind]) ?? self[kind]
+    }
     if let outage = other.outage { note(outage) }
   }
 
@@ -63,12 +99,6 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     let place = properties.firstIndex { $0.name > name } ?? properties.count
     properties.insert(PropertyTally(name: name), at: place)
     return place
-  }
-
-  private mutating func note(_ other: Loss) {
-    let count = other.runs + (loss?.runs ?? 0)
-    if other.ordinal < loss?.ordinal ?? .max { loss = other }
-    loss?.runs = count
   }
 
   private mutating func note(_ other: LongestOutage) {

@@ -16,6 +16,8 @@ public struct Evidence: Sendable {
   public let essential: EssentialOperations?
   /// Whether a rule was violated by the state at the end of the run, and not by an event.
   public let isAtEnd: Bool
+  /// Whether it is about lost, duplicated or reordered data, whose way through the run is the story.
+  package internal(set) var followsData: Bool = false
 
   init(
     detail: Sentence, instant: Instant? = nil, rationale: String? = nil,

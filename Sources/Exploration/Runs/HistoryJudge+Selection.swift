@@ -8,6 +8,7 @@ extension HistoryJudge {
   /// Its evidence names operations of the whole history.
   public func selecting(functions: [String]) -> HistoryJudge {
     var judge = self
+    judge.writes = writes ?? functions
     judge.examine = { [examine] (history) throws(SpecificationError) in
       let origins = history.operations.indices
         .filter { functions.contains(history.operations[$0].invocation.function) }

@@ -1,6 +1,7 @@
 public import Checking
 public import Determinism
 public import Histories
+public import ProtocolKit
 
 /// A question about what clients saw, by the name that reports and findings use.
 public struct HistoryJudge: Sendable {
@@ -9,7 +10,7 @@ public struct HistoryJudge: Sendable {
   /// Whether it can be asked only about a run that came to its end.
   public let needsWholeRun: Bool
   /// Whether the system promises it as it is configured; what is not promised is asked by name only.
-  public let isPromised: Bool
+  public private(set) var isPromised: Bool
   /// Whether what is wrong with the beginning of a history is wrong with all of it.
   let isPrefixClosed: Bool
   /// The setting that waives it where it is not promised.
@@ -17,7 +18,11 @@ public struct HistoryJudge: Sendable {
   /// Whether reports leave it out unless it is asked for: another judge implies it, or it only looks for losses.
   public private(set) var isOptional: Bool = false
   /// The anomalies that mean a loss of acknowledged data; every run looks for them, promised or not.
-  public private(set) var lossAnomalies: [String] = []
+  public var lossAnomalies: [String] { detectors.filter { $0.kind == .loss }.flatMap(\.names) }
+  /// Which of its anomalies mean lost, duplicated or reordered data.
+  var detectors: [Detector] = []
+  /// The functions that write data; nil for every operation with an input.
+  var writes: [String]?
   var examine: @Sendable (History) throws(SpecificationError) -> Assessment
 
   /// Creates a judge.
@@ -37,6 +42,14 @@ public struct HistoryJudge: Sendable {
   public func waived(by setting: @autoclosure () -> String) -> HistoryJudge {
     var judge = self
     if !isPromised { judge.waiver = setting() }
+    return judge
+  }
+
+  /// The same judge under a setting that waives it, unless another does already.
+  package func unpromised(by setting: String) -> HistoryJudge {
+    guard isPromised else { return self }
+    var judge = self
+    (judge.isPromised, judge.waiver) = (false, setting)
     return judge
   }
 
@@ -62,16 +75,44 @@ public struct HistoryJudge: Sendable {
 
   /// The same judge, with the anomalies that mean a loss of acknowledged data.
   public func detectingLoss(as anomalies: [String]) -> HistoryJudge {
+    detecting(.loss, as: anomalies)
+  }
+
+  /// The same judge, with the anomalies that mean lost, duplicated or reordered data; every run looks for them.
+  ///
+  /// `setting` allows that, and is the judge's waiver unless it is given. Next to one of the anomalies
+  /// `unless`, they may be a mere consequence, and the judge cannot tell.
+  public func detecting(
+    _ kind: DataAnomaly, as anomalies: [String], allowedBy setting: String? = nil,
+    unless masks: [String] = []
+  ) -> HistoryJudge {
     var judge = self
-    judge.lossAnomalies = anomalies
+    judge.detectors.removeAll { $0.kind == kind }
+    guard !anomalies.isEmpty else { return judge }
+    judge.detectors.append(Detector(kind: kind, names: anomalies, setting: setting, masks: masks))
     return judge
+  }
+
+  /// The same judge, with the functions that write data; by default all operations with an input do.
+  public func writing(by functions: [String]) -> HistoryJudge {
+    var judge = self
+    judge.writes = functions
+    return judge
+  }
+
+  /// The anomalies of a judge that are of one kind.
+  struct Detector: Sendable {
+    let kind: DataAnomaly
+    let names: [String]
+    let setting: String?
+    let masks: [String]
   }
 }
 
 /// Which properties are judged besides the machine's own rules.
 public struct ScenarioJudges: Sendable {
   /// The property that forbids every loss of acknowledged data.
-  public static let lossProperty: String = "no-data-loss"
+  public static let lossProperty: String = DataAnomaly.loss.property
   /// The property that bounds the time without service.
   public static let outageProperty: String = "availability"
 
@@ -88,12 +129,27 @@ public struct ScenarioJudges: Sendable {
   /// The judges that are not promised, or that the scenario leaves out.
   public var unasked: [HistoryJudge] = []
   /// Whether a loss of acknowledged data is a violation even where the settings allow it.
-  public var failsOnLoss: Bool = false
+  public var failsOnLoss: Bool {
+    get { failsOn.contains(.loss) }
+    set { failsOn = failsOn.filter { $0 != .loss } + (newValue ? [.loss] : []) }
+  }
+  /// The anomalies that are violations even where the settings allow them.
+  public var failsOn: [DataAnomaly] = []
+  /// The judges that the scenario asks for by name, which nothing that happens in a run waives.
+  package var named: [String] = []
   /// The longest time without service that is no violation; nil for any.
   public var maxOutage: Nanoseconds?
 
-  /// Whether some judge would notice a loss.
-  var watchesLosses: Bool { (histories + unasked).contains { !$0.lossAnomalies.isEmpty } }
+  /// The same bench in a run that has ended the promises about its history under a setting.
+  func waiving(by setting: String?) -> ScenarioJudges {
+    guard let setting else { return self }
+    var bench = self
+    bench.histories = histories.filter { named.contains($0.property) }
+    bench.unasked = (histories.filter { !named.contains($0.property) } + unasked).map {
+      $0.unpromised(by: setting)
+    }
+    return bench
+  }
 
   /// Creates a bench of judges.
   public init(

@@ -1,10 +1,7 @@
-import Checking
-import Determinism
-import Histories
 import ProtocolKit
 import Simulation
 
-/// What was not judged, and what was lost although nothing is violated.
+/// What was not judged.
 extension Judgement {
   /// The result of a property that the scenario's lists leave out.
   private static func unchecked(_ name: String, by list: String) -> Result {
@@ -40,43 +37,5 @@ extension Judgement {
           ? Self.unchecked(judge.property, by: judge.needsWholeRun ? "eventually" : "always")
           : Self.waived(judge.property, by: judge.waiver ?? "this configuration"))
     }
-  }
-
-  /// Looks for acknowledged data that is gone, whether or not the configuration promises to keep it.
-  mutating func judgeLosses(_ caveats: Caveats, judges: ScenarioJudges, wasCutShort: Bool) {
-    var found = caveats.losses
-    if found.isEmpty, !wasCutShort {
-      found = judges.unasked.compactMap { $0.loss(in: world.history) }
-    }
-    guard judges.failsOnLoss else {
-      losses = found.map { "\($0); check.data_loss=\"fail\" makes that a failure" }
-      return
-    }
-    let name = ScenarioJudges.lossProperty
-    if let loss = found.first {
-      return violate(
-        .always, property: name, how: "acknowledged data was lost", detail: loss,
-        evidence: Evidence(
-          detail: caveats.lossEvidence?.detail ?? Sentence(loss),
-          instant: caveats.lossEvidence?.instant,
-          rationale: "The settings allow this loss, and the scenario asks that none happens."))
-    }
-    let canTell = (caveats.watchesLosses || judges.watchesLosses) && !wasCutShort
-    results.append(
-      Result(
-        kind: .always, name: name, status: canTell ? .holds : .unknown,
-        detail: canTell
-          ? ""
-          : wasCutShort ? "the run did not reach its end" : "no check detects losses here"))
-  }
-}
-
-extension HistoryJudge {
-  /// The first loss of acknowledged data that it finds, in words.
-  fileprivate func loss(in history: History) -> String? {
-    guard !lossAnomalies.isEmpty, let assessment = try? examine(history),
-      assessment.outcome == .invalid
-    else { return nil }
-    return assessment.anomalies.first { lossAnomalies.contains($0.name) }?.text
   }
 }

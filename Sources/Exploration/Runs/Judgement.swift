@@ -19,7 +19,7 @@ struct Judgement {
   private var finding: Finding?
   /// What the finding rests on.
   private(set) var evidence: Evidence?
-  var losses: [String] = []
+  var allowances: [Outcome.Allowance] = []
   var longestOutage: Nanoseconds?
   let metrics: [Metric]
 
@@ -34,6 +34,7 @@ struct Judgement {
     self.scenario = scenario
     self.seed = seed
     let caveats = world.caveats
+    let judges = judges.waiving(by: caveats.historyWaiver)
     metrics = caveats.metrics
     judgeRules(violation, caveats: caveats)
     let wasCutShort = violation != nil || world.isAtLimit || !isWhole
@@ -47,7 +48,7 @@ struct Judgement {
       }
     }
     list(unasked: judges.unasked)
-    judgeLosses(caveats, judges: judges, wasCutShort: wasCutShort)
+    judgeAnomalies(caveats, judges: judges, wasCutShort: wasCutShort)
     judgeOutage(atMost: judges.maxOutage, besides: judges.waitingFunctions)
     if judges.progress {
       judgeProgress(
@@ -74,7 +75,9 @@ struct Judgement {
       events: world.eventCount,
       virtualTime: world.now - .start,
       stoppedEarlyOf: isWhole ? nil : world.configuration.endsAt - .start, finding: finding,
-      behaviours: world.trail.behaviours, losses: losses,
+      behaviours: world.trail.behaviours,
+      losses: allowances.filter { $0.kind == .loss }.map(\.text),
+      allowances: allowances.isEmpty ? nil : allowances,
       metrics: metrics.isEmpty ? nil : metrics.map(MetricSummary.init),
       outageNanoseconds: longestOutage?.count, faultsByRole: [RoleFaults](of: world))
   }

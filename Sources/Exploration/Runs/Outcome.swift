@@ -104,6 +104,8 @@ public struct Outcome: Codable, Hashable, Sendable {
   public var drawn: [String] = []
   /// Losses of acknowledged data that the settings allow, each with the option that makes it a failure.
   public var losses: [String] = []
+  /// All that the settings have allowed, losses included; nil if nothing.
+  var allowances: [Allowance]?
   /// The longest time in which clients asked and no operation succeeded; nil if no client asked.
   public var longestOutage: Nanoseconds? {
     get { outageNanoseconds.map { Nanoseconds($0) } }

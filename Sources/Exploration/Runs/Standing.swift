@@ -1,3 +1,6 @@
+import Determinism
+import ProtocolKit
+
 /// What a run shows about a property; unlike a status it tells a pass from a property that was not judged.
 public enum Standing: String, Codable, Hashable, Sendable, CaseIterable {
   /// It had something to decide, and held.
@@ -38,7 +41,10 @@ extension Outcome {
     }
     let tally = counts.filter { $0.count > 0 }.map { "\($0.count) \($0.standing.words)" }
       .joined(separator: ", ")
-    if !losses.isEmpty { return "acknowledged data was lost, as the settings allow (\(tally))" }
+    let fates = DataAnomaly.allCases.filter { !allowed($0).isEmpty }.map(\.participle)
+    guard fates.isEmpty else {
+      return "acknowledged data was \(Sentence.list(fates)), as the settings allow (\(tally))"
+    }
     if counts[2].count > 0 { return "no promised property is violated (\(tally))" }
     return counts[1].count > 0
       ? "every exercised property holds (\(tally))" : "every property holds"

@@ -142,8 +142,8 @@ struct RunText {
 
   private func writeVerdict() {
     guard let finding = outcome.finding else {
-      let word = outcome.verdict != .valid ? "??" : outcome.losses.isEmpty ? "ok" : "!!"
-      let lines = ([outcome.passSummary] + outcome.losses)
+      let word = outcome.verdict != .valid ? "??" : outcome.allowedAnomalies.isEmpty ? "ok" : "!!"
+      let lines = ([outcome.passSummary] + outcome.allowedAnomalies)
         .flatMap { TextLayout.wrap($0, width: width - 4) }
       context.print(
         context.palette.apply(word == "ok" ? .ok : .caution, to: word) + "  " + lines[0])

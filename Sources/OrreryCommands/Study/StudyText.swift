@@ -1,4 +1,5 @@
 import Exploration
+import ProtocolKit
 import Terminal
 
 /// What several commands of a study say in the same way.
@@ -14,7 +15,13 @@ enum StudyText {
       ?? ["nothing is violated; \(operations(of: outcome))"]
       + unclear.map { "  inconclusive: \($0.name), \($0.detail)" }
       + (tally.isEmpty ? [] : ["  properties: \(tally.joined(separator: ", ")); goal lists them"])
-      + outcome.losses.flatMap { TextLayout.wrap("LOST  \($0)", width: 76) }
+      + DataAnomaly.allCases.flatMap { allowed($0, in: outcome) }
+  }
+
+  private static func allowed(_ kind: DataAnomaly, in outcome: Outcome) -> [String] {
+    outcome.allowed(kind).flatMap {
+      TextLayout.wrap("\(kind.participle.uppercased())  \($0)", width: 76)
+    }
   }
 
   /// What a run shows that has not come to its end: some questions have to wait.

@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+import ProtocolKit
 
 /// The reports of a campaign for machines: one record for each finding, one summary at the end.
 public enum CampaignReport {
@@ -57,6 +58,8 @@ public enum CampaignReport {
     let properties: [CampaignReview.Property]
     let untallied_runs: Int
     let losses: [CampaignReview.Loss]
+    let duplicates: [CampaignReview.Loss]
+    let reorderings: [CampaignReview.Loss]
     let longest_outage: CampaignReview.LongestOutage?
 
     /// Describes a campaign; `replay` gives the command that repeats a group's example.
@@ -74,6 +77,7 @@ public enum CampaignReport {
       properties = review.properties
       untallied_runs = result.untalliedRuns
       losses = review.losses
+      (duplicates, reorderings) = (review.allowed(.duplication), review.allowed(.reordering))
       longest_outage = review.longestOutage
       runs = result.runs
       events = result.events

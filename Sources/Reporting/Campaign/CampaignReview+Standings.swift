@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+public import ProtocolKit
 import Terminal
 
 /// What a campaign shows besides findings, in the words and records that all reports share.
@@ -33,10 +34,14 @@ extension CampaignReview {
     public var words: String { standing.words + (note.isEmpty ? "" : " (\(note))") }
   }
 
-  /// The runs of a scenario that lost acknowledged data as their settings allow, with the first of them.
+  /// The runs of a scenario that lost, duplicated or reordered data as their settings allow, with the first of them.
   public struct Loss: Encodable {
+    /// Which of the three it is.
+    public let kind: DataAnomaly
     let scenario: String
     let runs: Int
+    /// In how many of the runs each setting was a cause.
+    let settings: [String: Int]
     let seed: String
     let details: [String]
     /// The command that repeats the first run.
@@ -44,8 +49,16 @@ extension CampaignReview {
 
     /// All of that in a sentence.
     public var text: String {
-      "\(TextLayout.counted(runs, noun: "run")) of \(scenario) lost acknowledged data, "
-        + "as the settings allow. In the first: \(details.joined(separator: "; "))"
+      let causes = settings.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+        .map { "\($0.key) in \(TextLayout.grouped($0.value))" }
+      return "\(TextLayout.counted(runs, noun: "run")) of \(scenario) \(kind.participle) "
+        + "acknowledged data, as the settings allow"
+        + (causes.count > 1 ? " (\(causes.joined(separator: "; ")))" : "")
+        + ". In the first: \(details.joined(separator: "; "))"
+    }
+
+    private enum CodingKeys: String, CodingKey {
+      case scenario, runs, settings, seed, details, replay
     }
   }
 
@@ -96,17 +109,33 @@ extension CampaignReview {
   }
 
   /// The permitted losses of acknowledged data, scenario by scenario.
-  public var losses: [Loss] {
+  public var losses: [Loss] { allowed(.loss) }
+
+  /// The permitted anomalies of all kinds, losses first.
+  public var allowedAnomalies: [Loss] { DataAnomaly.allCases.flatMap(allowed) }
+
+  /// The permitted anomalies of a kind, scenario by scenario.
+  public func allowed(_ kind: DataAnomaly) -> [Loss] {
     result.judged.compactMap { judged in
-      judged.tally?.loss.map {
-        Loss(
-          scenario: judged.scenario, runs: $0.runs, seed: RunReport.seedText($0.seed),
-          details: $0.details, replay: replayOfRun(judged.scenario, $0.seed))
+      judged.tally?[kind].map { runs in
+        let settings = (runs.settings ?? []).map { ($0.name, $0.count) }
+        return Loss(
+          kind: kind, scenario: judged.scenario, runs: runs.runs,
+          settings: Dictionary(settings, uniquingKeysWith: max),
+          seed: RunReport.seedText(runs.seed), details: runs.details,
+          replay: replayOfRun(judged.scenario, runs.seed))
       }
     }
   }
 
-  var lossyRuns: Int { result.judged.reduce(0) { $0 + ($1.tally?.loss?.runs ?? 0) } }
+  /// `acknowledged data lost in 3`, `duplicated in 5`: in how many runs each happened.
+  var anomalyCounts: [String] {
+    let counts = DataAnomaly.allCases.compactMap { kind -> String? in
+      let runs = allowed(kind).reduce(0) { $0 + $1.runs }
+      return runs == 0 ? nil : "\(kind.participle) in \(TextLayout.grouped(runs))"
+    }
+    return counts.prefix(1).map { "acknowledged data \($0)" } + counts.dropFirst()
+  }
 
   /// The longest outage of all scenarios; nil if no run measured one.
   public var longestOutage: LongestOutage? {

@@ -56,8 +56,7 @@ public struct CampaignReview {
     let split =
       baseline == nil || result.groups.isEmpty
       ? [] : ["\(result.groups.count - known) new", "\(known) known"]
-    let loss = lossyRuns == 0 ? [] : ["acknowledged data lost in \(TextLayout.grouped(lossyRuns))"]
-    return ([result.headline] + split + loss + (isInconclusive ? ["inconclusive"] : []))
+    return ([result.headline] + split + anomalyCounts + (isInconclusive ? ["inconclusive"] : []))
       .joined(separator: ", ")
   }
 

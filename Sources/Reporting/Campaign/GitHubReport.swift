@@ -1,4 +1,5 @@
 public import Exploration
+import ProtocolKit
 import Terminal
 
 /// What a campaign found as GitHub Actions shows it: remarks beside a change, and a summary of the job.
@@ -35,8 +36,10 @@ public struct GitHubReport {
       (isIncomplete ? [Self.command("error", title: "inconclusive campaign", text: gaps)] : [])
       + alerts.filter { !$0.isTolerated }.map(Self.command)
     let warnings =
-      review.losses.map {
-        Self.command("warning", title: "acknowledged data lost", text: "\($0.text)\n\($0.replay)")
+      review.allowedAnomalies.map {
+        Self.command(
+          "warning", title: "acknowledged data \($0.kind.participle)",
+          text: "\($0.text)\n\($0.replay)")
       } + alerts.filter(\.isTolerated).map(Self.command)
     annotations = [errors, warnings].flatMap { $0.prefix(Self.mostAnnotations) }
     summary = Self.fitted(GitHubSummary(review: review, alerts: alerts).lines)

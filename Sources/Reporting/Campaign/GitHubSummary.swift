@@ -11,7 +11,7 @@ struct GitHubSummary {
     let failed = alerts.count - review.result.groups.count
     let besides = failed > 0 ? "\(failed) of \(review.checks.count) other checks failed; " : ""
     let gaps = TextLayout.first(100, of: review.gaps).map { "- \(Self.text($0))" }
-    let losses = review.losses.map { "- \(Self.text($0.text)) \(Self.code($0.replay))" }
+    let losses = review.allowedAnomalies.map { "- \(Self.text($0.text)) \(Self.code($0.replay))" }
     let outage = review.longestOutage.map { ["\($0.text) \(Self.code($0.replay))"] } ?? []
     let counts =
       ["properties: \(review.propertyCounts)"] + [review.untalliedNote].compactMap(\.self)

@@ -1,4 +1,5 @@
 public import Exploration
+import ProtocolKit
 
 /// What a campaign found in the form that most engines for continuous integration show: JUnit's XML.
 ///
@@ -57,9 +58,9 @@ public struct JUnitReport {
       JUnitSuite.Case(
         name: "sometimes \($0)", elements: [.init(.skipped, message: "no run reached it")])
     }
-    let losses = review.losses.filter { $0.scenario == judged.scenario }.map {
+    let losses = review.allowedAnomalies.filter { $0.scenario == judged.scenario }.map {
       JUnitSuite.Case(
-        name: "no loss of acknowledged data",
+        name: "no \($0.kind.rawValue) of acknowledged data",
         elements: [.init(.skipped, message: $0.text, text: $0.replay)])
     }
     return JUnitSuite(

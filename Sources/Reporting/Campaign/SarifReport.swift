@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+import ProtocolKit
 
 /// What a campaign found in SARIF 2.1.0, which code-scanning services show beside the code.
 ///
@@ -57,6 +58,8 @@ public struct SarifReport: Encodable {
   struct Properties: Encodable {
     let standings: [CampaignReview.Property]
     let losses: [CampaignReview.Loss]
+    let duplicates: [CampaignReview.Loss]
+    let reorderings: [CampaignReview.Loss]
     let longestOutage: CampaignReview.LongestOutage?
   }
 
@@ -99,7 +102,9 @@ public struct SarifReport: Encodable {
         tool: Tool(driver: Driver(name: "orrery", rules: names.map(Self.rule))),
         invocations: [Self.invocation(of: review)], results: alerts.map(Self.result),
         properties: Properties(
-          standings: review.properties, losses: review.losses, longestOutage: review.longestOutage))
+          standings: review.properties, losses: review.losses,
+          duplicates: review.allowed(.duplication), reorderings: review.allowed(.reordering),
+          longestOutage: review.longestOutage))
     ]
   }
 
@@ -137,7 +142,7 @@ public struct SarifReport: Encodable {
       .map { "\($0.name) in \($0.scenario): \($0.words)" }
     let levels = [
       (isIncomplete ? "error" : "warning", review.gaps),
-      ("warning", review.losses.map { "\($0.text)\n\($0.replay)" }),
+      ("warning", review.allowedAnomalies.map { "\($0.text)\n\($0.replay)" }),
       ("note", notes + [review.untalliedNote].compactMap(\.self)),
     ]
     return Invocation(

@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+import ProtocolKit
 import Terminal
 
 /// What a campaign found as one page for a browser, with a command to copy for everything that was found.
@@ -60,7 +61,7 @@ public struct CampaignPage {
       HTMLPage(
         title: review.headline, headline: review.headline,
         holds: result.groups.isEmpty && failed.isEmpty && review.gaps.isEmpty
-          && review.losses.isEmpty,
+          && review.allowedAnomalies.isEmpty,
         facts: [effort.joined(separator: " &middot; "), HTMLPage.command(command)]
           + [
             review.longestOutage.map { "\($0.text), in \(HTMLPage.command($0.replay))" },
@@ -116,9 +117,14 @@ public struct CampaignPage {
       ("Other checks that failed", failed.map { [$0.path, $0.failure ?? "", $0.replay] }),
       ("Gaps in coverage", review.gaps.map { [$0] }),
       ("Roles that faults never hit", RoleFaultReport(review.result).exemptionLines.map { [$0] }),
-      ("Acknowledged data that was lost", review.losses.map { [$0.text, $0.replay] }),
     ]
-    return sections.map { title, rows in
+    let anomalies = DataAnomaly.allCases.map { kind in
+      (
+        "Acknowledged data that was \(kind.participle)",
+        review.allowed(kind).map { [$0.text, $0.replay] }
+      )
+    }
+    return (sections + anomalies).map { title, rows in
       HTMLPage.section(title, content: HTMLPage.table(rows.map { (kind: "caveat", cells: $0) }))
     }
   }

@@ -30,9 +30,10 @@ public struct RunPage {
     ]
     html =
       HTMLPage(
-        title: title, headline: verdict, holds: outcome.verdict == .valid && outcome.losses.isEmpty,
+        title: title, headline: verdict,
+        holds: outcome.verdict == .valid && outcome.allowedAnomalies.isEmpty,
         facts: [facts.compactMap(\.self).joined(separator: " &middot; ")]
-          + (remarks.compactMap(\.self) + outcome.losses).map(HTMLPage.escaped),
+          + (remarks.compactMap(\.self) + outcome.allowedAnomalies).map(HTMLPage.escaped),
         main: [StorySection.explorer(story, data: data)]
           + (story.map { [StorySection.clients($0, of: record), StorySection.blame($0)] } ?? [])
           + [PerformancePlots(record, faults: data.faults).html, Self.properties(of: outcome)],

@@ -58,12 +58,18 @@ struct CausalSlice {
     events = record.recorder.events
     notable = NotableEvents(record)
     let start = StoryRoots(record, notable: notable)
-    (roots, idleEnd) = (start.places, start.isEndIdle ? start.places.last : nil)
+    let trail = DataTrail(record).places
+    roots = trail.isEmpty ? start.places : trail
+    idleEnd = trail.isEmpty && start.isEndIdle ? start.places.last : nil
     // A story about clients begins when the first of their operations that matter does.
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
     let ranking = Highlights(of: record, through: roots.last ?? 0)
     relevance = Relevance(ranking: ranking)
     guard let last = roots.last else { return }
+    guard trail.isEmpty else {
+      follow(trail)
+      return
+    }
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
     collect(limit)
     let nodes = places.filter { $0 != idleEnd }.map { events[$0].actor }
@@ -79,6 +85,13 @@ struct CausalSlice {
   func isAside(_ place: Int) -> Bool {
     !roots.contains(place) && !highlights.contains(place)
       && relevance.isAside(events[place], before: places.filter { $0 > place }.map { events[$0] })
+  }
+
+  /// Takes the events of a trail, and for the picture those that silently sent their messages.
+  private mutating func follow(_ trail: [Int]) {
+    let senders = trail.map { events[$0] }.filter { $0.kind == .deliver && $0.cause != .genesis }
+      .map(\.cause.place).filter { !notable.isNotable($0) && isVisible($0) }
+    (highlights, places, isCut) = (trail, Set(trail + senders).sorted(), true)
   }
 
   /// Takes the nearest events first (Dijkstra 1959), the later one of two that are equally near.

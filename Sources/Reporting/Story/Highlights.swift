@@ -106,7 +106,7 @@ struct Highlights {
     return Array(rounds.joined().filter { taken.insert($0).inserted }.prefix(limit))
   }
 
-  private static func template(of text: String) -> String {
+  static func template(of text: String) -> String {
     let words = text.utf8.split(separator: UInt8(ascii: " ")).filter { word in
       !word.contains { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         && !word.elementsEqual("and".utf8)

@@ -57,7 +57,7 @@ struct StoryRoots {
   }
 
   /// The crash of a node soon after one of its events, which may have cut short what it had begun.
-  private static func crash(after place: Int, in events: ChunkedLog<TraceEvent>) -> Int? {
+  static func crash(after place: Int, in events: ChunkedLog<TraceEvent>) -> Int? {
     let (node, deadline) = (events[place].node, events[place].instant + .milliseconds(100))
     return (place..<events.count).prefix { events[$0].instant <= deadline }.first {
       guard case .fault(let fault, _, _) = events[$0].content else { return false }

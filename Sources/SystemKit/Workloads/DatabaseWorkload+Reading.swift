@@ -59,7 +59,8 @@ extension DatabaseWorkload: ReadableWorkload {
     guard promised.contains(.convergence),
       let losses = LostWrites(data: data, settling: settling).judge
     else { return guarantees }
-    return guarantees + [losses]
+    let isKept = promised.contains(data == .register ? .monotonicWrites : .noLostElement)
+    return guarantees + [isKept ? losses : losses.waived(by: waiver(.noLostElement))]
   }
 
   /// What scenarios can set.

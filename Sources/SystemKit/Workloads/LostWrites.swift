@@ -1,6 +1,6 @@
 import Checking
 import Determinism
-import Exploration
+package import Exploration
 import Histories
 import Workloads
 
@@ -30,9 +30,16 @@ struct LostWrites {
       let operations = indices.map { history.operations[$0] }
       guard let read = finalRead(among: operations),
         case .ok(let value) = operations[read].completion,
-        let text = loss(in: value, after: operations.filter { $0.invocation.function != "read" })
+        let (text, writes) = loss(
+          in: value, after: operations.filter { $0.invocation.function != "read" })
       else { continue }
-      return Anomaly("lost", operations: [OperationID(indices[read])], text: "key \(key): \(text)")
+      let places = writes.compactMap { operations.firstIndex(of: $0) } + [read]
+      // All increments of a counter are alike.
+      let values =
+        data == .counter ? [] : writes.map { Subject("value", name: $0.invocation.input) }
+      return Anomaly(
+        "lost", operations: places.map { OperationID(indices[$0]) }, text: "key \(key): \(text)",
+        about: values.isEmpty ? [Subject("key", name: key)] : values)
     }
     return nil
   }
@@ -48,7 +55,8 @@ struct LostWrites {
     }
   }
 
-  private func loss(in final: Value, after changes: [Operation]) -> String? {
+  /// What is gone, with its write and the one that has taken its place.
+  private func loss(in final: Value, after changes: [Operation]) -> (String, [Operation])? {
     let acknowledged = changes.filter(\.isAcknowledged)
     switch data {
     case .register:
@@ -58,16 +66,19 @@ struct LostWrites {
       let source = changes.first { $0.invocation.input == final }
       let isOlder = source.map { $0.isAcknowledged && $0.completedAt ?? .max < last.invokedAt }
       guard isOlder ?? (final == .none) else { return nil }
-      return "the acknowledged write of \(last.invocation.input) is gone, and the final value is "
+      let text =
+        "the acknowledged write of \(last.invocation.input) is gone, and the final value is "
         + (source == nil ? "none" : "the earlier \(final)")
+      return (text, [last] + (source.map { [$0] } ?? []))
     case .list, .set:
       guard !changes.contains(where: { $0.invocation.function == "delete" }) else { return nil }
       let kept: Set<Value> = if case .list(let elements) = final { Set(elements) } else { [] }
       return acknowledged.first { !kept.contains($0.invocation.input) }
-        .map { "the acknowledged element \($0.invocation.input) is gone" }
+        .map { ("the acknowledged element \($0.invocation.input) is gone", [$0]) }
     case .counter:
       guard case .integer(let count) = final, count < acknowledged.count else { return nil }
-      return "the counter ends at \(count) after \(acknowledged.count) acknowledged increments"
+      let text = "the counter ends at \(count) after \(acknowledged.count) acknowledged increments"
+      return (text, Array(acknowledged.prefix(1)))
     case .accounts: return nil
     }
   }
@@ -75,4 +86,14 @@ struct LostWrites {
 
 extension Operation {
   fileprivate var isAcknowledged: Bool { if case .ok = completion { true } else { false } }
+}
+
+extension [HistoryJudge] {
+  /// The same judges where conflicts are settled by dropping a value, so that a set really loses what it lacks.
+  package func losingElements(if isLossy: Bool) -> [HistoryJudge] {
+    map {
+      isLossy && $0.property == Guarantee.noLostElement.rawValue
+        ? $0.detectingLoss(as: ["lost"]) : $0
+    }
+  }
 }

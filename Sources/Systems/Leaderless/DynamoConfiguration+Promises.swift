@@ -89,6 +89,9 @@ extension DynamoConfiguration {
     if guarantee != .linearizable, workload.data == .register, workload.mix.deletions > 0 {
       return "mix.delete"
     }
+    if guarantee == .noLostElement, fits == .register {
+      return "\(versions) with times: \"\(times.rawValue)\""
+    }
     if [.convergence, .noLostElement].contains(guarantee) { return "anti_entropy: \"0s\"" }
     let meetings = Meetings(self, workload: workload)
     guard meetings.readsMeetWrites else {

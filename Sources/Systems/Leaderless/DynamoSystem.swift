@@ -34,6 +34,6 @@ extension System {
           workload: workload, servers: options.servers, clients: scenario.clientMembers)),
       judges: workload.judges(promising: options.promises(workload), in: scenario.world) {
         options.waiver(of: $0, for: workload)
-      })
+      }.losingElements(if: options.rules.conflicts != .siblings && workload.mix.deletions == 0))
   }
 }

@@ -95,8 +95,11 @@ extension BrokerConfiguration {
   }
 
   /// The setting by which committed records may be lost or deleted, if there is one.
-  var lossySetting: String? {
-    guard electionWaiver == nil, !cleaning.keepsAll else { return electionWaiver }
+  var lossySetting: String? { electionWaiver ?? cleaningWaiver }
+
+  /// The setting by which committed records are deleted on purpose, if there is one.
+  var cleaningWaiver: String? {
+    guard !cleaning.keepsAll else { return nil }
     return cleaning.deletes ? "retention" : "compaction: \"\(cleaning.compaction.rawValue)\""
   }
 }
@@ -142,6 +145,9 @@ extension LogWorkload: ReadableWorkload {
     guard acknowledgement == .all else { return "acks: \"\(acknowledgement.rawValue)\"" }
     return idempotence == .on ? nil : "idempotence: \"off\""
   }
+
+  /// The setting by which a retry may write a record again, or behind a later one, if there is one.
+  var repeatingSetting: String? { idempotence == .on ? lossySetting : "idempotence: \"off\"" }
 
   /// Whether consumers see nothing that was aborted.
   var seesNothingAborted: Bool { transactions == .off || isolation == .committed }

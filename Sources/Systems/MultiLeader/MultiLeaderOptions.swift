@@ -49,7 +49,7 @@ struct MultiLeaderOptions: ValidatedConfiguration {
     let promised = replicas.promises(to: database, servedByFollowers: front == .follower)
     let judges = database.judges(promising: promised, in: world) {
       replicas.waiver(of: $0, for: database)
-    }
+    }.losingElements(if: replicas.schema.conflicts == .lastWriteWins && database.mix.deletions == 0)
     guard database.data == .counter else { return judges }
     let isExact = replicas.schema.conflicts == .crdt && database.writesTo == .home
     return judges + [

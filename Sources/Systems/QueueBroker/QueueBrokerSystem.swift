@@ -20,7 +20,7 @@ extension System {
     let clients = scenario.clientMembers
     return Setup(
       machine: .init(brokers, workload: workload, clients: clients),
-      judges: QueueJudges.judges(of: workload, on: brokers),
+      judges: QueueJudges.judges(of: workload, on: brokers, hasRules: scenario.checks.invariants),
       waitingFunctions: ["dequeue", "acquire"])
   }
 }

@@ -37,7 +37,7 @@ struct StreamClusterRules: Invariants {
   static var watchesClocks: Bool { true }
 
   var exercised: [Int] { job.exercised }
-  var caveats: Caveats { job.caveats }
+  var caveats: Caveats { job.caveats + job.anomalies }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     job = JobRules(configuration.shared)

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import Foundation
+import ProtocolKit
 import Reporting
 import Terminal
 
@@ -46,11 +47,11 @@ struct CampaignText {
     }
     // Every row is a finding, so what is none goes to stderr.
     for gap in result.shieldedData { StandardError.write(gap + "\n") }
-    for loss in review.losses { StandardError.write("\(loss.text)\n  \(loss.replay)\n") }
+    for loss in review.allowedAnomalies { StandardError.write("\(loss.text)\n  \(loss.replay)\n") }
   }
 
   private func writeText() {
-    let isPass = !review.isInconclusive && review.losses.isEmpty
+    let isPass = !review.isInconclusive && review.allowedAnomalies.isEmpty
     let style: Style = !result.groups.isEmpty ? .failure : isPass ? .ok : .caution
     context.print(
       context.palette.apply(style, to: review.headline)
@@ -142,8 +143,9 @@ struct CampaignText {
     labelled(
       "properties",
       lines: ([review.propertyCounts] + remarks).flatMap { TextLayout.wrap($0, width: width - 12) })
-    for loss in review.losses {
-      labelled("data loss", lines: TextLayout.wrap(loss.text, width: width - 12) + [loss.replay])
+    for loss in review.allowedAnomalies {
+      let label = loss.kind == .loss ? "data loss" : loss.kind.option
+      labelled(label, lines: TextLayout.wrap(loss.text, width: width - 12) + [loss.replay])
     }
     if let outage = review.longestOutage {
       labelled("outage", lines: [outage.text, outage.replay])

@@ -40,6 +40,7 @@ struct JobGhost: RuleKeeper, Sendable {
     if isMistimed {
       caveats.waive([JobRule.completes], by: "a clock that is off by much of phases.quiet")
     }
+    caveats.watch(.loss, .duplication, among: isCaughtUp ? events : 0)
     caveats.metrics = [Metric("job duration", durations: durations)]
     return caveats
   }

@@ -42,6 +42,11 @@ struct PipelineRules: Invariants {
 
   var caveats: Caveats {
     var caveats = promises.caveats
+    let writes = clients.writeLatencies.count
+    caveats.watch(.loss, .reordering, among: writes)
+    if configuration.publishing.usesTopic, promises.keeps(.folds) {
+      caveats.watch(.duplication, among: min(writes, promises.counts[.folds]))
+    }
     let views = stores.filter { !$0.isLookAside }
     let outage = clients.outage
     caveats.metrics =

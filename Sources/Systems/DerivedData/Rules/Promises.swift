@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 import Replication
 
-/// Which rules the settings promise; a breach of any other is at most a reported loss.
+/// Which rules the settings promise; a breach of any other is at most a reported anomaly.
 struct Promises: RuleKeeper, Sendable {
   private static let cacheRules: [PipelineRule] = [.cacheMonotonic, .cacheConverges, .invalidated]
 
@@ -12,8 +12,8 @@ struct Promises: RuleKeeper, Sendable {
   private var waivers: [String?] = PipelineRule.allCases.map { _ in nil }
   /// The rules about parts that the pipeline does not have.
   private(set) var absent: [PipelineRule] = []
-  /// The first breach of each waived rule that means lost or phantom data.
-  private var losses: SortedMap<Int, String> = SortedMap()
+  /// The first breach of each waived rule that means lost, phantom or reordered data.
+  private var breaches: SortedMap<Int, Sentence> = SortedMap()
 
   /// Promises everything.
   init(enforcing enforced: [PipelineRule] = []) {
@@ -70,10 +70,8 @@ struct Promises: RuleKeeper, Sendable {
     guard !keeps(rule) else {
       return try require(rule, that: holds, otherwise: kind(), detail: detail())
     }
-    guard !holds, [.viewCommitted, .converges, .cacheConverges].contains(rule),
-      losses[rule.rawValue] == nil
-    else { return }
-    losses[rule.rawValue] = detail().text
+    guard !holds, rule.anomaly != nil, breaches[rule.rawValue] == nil else { return }
+    breaches[rule.rawValue] = detail()
   }
 
   var caveats: Caveats {
@@ -82,7 +80,18 @@ struct Promises: RuleKeeper, Sendable {
       if let setting = waivers[rule.rawValue] { caveats.waive([rule], by: setting) }
     }
     caveats.absent = absent.map(\.rule.slug)
-    (caveats.losses, caveats.watchesLosses) = (Array(losses.values), true)
+    for rule in PipelineRule.allCases {
+      guard let kind = rule.anomaly, let detail = breaches[rule.rawValue] else { continue }
+      caveats.report(kind, detail, allowedBy: waivers[rule.rawValue])
+    }
     return caveats
+  }
+}
+
+extension PipelineRule {
+  /// What a breach means for the data, if it is reported where the rule is waived.
+  fileprivate var anomaly: DataAnomaly? {
+    if [.viewCommitted, .converges, .cacheConverges].contains(self) { return .loss }
+    return [.monotonic, .cacheMonotonic].contains(self) ? .reordering : nil
   }
 }

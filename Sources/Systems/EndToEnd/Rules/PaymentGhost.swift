@@ -57,6 +57,9 @@ struct PaymentGhost: ApplicationGhost, RuleKeeper {
   /// Every state of each account, and which was the latest when a statement was asked for.
   private var versions: SortedMap<Int, ChunkedLog<[Int64]>> = SortedMap()
   private var askedAt: ChunkedMap<Token, Int> = ChunkedMap()
+  /// The payments that were charged, where one may be charged again; and the first that was.
+  private var charged: ChunkedMap<Token, Bool> = ChunkedMap()
+  private var chargedTwice: Token?
   var counts: RuleCounts<PaymentRule> = RuleCounts()
 
   init(design: Design) {
@@ -64,7 +67,13 @@ struct PaymentGhost: ApplicationGhost, RuleKeeper {
   }
 
   var caveats: Caveats {
-    Caveats(waiving: [PaymentRule.chargedOnce], by: design.doubleChargeWaiver)
+    var caveats = Caveats(waiving: [PaymentRule.chargedOnce], by: design.doubleChargeWaiver)
+    caveats.watch(.duplication, among: counts[.exact])
+    if let payment = chargedTwice {
+      caveats.report(
+        .duplication, "payment \(payment) was charged twice", allowedBy: design.doubleChargeWaiver)
+    }
+    return caveats
   }
 
   private func states(of account: Int) -> ChunkedLog<[Int64]> {
@@ -127,6 +136,10 @@ struct PaymentGhost: ApplicationGhost, RuleKeeper {
         "payment \(payment) of \(amount) finds \(balance) in account \(account), and "
         + "\(charge.map { "leaves \($0.new) in account \($0.row.id)" } ?? "is declined")")
     keys[token] = (payment, isCharged)
+    if isCharged, design.doubleChargeWaiver != nil {
+      if charged[payment] != nil { chargedTwice = chargedTwice ?? payment }
+      charged[payment] = true
+    }
     if let charge { versions[account, default: [[design.balance]]].append(charge.new) }
   }
 

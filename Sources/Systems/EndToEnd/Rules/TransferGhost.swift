@@ -50,6 +50,12 @@ struct TransferGhost: ApplicationGhost, RuleKeeper {
   private var balances: SortedMap<Int, Int64> = SortedMap()
   var counts: RuleCounts<TransferRule> = RuleCounts()
 
+  var caveats: Caveats {
+    var caveats = Caveats()
+    caveats.watch(.duplication, among: counts[.once])
+    return caveats
+  }
+
   init(design: Design) {
     self.design = design
   }

@@ -31,6 +31,8 @@ struct ShopRules: Invariants {
       ghost.layout.reconcilers.isEmpty ? [.reconcilerMonotonic, .reconcilerCatchUp] : []
     var caveats = Caveats()
     caveats.absent = (audits + reconcilers).map(\.rule.slug)
+    caveats.watch(.duplication, among: ghost.counts[.commandOnce])
+    caveats.watch(.reordering, among: ghost.counts[.relayOrder])
     return caveats
   }
 

@@ -254,11 +254,13 @@ extension DynamoInvariants {
     if let revived = cell.versions.first(where: {
       !$0.contents.isEmpty && deletion.known.contains($0.dot)
     }) {
-      guard options.resurrectionWaiver == nil else {
-        let loss =
-          "the delete of k\(key) was undone: \(node) holds \(revived) again after purging the tombstone"
-        if caveats.losses.isEmpty { caveats.losses = [loss] }
-        return
+      if let setting = options.resurrectionWaiver {
+        let tombstone = KeyedCell(key: key, cell: deletion).subjects
+        let loss: Sentence = """
+          the delete of k\(key) was undone: \(node) holds \(revived.words(of: key)) again after \
+          purging the tombstone\(tombstone)
+          """
+        return caveats.report(.loss, loss, allowedBy: setting)
       }
       throw DynamoRule.noResurrection.broken(
         "a deleted value came back after its deletion was forgotten",

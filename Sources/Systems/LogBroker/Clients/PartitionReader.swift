@@ -126,11 +126,13 @@ struct PartitionReader: Sendable {
     let first = max(position, begin)
     let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
     if let first = items.first, first.offset < begin {
+      let skipped = items.filter { $0.offset < begin }
       effects.note(
         """
-        the consumer skips \(items.filter { $0.offset < begin }.map(\.record).inWords) of \
+        the consumer skips \(skipped.map(\.record).inWords.dropping) of \
         \(partition), below the latest offset \(begin) to which it was reset
         """)
+      effects.observe(.consumer(.skips(skipped)))
     }
     let wanted = items.filter { $0.offset >= begin }
     if first < position { effects.observe(.read(partition, first..<position, wanted, isolation)) }

@@ -20,6 +20,12 @@ struct ConsumerConfiguration: Sendable {
   let changesEnd: LocalTime
   /// The setting by which the log may lose or repeat what it acknowledged, if there is one.
   let logWaiver: String?
+  /// The settings by which the log may lose what it acknowledged.
+  let logLosses: [String]
+  /// The one of them by which an election may, if there is one.
+  let elections: String?
+  /// The setting by which the log may hold a record twice, if there is one.
+  let logRepeats: String?
   /// Whether requests travel on ordered connections.
   let isOrdered: Bool
   /// Whether producers write its input in transactions.
@@ -45,6 +51,9 @@ struct ConsumerConfiguration: Sendable {
     observers = Membership(consumers + (sink.map { [$0] } ?? []) + clients.nodes)
     changesEnd = workload.changesEnd
     logWaiver = brokers.lossySetting ?? workload.lossySetting
+    logLosses = LogJudges.lossySettings(of: workload, on: brokers)
+    elections = brokers.electionWaiver
+    logRepeats = workload.repeatingSetting ?? brokers.electionWaiver
     isOrdered = brokers.connections == .ordered
     hasTransactionalInput = workload.transactions == .on
     mayLoseOutcomes = hasTransactionalInput && brokers.electionWaiver != nil
@@ -73,30 +82,36 @@ struct ConsumerConfiguration: Sendable {
 
 extension ConsumerConfiguration {
   /// Whether no record takes effect twice: it is recognised, or it comes once and is tried once.
-  var repeatsNothing: Bool {
-    options.effect == .payments
-      || isLogIntact
-        && ([.transaction, .results].contains(options.effect)
-          || options.commit == .beforeProcessing && options.group.commitCheck == .owner)
-  }
+  var repeatsNothing: Bool { options.effect == .payments || isLogIntact && ownRepeats == nil }
 
   /// The setting by which a group's offset may go back.
   static let rewindWaiver: String = "consumers.commit_check: \"generation\""
 
   /// The setting by which a record may take effect twice, unless `repeatsNothing`.
-  var repeatWaiver: String {
-    // A delayed commit can rewind the group to records that were processed already.
-    if isLogIntact, options.commit == .beforeProcessing { return Self.rewindWaiver }
-    return logWaiver
-      ?? "consumers.effect: \"\(options.effect.rawValue)\" with commit: \"\(options.commit.rawValue)\""
+  var repeatWaiver: String { ownRepeats ?? logRepeats ?? logWaiver ?? "" }
+
+  /// The setting by which a record that the log holds once may take effect twice, if there is one.
+  private var ownRepeats: String? {
+    guard ![.payments, .transaction, .results].contains(options.effect) else { return nil }
+    guard options.commit != .beforeProcessing else {
+      // A delayed commit can rewind the group to records that were processed already.
+      return options.group.commitCheck == .owner ? nil : Self.rewindWaiver
+    }
+    return
+      "consumers.effect: \"\(options.effect.rawValue)\" with commit: \"\(options.commit.rawValue)\""
+  }
+
+  static let resetWaiver: String = "consumers.reset: \"latest\""
+  static let commitWaiver: String = "consumers.commit: \"before-processing\""
+
+  /// The settings by which consumers may skip a record that the log keeps.
+  var ownSkips: [String] {
+    (options.reset == .latest ? [Self.resetWaiver] : [])
+      + (options.commit == .beforeProcessing ? [Self.commitWaiver] : [])
   }
 
   /// The setting by which a record may be skipped, unless `skipsNothing`.
-  var skipWaiver: String {
-    logWaiver
-      ?? (options.reset != .latest
-        ? "consumers.commit: \"\(options.commit.rawValue)\"" : "consumers.reset: \"latest\"")
-  }
+  var skipWaiver: String { logWaiver ?? ownSkips.first ?? "" }
 
   /// Whether every record that was acknowledged takes effect.
   var skipsNothing: Bool {
@@ -133,6 +148,8 @@ enum ConsumerDeed: Sendable {
   case resets(PartitionID, as: MemberID)
   /// A poll hands records to the application, from this offset on.
   case polls(PartitionID, from: Offset)
+  /// A reader passes over records because it was reset to the latest offset.
+  case skips([PartitionReader.Item])
   /// An error tells the application that these offsets are deleted.
   case misses(PartitionID, from: Offset, until: Offset)
   /// The coordinator has acknowledged a commit.

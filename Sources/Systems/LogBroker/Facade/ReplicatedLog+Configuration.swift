@@ -97,7 +97,9 @@ extension ReplicatedLog {
     /// The judges of sends and polls; they ignore the operations of other systems.
     public var judges: [HistoryJudge] {
       LogJudges.judges(of: LogWorkload(), on: brokers).map {
-        $0.selecting(functions: LogJudges.functions)
+        // What a host duplicates or reorders does not show in its input.
+        $0.detecting(.duplication, as: []).detecting(.reordering, as: [])
+          .selecting(functions: LogJudges.functions)
       }
     }
   }

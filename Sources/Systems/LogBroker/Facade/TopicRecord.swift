@@ -1,4 +1,4 @@
-import Determinism
+package import Determinism
 public import ProtocolKit
 
 /// A record that a host writes to the log.
@@ -54,6 +54,13 @@ public struct CommittedRecords: Sendable {
       batches.append((partition, batch))
     }
     return batches
+  }
+}
+
+extension Subject {
+  /// The place of a host's record, as the brokers' notes about its append and acknowledgement name it.
+  package static func record(at offset: UInt64, of partition: Int) -> Subject {
+    PartitionID(.events, place: partition).subject(at: Offset(offset))
   }
 }
 

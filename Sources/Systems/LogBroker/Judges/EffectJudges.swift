@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import Histories
+import ProtocolKit
 import SystemKit
 
 /// What is asked about records and what became of them: the histories of producers and of the sink together.
@@ -28,11 +29,13 @@ extension ConsumerConfiguration {
       HistoryJudge(
         Self.noneSkipped, by: "once?guarantee=at-least", needsWholeRun: true,
         isPromised: skipsNothing, of: requests
-      ).waived(by: skipWaiver).detectingLoss(as: ["missing"]),
+      ).waived(by: skipWaiver).writing(by: LogJudges.writes)
+        .detecting(.loss, as: ["missing"], allowedBy: LogJudges.either(ownSkips + logLosses)),
       HistoryJudge(
         Self.noneRepeated, by: "once?guarantee=at-most", needsWholeRun: true,
         isPromised: repeatsNothing, of: requests
-      ).waived(by: repeatWaiver),
+      ).waived(by: repeatWaiver).writing(by: LogJudges.writes)
+        .detecting(.duplication, as: ["repeated"]),
       // What the other two say together, and that nothing disappears again.
       HistoryJudge(Self.effectsStay, by: "set-full", needsWholeRun: true, isPromised: false) {
         $0.translated { operation, _ in

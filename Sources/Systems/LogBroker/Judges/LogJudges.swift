@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import Histories
+import ProtocolKit
 import SystemKit
 
 /// What is asked about the records that clients wrote and read.
@@ -17,6 +18,23 @@ enum LogJudges {
   /// The functions that producers and consumers record.
   static let functions: [String] = ["send", "poll", "txn", "assign"]
 
+  /// Those of them that write records.
+  static let writes: [String] = ["send", "txn"]
+
+  /// The anomalies by which the checker `log` shows a lost record.
+  private static let losses: [String] = ["lost-write", "inconsistent-offsets"]
+
+  /// The settings by which the log may lose or delete a record that was acknowledged.
+  static func lossySettings(of workload: LogWorkload, on brokers: BrokerConfiguration) -> [String] {
+    let acks = workload.acknowledgement == .all ? nil : workload.lossySetting
+    return [acks, brokers.cleaningWaiver, brokers.electionWaiver].compactMap(\.self)
+  }
+
+  /// Settings of which any may be the cause; nil for none.
+  static func either(_ settings: [String]) -> String? {
+    settings.isEmpty ? nil : Sentence.list(settings, with: "or")
+  }
+
   /// The judges; the log promises the first, which implies the others.
   static func judges(of workload: LogWorkload, on brokers: BrokerConfiguration) -> [HistoryJudge] {
     let isolation = workload.seesNothingAborted ? nil : "isolation: \"read-uncommitted\""
@@ -29,6 +47,7 @@ enum LogJudges {
     let isUnacknowledged = workload.acknowledgement == .none
     // Cleaning deletes on purpose, and without acknowledgements nothing is promised to a producer.
     let showsLosses = brokers.cleaning.keepsAll && workload.acknowledgement != .none
+    let repeats = workload.repeatingSetting ?? brokers.electionWaiver
     return [
       HistoryJudge(intactLog, by: "log", isPromised: waiver == nil) { history in
         if isUnacknowledged {
@@ -39,7 +58,15 @@ enum LogJudges {
         }.map { OperationID($0) }
         return (history.selecting(origins), origins)
       }.waived(by: waiver ?? "")
-        .detectingLoss(as: showsLosses ? ["lost-write", "inconsistent-offsets"] : []),
+        .writing(by: writes)
+        .detecting(
+          .loss, as: showsLosses ? losses : [],
+          allowedBy: either(lossySettings(of: workload, on: brokers))
+        )
+        .detecting(.duplication, as: ["duplicate"], allowedBy: repeats)
+        .detecting(
+          .reordering, as: ["nonmonotonic-send", "int-nonmonotonic-send"], allowedBy: repeats,
+          unless: losses),
       HistoryJudge(uniqueOffsets, by: "unique-ids", isPromised: false) {
         $0.translated { operation, _ in operation.offsets }
       }.optional,

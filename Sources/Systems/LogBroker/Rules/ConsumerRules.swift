@@ -9,6 +9,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private var audit = GroupAudit()
   private var commits: CommitAudit = CommitAudit()
   private var input: InputAudit
+  private var causes: CauseAudit?
   /// What each consumer works on, for all that it knows.
   private var claims = SortedMap<NodeID, (member: MemberID, partitions: [PartitionID])>()
   /// The latest generation that each consumer knows itself to be in.
@@ -27,7 +28,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   var counts = RuleCounts<GroupRule>()
 
   var caveats: Caveats {
-    var caveats = Caveats()
+    var caveats = causes?.caveats ?? Caveats()
     caveats.absent = inapplicable.map(\.rule.slug)
     guard consumers.sink != nil else { return caveats }
     if isForfeited {
@@ -73,7 +74,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     consumers = configuration.consumers
-    input = InputAudit(consumers)
+    (input, causes) = (InputAudit(consumers), CauseAudit(consumers))
     audit.allowsRewinds = consumers.options.group.commitCheck == .generation
     guard consumers.sink != nil else { return }
     for partition in [.groups] + consumers.results + consumers.partitions {
@@ -86,6 +87,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   ) throws(InvariantViolation) {}
 
   mutating func observe(_ deed: LogObservation, by node: NodeID) throws(InvariantViolation) {
+    causes?.observe(deed, by: node)
     switch deed {
     case .appended, .truncated, .opened, .removed, .restarted: logs.follow(deed, by: node)
     case .counts(let partition, let end, _): try read(partition, upTo: end, by: node)
@@ -110,6 +112,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
     case .consumer(.misses(let partition, let first, let end)):
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
+    case .consumer(.skips): break  // for the causes
     case .recovered, .leads, .acknowledged, .shown, .viewed, .produce, .replayed,
       .changed, .compacted, .rewritten, .adopted, .read:
       break  // for the rules of brokers
@@ -138,7 +141,10 @@ struct ConsumerRules: Invariants, RuleKeeper {
 
   /// Judges results that consumers have committed, each by the record that it was made of.
   private mutating func judge(results batch: RecordBatch) throws(InvariantViolation) {
-    for record in batch.records { try input.judge(effectOf: record.intent) }
+    for record in batch.records {
+      try input.judge(effectOf: record.intent)
+      causes?.countEffect(of: record.intent)
+    }
     guard consumers.repeatsNothing else { return }
     for record in batch.records {
       let origin = effects[record.intent] == nil ? nil : origin(of: record.intent)

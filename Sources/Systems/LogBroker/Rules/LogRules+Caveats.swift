@@ -36,7 +36,15 @@ extension LogRules {
       (.transactionStages, configuration.hasTransactions),
     ]
     caveats.absent = applies.filter { !$0.isOn }.map(\.rule.rule.slug)
-    caveats.losses = loss.map { [$0] } ?? []
+    if let loss { caveats.report(.loss, loss.detail, allowedBy: loss.setting) }
     return caveats
+  }
+
+  /// The setting or fault through which a broker has come to lead without committed records.
+  func setting(thatElects node: NodeID) -> String {
+    let unclean = "unclean_election: \"\(configuration.uncleanElection.rawValue)\""
+    if shrunk[node] == true { return "the fault wipe" }
+    if shrunk[node] == nil, configuration.uncleanElection == .allowed { return unclean }
+    return configuration.electionWaiver ?? "the fault wipe"
   }
 }

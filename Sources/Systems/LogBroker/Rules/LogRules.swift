@@ -15,7 +15,9 @@ struct LogRules: Invariants, RuleKeeper {
   /// Whether a disk was lost, with which everything may be.
   private var hasLostDisk = false
   /// The first committed records that an admitted election has lost.
-  private(set) var loss: String?
+  private(set) var loss: (detail: Sentence, setting: String)?
+  /// The brokers that have restarted without committed records, and whether a wipe took those.
+  private(set) var shrunk: SortedMap<NodeID, Bool> = SortedMap()
   var sendOrder: SendOrderAudit = SendOrderAudit()
   var journals: JournalAudit = JournalAudit()
   var coordination: TransactionAudit = TransactionAudit()
@@ -48,6 +50,11 @@ struct LogRules: Invariants, RuleKeeper {
     switch deed {
     case .decided(let image): try follow(image, by: node)
     case .opened(let partition, let epochs, let end, let life):
+      if let ghost = partitions[partition], let copy = ghost.copies[node],
+        end < min(copy.end, ghost.committed)
+      {
+        shrunk[node] = false
+      }
       partitions[partition]?.copies[node] = .init(epochs: epochs, end: end, incarnation: life)
     case .recovered(let partition, let watermark):
       try judge(recovered: watermark, of: partition, by: node)
@@ -125,7 +132,7 @@ struct LogRules: Invariants, RuleKeeper {
   }
 
   mutating func observeWipe(of node: NodeID) {
-    hasLostDisk = true
+    (hasLostDisk, shrunk[node]) = (true, true)
     journals.wipe(node)
     for partition in partitions.keys {
       partitions[partition, default: .init()].copies[node] = nil
@@ -234,8 +241,8 @@ extension LogRules {
     else { return }
     guard !ghost.isForfeited else {
       guard loss == nil, partition.topic.isForApplications, !ghost.isComplete(copy) else { return }
-      loss =
-        "\(node) leads \(partition) in epoch \(epoch) without all of its \(ghost.committed) committed records"
+      let detail = ghost.loss(by: node, leading: partition, in: epoch, with: copy)
+      loss = (detail, setting(thatElects: node))
       return
     }
     try require(

@@ -77,13 +77,30 @@ struct PartitionGhost: Sendable {
     words(at: offset, in: copies[node]?.epochs.epoch(at: offset) ?? .zero, of: partition)
   }
 
-  /// The first committed record that a log lacks, and what the log has instead.
-  func lack(of copy: Copy, in partition: PartitionID) -> Sentence {
-    let end = min(copy.end, committed)
-    let other = (start.number..<max(start, end).number).lazy.map { Offset($0) }.first {
+  /// The first offset at which a log has another record than the committed one.
+  private func divergence(of copy: Copy) -> Offset? {
+    (start.number..<max(start, min(copy.end, committed)).number).lazy.map { Offset($0) }.first {
       copy.epochs.epoch(at: $0) != epochs.epoch(at: $0)
     }
-    let offset = other ?? end
+  }
+
+  /// The first committed record that a new leader lacks, about the restart and the election that lost it.
+  func loss(
+    by node: NodeID, leading partition: PartitionID, in epoch: LeaderEpoch, with copy: Copy
+  ) -> Sentence {
+    let offset = divergence(of: copy) ?? min(copy.end, committed)
+    let record = words(at: offset, in: epochs.epoch(at: offset), of: partition)
+    let names = record.subjects.filter { $0.kind == "value" || $0.kind == "record" }
+    return Sentence(
+      "\(record) was committed, and \(node) leads in epoch \(epoch) without it",
+      about: (names.isEmpty ? [partition.subject(at: offset)] : names)
+        + [partition.subject(endingAt: copy.end, on: node)])
+  }
+
+  /// The first committed record that a log lacks, and what the log has instead.
+  func lack(of copy: Copy, in partition: PartitionID) -> Sentence {
+    let other = divergence(of: copy)
+    let offset = other ?? min(copy.end, committed)
     let record = words(at: offset, in: epochs.epoch(at: offset), of: partition)
     guard let other else {
       return """

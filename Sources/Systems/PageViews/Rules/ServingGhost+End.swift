@@ -97,6 +97,7 @@ extension ServingGhost {
         caveats.waive([rule], by: setting)
       }
     }
+    caveats.watch(.loss, .duplication, among: counts[.exact])
     caveats.metrics = [Metric("staleness", durations: staleness)] + accuracy
     return caveats
   }

@@ -98,6 +98,12 @@ struct Consumer: StateMachine {
       if message != nil {
         claimed[channel] = tag
         work(on: task, &effects)
+      } else {
+        effects.note(
+          """
+          \(subscription.consumer) drops message \(task.delivery.message) unprocessed: the reply \
+          does not confirm that its ack took the message
+          """)
       }
     case (.published, _), (.settled, _), (.holds, _), (.done, _): break  // not awaited
     }

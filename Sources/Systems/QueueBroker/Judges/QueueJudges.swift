@@ -1,6 +1,8 @@
 import Checking
+import Determinism
 import Exploration
 import Histories
+import ProtocolKit
 import SystemKit
 
 /// What is asked about what clients published and consumed.
@@ -18,6 +20,16 @@ enum QueueJudges {
   static let all = [noneLost, noneRepeated, inOrder, oneHolder]
 
   /// The judges of what clients do, each with whether its property is promised.
+  ///
+  /// Only the rules can tell whether mirrors have forked, so without them mirrors promise nothing.
+  static func judges(
+    of workload: QueueWorkload, on brokers: BrokerConfiguration, hasRules: Bool
+  ) -> [HistoryJudge] {
+    let judges = judges(of: workload, on: brokers)
+    guard brokers.replication == .mirrored, !hasRules else { return judges }
+    return judges.map { $0.unpromised(by: brokers.policySetting) }
+  }
+
   static func judges(
     of workload: QueueWorkload, on brokers: BrokerConfiguration
   ) -> [HistoryJudge] {
@@ -41,9 +53,23 @@ enum QueueJudges {
       HistoryJudge(noneRepeated, by: "queue", needsWholeRun: true, isPromised: repeatsNothing)
         .waived(
           by: brokers.lossySetting
-            ?? (brokers.deduplication == .on ? acknowledge : "deduplication: \"off\"")),
-      orderJudge(waivedBy: orderWaiver(of: workload, on: brokers)),
+            ?? (brokers.deduplication == .on ? acknowledge : "deduplication: \"off\"")
+        )
+        .detecting(.duplication, as: ["duplicated"], allowedBy: repeats(of: workload, on: brokers)),
+      orderJudge(waivedBy: orderWaiver(of: workload, on: brokers))
+        .detecting(.reordering, as: ["overtaken"]),
     ]
+  }
+
+  /// The settings of which any may have a message processed twice; nil if none may.
+  private static func repeats(of workload: QueueWorkload, on brokers: BrokerConfiguration)
+    -> String?
+  {
+    let settings = [
+      workload.acknowledgement == .afterProcessing ? "acknowledge: \"after-processing\"" : nil,
+      brokers.deduplication == .off ? "deduplication: \"off\"" : nil, brokers.lossySetting,
+    ].compactMap(\.self)
+    return settings.isEmpty ? nil : Sentence.list(settings, with: "or")
   }
 
   /// The setting by which a message may be done before an earlier one, if there is one.

@@ -39,6 +39,7 @@ extension QueueRules {
       try judgeRole(in: step)
       try judgeCommit(in: step)
       try judgeAnswers(in: step)
+      followReign(of: node, from: before, to: status)
       if before.master != status.master { mirrors[place].masterlessSince = now }
       (mirrors[place].status, mirrors[place].heard) = (status, nil)
     case .carriedOut, .serves, .starts, .holds, .closes, .takes: break  // about the queue

@@ -8,6 +8,7 @@ struct QueueRules: Invariants, RuleKeeper {
   let configuration: BrokerConfiguration
   private let prefetch: Int
   let publishing: QueueWorkload.Publishing
+  let acknowledgement: QueueWorkload.Acknowledgement
   /// The consumer of the dead-letter queue, if there is one.
   let lastClient: NodeID?
   private(set) var ghosts: [QueueGhost]
@@ -32,29 +33,13 @@ struct QueueRules: Invariants, RuleKeeper {
   /// What was confirmed in the present step.
   private var confirmations: [MessageID] = []
   /// Whether two queues may go by one name, or a disk was lost: the rules no longer know what should be where.
-  private(set) var isForfeited: Bool
+  var isForfeited: Bool
+  private(set) var hasLostDisk: Bool = false
+  /// By the place of the queue.
+  var reigns: [ReignAudit]
+  /// The messages that a publisher's retry has put into the queue again.
+  private(set) var enqueuedTwice: [MessageID] = []
   var counts = RuleCounts<QueueRule>()
-
-  var caveats: Caveats {
-    var caveats = Caveats()
-    if isForfeited {
-      let rules = QueueRule.allCases.filter { !Self.mirrorRules.contains($0) }
-      caveats.waive(rules, by: configuration.lossySetting ?? "the fault wipe")
-    } else if configuration.deduplication == .off {
-      caveats.waive([QueueRule.publishedOnce], by: "deduplication: \"off\"")
-    }
-    if configuration.replication == .quorum { caveats.absent = Self.mirrorRules.map(\.rule.slug) }
-    if !judgesSteps {
-      caveats.waive(
-        Self.mirrorRules + [.model, .handOver, .timeout, .taken, .retries, .upgrade], by: "defects")
-    } else if hasLostTrail {
-      caveats.waive([QueueRule.model, .handOver, .upgrade], by: "a backlog of over 1024 commands")
-    }
-    return caveats
-  }
-
-  /// These hold for each mirror by itself, under every partition policy.
-  private static let mirrorRules: [QueueRule] = [.mirrorDisk, .mirrorCommit, .mirrorRole]
 
   /// A known bug is left to run on, so that its story ends at the harm that it does.
   var judgesSteps: Bool { configuration.defects.isSubset(of: .staleDeadLetterConfirm) }
@@ -66,6 +51,8 @@ struct QueueRules: Invariants, RuleKeeper {
     self.configuration = configuration.first
     prefetch = configuration.clients.workload.prefetch
     publishing = configuration.clients.workload.publishing
+    acknowledgement = configuration.clients.workload.acknowledgement
+    reigns = configuration.first.groups.map(ReignAudit.init)
     lastClient = configuration.clients.clients.nodes.last
     ghosts = self.configuration.groups.map { _ in QueueGhost() }
     let brokers = self.configuration
@@ -81,7 +68,7 @@ struct QueueRules: Invariants, RuleKeeper {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {}
 
-  mutating func observeWipe(of node: NodeID) { isForfeited = true }
+  mutating func observeWipe(of node: NodeID) { (isForfeited, hasLostDisk) = (true, true) }
 
   mutating func observeSend(
     of message: BrokerMessage, from sender: NodeID, to recipient: NodeID
@@ -140,6 +127,11 @@ struct QueueRules: Invariants, RuleKeeper {
     case .serves(let messages, let leadership):
       // A paused leader may learn of its first commit after a successor has; it can commit no more.
       guard configuration.replication == .mirrored || leadership >= ghosts[place].term else {
+        return
+      }
+      if let status = mirrors[node.denseIndex].status, status.master == node,
+        reigns[place].isSuperseded(status.reign)
+      {
         return
       }
       ghosts[place].term = leadership
@@ -238,6 +230,7 @@ extension QueueRules {
       )
       let isKnown = fates[delivery.message]?.deliveredBy == place
       fates[delivery.message, default: .init()].deliveredBy = place
+      if isKnown { enqueuedTwice.append(delivery.message) }
       try require(
         .publishedOnce, that: !isKnown || configuration.deduplication == .off,
         otherwise: "a message is in the queue twice",

@@ -51,7 +51,7 @@ extension Replica {
     effects.note(
       """
       \(id) becomes leader of epoch \(epoch), with its log ending at LSN \(log.end) and a \
-      write quorum of \(rule)
+      write quorum of \(rule)\(about: epoch.takeover)
       """)
     (self.epoch, leader, candidacy, fetching) = (epoch, id, nil, nil)
     effects.cancelTimer(Timer.fetch)

@@ -250,7 +250,7 @@ extension Replica {
         \(lost == log.last ? "" : "\(lost) to ")\(log.last)
         """
           + (fork < committed ? "; it had committed up to LSN \(committed)" : ""),
-        about: log.subjects(after: fork)))
+        about: log.subjects(after: fork) + [log.last.subject]))
     effects.observe(.rewound(from: lost, through: log.last))
     let isBeforeBase = fork < log.base.position
     let isBeforeShown = fork < committed

@@ -32,9 +32,13 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   /// The latest leader that answered users.
   private var answering = Epoch.zero
   /// The last record of each epoch that users were told of.
-  private var told = SortedMap<Epoch, LogPlace>()
+  private(set) var told = SortedMap<Epoch, LogPlace>()
   private(set) var dropped: [(from: LogPlace, through: LogPlace, by: NodeID)] = []
   private var committedAtHeal = LogPosition.start
+  /// The level at which each of `told` was written, where its client chose one.
+  private var levels: SortedMap<Epoch, ConsistencyLevel> = SortedMap()
+  /// How many acknowledgements there were, and how many when the last leader's log was compared with them.
+  private var acknowledgements: (all: Int, compared: Int) = (0, 0)
   /// An acknowledged record that the last leader lacks.
   private var loss: (place: LogPlace, leader: NodeID)?
   var counts = RuleCounts<ReplicationRule>()
@@ -60,11 +64,11 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     if configuration.onLostFollower == .degrade {
       caveats.waive([ReplicationRule.copied], by: "on_lost_follower: \"degrade\"")
     }
-    caveats.watchesLosses = true
-    if let loss {
-      caveats.losses = [
-        "the acknowledged write at \(loss.place) is not in the log of the leader \(loss.leader)"
-      ]
+    caveats.watch(.loss, among: acknowledgements.compared)
+    if let (place, leader) = loss {
+      caveats.report(
+        .loss, detail(ofLosing: place, by: leader),
+        allowedBy: setting(thatLosesAt: levels[place.epoch]))
     }
     return caveats
   }
@@ -122,6 +126,7 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     guard let leader = nodes.max(by: { (ghosts[$0].leads ?? .zero) < (ghosts[$1].leads ?? .zero) }),
       ghosts[leader].leads != nil
     else { return }
+    acknowledgements.compared = acknowledgements.all
     loss = told.values.first { ghosts[leader].history.epoch(at: $0.position) != $0.epoch }
       .map { ($0, leader) }
     if nodes.allSatisfy({ ghosts[$0].isUp }) { try judgeLosses(by: leader) }
@@ -182,7 +187,10 @@ extension ReplicationInvariants {
       try judgeOffice(of: node, answering: place, in: epoch)
       try requireLease(of: replica, to: "answered a read")
     case .told(let place, let level, let epoch):
-      told[place.epoch] = max(told[place.epoch] ?? .start, place)
+      acknowledgements.all += 1
+      if place >= told[place.epoch] ?? .start {
+        (told[place.epoch], levels[place.epoch]) = (place, level)
+      }
       if configuration.keeps(level) { latest = max(latest, place) }
       try judgeCopies(of: place, at: level, by: node)
       try judgeOffice(of: node, answering: place, in: epoch)
@@ -222,20 +230,6 @@ extension ReplicationInvariants {
           """)
     }
     answering = epoch
-  }
-
-  /// Whatever was acknowledged is in the last leader's log, or somebody said that it is gone.
-  private mutating func judgeLosses(by leader: NodeID) throws(InvariantViolation) {
-    for place in told.values where ghosts[leader].history.epoch(at: place.position) != place.epoch {
-      counts[.reported] += 1
-      guard !dropped.contains(where: { $0.from <= place && place <= $0.through }) else { continue }
-      throw ReplicationRule.reported.broken(
-        "an acknowledged record disappeared and nobody said so",
-        detail: """
-          the acknowledged write at \(place) is not in the log of leader \(leader), and no \
-          rewind reported it
-          """)
-    }
   }
 }
 

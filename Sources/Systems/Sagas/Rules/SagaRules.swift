@@ -34,15 +34,20 @@ struct SagaRules: Invariants, RuleKeeper {
   /// What the event under way has sent, to be judged once the disk of the sender is known.
   private var sent: [SagaMessage] = []
   var counts = RuleCounts<SagaRule>()
-  private(set) var caveats: Caveats = Caveats()
   let options: SagaOptions
 
-  init(configuration: SagaCluster.Configuration, nodeCount: Int) {
-    options = configuration.first.options
+  var caveats: Caveats {
+    var caveats = Caveats()
     // The run of that known bug goes on to the damage that it does.
     if options.defects.contains(.asksBeforeLogged) {
       caveats.waive([SagaRule.saidIsDurable], by: "defects")
     }
+    caveats.watch(.loss, .duplication, among: counts[.stepOnce])
+    return caveats
+  }
+
+  init(configuration: SagaCluster.Configuration, nodeCount: Int) {
+    options = configuration.first.options
   }
 
   mutating func observe(_ observation: SagaObservation, by node: NodeID) throws(InvariantViolation)

@@ -1,4 +1,5 @@
 import Determinism
+import LogBroker
 import ProtocolKit
 
 /// Compares what is committed and what consumers decode with the rows that producers meant.
@@ -24,7 +25,7 @@ struct RecordGhost: RuleKeeper, Sendable {
   private let waived: [RecordRule]
   private var originals: ChunkedMap<RecordKey, Original> = ChunkedMap()
   /// The reads that went wrong as the mode allows, and the first of them.
-  private var misreads: (count: Int, first: String)?
+  private var misreads: (count: Int, first: Sentence)?
   var counts: RuleCounts<RecordRule> = RuleCounts()
 
   init(_ progress: ProgressGhost, mode: Compatibility) {
@@ -33,11 +34,14 @@ struct RecordGhost: RuleKeeper, Sendable {
 
   var caveats: Caveats {
     var caveats = Caveats()
-    caveats.waive(waived, by: "compatibility: \"\(mode.rawValue)\"")
+    let setting = "compatibility: \"\(mode.rawValue)\""
+    caveats.waive(waived, by: setting)
     if progress.rewriter == nil { caveats.absent = [RecordRule.rewriteKeepsFields.rule.slug] }
-    caveats.watchesLosses = true
-    if let misreads {
-      caveats.losses = ["\(misreads.count) reads failed or gave wrong values; \(misreads.first)"]
+    caveats.watch(.loss, among: counts[.decodedAsWritten])
+    if let (count, first) = misreads {
+      let reads = count == 1 ? "1 read" : "\(count) reads"
+      caveats.report(
+        .loss, "\(reads) failed or gave wrong values; \(first)", allowedBy: setting)
     }
     return caveats
   }
@@ -128,7 +132,10 @@ struct RecordGhost: RuleKeeper, Sendable {
       .decodedAsWritten, that: isFaithful || Self.isExcused(row, by: owed),
       otherwise: "a consumer gets a wrong value, or an error without cause", detail: detail())
     guard !isFaithful else { return }
-    misreads = ((misreads?.count ?? 0) + 1, misreads?.first ?? detail().text)
+    let first =
+      misreads?.first
+      ?? Sentence(detail().text, about: [key.subject, .record(at: offset, of: partition)])
+    misreads = ((misreads?.count ?? 0) + 1, first)
     if node == progress.rewriter { originals[key]?.isForfeit = true }
   }
 

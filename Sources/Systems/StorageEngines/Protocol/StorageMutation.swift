@@ -96,5 +96,8 @@ extension Subject {
 
   static func batch(_ sequence: UInt64) -> Subject { Subject("batch", name: sequence) }
 
+  /// A restart that recovers the batches up to one.
+  static func restart(at sequence: UInt64) -> Subject { Subject("restart", name: sequence) }
+
   static func page(_ number: Int) -> Subject { Subject("page", name: number) }
 }

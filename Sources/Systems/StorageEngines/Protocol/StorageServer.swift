@@ -27,7 +27,10 @@ struct StorageServer: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    if (try? engine.open(&effects)) != nil { effects.observe(.opened(engine)) }
+    if (try? engine.open(&effects)) != nil {
+      if mayLose { effects.note(noteOfRestart) }
+      effects.observe(.opened(engine))
+    }
     answer(&effects)
   }
 
@@ -106,9 +109,28 @@ struct StorageServer: StateMachine {
       if hasFailed, case .reply(let id, _) = reply.message {
         effects.send(.reply(id, .unavailable), to: reply.client)
       } else {
+        if mayLose, case .reply(_, .written) = reply.message { effects.note(note(of: reply)) }
         effects.send(reply.message, to: reply.client)
       }
     }
+  }
+}
+
+/// Notes that only the story of a loss needs.
+extension StorageServer {
+  private var mayLose: Bool {
+    !engine.configuration.syncsWrites || !engine.configuration.verifiesLogTail
+  }
+
+  private func note(of reply: Reply) -> Sentence {
+    """
+    acknowledges batch \(Subject.batch(reply.sequence)) to \(reply.client), with the log fsynced up \
+    to batch \(engine.durable)
+    """
+  }
+
+  private var noteOfRestart: Sentence {
+    "starts with batch \(engine.sequence) as its last\(about: Subject.restart(at: engine.sequence))"
   }
 }
 

@@ -13,8 +13,11 @@ extension StorageRules {
       let count = promised - engine.sequence
       let lost = "\(count) acknowledged \(count == 1 ? "batch" : "batches")"
       let first = Subject.batch(engine.sequence + 1)
-      loss = Caveats.LossEvidence(
-        "\(node) restarted without \(lost), from batch \(first) on (\(durabilityWaiver))", at: now)
+      let restart = Subject.restart(at: engine.sequence)
+      loss = (
+        "\(node) restarted without \(lost), from batch \(first) on\(about: restart)",
+        durabilityWaiver, nil
+      )
     }
     var io = StorageIO(files.cached)
     // On a damaged disk it is for the clients' reads to show what the engine serves.

@@ -30,8 +30,9 @@ struct StorageRules: Invariants, RuleKeeper {
   private var hasFailed: Bool = false
   var wasDamaged: Bool = false
   var isHeavilyDamaged: Bool = false
-  var loss: Caveats.LossEvidence?
-  private(set) var now: Instant = .start
+  /// The first restart without acknowledged batches; its instant is known at the end of its event.
+  var loss: (detail: Sentence, setting: String, at: Instant?)?
+  private var acknowledged: Int = 0
   var eventsUntilAudit: Int = 0
   var amplification: Amplification = Amplification()
 
@@ -55,15 +56,16 @@ struct StorageRules: Invariants, RuleKeeper {
     if !configuration.survivesTornPages {
       caveats.waive([StorageRule.refusal], by: "full_page_writes: false")
     }
-    (caveats.losses, caveats.lossEvidence) = (loss.map { [$0.detail.text] } ?? [], loss)
-    (caveats.watchesLosses, caveats.metrics) = (true, amplification.metrics)
+    if let loss { caveats.report(.loss, loss.detail, allowedBy: loss.setting, at: loss.at) }
+    caveats.watch(.loss, .duplication, .reordering, among: acknowledged)
+    caveats.metrics = amplification.metrics
     return caveats
   }
 
   mutating func observe(_ machine: StorageServer, at node: NodeID, synced: JournalPosition) {}
 
   mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    now = clocks.instant
+    if loss?.at == nil { loss?.at = clocks.instant }
   }
 
   mutating func observeSend(of message: StorageMessage, from sender: NodeID, to client: NodeID) {
@@ -136,6 +138,7 @@ struct StorageRules: Invariants, RuleKeeper {
         otherwise: "a write was acknowledged and not applied",
         detail: "\(node) acknowledges a write of \(client) that it does not have")
       guard id.number == session.request else { return }
+      acknowledged += 1
       (promised, owed.answered) = (max(promised, session.batch), max(owed.answered, session.batch))
     case .rows(let rows):
       let read = reads.firstIndex { $0.client == client && $0.id == id }.map {

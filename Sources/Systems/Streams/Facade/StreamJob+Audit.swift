@@ -25,6 +25,12 @@ extension StreamJob {
         !caveats.waivers.contains { $0.rule == name.rule.slug }
       }
       caveats.waive(open, by: "retention")
+      if let event = job.missed {
+        let place = Subject.record(at: event.offset, of: event.partition)
+        caveats.report(
+          .loss, "\(about: place)\(event) was deleted while the job still needed it",
+          allowedBy: "retention")
+      }
       return caveats
     }
 

@@ -159,7 +159,7 @@ struct Coordinator: StateMachine {
       effects.note(
         """
         the coordinator deploys attempt \(record.attempt) with parallelism \
-        \(deployment.parallelism) from \(record.checkpoint)
+        \(deployment.parallelism) from \(record.checkpoint)\(about: Subject.attempt(record.attempt))
         """)
       for worker in configuration.workers { effects.send(.deploy(deployment), to: worker) }
       return

@@ -164,3 +164,8 @@ extension ByteReader {
     return count
   }
 }
+
+extension Subject {
+  /// The deployment of an attempt, which the story of a duplicate shows.
+  static func attempt(_ number: Int) -> Subject { Subject("deployment", name: number) }
+}

@@ -22,6 +22,8 @@ struct OutputGhost: Sendable {
   var latencies: [Nanoseconds] = []
   var visible: Int = 0
   var duplicates: Int = 0
+  /// What the sink has duplicated or lost as its settings allow.
+  var anomalies: Caveats = Caveats()
   var late: (events: Int, of: Int) = (0, 0)
   var differing: (results: Int, of: Int) = (0, 0)
 }
@@ -87,7 +89,7 @@ extension JobRules {
     }
     outputs.visible += 1
     if let earlier {
-      if runtime.sink != .idempotent { outputs.duplicates += 1 }
+      if runtime.sink != .idempotent { count(duplicate: output, of: earlier) }
       if earlier.events != output.events { entry.others += output.events }
     } else {
       entry.revisions[output.revision] = output
@@ -98,6 +100,16 @@ extension JobRules {
       entry.latest = output
     }
     outputs.byKey[output.key, default: SortedMap()][output.slot] = entry
+  }
+
+  private mutating func count(duplicate output: StreamOutput, of earlier: StreamOutput) {
+    outputs.duplicates += 1
+    guard outputs.duplicates == 1 else { return }
+    let detail: Sentence = """
+      \(output.name) is in the log from attempt \(earlier.attempt), and again from attempt \
+      \(Subject.attempt(output.attempt))
+      """
+    outputs.anomalies.report(.duplication, detail, allowedBy: "sink: \"at-least-once\"", at: now)
   }
 
   /// Compares the output of each key with its input.
@@ -170,12 +182,19 @@ extension JobRules {
           .complete, that: count != nil || isLate, otherwise: "an event is in no output",
           detail: "\(event.id) (key \(event.key), time \(event.time)) is in no result, and not late"
         )
-        guard isOncePromised else { continue }
         // Sliding windows overlap.
         let times = job.operator == .sliding ? min(count ?? 0, 1) : count ?? 0
-        try require(
-          .exactlyOnce, that: times == (isLate ? 0 : 1), otherwise: "an event does not count once",
-          detail: "\(event.id) is in \(times) final results, and \(isLate ? "" : "not ")late")
+        let (due, id) = (isLate ? 0 : 1, event.id)
+        let detail = {
+          "\(id) is in \(times) final results, and \(isLate ? "" : "not ")late" as Sentence
+        }
+        if isOncePromised {
+          try require(
+            .exactlyOnce, that: times == due, otherwise: "an event does not count once",
+            detail: detail())
+        } else if times != due, let setting = replayWaiver {
+          outputs.anomalies.report(times > due ? .duplication : .loss, detail(), allowedBy: setting)
+        }
       }
     }
   }

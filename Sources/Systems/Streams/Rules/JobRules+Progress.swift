@@ -82,6 +82,13 @@ extension JobRules {
     return caveats
   }
 
+  /// What a consumer of the output finds lost or duplicated.
+  var anomalies: Caveats {
+    var caveats = outputs.anomalies
+    caveats.watch(.loss, .duplication, among: counts[.complete])
+    return caveats
+  }
+
   /// A recovery ends when a new attempt has read all that the failed ones had.
   mutating func noteRecovery(of attempt: Int) {
     guard let failure = progress.failure, attempt > failure.attempt,

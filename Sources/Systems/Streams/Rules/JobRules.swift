@@ -25,6 +25,11 @@ struct JobRules: RuleKeeper, Sendable {
   /// The highest log start offset that has been above a source's offset, for each partition.
   private var logStarts: SortedMap<Int, UInt64> = SortedMap()
 
+  /// An event that retention had deleted when a source needed it.
+  var missed: EventRecord.ID? {
+    logStarts.map { EventRecord.ID(partition: $0.key, offset: max($0.value, 1) - 1) }.first
+  }
+
   var job: JobOptions { configuration.job }
   var runtime: RuntimeOptions { configuration.runtime }
 

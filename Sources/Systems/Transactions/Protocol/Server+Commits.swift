@@ -23,7 +23,8 @@ extension Server {
     sender.add(record, ticket: ticket)
     if concurrency == .none { visible = Snapshot(csn: record.csn) }
     effects.mark("commit-logged")
-    effects.note("\(self.id) logs \(id) as commit \(record.csn): \(writes.sentence)")
+    effects.note(
+      "\(self.id) logs \(id) as commit \(Subject.commit(record.csn)): \(writes.sentence)")
     effects.observe(.logged(id, csn: record.csn, until: storage.position(of: ticket)))
     settleConflicts(of: id, at: record.csn, &effects)
   }
@@ -69,7 +70,8 @@ extension Server {
       visible.add(commit.csn)
       let id = commit.transaction
       effects.note(
-        "\(self.id) makes commit \(commit.csn) of \(id) visible: the snapshot is \(visible.text)")
+        "\(self.id) makes commit \(Subject.commit(commit.csn)) of \(id) visible: the snapshot is \(visible.text)"
+      )
       effects.observe(.ended(id, nil, at: effects.now))
       end(id, as: .committed(csn: commit.csn), &effects)
     }
@@ -98,4 +100,8 @@ extension Server {
     effects.observe(.vacuumed(at: effects.now))
     if !isLeading { effects.send(.fetch(after: lastCommit), to: configuration.primary) }
   }
+}
+
+extension Subject {
+  static func commit(_ csn: UInt64) -> Subject { Subject("commit", name: csn) }
 }

@@ -134,7 +134,8 @@ struct Server: StateMachine {
     let rows = own.isEmpty ? configuration.initialRows : []
     recoveryTicket = try storage.write(rows + [CatalogRow.lastCommit(lastCommit).row], &effects)
     effects.observe(.recovered(csn: lastCommit))
-    if epoch > 0 { effects.note("recovers the table at commit \(lastCommit)") }
+    let next = Subject.commit(lastCommit + 1).dropped
+    if epoch > 0 { effects.note("recovers the table at commit \(lastCommit)\(about: next)") }
   }
 
   /// Brings the rows of a range from storage into the version store.

@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import StorageEngines
 
 /// Servers, then clients.
 typealias TransactionCluster = Roles<Server, TransactionClient>
@@ -30,6 +31,9 @@ struct TransactionRules: Invariants, RuleKeeper {
   /// The highest transaction number that each client has sent.
   private(set) var latest: SortedMap<NodeID, UInt64> = SortedMap()
   private var tally: (ended: Int, aborted: Int, blocked: Int) = (0, 0, 0)
+  /// A restart without exposed commits, which `verify_wal_tail: false` allows on a damaged disk.
+  private var loss: (detail: Sentence, isAllowed: Bool)?
+  private var wasDamaged: Bool = false
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     store = configuration.first
@@ -42,6 +46,13 @@ struct TransactionRules: Invariants, RuleKeeper {
     if store.replicas.isEmpty { caveats.absent = [TransactionRule.replicaCatchesUp.rule.slug] }
     if [.none, .optimistic].contains(store.options.concurrency) {
       caveats.absent += [TransactionRule.waitHasCause, .deadlocksAreDetected].map(\.rule.slug)
+    }
+    caveats.watch(.loss, among: Int(acknowledged))
+    if let loss, loss.isAllowed {
+      let setting = "verify_wal_tail: false"
+      caveats.report(.loss, loss.detail, allowedBy: setting)
+      caveats.waive(TransactionRule.allCases, by: setting)
+      caveats.historyWaiver = setting
     }
     caveats.metrics = [
       Metric("aborted transactions", hits: tally.aborted, of: tally.ended),
@@ -61,6 +72,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   }
 
   mutating func observe(_ event: ServerEvent, by node: NodeID) throws(InvariantViolation) {
+    guard loss == nil else { return }
     let server = node.denseIndex
     switch event {
     case .recovered(let csn): if node == store.primary { try recover(at: csn) }
@@ -97,6 +109,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
+    guard loss == nil else { return answers.removeAll() }
     guard node == store.primary || store.replicas.contains(node) else { return }
     for answer in answers { try judge(answer, from: node) }
     answers.removeAll(keepingCapacity: true)
@@ -118,6 +131,16 @@ struct TransactionRules: Invariants, RuleKeeper {
     }
   }
 
+  mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation) {
+    guard node == store.primary, store.options.storage?.verifiesLogTail == false else { return }
+    wasDamaged = wasDamaged || !files.damaged.isEmpty
+    guard let (detail, isAllowed) = loss, !isAllowed else { return }
+    try require(
+      .commitsAreDurable, that: wasDamaged, otherwise: "a restart lost an exposed commit",
+      detail: detail)
+    loss?.isAllowed = true
+  }
+
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     open[node.denseIndex].removeAll()
     replicas.crash(node)
@@ -126,7 +149,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   mutating func observeHeal() { replicas.heal(at: exposed) }
 
   mutating func observeEnd() throws(InvariantViolation) {
-    for replica in store.replicas {
+    for replica in store.replicas where loss == nil {
       guard let (csn, wanted) = replicas.due(of: replica, following: store.primary) else {
         continue
       }
@@ -170,10 +193,15 @@ struct TransactionRules: Invariants, RuleKeeper {
 
   private mutating func recover(at csn: UInt64) throws(InvariantViolation) {
     let (needed, primary) = (exposed, store.primary)
+    let detail: Sentence = "\(primary) recovered commit \(csn), but had exposed commit \(needed)"
+    if csn < needed, store.options.storage?.verifiesLogTail == false {
+      // Whether the disk is damaged shows at the end of this event.
+      loss = (Sentence(detail.text, about: [.commit(csn + 1)]), false)
+      return
+    }
     try require(
       .commitsAreDurable, counting: needed > 0, that: csn >= needed,
-      otherwise: "a restart lost an exposed commit",
-      detail: "\(primary) recovered commit \(csn), but had exposed commit \(needed)")
+      otherwise: "a restart lost an exposed commit", detail: detail)
     history.truncate(after: csn)
     for client in commits.keys { commits[client]?.removeAll { $0.csn > csn } }
     for lost in positions.keys where lost > csn { positions[lost] = nil }

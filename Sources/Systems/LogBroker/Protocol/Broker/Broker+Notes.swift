@@ -6,8 +6,12 @@ extension Broker {
   func note(ofRecovering replica: Replica) -> Sentence {
     """
     \(id) recovers \(replica.partition) from disk: log end offset \(replica.log.end), \
-    high watermark \(replica.highWatermark)
+    high watermark \(replica.highWatermark)\(about: end(of: replica))
     """
+  }
+
+  private func end(of replica: Replica) -> Subject {
+    replica.partition.subject(endingAt: replica.log.end, on: id)
   }
 
   func note(ofLeading place: Int) -> Sentence {
@@ -17,7 +21,7 @@ extension Broker {
       \(id) becomes leader of \(replica.partition) in epoch \(replica.state.epoch): ISR \
       \(replica.state.inSync.asSet), log end offset \(replica.log.end), high watermark \
       \(replica.highWatermark), sequence numbers of \(count) \
-      \(count == 1 ? "producer" : "producers")
+      \(count == 1 ? "producer" : "producers")\(about: end(of: replica))
       """
   }
 

@@ -78,7 +78,11 @@ extension Broker {
     _ outcome: ProduceReply.Outcome, to request: ProduceRequest, of client: NodeID,
     _ effects: inout Effects<Message>
   ) {
-    guard request.acknowledgement != .none else { return }
+    guard request.acknowledgement != .none else {
+      return effects.note(
+        "\(id) drops \(request.batch.records.inWords) (\(outcome)), and with acks=none tells nobody"
+      )
+    }
     effects.send(.produced(ProduceReply(id: request.id, outcome: outcome)), to: client)
   }
 }

@@ -8,6 +8,11 @@ extension PartitionID {
   /// An offset of this partition, as notes and violations find each other by it.
   func subject(at offset: Offset) -> Subject { Subject("offset", name: "\(self)@\(offset)") }
 
+  /// The end of a broker's copy when it restarts or begins to lead, which stories of a loss show.
+  func subject(endingAt end: Offset, on node: NodeID) -> Subject {
+    Subject("log end", name: "\(self)@\(end) on \(node)")
+  }
+
   /// `offsets 78 to 81 of events-0`, inclusive, with each offset as a subject.
   ///
   /// The partition is none: most notes of a run would share it with a violation.

@@ -98,8 +98,11 @@ extension BrokerConfiguration {
   }
 
   /// The setting by which a queue may lose what it has confirmed, if there is one.
-  var lossySetting: String? {
-    losesNothing ? nil : partitionPolicy.map { "partition_policy: \"\($0.rawValue)\"" }
+  var lossySetting: String? { losesNothing ? nil : policySetting }
+
+  /// The partition policy as a scenario writes it.
+  var policySetting: String {
+    "partition_policy: \"\((partitionPolicy ?? .pauseMinority).rawValue)\""
   }
 
   /// Whether a queue keeps what it has confirmed while fewer than half of its brokers fail.

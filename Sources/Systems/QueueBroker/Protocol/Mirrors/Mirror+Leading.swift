@@ -79,7 +79,8 @@ extension Mirror {
     effects.note(
       """
       \(id) promotes itself to master with \(end) commands; \
-      \(live.isEmpty ? "it hears no other mirror" : Sentence.list(live.map { "\($0.node) has \($0.sign.end)" }))
+      \(live.isEmpty ? "it hears no other mirror" : Sentence.list(live.map { "\($0.node) has \($0.sign.end)" }))\
+      \(about: Subject.promotion)
       """)
     follow(id, in: Reign(number: max(latest, reign.number) + 1, master: id), &effects)
     tellFollowers(&effects)
@@ -177,7 +178,7 @@ extension Mirror {
         """
         \(id) replaces its copy of the queue (\(end) commands) with that of master \(sender) \
         (\(Int(content.clock) + update.pending.count) commands)
-        """)
+        """ + words(ofReplacingBy: content))
       replace(by: content, pending: update.pending)
       follow(sender, in: update.reign, &effects)
     } else if master == sender, update.reign == reign {
@@ -227,4 +228,18 @@ extension Mirror: QueueCopies {
     case .quorum, .reply, .deliveries: nil
     }
   }
+}
+
+extension Mirror {
+  /// No words, about the messages that only its own copy has.
+  fileprivate func words(ofReplacingBy content: QueueContent) -> Sentence {
+    let kept = Set(content.messages)
+    let dropped = application.content.messages.filter { !kept.contains($0) }
+    return Sentence("", about: dropped.map(\.subject.dropped))
+  }
+}
+
+extension Subject {
+  /// A mirror's promotion to master, which stories of a loss show.
+  static let promotion: Subject = Subject("promotion", name: "master")
 }

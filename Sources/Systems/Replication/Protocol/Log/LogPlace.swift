@@ -17,6 +17,8 @@ struct Epoch: WrappedNumber {
 
 extension Epoch: SentenceSubject {
   var subject: Subject { Subject("epoch", name: number) }
+  /// The moment at which its leader takes office, which stories of a loss show.
+  var takeover: Subject { Subject("takeover", name: number) }
   var description: String { "\(number)" }
 }
 

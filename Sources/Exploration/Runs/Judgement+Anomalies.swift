@@ -1,0 +1,83 @@
+import Checking
+import Determinism
+import Histories
+import ProtocolKit
+import Simulation
+
+/// What was lost, duplicated or reordered although no promise is broken.
+extension Judgement {
+  /// Reports each such anomaly, or judges it as a property where the scenario forbids it.
+  mutating func judgeAnomalies(_ caveats: Caveats, judges: ScenarioJudges, wasCutShort: Bool) {
+    // A judge that was asked has made its anomalies a finding already.
+    let detectors =
+      judges.unasked.filter { !$0.detectors.isEmpty }
+      + judges.histories.filter { $0.detectors.contains { judges.failsOn.contains($0.kind) } }
+    let survey = AnomalySurvey(
+      of: world.history, caveats: caveats, asking: wasCutShort ? [] : detectors)
+    for kind in DataAnomaly.allCases {
+      let cases = survey.cases(of: kind).map(attributed)
+      if !judges.failsOn.contains(kind) {
+        let asked = judges.histories.map(\.property)
+        let remedy = "; check.\(kind.option)=\"fail\" makes that a failure"
+        allowances += cases.filter { !asked.contains($0.judge ?? "") }.map(\.occurrence).map {
+          Outcome.Allowance(kind: kind, setting: $0.setting, text: $0.words + remedy)
+        }
+      } else if let first = cases.first {
+        violate(
+          .always, property: kind.property, how: "acknowledged data was \(kind.participle)",
+          detail: first.occurrence.words, evidence: evidence(of: first, among: cases))
+      } else {
+        results.append(absence(of: kind, in: survey, wasCutShort: wasCutShort))
+      }
+    }
+  }
+
+  /// Where no setting allows a case, a fault outside the model does, or nobody has asked.
+  private func attributed(_ found: AnomalySurvey.Case) -> AnomalySurvey.Case {
+    guard found.occurrence.setting == nil else { return found }
+    let faults = world.plan.happening.map(\.entry.fault.kind)
+    var found = found
+    found.occurrence.setting =
+      faults.contains(.wipe) ? "the fault wipe" : faults.contains(.death) ? "the fault death" : nil
+    return found
+  }
+
+  /// The result of a forbidden anomaly that was not found; it holds only if it would have been.
+  private func absence(
+    of kind: DataAnomaly, in survey: AnomalySurvey, wasCutShort: Bool
+  ) -> Result {
+    let count = survey.examined(for: kind, rulesAreOn: world.configuration.checksInvariants)
+    let doubt =
+      wasCutShort
+      ? "the run did not reach its end"
+      : count == nil ? "no check detects \(kind.rawValue) here" : survey.doubt(about: kind)
+    if let doubt {
+      return Result(kind: .always, name: kind.property, status: .unknown, detail: doubt)
+    }
+    return Result(
+      kind: .always, name: kind.property, status: .holds,
+      detail: count == 0 ? "not exercised" : "", checked: count)
+  }
+
+  private func evidence(of first: AnomalySurvey.Case, among all: [AnomalySurvey.Case]) -> Evidence {
+    let (kind, setting) = (first.occurrence.kind, first.occurrence.setting)
+    let others = all.compactMap(\.occurrence.setting).filter { $0 != setting }
+    let rationale =
+      "This \(kind.rawValue) is allowed by \(setting ?? "the settings"), and the scenario forbids it "
+      + "with check.\(kind.option): \"fail\"."
+      + (others.isEmpty
+        ? "" : " Other data in this run is \(kind.participle) through \(Sentence.list(others)).")
+    var evidence = Evidence(
+      detail: first.occurrence.detail, instant: first.occurrence.instant, rationale: rationale,
+      essential: first.operations.isEmpty
+        ? nil : EssentialOperations(operations: first.operations, forgotten: 0, isSufficient: false)
+    )
+    evidence.followsData = true
+    return evidence
+  }
+}
+
+extension DataAnomaly.Occurrence {
+  /// What happened, and what allows it.
+  fileprivate var words: String { detail.text + (setting.map { " (allowed by \($0))" } ?? "") }
+}

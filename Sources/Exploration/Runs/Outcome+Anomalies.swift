@@ -1,0 +1,24 @@
+public import ProtocolKit
+
+/// Lost, duplicated and reordered data that the settings allow.
+extension Outcome {
+  /// The first anomaly of a kind that one setting has allowed in a run.
+  struct Allowance: Codable, Hashable, Sendable {
+    let kind: DataAnomaly
+    let setting: String?
+    let text: String
+  }
+
+  /// The anomalies of a kind, each with the setting that allows it and the option that makes it a failure.
+  public func allowed(_ kind: DataAnomaly) -> [String] {
+    kind == .loss ? losses : (allowances ?? []).filter { $0.kind == kind }.map(\.text)
+  }
+
+  /// Those of all kinds, losses first.
+  public var allowedAnomalies: [String] { DataAnomaly.allCases.flatMap(allowed) }
+
+  /// The settings that have allowed the anomalies of a kind.
+  func settings(allowing kind: DataAnomaly) -> [String] {
+    (allowances ?? []).filter { $0.kind == kind }.compactMap(\.setting)
+  }
+}
