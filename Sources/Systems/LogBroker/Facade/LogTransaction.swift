@@ -32,6 +32,9 @@ public struct LogTransaction: StateMachine {
     let handle: Handle
     let lane: Int
 
+    /// How many records a batch has at the most; nil for the usual 16.
+    package var batchSize: Int?
+
     /// Names a new transaction, or one to commit; those of one life of a host need different lanes.
     public init(of log: ReplicatedLog.Configuration, handle: Handle, lane: Int) {
       (self.log, self.handle, self.lane) = (log, handle, lane)
@@ -50,8 +53,6 @@ public struct LogTransaction: StateMachine {
     case fenced
   }
 
-  static let timeout: Nanoseconds = .milliseconds(100)
-
   /// Its ID and epoch.
   public let handle: Handle
   /// How far it is.
@@ -60,6 +61,7 @@ public struct LogTransaction: StateMachine {
   public private(set) var backlog: Int = 0
 
   private let partitions: [PartitionID]
+  private let timeout: Nanoseconds
   private var session: TransactionSession
   private var queued: [RecordSource.Addressed] = []
   private var intent: Int64
@@ -70,11 +72,9 @@ public struct LogTransaction: StateMachine {
   /// Creates the client of a transaction; nothing is sent before `write` or `commit`.
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     let brokers = configuration.log.brokers
-    var workload = LogWorkload()
-    workload.batch = 16
-    var settings = workload.settings
-    settings.redirectLimit = brokers.hostRedirectLimit
-    (handle, partitions) = (configuration.handle, brokers.events)
+    (handle, partitions, timeout) = (configuration.handle, brokers.events, brokers.requestTimeout)
+    var settings = brokers.hostSettings
+    settings.batchSize = configuration.batchSize ?? settings.batchSize
     session = TransactionSession(
       TransactionalID(handle.id), settings: settings, brokers: brokers.brokers,
       asking: brokers.brokers.wrapping(PartitionID.transactions.place),
@@ -109,7 +109,7 @@ public struct LogTransaction: StateMachine {
   /// Sends again what was refused or has timed out.
   public mutating func retry(_ effects: inout Effects<Message>) {
     if status == .committing {
-      if let askedAt, effects.now - askedAt < Self.timeout { return }
+      if let askedAt, effects.now - askedAt < timeout { return }
       askedAt = effects.now
     } else if status != .open || backlog == 0 {
       return

@@ -6,7 +6,6 @@ import ProtocolKit
 struct Publisher: Sendable {
   /// Transactional IDs from here on are the scheduler's.
   static let firstID: UInt64 = 1 << 31
-  private static let sweepInterval: Nanoseconds = .milliseconds(100)
 
   private let id: NodeID
   private let log: ReplicatedLog.Configuration
@@ -31,13 +30,15 @@ struct Publisher: Sendable {
   /// Writes records under a transactional ID that no life has used.
   mutating func write(_ records: [TopicRecord], _ effects: inout Effects<BatchMessage>) {
     let name = Self.firstID | UInt64((recovery.incarnation & 0x3fff) << 17 | count & 0x1ffff)
-    resume(LogTransaction.Handle(id: name))
+    // In small batches a large output would take hundreds of round trips, and so would its readers.
+    resume(LogTransaction.Handle(id: name), batchSize: records.count > 1_024 ? 256 : nil)
     transaction?.act(&effects) { $0.write(records, &$1) }
   }
 
-  mutating func resume(_ handle: LogTransaction.Handle) {
+  mutating func resume(_ handle: LogTransaction.Handle, batchSize: Int? = nil) {
     count += 1
-    let source = LogTransaction.Configuration(of: log, handle: handle, lane: count % 0xffff)
+    var source = LogTransaction.Configuration(of: log, handle: handle, lane: count % 0xffff)
+    source.batchSize = batchSize
     transaction = Embedded(LogTransaction(id: id, configuration: source, recovery: recovery))
   }
 
@@ -50,7 +51,7 @@ struct Publisher: Sendable {
   /// Retries, and looks for the transactions of earlier lives, which a late write can open at any time.
   mutating func tick(_ effects: inout Effects<BatchMessage>) {
     transaction?.act(&effects) { $0.retry(&$1) }
-    guard recovery.incarnation > 0, sweptAt.map({ effects.now - $0 >= Self.sweepInterval }) ?? true
+    guard recovery.incarnation > 0, sweptAt.map({ effects.now - $0 >= log.requestTimeout }) ?? true
     else { return }
     sweptAt = effects.now
     lingering.act(&effects) { $0.list(&$1) }
