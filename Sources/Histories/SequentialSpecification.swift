@@ -49,6 +49,12 @@ public protocol SequentialSpecification: Sendable {
   /// Whether an action may make a lost one possible again, as a blind write does for a read.
   func mayRestore(_ action: Action, lost: Action) -> Bool
 
+  /// For each of some actions, one that may stand in for it in every order of `all` an object's.
+  ///
+  /// Writes of two values that nothing reads or expects may get the same one. A search then tries
+  /// one such write with an unknown outcome instead of every subset. `actions` is always right.
+  func representatives(of actions: [Action], among all: [Action]) -> [Action]
+
   /// The part of the world that the operation touches, or nil when it may touch everything.
   func partition(of operation: Operation) -> Value?
 
@@ -89,6 +95,9 @@ extension SequentialSpecification {
 
   /// True: any action may restore any other.
   public func mayRestore(_ action: Action, lost: Action) -> Bool { true }
+
+  /// Each action itself.
+  public func representatives(of actions: [Action], among all: [Action]) -> [Action] { actions }
 
   /// Zero: the state keeps everything in its fixed size.
   public func footprint(of state: State) -> Int { 0 }

@@ -10,7 +10,8 @@ import Histories
 /// Six rules keep the number visited small; none loses an order that matters.
 /// 1. Branch only when a completion is due whose operation has not taken effect yet (Lowe 2017).
 /// 2. Let a pure operation take effect as soon as it is legal: later steps see the same state.
-/// 3. Of interchangeable indeterminate operations, use the one invoked first.
+/// 3. Of interchangeable indeterminate operations, use the one invoked first. They may differ in
+///    what nothing observes, unless the states themselves are asked for.
 /// 4. Do not use an indeterminate operation where it changes nothing, or where the next operation
 ///    wipes out what it changed before anything observed it: the order without it is as good.
 /// 5. Try first what makes the operation that is due possible; the others come after.
@@ -46,6 +47,8 @@ struct FrontierSearch {
   private let goal: Int
   /// The layer before which an operation must complete to count as one that has to come.
   private let horizon: Int
+  /// Whether states count that no operation can tell apart.
+  private let findsAllStates: Bool
   private let maskWords: Int
   private var visited: ConfigurationSet
   private var forgotten = 0
@@ -61,7 +64,10 @@ struct FrontierSearch {
   /// is certain that nothing gets past it.
   private(set) var lastObstacle = 0
 
-  init(_ projection: Projection, goal: Int? = nil, horizon: Int? = nil) {
+  init(
+    _ projection: Projection, goal: Int? = nil, horizon: Int? = nil, findsAllStates: Bool = false
+  ) {
+    self.findsAllStates = findsAllStates
     self.projection = projection
     self.goal = goal ?? projection.returns.count
     self.horizon = horizon ?? self.goal
@@ -154,7 +160,8 @@ struct FrontierSearch {
   /// Whether an operation is a choice at all in a configuration of the path.
   private func isAvailable(_ entry: Int, at top: Int) -> Bool {
     guard !hasTakenEffect(slot: projection.entries[entry].slot, at: top) else { return false }
-    guard let twin = projection.entries[entry].twin else { return true }
+    let twin = findsAllStates ? projection.entries[entry].twin : projection.entries[entry].lookalike
+    guard let twin else { return true }
     return hasTakenEffect(slot: projection.entries[twin].slot, at: top)
   }
 

@@ -29,7 +29,7 @@ extension LinearizabilitySearch {
     var prefix = FrontierSearch(projection, goal: reached)
     _ = prefix.run(until: .max, &table)
     var everything = FrontierSearch(
-      projection, goal: reached + 1, horizon: reached)
+      projection, goal: reached + 1, horizon: reached, findsAllStates: true)
     _ = everything.run(until: Self.explanationBudget, &table)
     let states = everything.states(inLayer: reached)
     let position = projection.entries[projection.returns[impossible]].position

@@ -32,6 +32,8 @@ struct NumberedObject {
   let isLost: (_ action: UInt32, _ state: UInt32) -> Bool
   /// Whether an action may make a lost one possible again.
   let mayRestore: (_ action: UInt32, _ lost: UInt32) -> Bool
+  /// For each of some actions one that may stand in for it among all those of a partition.
+  let representatives: (_ actions: [UInt32], _ all: [UInt32]) -> [UInt32]
   /// A state in the words of the model.
   let describe: (_ state: UInt32) -> String
   /// How many bytes a state takes by its type, and all known ones beside that.
@@ -51,6 +53,11 @@ struct NumberedObject {
     allows = { specification.allows(known.actions[$0], in: known.states[$1]) }
     isLost = { specification.isLost(known.actions[$0], in: known.states[$1]) }
     mayRestore = { specification.mayRestore(known.actions[$0], lost: known.actions[$1]) }
+    representatives = { actions, all in
+      specification.representatives(
+        of: actions.map { known.actions[$0] }, among: all.map { known.actions[$0] }
+      ).map { known.actions.number(of: $0) }
+    }
     describe = { specification.describe(known.states[$0]) }
     stateStride = MemoryLayout<Specification.State>.stride
     heldBytes = { known.heldBytes }

@@ -80,6 +80,9 @@ struct PartitionedHistory {
           position: position, action: step.action, isPure: step.isPure)
       }
     }
-    for number in projections.indices { projections[number].finish() }
+    for number in projections.indices {
+      projections[number].finish()
+      projections[number].linkLookalikes(of: table.object)
+    }
   }
 }

@@ -22,6 +22,8 @@ struct Projection {
     ///
     /// The two are interchangeable, so the search takes the earlier one first.
     var twin: Int?
+    /// The same for actions that only differ in what nothing observes.
+    var lookalike: Int?
   }
 
   let key: Value?
@@ -107,6 +109,18 @@ struct Projection {
       openObservers.appendLayer(observers)
       freeSlots.append(entries[returns[layer]].slot)
       if entries[returns[layer]].isPure { observers.removeFirst() } else { mutators.removeFirst() }
+    }
+  }
+
+  /// Links the indeterminate entries that have one representative, after `finish`.
+  mutating func linkLookalikes(of object: NumberedObject) {
+    guard indeterminate.count > 1 else { return }
+    let actions = object.representatives(
+      indeterminate.map { entries[$0].action }, entries.map(\.action))
+    var latest = NumberTable()
+    for (entry, action) in zip(indeterminate, actions) {
+      entries[entry].lookalike = latest[UInt64(action)].map(Int.init)
+      latest[UInt64(action)] = UInt32(entry)
     }
   }
 

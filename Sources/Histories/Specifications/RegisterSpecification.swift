@@ -122,6 +122,32 @@ public struct RegisterSpecification: DeterministicSpecification, OpenRegisters {
     }
   }
 
+  /// The same actions with one value in place of all that nothing reads or expects.
+  public func representatives(of actions: [Action], among all: [Action]) -> [Action] {
+    var observed: Set<Value> = []
+    for action in all {
+      switch action {
+      case .read(let value), .compareAndSet(let value, _), .mismatch(let value):
+        observed.insert(value)
+      case .write, .unrecordedRead: break
+      }
+    }
+    var first: Value?
+    func representative(_ value: Value) -> Value {
+      guard !observed.contains(value) else { return value }
+      first = first ?? value
+      return first ?? value
+    }
+    return actions.map { action in
+      switch action {
+      case .write(let value): .write(representative(value))
+      case .compareAndSet(let expected, let new):
+        .compareAndSet(expected: expected, new: representative(new))
+      case .read, .unrecordedRead, .mismatch: action
+      }
+    }
+  }
+
   /// The value as EDN writes it, or what is known of it.
   public func describe(_ state: Value) -> String { InitialValues.describe(state) }
 
