@@ -7,6 +7,8 @@ public struct EventPlaces: Sendable {
   var notation: JepsenNotation?
   /// Whether the text was made from another file, so that its lines lead nowhere.
   var isTranscript = false
+  /// The position of each event, in place of text and offsets, where the text is not kept.
+  var positions: [LineCounter.Position] = []
 }
 
 /// Looks up where events stand, in lines that were counted once.
@@ -44,6 +46,11 @@ public struct EventLocator: Sendable {
 
   /// The place of an event by its number in the order of the history; nil if that is not known.
   public func place(ofEvent event: Int) -> Place? {
+    if places.positions.indices.contains(event) {
+      let position = places.isTranscript ? nil : places.positions[event]
+      return Place(
+        line: position.map { Int($0.line) }, column: position.map { Int($0.column) }, index: nil)
+    }
     guard places.offsets.indices.contains(event) else { return nil }
     let offset = places.offsets[event]
     var (low, high) = (0, lineStarts.count)

@@ -32,6 +32,8 @@ public struct HistoryFile: Sendable {
   public internal(set) var places: EventPlaces?
   /// The values of the operations, if the file was read with `HistoryReader.readPacked`.
   package var packed: PackedTransactions?
+  /// The values of the operations, if the file holds sessions and was read with `packsSessions`.
+  package var sessions: PackedSessions?
 
   /// Creates the content of a file.
   public init(

@@ -22,6 +22,7 @@ public enum HistoryReader {
   ) throws(HistoryError) -> HistoryFile {
     let bytes = withLineFeeds(Gzip.isCompressed(bytes) ? try Gzip.unpacked(bytes) : bytes)
     var file = try completions(of: bytes, format: format, options: options)
+    if !options.packsSessions || !options.renames.isEmpty { file.unpackSessions() }
     if options.keys == .evident, file.history.namesKeysInReads {
       var splitting = options
       splitting.keys = .independent

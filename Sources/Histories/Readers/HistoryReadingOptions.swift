@@ -46,6 +46,8 @@ public struct HistoryReadingOptions: Hashable, Sendable {
   public var renames: [String: String]
   /// Whether a failed `cas` says that the value was another one; else it may have failed otherwise.
   var failedSwapsAnswer = false
+  /// Whether the values of sessions may stay in `HistoryFile.sessions` until they are unpacked.
+  package var packsSessions: Bool = false
 
   /// Creates options.
   public init(

@@ -151,10 +151,23 @@ struct IsolationAnalysis {
 
   /// The reads of registers and, where they count, the sessions.
   private func causality(hasSessions: Bool) -> SerializationGraph {
-    var graph = SerializationGraph(transactionCount: observed.table.transactions.count)
+    let (transactions, steps) = (observed.table.transactions.count, observed.table.steps.count)
+    var graph = SerializationGraph(
+      transactionCount: transactions, expectedEdges: 3 * (transactions + steps))
     graph.addReads(of: observed.table)
     if hasSessions { graph.include(.process, of: observed.table) }
     return graph
+  }
+
+  /// What remains of a saturated graph, so that only one such graph is held at a time.
+  private mutating func contradictions(
+    of visibility: Visibility, order: TransactionOrder
+  ) -> (cycles: CycleFinder?, missed: (writer: Int32, read: Int32)?) {
+    let hasSessions = definitions == .sessions
+    let known = hasSessions ? causality(hasSessions: true) : graph(with: .data)
+    let result = Saturation(
+      observed, known: consume known, visibility: visibility, hasSessions: hasSessions)
+    return (CycleFinder(result.graph.graph, mildest: .g1c, order: order), result.missed)
   }
 
   private mutating func saturate(_ visibility: Visibility) {
@@ -162,11 +175,8 @@ struct IsolationAnalysis {
     saturated.append(visibility)
     let hasSessions = definitions == .sessions
     let order: TransactionOrder = hasSessions ? .process : .data
-    let known = hasSessions ? causality(hasSessions: true) : graph(with: .data)
-    let result = Saturation(
-      observed, known: consume known, visibility: visibility, hasSessions: hasSessions)
-    let search = CycleFinder(result.graph.graph, mildest: .g1c, order: order)
-    guard search != nil || result.missed != nil else { return }
+    let (search, missed) = contradictions(of: visibility, order: order)
+    guard search != nil || missed != nil else { return }
     let level = definitions.weakestLevel(demanding: visibility)
     for cycle in search?.cycles(upTo: .g1c, order: order) ?? [] { add(cycle) }
     if let weaker = Visibility(rawValue: visibility.rawValue - 1), !isRefuted(level) {
@@ -175,7 +185,7 @@ struct IsolationAnalysis {
     guard !isRefuted(level) else { return }
     let past = causality(hasSessions: hasSessions && visibility != .monotonic).graph
     let cycle =
-      result.missed.map { wording.cycle(of: $0.writer, missedBy: $0.read, in: past) }
+      missed.map { wording.cycle(of: $0.writer, missedBy: $0.read, in: past) }
       ?? search?.shortest(CyclePattern(shape: .implied, order: order))
     guard let cycle else { preconditionFailure("a cycle has an implied edge or is G1c") }
     let anomaly = wording.anomaly(cycle, lacking: visibility, past: past)

@@ -50,10 +50,8 @@ public struct IsolationCheck: Sendable {
 
   /// Examines a packed file; nil if it is malformed, or not of this checker's datatype.
   package func assess(packed file: HistoryFile, limits: SearchLimits = .standard) -> Assessment? {
-    guard let packed = file.packed, let table = TransactionTable(file.history, packed: packed),
-      table.datatype == datatype
-    else { return nil }
-    return assess(table, limits: limits)
+    guard let table = TransactionTable(packed: file), table.datatype == datatype else { return nil }
+    return assess(consume table, limits: limits)
   }
 
   private func assess(_ table: consuming TransactionTable, limits: SearchLimits) -> Assessment {

@@ -23,6 +23,9 @@ struct ReasonGraph<Reason> {
     nodeCount = operationCount
   }
 
+  /// Makes room for edges, which costs no memory until they come; growing holds them twice.
+  mutating func reserve(edges count: Int) { edges.reserveCapacity(count) }
+
   mutating func addHelper() -> Int {
     nodeCount += 1
     return nodeCount - 1

@@ -157,8 +157,12 @@ extension HistoryReader {
 }
 
 extension HistoryFile {
-  /// Gives some operations of a packed file their values, from its text.
+  /// Gives some operations of a packed file their values, from its sessions or its text.
   package mutating func unpack(_ ids: [OperationID]) {
+    if let sessions {
+      for id in ids { sessions.unpack(id, in: &history) }
+      return
+    }
     guard let places else { return }
     func value(ofEvent number: Int) -> Value {
       var reader = EDNReader(places.source)

@@ -2,14 +2,17 @@
 /// transactions and a line of `=` between sessions.
 struct AwditReader {
   private var source: SourceText
-  private var history = SessionHistory(sessions: [[]])
-  private var transaction = SessionHistory.Transaction()
+  private var packer: SessionPacker
+  private var session: Int = 0
+  /// The packer's number for the transaction at hand, once it has an access.
+  private var transaction: Int?
 
   static func read(_ bytes: [UInt8]) throws(HistoryError) -> HistoryFile {
-    var file = AwditReader(source: SourceText(bytes))
+    var file = AwditReader(
+      source: SourceText(bytes),
+      packer: SessionPacker(mostAccesses: bytes.count / "r 0 0".utf8.count))
     while try file.takeLine() {}
-    file.endTransaction()
-    return file.history.file(.awdit, of: file.source)
+    return file.packer.file(.awdit, of: file.source)
   }
 
   /// Reads the next line; false at the end.
@@ -19,36 +22,30 @@ struct AwditReader {
     case nil: return false
     case UInt8(ascii: "-"):
       _ = source.pass { $0 == UInt8(ascii: "-") }
-      endTransaction()
+      transaction = nil
     case UInt8(ascii: "="):
       _ = source.pass { $0 == UInt8(ascii: "=") }
-      endTransaction()
-      history.sessions.append([])
+      (session, transaction) = (session + 1, nil)
     default: try takeAccess()
     }
     return true
   }
 
-  private mutating func endTransaction() {
-    guard !transaction.accesses.isEmpty else { return }
-    history.sessions[history.sessions.count - 1].append(transaction)
-    transaction = SessionHistory.Transaction()
-  }
-
   private mutating func takeAccess() throws(HistoryError) {
     let start = source.offset
-    let name = source.take { !$0.isSpace }
+    let name = source.pass { !$0.isSpace }
+    let isWrite = source.has("w", in: name)
     source.skipSpace()
     let variable = source.takeInteger()
     source.skipSpace()
-    guard name == "r" || name == "w", let variable, let value = source.takeInteger() else {
+    guard isWrite || source.has("r", in: name), let variable, let value = source.takeInteger()
+    else {
       throw source.error(
         at: start, message: "this is neither a read nor a write of a number",
         fix: "write w 1 5 or r 1 5, ----- between transactions, ===== between sessions")
     }
-    if transaction.accesses.isEmpty { transaction.offset = start }
-    transaction.accesses.append(
-      SessionHistory.Access(
-        isWrite: name == "w", variable: .integer(variable), value: .integer(value)))
+    let number = transaction ?? packer.begin(in: session, at: start)
+    transaction = number
+    packer.add(isWrite: isWrite, key: variable, value: value, to: number)
   }
 }

@@ -4,60 +4,67 @@
 /// of a 0 that no transaction wrote reads the value before the first write.
 struct PlumeReader {
   private var source: SourceText
-  private var history = SessionHistory()
-  /// The place of each session and transaction; looked up, never iterated.
-  private var sessions: [Int64: Int] = [:]
-  private var transactions: [Int64: (session: Int, place: Int)] = [:]
-  /// The numbers of the line at hand.
-  private var numbers: [Int64] = []
+  private var packer: SessionPacker
+  private var sessions: IntegerNumbering = IntegerNumbering()
+  private var transactions: IntegerNumbering = IntegerNumbering()
+  /// The packer's number for each of `transactions`.
+  private var packed: [Int32] = []
+  /// What the line before names, if its transaction committed: most lines name the same.
+  private var latest: (session: Int64, transaction: Int64, packed: Int)?
 
   static func read(_ bytes: [UInt8]) throws(HistoryError) -> HistoryFile {
-    var file = PlumeReader(source: SourceText(bytes))
+    var file = PlumeReader(
+      source: SourceText(bytes),
+      packer: SessionPacker(mostAccesses: bytes.count / "r(0,0,0,0)".utf8.count))
     while true {
       file.source.skipComments()
       guard file.source.next != nil else { break }
       try file.addLine()
     }
-    file.history.readZerosAsInitial()
-    return file.history.file(.plume, of: file.source)
+    file.packer.readZerosAsInitial()
+    return file.packer.file(.plume, of: file.source)
   }
 
   private mutating func addLine() throws(HistoryError) {
     let start = source.offset
-    let name = source.take { $0.isLetter }
-    numbers.removeAll(keepingCapacity: true)
-    var separator = UInt8(ascii: "(")
-    while numbers.count < 4, source.skip(separator) {
-      source.skipSpace()
-      guard let number = source.takeInteger() else { break }
-      numbers.append(number)
-      source.skipSpace()
-      separator = UInt8(ascii: ",")
-    }
-    guard name == "r" || name == "w", numbers.count == 4, source.skip(UInt8(ascii: ")")) else {
+    let isWrite = source.skip(UInt8(ascii: "w"))
+    guard isWrite || source.skip(UInt8(ascii: "r")), let key = number(after: "("),
+      let value = number(after: ","), let session = number(after: ","),
+      let name = number(after: ","), source.skip(UInt8(ascii: ")"))
+    else {
       throw source.error(
         at: start, message: "this is neither a read nor a write with four numbers",
         fix: "write w(key,value,session,transaction) or r(key,value,session,transaction)")
     }
-    let session = sessions[numbers[2]] ?? history.sessions.count
-    if session == history.sessions.count {
-      sessions[numbers[2]] = session
-      history.sessions.append([])
+    let transaction = try transaction(name, of: session, at: start)
+    packer.add(isWrite: isWrite, key: key, value: value, to: transaction)
+  }
+
+  private mutating func number(after separator: Unicode.Scalar) -> Int64? {
+    guard source.skip(UInt8(ascii: separator)) else { return nil }
+    source.skipSpace()
+    defer { source.skipSpace() }
+    return source.takeInteger()
+  }
+
+  /// The packer's number for the transaction of a line.
+  private mutating func transaction(
+    _ name: Int64, of sessionName: Int64, at start: Int
+  ) throws(HistoryError) -> Int {
+    if let latest, latest.transaction == name, latest.session == sessionName {
+      return latest.packed
     }
-    let access = SessionHistory.Access(
-      isWrite: name == "w", variable: .integer(numbers[0]), value: .integer(numbers[1]))
-    if numbers[3] == -1 {
-      history.sessions[session].append(.init(accesses: [access], isCommitted: false, offset: start))
-    } else if let known = transactions[numbers[3]] {
-      guard known.session == session else {
-        throw source.error(
-          at: start, message: "transaction \(numbers[3]) belongs to two sessions",
-          fix: "give each transaction a number of its own")
-      }
-      history.sessions[session][known.place].accesses.append(access)
-    } else {
-      transactions[numbers[3]] = (session, history.sessions[session].count)
-      history.sessions[session].append(.init(accesses: [access], offset: start))
+    let session = sessions.number(of: sessionName)
+    guard name != -1 else { return packer.begin(in: session, at: start, isCommitted: false) }
+    let number = transactions.number(of: name)
+    if number == packed.count { packed.append(Int32(packer.begin(in: session, at: start))) }
+    let transaction = Int(packed[number])
+    guard packer.session(of: transaction) == session else {
+      throw source.error(
+        at: start, message: "transaction \(name) belongs to two sessions",
+        fix: "give each transaction a number of its own")
     }
+    latest = (sessionName, name, transaction)
+    return transaction
   }
 }

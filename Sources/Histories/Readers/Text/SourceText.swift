@@ -61,7 +61,7 @@ struct SourceText {
     // Nineteen digits always fit.
     var number: UInt64 = 0
     while place < bytes.count, bytes[place].isDigit, place - first < 19 {
-      number = number * 10 + UInt64(bytes[place] - UInt8(ascii: "0"))
+      number = number &* 10 &+ UInt64(bytes[place] &- UInt8(ascii: "0"))
       place += 1
     }
     guard place > first, place == bytes.count || bytes[place].endsAtom,

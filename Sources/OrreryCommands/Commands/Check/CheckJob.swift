@@ -35,9 +35,10 @@ final class CheckJob: Sendable {
 
   /// Reads and judges the history, and lays out the result.
   func run() throws(CommandFailure) -> CheckOutput {
-    let bytes = try CheckInputs.read(input)
-    if try judgePacked(bytes) { return layout.output(of: known) }
-    let file = try read(bytes)
+    guard var file = try readOrJudgePacked(), try !judgeSessions(file) else {
+      return layout.output(of: known)
+    }
+    file.unpackSessions()
     if let format = arguments[.export].flatMap(HistoryWriter.Format.init) {
       note(step: "exporting") { $0.file = file }
       return try layout.export(file, as: format)
@@ -61,16 +62,37 @@ final class CheckJob: Sendable {
     return layout.output(of: known)
   }
 
+  /// The file, whose bytes are let go of unless it needs them; nil if it has been judged already.
+  private func readOrJudgePacked() throws(CommandFailure) -> HistoryFile? {
+    let bytes = try CheckInputs.read(input)
+    return try judgePacked(bytes) ? nil : read(bytes)
+  }
+
+  /// Judges sessions without making values of them; false if more than isolation is asked for.
+  private func judgeSessions(_ file: HistoryFile) throws(CommandFailure) -> Bool {
+    guard file.sessions != nil, arguments[.model] == nil, arguments[.export] == nil, !layout.draws,
+      arguments[.checker]?.hasPrefix("rw-") != false
+    else { return false }
+    return try judge(packed: file, ofTest: input.paths.first.flatMap(StoreFolder.testName))
+  }
+
   /// Judges regular transactions without making values of them; false if the file is anything else.
   private func judgePacked(_ bytes: [UInt8]) throws(CommandFailure) -> Bool {
     let others = [OptionName<String>.model, .checker, .export, .format, .key, .order, .rename]
     let isAsked = arguments[.consistency] != nil
     guard others.allSatisfy({ arguments[$0] == nil }), !layout.draws,
-      var file = HistoryReader.readPacked(bytes, takesWrites: isAsked)?
+      let file = HistoryReader.readPacked(bytes, takesWrites: isAsked)?
         .inRun(of: input, arguments: arguments), !file.isOfMaelstromRegisters,
       isAsked || file.packed?.hasAppends == true
     else { return false }
-    let criterion = try Criterion(for: file, ofTest: nil, arguments: arguments)
+    return try judge(packed: file, ofTest: nil)
+  }
+
+  /// False if the verdict needs the values of all operations; else only the culprits get theirs.
+  private func judge(packed file: HistoryFile, ofTest test: String?) throws(CommandFailure) -> Bool
+  {
+    var file = file
+    let criterion = try Criterion(for: file, ofTest: test, arguments: arguments)
     note(step: "judging") { ($0.file, $0.criterion) = (file, criterion) }
     guard let assessment = criterion.judge(packed: file, within: limits()) else {
       note(step: "reading") { ($0.file, $0.criterion) = (nil, nil) }
@@ -98,7 +120,8 @@ final class CheckJob: Sendable {
 
   private func read(_ bytes: [UInt8]) throws(CommandFailure) -> HistoryFile {
     let format = arguments[.format].flatMap(HistoryFormat.init)
-    let options = try options()
+    var options = try options()
+    options.packsSessions = true
     do throws(HistoryError) {
       return try HistoryReader.readFile(bytes, format: format, options: options)
         .inRun(of: input, arguments: arguments)

@@ -1,3 +1,5 @@
+import Histories
+
 /// An anomaly that shows without a search for cycles.
 struct Flaw {
   /// The kinds, the most severe first.

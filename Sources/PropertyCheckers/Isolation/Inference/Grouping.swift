@@ -22,6 +22,9 @@ struct Grouping {
     (self.starts, self.members) = (starts, members)
   }
 
+  /// How many members all groups have.
+  var count: Int { members.count }
+
   /// The members of a group in ascending order.
   subscript(group: Int32) -> ArraySlice<Int32> { members[places(of: group)] }
 

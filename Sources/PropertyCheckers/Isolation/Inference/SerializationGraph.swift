@@ -32,7 +32,10 @@ struct SerializationGraph {
   var unordered: [[Int32]] = []
   private var orders: [TransactionOrder] = []
 
-  init(transactionCount: Int) { graph = ReasonGraph(operationCount: transactionCount) }
+  init(transactionCount: Int, expectedEdges: Int = 0) {
+    graph = ReasonGraph(operationCount: transactionCount)
+    graph.reserve(edges: expectedEdges)
+  }
 
   mutating func add(_ source: Int32, before target: Int32, for reason: Dependency) {
     if source != target { graph.addEdge(Int(source), target: Int(target), reason: reason) }

@@ -33,4 +33,39 @@ extension TransactionTable {
       }
     }
   }
+
+  /// Reads a history of packed sessions; nil if a value is written twice, which needs words.
+  init?(_ history: History, sessions: PackedSessions) {
+    self.init(.register, codes: sessions.codes, writes: sessions.accesses.count(where: \.isWrite))
+    transactions.reserveCapacity(history.operations.count)
+    steps.reserveCapacity(sessions.accesses.count)
+    for (operation, first) in zip(history.operations, sessions.firsts) {
+      let transaction = begin(operation)
+      let isAnswered = transactions[Int(transaction)].outcome == .ok
+      var place = Int(first)
+      while place >= 0 {
+        let access = sessions.accesses[place]
+        place = access.next
+        let key = number(ofKey: access.key)
+        if access.isWrite {
+          guard access.value != ValueCodes.none,
+            addWrite(of: access.value, to: key, by: transaction) == nil
+          else { return nil }
+        } else if isAnswered {
+          addRead(of: access.value, from: key, by: transaction)
+        }
+      }
+    }
+  }
+
+  /// Reads the values of a file that are packed, in either way.
+  init?(packed file: HistoryFile) {
+    if let sessions = file.sessions {
+      self.init(file.history, sessions: sessions)
+    } else if let packed = file.packed {
+      self.init(file.history, packed: packed)
+    } else {
+      return nil
+    }
+  }
 }

@@ -40,6 +40,9 @@ struct TransactionTable {
     /// For a write, whether its transaction writes the key no more.
     var isFinal: Bool = true
 
+    /// Key and value in one word.
+    fileprivate var version: UInt64 { UInt64(key) << 32 | UInt64(value) }
+
     static var initial: Int32 { -1 }
     static var nothing: Int32 { -2 }
   }
@@ -64,17 +67,21 @@ struct TransactionTable {
   private(set) var latestBranch: [Int32] = []
   private(set) var processCount: Int = 0
   private var processes: NumberTable = NumberTable()
-  private var codes: ValueCodes = ValueCodes()
+  private var codes: ValueCodes
   private var keyCodes: [UInt32] = []
   private var keyNumbers: NumberTable = NumberTable()
-  private var writes: NumberTable = NumberTable()
+  /// The step that wrote each value to each key.
+  private var writes: CompactIndex
   /// For a write that repeats the value of a failed one, that failed write.
   private var failedAttempts: NumberTable = NumberTable()
   private(set) var hasRetries: Bool = false
   /// The latest step and the latest write on each key.
   private var latest: [(step: Int32, write: Int32)] = []
 
-  init(_ datatype: Datatype) { self.datatype = datatype }
+  /// Creates a table without transactions that has room for so many writes.
+  init(_ datatype: Datatype, codes: ValueCodes = ValueCodes(), writes: Int = 0) {
+    (self.datatype, self.codes, self.writes) = (datatype, codes, CompactIndex(entries: writes))
+  }
 
   var keyCount: Int { keyCodes.count }
 
@@ -94,7 +101,8 @@ struct TransactionTable {
 
   /// The step that wrote a value to a key.
   func write(of value: UInt32, to key: Int32) -> Int32? {
-    writes[UInt64(key) << 32 | UInt64(value)].map { Int32($0) }
+    let version = UInt64(key) << 32 | UInt64(value)
+    return writes.entry(for: version) { steps[$0].version == version }.map { Int32($0) }
   }
 
   /// The failed write whose value a retry repeats.
@@ -155,13 +163,14 @@ struct TransactionTable {
     }
     latest[Int(key)].write = step
     add(Step(transaction: transaction, key: key, value: value, isWrite: true))
-    if let earlier = write(of: value, to: key) {
+    let earlier = write(of: value, to: key)
+    if let earlier {
       // A retry may repeat the values of an attempt that failed.
       if owner(of: step).outcome == .failed { return nil }
       guard owner(of: earlier).outcome == .failed else { return earlier }
       (failedAttempts[UInt64(step)], hasRetries) = (UInt32(earlier), true)
     }
-    writes[UInt64(key) << 32 | UInt64(value)] = UInt32(step)
+    writes.enter(Int(step), for: self[step].version, replacing: earlier.map { Int($0) })
     return nil
   }
 
@@ -212,31 +221,5 @@ extension [UInt32] {
       return false
     }
     return true
-  }
-}
-
-/// Values as 32 bits: small whole numbers stand for themselves, so that most need no look-up.
-struct ValueCodes {
-  /// The code of `nil`.
-  static var none: UInt32 { 1 }
-
-  /// The code of a whole number below 2^31.
-  static func code(ofSmall number: UInt32) -> UInt32 { number << 1 }
-
-  private var others: Numbering<Value> = Numbering()
-
-  init() { _ = others.number(of: .none) }
-
-  subscript(code: UInt32) -> Value {
-    code & 1 == 0 ? .integer(Int64(code >> 1)) : others[code >> 1]
-  }
-
-  mutating func code(of value: Value) -> UInt32 {
-    switch value {
-    case .integer(let number) where number >= 0 && number < 1 << 31:
-      Self.code(ofSmall: UInt32(number))
-    case .none: Self.none
-    default: others.number(of: value) << 1 | 1
-    }
   }
 }

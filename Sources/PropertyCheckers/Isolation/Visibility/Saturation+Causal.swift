@@ -2,6 +2,15 @@ extension Saturation {
   /// How many sessions the vector clocks cover in one pass, so that their memory stays linear.
   private static var clockWidth: Int { 64 }
 
+  /// The writers of one key in one chain.
+  private struct Run {
+    let chain: Int32
+    var places: Range<Int32>
+    /// The writer that was found last, or -1, and the one after it: the next reader mostly agrees.
+    var found: Int32 = -1
+    var next: Int32 = -1
+  }
+
   /// The committed transactions as chains in session order, and the writers of each key by chain.
   private struct Chains {
     /// The chain of each transaction.
@@ -15,7 +24,7 @@ extension Saturation {
     /// The writers by key, then by chain, then in order.
     var writers: [Int32] = []
     /// The runs of `writers` with one key and chain, and the runs of each key.
-    var runs: [(chain: Int32, places: Range<Int32>)] = []
+    var runs: [Run] = []
     var runsByKey: [Range<Int>] = []
 
     init(_ table: TransactionTable, writes: Grouping) {
@@ -31,6 +40,8 @@ extension Saturation {
         }
       }
       var sorted: [Int] = []
+      writers.reserveCapacity(writes.count)
+      runs.reserveCapacity(writes.count)
       for key in 0..<Int32(table.keyCount) {
         sorted.removeAll(keepingCapacity: true)
         for place in writes.places(of: key) {
@@ -49,73 +60,88 @@ extension Saturation {
         let start =
           runs.count > first && runs.last?.chain == chain
           ? runs.removeLast().places.lowerBound : place
-        runs.append((chain, start..<place + 1))
+        runs.append(Run(chain: chain, places: start..<place + 1))
         writers.append(Int32(truncatingIfNeeded: entry))
       }
       runsByKey.append(first..<runs.count)
     }
 
     /// The last writer of a run that is not after a transaction of its chain, or -1.
-    func lastWriter(in places: Range<Int32>, upTo limit: Int32) -> Int32 {
+    @inline(__always)
+    mutating func lastWriter(in run: Int, upTo limit: Int32) -> Int32 {
+      if limit < runs[run].found || limit >= runs[run].next { search(run, upTo: limit) }
+      return runs[run].found
+    }
+
+    @inline(never)
+    private mutating func search(_ run: Int, upTo limit: Int32) {
+      let places = runs[run].places
       var (low, high) = (Int(places.lowerBound), Int(places.upperBound))
       while low < high {
         let middle = (low + high) >> 1
         if writers[middle] > limit { high = middle } else { low = middle + 1 }
       }
-      return low > places.lowerBound ? writers[low - 1] : -1
+      runs[run].found = low > places.lowerBound ? writers[low - 1] : -1
+      runs[run].next = low < places.upperBound ? writers[low] : .max
     }
   }
 
   /// Of each session, the last writer of a key in a reader's causal past is visible to it.
   mutating func addCausalPast() {
-    let known = graph.graph
-    let order = known.sources(.init(known))
     // A cycle of session order and reads is a violation by itself.
-    guard order.count == known.nodeCount else { return }
+    guard let committed = committedInCausalOrder() else { return }
     var chains = Chains(table, writes: writes)
-    let committed = order.filter { $0 < known.operationCount && table.transactions[$0].isCommitted }
     for first in stride(from: 0, to: chains.count, by: Self.clockWidth) {
       let block = first..<min(first + Self.clockWidth, chains.count)
-      addCausalPast(in: block, of: chains, order: committed)
+      addCausalPast(in: block, of: &chains, order: committed)
       chains.runsByKey = chains.runsByKey.map { runs in
         runs.drop { chains.runs[$0].chain < block.upperBound }
       }
     }
   }
 
+  /// Each behind its causal past; nil if there is no such order.
+  private func committedInCausalOrder() -> [Int]? {
+    let known = graph.graph
+    let order = known.sources(.init(known))
+    guard order.count == known.nodeCount else { return nil }
+    return order.filter { $0 < known.operationCount && table.transactions[$0].isCommitted }
+  }
+
   /// A clock holds, for each chain of the block, its last transaction in the causal past.
-  private mutating func addCausalPast(in block: Range<Int>, of chains: Chains, order: [Int]) {
-    let width = block.count
-    var clocks = [Int32](repeating: -1, count: table.transactions.count * width)
-    clocks.withUnsafeMutableBufferPointer { clocks in
-      for number in order {
-        let (own, steps) = (number * width, table.transactions[number].steps)
-        func merge(_ earlier: Int32) {
-          let other = Int(earlier) * width
-          for column in 0..<width {
-            clocks[own &+ column] = max(clocks[own &+ column], clocks[other &+ column])
+  private mutating func addCausalPast(in block: Range<Int>, of chains: inout Chains, order: [Int]) {
+    var clocks = VectorClocks(count: table.transactions.count, width: block.count)
+    for number in order { forEachCause(of: number, in: chains) { clocks.retain($0) } }
+    for number in order {
+      clocks.begin(number)
+      forEachCause(of: number, in: chains) { clocks.merge($0, into: number) }
+      let own = clocks.start(of: number)
+      for step in table.transactions[number].steps where table[step].source != Step.nothing {
+        let read = table[step]
+        let source = read.source >= 0 ? clocks.start(of: Int(table[read.source].transaction)) : -1
+        for run in chains.runsByKey[Int(read.key)] {
+          let column = Int(chains.runs[run].chain) - block.lowerBound
+          guard column < block.count else { break }
+          let writer = chains.lastWriter(in: run, upTo: clocks[own &+ column])
+          // What precedes the version's writer causally needs no edge.
+          if writer > (source >= 0 ? clocks[source &+ column] : -1) {
+            require(writer, visibleTo: step)
           }
         }
-        if chains.previous[number] >= 0 { merge(chains.previous[number]) }
-        for step in steps where table[step].source >= 0 {
-          merge(table[table[step].source].transaction)
-        }
-        for step in steps where table[step].source != Step.nothing {
-          let read = table[step]
-          let source = read.source >= 0 ? Int(table[read.source].transaction) * width : -1
-          for run in chains.runsByKey[Int(read.key)] {
-            let column = Int(chains.runs[run].chain) - block.lowerBound
-            guard column < width else { break }
-            // What precedes the version's writer causally needs no edge.
-            let floor = source >= 0 ? clocks[source + column] : -1
-            guard clocks[own + column] > floor else { continue }
-            let writer = chains.lastWriter(in: chains.runs[run].places, upTo: clocks[own + column])
-            if writer > floor { require(writer, visibleTo: step) }
-          }
-        }
-        let chain = Int(chains.chain[number])
-        if block.contains(chain) { clocks[own + chain - block.lowerBound] = Int32(number) }
       }
+      let chain = Int(chains.chain[number])
+      if block.contains(chain) { clocks[own + chain - block.lowerBound] = Int32(number) }
+      forEachCause(of: number, in: chains) { clocks.release($0) }
+      clocks.release(number)
+    }
+  }
+
+  /// The transaction before one in its session, and the writer of each of its reads.
+  @inline(__always)
+  private func forEachCause(of number: Int, in chains: Chains, _ body: (Int) -> Void) {
+    if chains.previous[number] >= 0 { body(Int(chains.previous[number])) }
+    for step in table.transactions[number].steps where table[step].source >= 0 {
+      body(Int(table[table[step].source].transaction))
     }
   }
 }
