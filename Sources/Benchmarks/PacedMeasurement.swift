@@ -14,16 +14,26 @@ public struct PacedMeasurement {
 
   /// Runs a task several times, each time behind a sample of the bare loop.
   public init(_ task: () throws -> Void) rethrows {
+    (seconds, pace) = try Self.best { try Self.time(task) }
+  }
+
+  /// The same for a task that tells its own processor time, such as that of another process.
+  package init(timed task: () throws -> Double, samples: Int) rethrows {
+    (seconds, pace) = try Self.best(of: samples, task)
+  }
+
+  private static func best(
+    of samples: Int = samples, _ task: () throws -> Double
+  ) rethrows -> (seconds: Double, pace: Double) {
     var seconds = Double.infinity
     var pace = 0.0
-    for _ in 0..<Self.samples {
+    for _ in 0..<samples {
       var events: UInt64 = 0
       let reference = Self.time { events = EventLoopBenchmarks.reference() }
       pace = max(pace, Double(events) / reference)
-      seconds = min(seconds, try Self.time(task))
+      seconds = min(seconds, try task())
     }
-    self.seconds = seconds
-    self.pace = pace
+    return (seconds, pace)
   }
 
   /// The work, in millions of events of the bare loop.

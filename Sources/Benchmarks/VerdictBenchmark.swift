@@ -52,7 +52,7 @@ extension VerdictBenchmark {
     }
   }
 
-  /// A million reads and writes of fifty sessions from the bytes of their file.
+  /// A million reads and writes of fifty sessions from the bytes of their file, by way of a `History`.
   private static func sessions(at level: String) -> VerdictBenchmark {
     VerdictBenchmark("text, rw-sessions, \(level), 1000000", bar: 40) {
       let bytes = LargeTransactionFiles.sessions(operations: 1_000_000, sessions: 50, seed: 1)

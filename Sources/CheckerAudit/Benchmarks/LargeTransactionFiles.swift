@@ -48,6 +48,7 @@ public enum LargeTransactionFiles {
   public static func sessions(operations: Int, sessions: Int, seed: UInt64) -> [UInt8] {
     var random = SplitMix(seed: seed)
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(24 * operations)
     var values = [Int](repeating: 0, count: 10_000)
     for transaction in 0..<operations / 10 {
       let session = random.below(sessions)

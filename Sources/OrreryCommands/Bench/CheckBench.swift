@@ -4,8 +4,9 @@ import Terminal
 
 /// How long verdicts take: `orrery bench check [FOLDER]`.
 ///
-/// Generated histories are in memory. With the folder of Porcupine's test data its files are measured
-/// too, and reading them counts; then `orrery check` itself is run on its etcd logs.
+/// Generated histories are in memory, except for sessions, on which the whole command is measured. With
+/// the folder of Porcupine's test data its files are measured too, and reading them counts; then
+/// `orrery check` itself is run on its etcd logs.
 struct CheckBench {
   /// What one benchmark measured.
   struct Result: Encodable {
@@ -22,6 +23,7 @@ struct CheckBench {
   /// What all benchmarks measured.
   struct Report: Encodable {
     let benchmarks: [Result]
+    let sessions: [SessionCommandBench.Result]
     /// Only with Porcupine's test data.
     var command: CheckCommandBench.Result?
   }
@@ -34,7 +36,10 @@ struct CheckBench {
     var report: Report
     do {
       let files = try folder.map(VerdictBenchmark.recorded) ?? []
-      report = Report(benchmarks: try (VerdictBenchmark.generated + files).map(measure))
+      let sessions = try SessionCommandBench.measure { showProgress(".") }
+      showProgress("\n")
+      report = Report(
+        benchmarks: try (VerdictBenchmark.generated + files).map(measure), sessions: sessions)
       report.command = try folder.map {
         let logs = "\($0)/jepsen"
         return try CheckCommandBench(folder: logs, baseline: .etcdLogs(in: logs)).measure()
@@ -43,7 +48,9 @@ struct CheckBench {
       throw CommandFailure("\(Program.name) bench check: \(error)\n", code: .internalError)
     }
     if context.options.wantsJSON { context.print(StableJSON.line(report)) } else { show(report) }
-    let meetsBars = report.benchmarks.allSatisfy(\.meets_bar) && report.command?.meets_bar != false
+    let meetsBars =
+      report.benchmarks.allSatisfy(\.meets_bar) && report.sessions.allSatisfy(\.meets_bar)
+      && report.command?.meets_bar != false
     return context.arguments.has(.check) && !meetsBars ? .violation : .clean
   }
 
@@ -57,6 +64,7 @@ struct CheckBench {
       ])
     }
     for line in TextLayout.columns(rows) { context.print(line) }
+    show(report.sessions)
     guard let command = report.command else {
       return context.hint("\nWith the folder of Porcupine's test data its files are measured too.")
     }
@@ -70,15 +78,34 @@ struct CheckBench {
       """)
   }
 
+  private func show(_ sessions: [SessionCommandBench.Result]) {
+    context.print(
+      "\n\(Program.name) check as a process, for each of "
+        + "\(TextLayout.grouped(SessionCommandBench.operations)) operations of "
+        + "\(SessionCommandBench.sessions) sessions")
+    let rows = sessions.map { result in
+      [
+        result.level, "\(result.events_per_operation)", "\(result.peak_bytes_per_operation)",
+        "\(result.meets_bar ? "ok" : "LOST"): at most \(Int(result.events_bar)) and \(result.bytes_bar)",
+      ]
+    }
+    let header = ["level", "reference events", "peak bytes", "bar"]
+    for line in TextLayout.columns([header] + rows) { context.print(line) }
+  }
+
+  private func showProgress(_ text: String) {
+    if !context.options.isQuiet { StandardError.write(text) }
+  }
+
   private func measure(_ benchmark: VerdictBenchmark) throws -> Result {
     let task = try benchmark.prepare()
     let measurement = try PacedMeasurement {
       guard try task() else {
         throw CommandFailure("\(benchmark.name): a wrong verdict", code: .internalError)
       }
-      if !context.options.isQuiet { StandardError.write(".") }
+      showProgress(".")
     }
-    if !context.options.isQuiet { StandardError.write("\n") }
+    showProgress("\n")
     let ratio = measurement.millionsOfReferenceEvents
     return Result(
       name: benchmark.name, seconds: rounded(measurement.seconds, places: 4),

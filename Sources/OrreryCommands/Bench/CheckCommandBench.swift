@@ -66,8 +66,6 @@ struct CheckCommandBench {
   private static func processorTime(of subject: __rusage_who) -> Double {
     var usage = rusage()
     getrusage(subject.rawValue, &usage)
-    return [usage.ru_utime, usage.ru_stime].reduce(0) {
-      $0 + Double($1.tv_sec) + Double($1.tv_usec) / 1_000_000
-    }
+    return usage.processorSeconds
   }
 }

@@ -20,6 +20,8 @@ final class ChildProcess {
   private var output: LineReader
   private var errors: LineReader?
   private var exit: ChildExit?
+  /// What the child has used, once it has been reaped.
+  private(set) var usage: rusage = rusage()
 
   private init(
     _ identifier: pid_t, input: consuming OwnedDescriptor, output: consuming LineReader,
@@ -140,8 +142,8 @@ final class ChildProcess {
   private func reap(_ options: Int32) -> ChildExit? {
     if let exit { return exit }
     var status: Int32 = 0
-    var result = waitpid(identifier, &status, options)
-    while result < 0 && errno == EINTR { result = waitpid(identifier, &status, options) }
+    var result = wait4(identifier, &status, options, &usage)
+    while result < 0 && errno == EINTR { result = wait4(identifier, &status, options, &usage) }
     guard result == identifier else { return nil }
     _ = Self.living.withLock { $0.remove(identifier) }
     exit = ChildExit(waitStatus: status)
