@@ -66,7 +66,8 @@ extension Simulator {
   /// Lets rules judge the end of a run that was not cut short.
   public mutating func finish() throws(InvariantViolation) {
     isFinished = true
-    try machines.observeEnd()
+    // Rules that saw nothing of the run would take that for a run in which nothing happened.
+    if configuration.checksInvariants { try machines.observeEnd() }
   }
 
   /// The machines take their inputs one after the other; in between the world has its own events.

@@ -12,7 +12,17 @@ extension Simulator {
   public var exercisedRules: [Int] { machines.exercisedRules }
 
   /// The rules that have been waived so far, and the losses that the configuration allowed.
-  public var caveats: Caveats { machines.caveats }
+  ///
+  /// With the invariants off the rules see no events, so they vouch for no loss, and for no absence of one.
+  public var caveats: Caveats {
+    let caveats: Caveats = machines.caveats
+    guard !configuration.checksInvariants else { return caveats }
+    var unobserved: Caveats = Caveats()
+    unobserved.absent = caveats.absent
+    // External programs are measured by their supervisor.
+    if deployment.programs != nil { unobserved.metrics = caveats.metrics }
+    return unobserved
+  }
 
   /// When a client was last refused in favour of a competitor, if ever.
   public func lastPreemption(of client: NodeID) -> Instant? { lastPreemptions[client] }
