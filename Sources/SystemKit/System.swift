@@ -81,6 +81,8 @@ public struct System: Sendable {
   /// The worlds of a scenario, with some defects switched on.
   let simulate:
     @Sendable (Scenario, _ defects: [String]) throws(ScenarioError) -> SimulationExperiment
+  /// What is legal in a scenario and probably not meant, where only the system can tell.
+  package private(set) var warnings: @Sendable (Scenario) -> [String] = { _ in [] }
 
   /// Declares a system of machines of one type.
   ///
@@ -104,6 +106,13 @@ public struct System: Sendable {
     simulate = { (scenario, defects) throws(ScenarioError) in
       try scenario.simulation(of: setUp(scenario, defects))
     }
+  }
+
+  /// The same system with warnings of its own.
+  package func warning(_ warnings: @escaping @Sendable (Scenario) -> [String]) -> System {
+    var system: System = self
+    system.warnings = warnings
+    return system
   }
 
   /// Turns a scenario into something that runs, with known bugs planted on top of its own.

@@ -41,7 +41,7 @@ struct ScenarioFile {
       return (scenario, system, try system.experiment(for: scenario))
     }
     adoptNodeNames()
-    let warnings = scenario.warnings.joined(separator: "\n")
+    let warnings = (scenario.warnings + system.warnings(scenario)).joined(separator: "\n")
     if !warnings.isEmpty { DeprecationWarnings.show(warnings, about: path) }
   }
 

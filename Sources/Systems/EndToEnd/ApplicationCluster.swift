@@ -35,6 +35,7 @@ struct ApplicationSetup {
     try sections[2].refuse(Self.complaint(about: scenario.cluster, for: design))
     let database = try Self.database(sections[0], for: design, defects: defects)
     let log = try Self.log(sections[1], for: design, defects: defects)
+    if let database { design.requestTimeout = database.requestTimeout }
     design.defects = EndToEndDefects(named: defects)
     (design.shards, design.partitions) = (database?.shards.count ?? 1, log?.partitionCount ?? 1)
     let gateways = scenario.cluster.nodes(of: Self.gatewayRole)

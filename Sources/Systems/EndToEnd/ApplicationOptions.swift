@@ -5,6 +5,12 @@ import SystemKit
 /// What the section `application` of a scenario's options can set; each application has its own.
 extension Design: ValidatedConfiguration {
   static func options(of application: Application) -> [ConfigurationOption<Design>] {
+    ownOptions(of: application) + [
+      .duration("retry_interval", \.retryInterval, atLeast: .milliseconds(1)).withoutExtremes()
+    ]
+  }
+
+  private static func ownOptions(of application: Application) -> [ConfigurationOption<Design>] {
     typealias Option = ConfigurationOption<Design>
     let least = Nanoseconds.milliseconds(1)
     let connections = Option.integer("connections", \.connections, in: 1...32)
@@ -54,6 +60,7 @@ extension ApplicationWorkload {
       .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
       .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
       .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
+      .duration("max_backoff", \.maxBackoff, atLeast: .milliseconds(1)).withoutExtremes(),
       .integer("abandons", \.abandons, in: 0...100),
       .choice("failover", \.failover),
     ]

@@ -19,5 +19,5 @@ extension System {
     return Setup(
       machine: setup.cluster, judges: setup.judges, waitingFunctions: ReplicatedLog.waitingFunctions
     )
-  }
+  }.warning { ReplicatedDatabase.idleRoles(in: $0, section: "database") }
 }

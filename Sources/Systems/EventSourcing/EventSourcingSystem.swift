@@ -23,5 +23,5 @@ extension System {
       machine: cluster,
       judges: SessionJudges.judges(for: workload.reads) + cluster.settings.log.judges,
       waitingFunctions: ReplicatedLog.waitingFunctions)
-  }
+  }.warning { ReplicatedDatabase.idleRoles(in: $0, section: "database") }
 }

@@ -44,6 +44,7 @@ extension ShopCluster.Configuration {
     let cluster = scenario.cluster
     let nodes = { (role: ShopRole) in cluster.nodes(of: role.rawValue) }
     var settings = ShopSettings(servers: database.servers, log: log, streams: workload.products + 1)
+    settings.requestTimeout = database.requestTimeout
     try sections[2].system.read(ShopSettings.storeOptions, into: &settings)
     try sections[3].system.read(ShopSettings.viewOptions, into: &settings)
     try sections[4].system.read(ShopSettings.damageOptions, into: &settings)

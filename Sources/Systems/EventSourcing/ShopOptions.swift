@@ -18,6 +18,7 @@ extension ShopSettings {
     .integer("snapshot_every", \.snapshotEvery, in: 1...100_000),
     .choice("erasure", \.erasure),
     .duration("relay_interval", \.relayInterval, atLeast: .milliseconds(1)),
+    .duration("retry_interval", \.retryInterval, atLeast: .milliseconds(1)).withoutExtremes(),
     .integer("relay_batch", \.relayBatch, in: 1...1_000),
     .duration("audit_interval", \.auditInterval, atLeast: .milliseconds(1)),
     .integer("audit_page", \.auditPage, in: 1...10_000),

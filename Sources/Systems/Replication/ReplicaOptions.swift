@@ -21,8 +21,9 @@ extension ReplicaConfiguration {
       "copies-awaited-in-vain",
     ]
 
-  /// Reads the options of a scenario, for a database whose users do this.
-  init(_ scenario: Scenario, serving workload: DatabaseWorkload) throws(ScenarioError) {
+  /// Reads the options of a scenario, for a database whose users do this; nil for a host's sessions.
+  init(_ scenario: Scenario, serving users: DatabaseWorkload?) throws(ScenarioError) {
+    let workload: DatabaseWorkload = users ?? DatabaseWorkload()
     let cluster = scenario.cluster
     self.init(members: cluster.shards[0])
     let coordinators = cluster.nodes(of: Self.coordinatorRole)
@@ -34,7 +35,7 @@ extension ReplicaConfiguration {
     case .counter: initial = Database(accounts: workload.keys, balance: 0)
     case .register, .list, .set: break
     }
-    try scenario.system.read(Self.options, into: &self)
+    try scenario.system.read(Self.options + (users == nil ? Self.hostOptions : []), into: &self)
     try scenario.refuse(complaint(about: workload, shards: cluster.shards.count))
   }
 
@@ -59,6 +60,11 @@ extension ReplicaConfiguration {
     .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(10))),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),
+    .duration("coordinator_timeout", \.coordinatorTimeout, atLeast: .milliseconds(1))
+      .withoutExtremes(),
+    .duration(
+      "coordinator_election_timeout", \.coordinatorElectionTimeout, atLeast: .milliseconds(3)
+    ).withoutExtremes(),
     .integer("retained", \.retained, in: 1...100_000),
     .integer("cascading", \.cascading, in: 0...15),
     .duration("fetch_interval", \.fetchInterval),
@@ -66,6 +72,10 @@ extension ReplicaConfiguration {
     ConfigurationOption("max_staleness") { (value, configuration) throws(ScenarioError) in
       configuration.mostStale = try value.duration()
     }.withoutExtremes(),
+  ]
+
+  private static let hostOptions: [ConfigurationOption<ReplicaConfiguration>] = [
+    .duration("request_timeout", \.requestTimeout, atLeast: .milliseconds(1)).withoutExtremes()
   ]
 
   /// What the servers of every shard are told.
@@ -80,12 +90,19 @@ extension ReplicaConfiguration {
   }
 
   /// What the servers of the coordination service are told; without any, it is unused.
-  var coordination: RaftConfiguration { RaftConfiguration(members: coordinators ?? members) }
+  var coordination: RaftConfiguration {
+    var configuration = RaftConfiguration(members: coordinators ?? members)
+    configuration.electionTimeout = coordinatorElectionTimeout
+    configuration.heartbeatInterval = coordinatorElectionTimeout / 3
+    configuration.adaptsElectionTimeout = true
+    return configuration
+  }
 
-  /// What monitors are told.
+  /// What monitors are told; they watch nothing unless failover is theirs.
   func monitoring(_ shards: [Membership]) -> Monitor.Configuration {
+    let watched: [Membership] = failover == .monitor ? shards : []
     var configuration = Monitor.Configuration(
-      shards: shards.map { $0.nodes.dropLast(min(cascading, $0.count - 1)) })
+      shards: watched.map { $0.nodes.dropLast(min(cascading, $0.count - 1)) })
     (configuration.heartbeat, configuration.downAfter) = (heartbeat, lease)
     configuration.defects = defects
     return configuration

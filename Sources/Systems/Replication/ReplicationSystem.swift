@@ -13,5 +13,5 @@ extension System {
   ) { (scenario, defects) throws(ScenarioError) in
     let database = try ReplicatedDatabase.Configuration(scenario, defects: defects)
     return Setup(machine: database.cluster, judges: database.soleJudges)
-  }
+  }.warning { ReplicatedDatabase.idleRoles(in: $0) }
 }

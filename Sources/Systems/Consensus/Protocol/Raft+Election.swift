@@ -5,7 +5,7 @@ import ProtocolKit
 extension Raft {
   /// Waits for a leader, for a random time so that rival candidates are rare.
   func resetElectionTimer(_ effects: inout Effects<Message>) {
-    let shortest = configuration.electionTimeout
+    let shortest = electionTimeout?.span ?? configuration.electionTimeout
     effects.setTimer(Timer.election, after: effects.choose().between(shortest, shortest * 2))
   }
 
@@ -13,6 +13,7 @@ extension Raft {
   mutating func startElection(isTransfer: Bool = false, _ effects: inout Effects<Message>) {
     guard !role.isLeader else { return }
     enter(term.next, votingFor: id)
+    electionTimeout?.begin(attempt: term.number, at: effects.now)
     effects.mark("election-started")
     let cause = isTransfer ? "gets TimeoutNow" : preVotes == nil ? "times out" : "wins the pre-vote"
     preVotes = nil
@@ -71,6 +72,7 @@ extension Raft {
   mutating func receiveVote(
     term voteTerm: RaftTerm, isGranted: Bool, from voter: NodeID, _ effects: inout Effects<Message>
   ) {
+    electionTimeout?.hear(attempt: voteTerm.number, at: effects.now)
     stepDownIfBehind(voteTerm, &effects)
     let isCurrent = voteTerm == term || configuration.defects.contains(.staleVoteReply)
     guard isGranted, isCurrent, case .candidate(var candidacy) = role else { return }

@@ -65,6 +65,8 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   var syncRequested = JournalPosition.start
   var isHardStateDirty = false
   var pendingReads: [PendingRead] = []
+  /// The shortest election timeout, where it adapts.
+  var electionTimeout: AdaptiveTimeout?
 
   /// Whether any of `features` is on; basic Raft pays for nothing but this test.
   let isExtended: Bool
@@ -103,6 +105,9 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
     peers = configuration.members.others(than: id)
     state = SessionedApplication(beginning, maxSessions: configuration.maxSessions)
     isExtended = configuration.features.isAnyOn
+    if configuration.adaptsElectionTimeout {
+      electionTimeout = AdaptiveTimeout(atLeast: configuration.electionTimeout)
+    }
     let reusesNumbers = configuration.defects.contains(.readIndexIDReuse)
     lastRead = reusesNumbers ? 0 : UInt64(recovery.incarnation) << 32
     if let seats = configuration.initialSeats {

@@ -30,6 +30,8 @@ public struct RaftConfiguration: Hashable, ValidatedConfiguration {
   /// Known bugs that are switched on.
   public var defects: RaftDefects = []
   var features: RaftFeatures = RaftFeatures()
+  /// Whether elections get longer when votes keep coming late, for a host that has no option for the timeout.
+  package var adaptsElectionTimeout: Bool = false
 
   /// Creates the configuration of a cluster with the usual timeouts.
   public init(members: Membership) {

@@ -19,8 +19,6 @@ struct ApplicationClient: StateMachine {
     case timeout
   }
 
-  private static let backoffLimit: Nanoseconds = .milliseconds(400)
-
   private let id: NodeID
   private let configuration: Configuration
   private var history: SequentialClient
@@ -88,7 +86,7 @@ struct ApplicationClient: StateMachine {
     attempts += 1
     effects.send(.call(call), to: entry)
     effects.setTimer(Timer.timeout, after: patience)
-    patience = max(workload.timeout, min(patience * 2, Self.backoffLimit))
+    patience = max(workload.timeout, min(patience * 2, workload.maxBackoff))
   }
 
   private mutating func begin(_ effects: inout Effects<Message>) {

@@ -17,6 +17,8 @@ struct ApplicationWorkload: Hashable, ValidatedConfiguration {
   var thinkShortest: Nanoseconds = .milliseconds(1)
   var thinkLongest: Nanoseconds = .milliseconds(30)
   var timeout: Nanoseconds = .milliseconds(100)
+  /// Up to where the timeout doubles with each attempt.
+  var maxBackoff: Nanoseconds = .milliseconds(400)
   /// How often a payment is sent under one request ID before it is resubmitted under a new one.
   var attempts: Int = 2
   /// Of a hundred operations, how many the user gives up at the first timeout.

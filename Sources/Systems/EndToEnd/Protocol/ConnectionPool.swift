@@ -18,12 +18,14 @@ struct ConnectionPool: Sendable {
   private var connections: [[Connection]]
   private var queues: [[(job: Int, statement: Statement)]]
 
-  init(id: NodeID, shards: [Membership], size: Int, recovery: Recovery) {
+  init(id: NodeID, shards: [Membership], size: Int, timeout: Nanoseconds, recovery: Recovery) {
     servers = shards
     connections = shards.indices.map { shard in
       (0..<size).map { index in
         let session = DatabaseSession(
-          id: id, configuration: .init(servers: shards[shard], lane: shard * size + index),
+          id: id,
+          configuration: .init(
+            servers: shards[shard], lane: shard * size + index, timeout: timeout),
           recovery: recovery)
         return Connection(session: Embedded(session))
       }

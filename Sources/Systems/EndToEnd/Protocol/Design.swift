@@ -46,6 +46,10 @@ struct Design: Hashable, Sendable {
 
   /// How many sessions a service has with each shard.
   var connections: Int = 4
+  /// How often a service retries statements, writes and fetches.
+  var retryInterval: Nanoseconds = .milliseconds(10)
+  /// The timeout of its sessions, which the options of the database set.
+  var requestTimeout: Nanoseconds = .zero
   var sweepInterval: Nanoseconds = .milliseconds(100)
   /// How many services process each partition.
   var processors: Int = 1

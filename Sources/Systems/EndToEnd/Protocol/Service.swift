@@ -30,7 +30,6 @@ struct Service: StateMachine {
     case flush
   }
 
-  private static let retryInterval: Nanoseconds = .milliseconds(10)
   /// With this many jobs it sheds requests and pending work; both come again.
   private static let jobLimit: Int = 64
 
@@ -47,7 +46,8 @@ struct Service: StateMachine {
     let design = configuration.design
     (self.id, self.design) = (id, design)
     pool = ConnectionPool(
-      id: id, shards: configuration.shards, size: design.connections, recovery: recovery)
+      id: id, shards: configuration.shards, size: design.connections,
+      timeout: design.requestTimeout, recovery: recovery)
     replica = CartReplica(id: id, design: design)
     guard let log = configuration.log else { return }
     let own = (0..<log.partitionCount).filter { configuration.consumers(of: $0).contains(id) }
@@ -56,7 +56,7 @@ struct Service: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.retry, after: Self.retryInterval)
+    effects.setTimer(Timer.retry, after: design.retryInterval)
     if design.sweeps { scheduleSweep(&effects) }
     if design.storesOffsets { effects.setTimer(Timer.flush, after: design.offsetFlushInterval) }
   }
@@ -82,7 +82,7 @@ struct Service: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch timer {
     case .retry:
-      effects.setTimer(timer, after: Self.retryInterval)
+      effects.setTimer(timer, after: design.retryInterval)
       pool.retry(&effects)
       publisher?.retry(&effects)
       subscription?.poll(&effects)

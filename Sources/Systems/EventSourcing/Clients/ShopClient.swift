@@ -72,7 +72,9 @@ struct ShopClient: StateMachine {
     guard case .view(let answered, let model) = message,
       case .querying(answered, let view, _) = stage
     else { return }
-    guard let model else { return effects.setTimer(Timer.answer, after: .milliseconds(15)) }
+    guard let model else {
+      return effects.setTimer(Timer.answer, after: configuration.settings.retryInterval)
+    }
     seen.include(model.versions)
     if view == .orders { orders = model.rows.map(\.key) }
     client.complete(.ok(.list(model.versions.values.map { .integer(Int64($0)) })), &effects)

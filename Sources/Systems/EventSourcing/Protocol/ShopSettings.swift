@@ -16,6 +16,9 @@ struct ShopSettings: ValidatedConfiguration {
   var faultsEnd: LocalTime = LocalTime(nanoseconds: 0)
   var defects: EventSourcingDefects = []
 
+  /// The timeout of sessions, which the options of the database set.
+  var requestTimeout: Nanoseconds = .zero
+  var retryInterval: Nanoseconds = .milliseconds(15)
   var snapshotEvery: Int = 8
   var erasure: ErasureMethod = .cryptoShredding
   var relayInterval: Nanoseconds = .milliseconds(20)

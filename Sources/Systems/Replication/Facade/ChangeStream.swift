@@ -1,3 +1,4 @@
+import Consensus
 public import Determinism
 public import ProtocolKit
 
@@ -16,11 +17,11 @@ public struct ChangeStream: StateMachine {
   public struct Configuration: Sendable {
     /// The servers of the shard; any of them serves it.
     public var servers: Membership
-    /// How long it waits for an answer before it asks another server.
+    /// How long it waits for an answer before it asks another server; longer while answers keep coming late.
     public var timeout: Nanoseconds = .milliseconds(100)
     /// How many log records one batch has at most.
     public var batchSize: Int = 32
-    /// Whether it also takes records that are not committed yet, as a known bug does.
+    /// Whether it also takes records that are not committed yet, which a failover may lose.
     public var readsUncommitted: Bool = false
     /// Whether it takes a server's whole state in place of records that the server no longer has.
     public var acceptsSnapshots: Bool = true
@@ -73,6 +74,7 @@ public struct ChangeStream: StateMachine {
   private var server: NodeID
   private var requests: RequestCounter
   private var fetch: (id: RequestID, sentAt: LocalTime)?
+  private var timeout: AdaptiveTimeout
   private var batch: Batch?
   /// The offset behind the latest batch.
   public private(set) var offset: Offset
@@ -85,6 +87,7 @@ public struct ChangeStream: StateMachine {
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     self.configuration = configuration
     offset = configuration.offset
+    timeout = AdaptiveTimeout(atLeast: configuration.timeout)
     server = configuration.servers.wrapping(id.denseIndex + recovery.incarnation)
     requests = RequestCounter(incarnation: recovery.incarnation)
   }
@@ -97,17 +100,21 @@ public struct ChangeStream: StateMachine {
     (self.offset, fetch, batch, failure, expired) = (offset, nil, nil, nil, [])
   }
 
+  /// Sends its next fetch to this server.
+  package mutating func turn(to server: NodeID) { self.server = server }
+
   /// Asks for the next batch, unless a fetch is in flight or the last batch has not been taken.
   public mutating func poll(_ effects: inout Effects<Message>) {
     guard batch == nil else { return }
     if let fetch {
-      guard effects.now - fetch.sentAt >= configuration.timeout else { return }
+      guard effects.now - fetch.sentAt >= timeout.span else { return }
       server = configuration.servers.choose(effects.choose())
     }
     let request = Fetch(
       id: requests.next(), epoch: offset.history.last, history: offset.history, end: offset.end,
       committed: offset.end)
     fetch = (request.id, effects.now)
+    timeout.begin(attempt: request.id.number, at: effects.now)
     effects.send(Message(content: .fetch(request)), to: server)
   }
 
@@ -115,7 +122,9 @@ public struct ChangeStream: StateMachine {
   public mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
-    guard case .shipment(let shipment) = message.content, shipment.id == fetch?.id else { return }
+    guard case .shipment(let shipment) = message.content else { return }
+    timeout.hear(attempt: shipment.id.number, at: effects.now)
+    guard shipment.id == fetch?.id else { return }
     fetch = nil
     switch shipment.content {
     case .records(let records):

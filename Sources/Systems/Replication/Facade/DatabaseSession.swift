@@ -1,3 +1,4 @@
+import Consensus
 public import Determinism
 public import ProtocolKit
 import Workloads
@@ -18,12 +19,16 @@ public struct DatabaseSession: StateMachine {
     public var servers: Membership
     /// Which of its host's sessions it is, below 256.
     public var lane: Int
-    /// How long it waits for an answer before it asks another server.
+    /// How long it waits for an answer before it asks another server; longer while answers keep coming late.
     public var timeout: Nanoseconds = .milliseconds(100)
 
     /// Creates the configuration of one of a host's sessions.
     public init(servers: Membership, lane: Int = 0) {
       (self.servers, self.lane) = (servers, lane)
+    }
+
+    package init(servers: Membership, lane: Int = 0, timeout: Nanoseconds) {
+      (self.servers, self.lane, self.timeout) = (servers, lane, timeout)
     }
   }
 
@@ -49,6 +54,7 @@ public struct DatabaseSession: StateMachine {
   private var request: OpenRequest
   private var task: Task?
   private var sentAt: LocalTime = LocalTime(nanoseconds: 0)
+  private var timeout: AdaptiveTimeout
   private var result: Result?
   /// Where a change stream continues from what the latest query returned.
   public private(set) var offset: ChangeStream.Offset = ChangeStream.Offset()
@@ -57,6 +63,7 @@ public struct DatabaseSession: StateMachine {
   public init(id: NodeID, configuration: Configuration, recovery: Recovery) {
     precondition((0..<256).contains(configuration.lane), "a host has at most 256 sessions")
     self.configuration = configuration
+    timeout = AdaptiveTimeout(atLeast: configuration.timeout)
     let life = recovery.incarnation << 8 | configuration.lane
     // The users of the database's own clients have small numbers.
     user = UserID(UInt64(id.denseIndex + 1) << 32 | UInt64(life))
@@ -100,6 +107,7 @@ public struct DatabaseSession: StateMachine {
     guard let task else { return }
     let id = request.attempt(&requests)
     sentAt = effects.now
+    timeout.begin(attempt: id.number, at: sentAt)
     let message: SessionMessage =
       switch task {
       case .commit(let transaction): .commit(id, user, sequence: sequence, transaction)
@@ -112,7 +120,7 @@ public struct DatabaseSession: StateMachine {
   public mutating func retry(_ effects: inout Effects<Message>) {
     guard isBusy else { return }
     if request.id != nil {
-      guard effects.now - sentAt >= configuration.timeout else { return }
+      guard effects.now - sentAt >= timeout.span else { return }
       request.server = configuration.servers.choose(effects.choose())
     }
     send(&effects)
@@ -122,6 +130,7 @@ public struct DatabaseSession: StateMachine {
   public mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
+    if let id = message.content.answered { timeout.hear(attempt: id.number, at: effects.now) }
     if case .session(.rows(request.id, let rows, let offset)) = message.content {
       self.offset = offset
       finish(.rows(rows, position: offset.position))
@@ -152,4 +161,16 @@ public struct DatabaseSession: StateMachine {
 
   /// Hands out the result, once.
   public mutating func takeResult() -> Result? { result.take() }
+}
+
+extension ReplicationMessage {
+  /// The attempt of a session whose result this is; a refusal is none.
+  fileprivate var answered: RequestID? {
+    if case .session(.rows(let id, _, _)) = self { return id }
+    guard let reply = asReply else { return nil }
+    switch reply.body {
+    case .contents, .mismatch: return reply.id
+    case .notHere, .done, .failed, .unknown: return nil
+    }
+  }
 }

@@ -1,4 +1,4 @@
-import Determinism
+package import Determinism
 public import Exploration
 public import ProtocolKit
 public import Scenarios
@@ -75,8 +75,17 @@ extension ReplicatedDatabase {
     public init(
       serversOf scenario: Scenario, defects: [String], maxSlotRetained: Int? = nil
     ) throws(ScenarioError) {
-      var replica = try ReplicaConfiguration(scenario, serving: DatabaseWorkload())
-      replica.maxSlotRetained = maxSlotRetained
+      try self.init(
+        serversOf: scenario, defects: defects, maxSlotRetained: maxSlotRetained,
+        streamsFlushed: false)
+    }
+
+    /// The same; with `streamsFlushed` change streams get what is on a server's disk, and no more.
+    package init(
+      serversOf scenario: Scenario, defects: [String], maxSlotRetained: Int?, streamsFlushed: Bool
+    ) throws(ScenarioError) {
+      var replica = try ReplicaConfiguration(scenario, serving: nil)
+      (replica.maxSlotRetained, replica.streamsFlushed) = (maxSlotRetained, streamsFlushed)
       replica.defects = ReplicationDefects(named: defects)
       self.replica = replica
       cluster = .init(replica, workload: DatabaseWorkload(), signups: nil, in: scenario.cluster)
@@ -92,6 +101,9 @@ extension ReplicatedDatabase {
 
     /// The servers of the first shard.
     public var servers: Membership { replica.members }
+
+    /// What the scenario sets as the `timeout` of a host's sessions.
+    package var requestTimeout: Nanoseconds { replica.requestTimeout }
 
     /// Whether a committed record survives every failover.
     public var losesNothing: Bool { replica.losesNothing }

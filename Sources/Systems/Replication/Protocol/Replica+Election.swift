@@ -10,6 +10,8 @@ struct Candidacy: Sendable {
   let request: RequestID
   /// How far the logs of those reach who have answered, and its own.
   var standings = SortedMap<NodeID, Standing>()
+  /// How many calls to the coordination service have ended since one first held up the decision.
+  var callsAwaited: Int?
 
   var epoch: Epoch { (replaced?.epoch ?? .zero).next }
 }
@@ -65,6 +67,14 @@ extension Replica {
     _ reply: ServiceReply<Directory>, _ effects: inout Effects<Message>
   ) {
     guard let answer = directory?.hear(reply, &effects) else { return }
+    learn(answer, &effects)
+    // The election timer may fall due during every call, so in the end the gap after one is used.
+    guard let awaited = candidacy?.callsAwaited else { return }
+    candidacy?.callsAwaited = awaited + 1
+    if awaited >= 2 { decide(&effects) }
+  }
+
+  private mutating func learn(_ answer: DirectoryClient.Answer, _ effects: inout Effects<Message>) {
     if tenure == nil || tenure?.entry?.version != answer.tenure?.version {
       tenure = (answer.tenure, effects.now)
     }
@@ -105,7 +115,8 @@ extension Replica {
     self.candidacy = candidacy
     effects.note("\(id) stands for epoch \(candidacy.epoch) and asks the others for their last LSN")
     for node in rule.members where node != id { effects.send(.poll(request), to: node) }
-    effects.setTimer(Timer.election, after: configuration.heartbeat)
+    pollTimeout.begin(attempt: request.number, at: effects.now)
+    effects.setTimer(Timer.election, after: pollTimeout.span)
   }
 
   /// The rule by which the last leader told clients that something was done.
@@ -117,8 +128,13 @@ extension Replica {
   mutating func receive(
     _ standing: Standing, from node: NodeID, _ effects: inout Effects<Message>
   ) {
-    guard candidacy?.request == standing.id else { return }
+    guard candidacy?.request == standing.id else {
+      return pollTimeout.hear(attempt: standing.id.number, at: effects.now)
+    }
     candidacy?.standings[node] = standing
+    if candidacy?.standings.count ?? 0 >= electing {
+      pollTimeout.hear(attempt: standing.id.number, at: effects.now)
+    }
     if candidacy?.standings.count == electionRule.members.count { decide(&effects) }
   }
 
@@ -126,6 +142,7 @@ extension Replica {
   mutating func decide(_ effects: inout Effects<Message>) {
     guard let candidacy else { return }
     guard directory?.isBusy == false else {
+      self.candidacy?.callsAwaited = candidacy.callsAwaited ?? 0
       return effects.setTimer(Timer.election, after: configuration.heartbeat)
     }
     let rule = electionRule

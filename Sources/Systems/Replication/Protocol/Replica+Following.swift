@@ -92,7 +92,7 @@ extension Replica {
       } else if shared < log.base.position {
         .snapshot(snapshot)
       } else {
-        .records(log.records(after: shared, atMost: configuration.retained))
+        .records(log.records(after: shared, atMost: shippable(to: node, after: shared)))
       }
     let bound = knowsBound ? committed : nil
     let isNews = !content.isEmpty || epoch > fetch.epoch || bound ?? .start > fetch.committed
@@ -101,6 +101,15 @@ extension Replica {
     let shipment = Shipment(
       id: fetch.id, epoch: epoch, committed: bound, age: age(at: effects.now), content: content)
     effects.send(.shipment(shipment), to: node)
+  }
+
+  /// How many records one shipment may have; logical decoding never reads beyond the flushed log.
+  private func shippable(to node: NodeID, after position: LogPosition) -> Int {
+    guard configuration.streamsFlushed, !configuration.members.nodes.contains(node) else {
+      return configuration.retained
+    }
+    return min(
+      configuration.retained, Int(max(durable, committed, position).number - position.number))
   }
 
   /// Only a leader is sure to have every committed record, so only it takes copies from a server that counts.

@@ -47,6 +47,8 @@ struct Replica: StateMachine {
   var leadership: Leadership?
   /// What it keeps in mind while it wants to lead.
   var candidacy: Candidacy?
+  /// How long a candidate waits to hear how far the others are.
+  var pollTimeout: AdaptiveTimeout
   /// Who fetches from it.
   var followers = SortedMap<NodeID, Follower>()
   /// What it asked of whom it follows, and when.
@@ -80,13 +82,16 @@ struct Replica: StateMachine {
     self.configuration = configuration
     (incarnation, release) = (recovery.incarnation, recovery.version)
     requests = RequestCounter(incarnation: incarnation)
+    pollTimeout = AdaptiveTimeout(atLeast: configuration.heartbeat)
     var replay = LogReplay(after: configuration.beginning)
     try recovery.replay { record, _ in replay.take(record, in: recovery.version) }
     (log, isRewriteTorn) = (replay.log, replay.isWithinRewrite)
     shown = log.base.database
     committed = log.base.position
     directory = configuration.coordinators.map {
-      DirectoryClient(servers: $0, of: id, incarnation: recovery.incarnation)
+      DirectoryClient(
+        servers: $0, of: id, incarnation: recovery.incarnation,
+        timeout: configuration.coordinatorTimeout)
     }
   }
 
@@ -151,6 +156,7 @@ struct Replica: StateMachine {
     }
     compaction.synced(position, &effects)
     advance(&effects)
+    if configuration.streamsFlushed { serveFollowers(&effects) }
     finishStep(&effects)
   }
 

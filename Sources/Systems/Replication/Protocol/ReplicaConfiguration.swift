@@ -63,10 +63,18 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   var heartbeat = Nanoseconds.milliseconds(25)
   /// How long a request may wait for copies, or for what its session has seen.
   var patience = Nanoseconds.milliseconds(200)
+  /// How long a call to the coordination service waits for its answer, at least.
+  var coordinatorTimeout: Nanoseconds = .milliseconds(50)
+  /// The shortest election timeout among the coordinators, whose heartbeats take a third of it.
+  var coordinatorElectionTimeout: Nanoseconds = .milliseconds(150)
+  /// How long a host's session waits for an answer, at least.
+  var requestTimeout: Nanoseconds = .milliseconds(100)
   /// How many records are kept for followers that are behind, at least.
   var retained = 64
   /// How many records the replication slot may hold back; nil where no host uses one.
   var maxSlotRetained: Int?
+  /// Whether change streams get every record that is on a server's disk, committed or not.
+  var streamsFlushed: Bool = false
   /// How many of the last servers follow the one before them instead of the leader.
   var cascading = 0
   /// How long followers wait between two requests for records.

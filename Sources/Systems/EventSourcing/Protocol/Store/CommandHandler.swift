@@ -34,7 +34,7 @@ struct CommandHandler: StateMachine {
 
   init(id: NodeID, configuration: ShopSettings, recovery: Recovery) {
     (self.id, settings) = (id, configuration)
-    store = StoreConnection(id: id, servers: configuration.servers, recovery: recovery)
+    store = StoreConnection(id: id, settings: configuration, recovery: recovery)
   }
 
   mutating func start(_ effects: inout Effects<Message>) {}

@@ -19,7 +19,7 @@ struct OutboxRelay: StateMachine {
 
   init(id: NodeID, configuration: ShopSettings, recovery: Recovery) {
     (self.id, settings) = (id, configuration)
-    store = StoreConnection(id: id, servers: configuration.servers, recovery: recovery)
+    store = StoreConnection(id: id, settings: configuration, recovery: recovery)
     writer = Embedded(LogWriter(id: id, configuration: configuration.log, recovery: recovery))
   }
 

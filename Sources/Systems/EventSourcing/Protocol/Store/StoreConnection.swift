@@ -16,13 +16,15 @@ struct StoreConnection: Sendable {
     case rebuild
   }
 
-  static let retryInterval: Nanoseconds = .milliseconds(15)
-
+  private let retryInterval: Nanoseconds
   private var session: Embedded<DatabaseLink<DatabaseSession>>
 
-  init(id: NodeID, servers: Membership, recovery: Recovery) {
+  init(id: NodeID, settings: ShopSettings, recovery: Recovery) {
+    retryInterval = settings.retryInterval
     session = Embedded(
-      DatabaseSession(id: id, configuration: .init(servers: servers), recovery: recovery))
+      DatabaseSession(
+        id: id, configuration: .init(servers: settings.servers, timeout: settings.requestTimeout),
+        recovery: recovery))
   }
 
   var isBusy: Bool { session.inner.isBusy }
@@ -31,12 +33,12 @@ struct StoreConnection: Sendable {
     _ keys: Range<UInt64>, limit: Int = 1_000_000, _ effects: inout Effects<ShopMessage>
   ) {
     session.act(&effects) { $0.select(keys, limit: limit, &$1) }
-    effects.setTimer(Timer.retry, after: Self.retryInterval)
+    effects.setTimer(Timer.retry, after: retryInterval)
   }
 
   mutating func commit(_ transaction: DatabaseTransaction, _ effects: inout Effects<ShopMessage>) {
     session.act(&effects) { $0.commit(transaction, &$1) }
-    effects.setTimer(Timer.retry, after: Self.retryInterval)
+    effects.setTimer(Timer.retry, after: retryInterval)
   }
 
   mutating func abandon(_ effects: inout Effects<ShopMessage>) {
@@ -46,7 +48,7 @@ struct StoreConnection: Sendable {
 
   mutating func retry(_ effects: inout Effects<ShopMessage>) {
     session.act(&effects) { $0.retry(&$1) }
-    effects.setTimer(Timer.retry, after: Self.retryInterval)
+    effects.setTimer(Timer.retry, after: retryInterval)
   }
 
   /// The result of the request in flight, if this message brings it.

@@ -43,7 +43,7 @@ struct Projector: StateMachine {
       return nil
     }
     state = latest
-    store = StoreConnection(id: id, servers: configuration.servers, recovery: recovery)
+    store = StoreConnection(id: id, settings: configuration, recovery: recovery)
     deadLetters = Embedded(LogWriter(id: id, configuration: configuration.log, recovery: recovery))
   }
 
@@ -94,7 +94,7 @@ struct Projector: StateMachine {
     switch timer {
     case .retry: store.retry(&effects)
     case .tick:
-      effects.setTimer(timer, after: StoreConnection.retryInterval)
+      effects.setTimer(timer, after: settings.retryInterval)
       if deadLetters.inner.isBusy { deadLetters.act(&effects) { $0.retry(&$1) } }
       fetch(&effects)
     case .checkpoint:

@@ -25,7 +25,7 @@ struct Reconciler: StateMachine {
     (self.id, settings) = (id, configuration)
     replicas = Membership(configuration.replicas(of: .orders))
     replica = replicas.wrapping(recovery.incarnation)
-    store = StoreConnection(id: id, servers: configuration.servers, recovery: recovery)
+    store = StoreConnection(id: id, settings: configuration, recovery: recovery)
     requests = RequestCounter(incarnation: recovery.incarnation)
     if settings.defects.contains(.staleList) { floor = StreamVersions(streams: settings.streams) }
   }

@@ -30,8 +30,10 @@ struct DirectoryClient: Sendable {
   private var server: NodeID
   private var requests: RequestCounter
   private var call: Call?
+  private var timeout: AdaptiveTimeout
 
-  init(servers: Membership, of node: NodeID, incarnation: Int) {
+  init(servers: Membership, of node: NodeID, incarnation: Int, timeout: Nanoseconds) {
+    self.timeout = AdaptiveTimeout(atLeast: timeout)
     self.servers = servers
     server = servers.wrapping(node.denseIndex)
     requests = RequestCounter(incarnation: incarnation)
@@ -57,9 +59,10 @@ struct DirectoryClient: Sendable {
     send(&effects)
   }
 
-  private func send(_ effects: inout Effects<ReplicationMessage>) {
+  private mutating func send(_ effects: inout Effects<ReplicationMessage>) {
     guard let call else { return }
-    effects.setTimer(Replica.Timer.call, after: .milliseconds(50))
+    timeout.begin(attempt: call.request.number, at: effects.now)
+    effects.setTimer(Replica.Timer.call, after: timeout.span)
     let body: ServiceRequest<Directory>.Body =
       call.claim.map { .command(.none, sequence: 0, $0) } ?? .query(.init(shard: call.shard))
     effects.send(.directory(.request(ServiceRequest(id: call.request, body: body))), to: server)
@@ -69,6 +72,7 @@ struct DirectoryClient: Sendable {
   mutating func hear(
     _ reply: ServiceReply<Directory>, _ effects: inout Effects<ReplicationMessage>
   ) -> Answer? {
+    if case .response = reply.body { timeout.hear(attempt: reply.id.number, at: effects.now) }
     guard let call, reply.id == call.request else { return nil }
     switch reply.body {
     case .response(let response):
@@ -81,7 +85,7 @@ struct DirectoryClient: Sendable {
         self.call?.request = requests.next()
         send(&effects)
       } else {
-        effects.setTimer(Replica.Timer.call, after: .milliseconds(10))
+        effects.setTimer(Replica.Timer.call, after: timeout.span / 5)
       }
       return nil
     case .sessionOpened, .sessionExpired: return nil

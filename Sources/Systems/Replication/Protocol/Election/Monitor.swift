@@ -44,7 +44,9 @@ struct Monitor: StateMachine {
     latestEpoch = Epoch(UInt64(recovery.incarnation) << 16)
   }
 
-  mutating func start(_ effects: inout Effects<Message>) { ping(&effects) }
+  mutating func start(_ effects: inout Effects<Message>) {
+    if !shards.isEmpty { ping(&effects) }
+  }
 
   mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
