@@ -25,6 +25,8 @@ public struct Caveats: Hashable, Sendable {
 
   /// The rules that were not enforced; they are reported as not promised.
   public private(set) var waivers: [Waiver] = []
+  /// Settings that promised rules rest on, and that the real system does not have by default.
+  package private(set) var assumptions: [Waiver] = []
   /// The slugs of rules about a role that the cluster does not have; they are not reported.
   public var absent: [String] = []
   /// Losses of acknowledged data that the configuration allows, each as a clause.
@@ -45,10 +47,16 @@ public struct Caveats: Hashable, Sendable {
     waivers += names.map { Waiver(rule: $0.rule.slug, setting: setting) }
   }
 
+  /// Says that some rules are promised only because of a setting.
+  package mutating func assume<Name: RuleName>(_ setting: String, for names: [Name]) {
+    assumptions += names.map { Waiver(rule: $0.rule.slug, setting: setting) }
+  }
+
   /// The same caveats for rules whose slugs have a prefix.
   func prefixed(_ prefix: String) -> Caveats {
     var lifted = self
     lifted.waivers = waivers.map { Waiver(rule: prefix + $0.rule, setting: $0.setting) }
+    lifted.assumptions = assumptions.map { Waiver(rule: prefix + $0.rule, setting: $0.setting) }
     lifted.absent = absent.map { prefix + $0 }
     return lifted
   }
@@ -57,6 +65,7 @@ public struct Caveats: Hashable, Sendable {
   public static func + (left: Caveats, right: Caveats) -> Caveats {
     var both = left
     both.waivers += right.waivers
+    both.assumptions += right.assumptions
     both.absent += right.absent
     both.losses += right.losses
     if left.losses.isEmpty { both.lossEvidence = right.lossEvidence }

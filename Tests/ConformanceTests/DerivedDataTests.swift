@@ -43,6 +43,48 @@ import Testing
     #expect(try outcome.result(of: "view-converges").standing == .held)
   }
 
+  @Test func `a stream that does not wait for standbys shows a commit that a failover loses`()
+    throws
+  {
+    let enforced: Outcome = try Repository.run("derived-data/early-decoding", seed: 1).outcome
+    #expect(enforced.finding?.property == "view-committed-only")
+    #expect(enforced.finding?.detail.contains("synchronized_standby_slots: false") == true)
+    let allowed: Outcome = try Repository.run(
+      "derived-data/early-decoding", with: ["system.options.pipeline.enforce": "[]"], seed: 1
+    ).outcome
+    #expect(allowed.verdict == .valid)
+    #expect(allowed.losses.contains { $0.contains("which a failover has lost") })
+    #expect(
+      try allowed.result(of: "view-committed-only").waiver == "synchronized_standby_slots: false")
+    #expect(try allowed.result(of: "view-converges").standing == .held)
+  }
+
+  @Test func `a stream that waits for standbys shows no such commit, and the pass says why`() throws
+  {
+    let outcome: Outcome = try Repository.run("derived-data/synchronized-slots", seed: 1).outcome
+    #expect(outcome.verdict == .valid && outcome.losses.isEmpty)
+    let result: Outcome.PropertyResult = try outcome.result(of: "view-committed-only")
+    #expect(result.standing == .held)
+    #expect(result.detail.hasPrefix("assumes synchronized_standby_slots: true"))
+  }
+
+  @Test func `a commit that is shown early and kept is no loss`() throws {
+    let outcome: Outcome = try Repository.run(
+      "derived-data/early-decoding",
+      with: ["faults": "{}", "system.options.database.fetch_interval": "40ms"]
+    ).outcome
+    #expect(outcome.verdict == .valid && outcome.losses.isEmpty)
+    #expect(try outcome.result(of: "view-committed-only").standing == .held)
+  }
+
+  @Test func `a finding at the end says that the database has no leader`() throws {
+    let outcome: Outcome = try Repository.run(
+      "derived-data/synchronized-slots",
+      with: ["faults": "{script: [{at: '1ms', do: 'death', node: 'coordinator'}]}"]
+    ).outcome
+    #expect(outcome.finding?.detail.contains("the database has no leader") == true)
+  }
+
   @Test func `without a change no gap is judged`() throws {
     let record = try Repository.run("derived-data/steady", with: ["clients.read_percent": "100"])
     #expect(try record.outcome.result(of: "cdc-no-gap").standing == .notExercised)

@@ -14,6 +14,8 @@ public struct PropertyTally: Codable, Hashable, Sendable {
   public private(set) var unknown = 0
   /// The settings that waived it, in alphabetical order.
   public private(set) var waivers: [String] = []
+  /// The setting that it rested on where it held, as a clause.
+  package private(set) var assumption: String?
 
   var counts: [Int] { [held, violated, notExercised, notPromised, unknown] }
 
@@ -27,6 +29,7 @@ public struct PropertyTally: Codable, Hashable, Sendable {
     case .unknown: unknown += 1
     }
     if let waiver = result.waiver, result.standing == .notPromised { note(waiver) }
+    assumption = assumption ?? result.assumption
   }
 
   /// Takes in the runs of another part of the campaign.
@@ -36,6 +39,7 @@ public struct PropertyTally: Codable, Hashable, Sendable {
     notExercised += other.notExercised
     notPromised += other.notPromised
     unknown += other.unknown
+    assumption = assumption ?? other.assumption
     for waiver in other.waivers { note(waiver) }
   }
 

@@ -26,8 +26,11 @@ extension Judgement {
       if let waiver = caveats.waivers.first(where: { $0.rule == name }) {
         return Self.waived(name, by: waiver.setting, checked: count)
       }
+      let assumption: String? = caveats.assumptions.first { $0.rule == name }
+        .map { Result.assumptionPrefix + $0.setting }
       return Result(
-        kind: .always, name: name, status: .holds, detail: count == 0 ? "not exercised" : "",
+        kind: .always, name: name, status: .holds,
+        detail: count == 0 ? "not exercised" : assumption ?? "",
         checked: count)
     }
   }

@@ -24,6 +24,13 @@ extension Outcome.PropertyResult {
     return status == .holds ? .held : .unknown
   }
 
+  static let assumptionPrefix: String = "assumes "
+
+  /// The setting that it rests on, as a clause, if it held only because of one.
+  var assumption: String? {
+    standing == .held && detail.hasPrefix(Self.assumptionPrefix) ? detail : nil
+  }
+
   /// Whether it makes the run inconclusive; a goal of a campaign does not.
   public var isInconclusive: Bool { standing == .unknown && kind != .sometimes }
 }

@@ -16,6 +16,8 @@ extension CampaignReview {
     public let waivers: [String]
     /// How many runs had each standing.
     let runs: [String: Int]
+    /// The setting that it rested on where it held, as a clause.
+    var assumption: String?
 
     /// What the standing alone does not say; empty if nothing.
     public var note: String {
@@ -24,7 +26,7 @@ extension CampaignReview {
       let settings = waivers.joined(separator: "; ")
       if standing == .notPromised { return settings }
       if standing == .unknown, runs[Standing.unknown.rawValue] == 0 { return "not recorded" }
-      guard waived > 0 else { return "" }
+      guard waived > 0 else { return assumption ?? "" }
       return "not promised in \(TextLayout.grouped(waived)) of "
         + "\(TextLayout.counted(total, noun: "run")): \(settings)"
     }
@@ -74,7 +76,8 @@ extension CampaignReview {
       return Property(
         scenario: judged.scenario, name: tally.name, standing: property.standing,
         waivers: tally.waivers,
-        runs: Dictionary(uniqueKeysWithValues: counts.map { ($0.rawValue, $1) }))
+        runs: Dictionary(uniqueKeysWithValues: counts.map { ($0.rawValue, $1) }),
+        assumption: tally.assumption)
     }
   }
 

@@ -133,7 +133,7 @@ public struct SarifReport: Encodable {
 
   private static func invocation(of review: CampaignReview) -> Invocation {
     let isIncomplete = review.isInconclusive || !review.omissions.isEmpty
-    let notes = review.properties.filter { !$0.waivers.isEmpty }
+    let notes = review.properties.filter { !$0.waivers.isEmpty || $0.assumption != nil }
       .map { "\($0.name) in \($0.scenario): \($0.words)" }
     let levels = [
       (isIncomplete ? "error" : "warning", review.gaps),

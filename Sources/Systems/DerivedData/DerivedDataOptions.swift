@@ -40,7 +40,8 @@ extension PipelineConfiguration {
     self.init(
       database: try .init(
         serversOf: sections[3], defects: names,
-        maxSlotRetained: defects.contains(.ignoredSlot) ? nil : connector.maxSlotRetained),
+        maxSlotRetained: defects.contains(.ignoredSlot) ? nil : connector.maxSlotRetained,
+        streamsFlushed: connector.decodesEarly(for: pipeline.publishing)),
       log: try .init(sections[4], defects: names), workload: workload,
       clients: Membership(cluster.clients), publisher: cluster.nodes(of: Self.connectorRole).first,
       stores: StoreKind.allCases.flatMap { kind in
@@ -58,6 +59,7 @@ extension PipelineConfiguration {
 
   private static let pipelineOptions: [ConfigurationOption<PipelineOptions>] = [
     .choice("publish", \.publishing),
+    .duration("retry_interval", \.retryInterval, atLeast: .milliseconds(1)).withoutExtremes(),
     ConfigurationOption("enforce") { (value, options) throws(ScenarioError) in
       let rules = PipelineRule.allCases
       let names = try value.list { (item) throws(ScenarioError) in
@@ -79,6 +81,7 @@ extension PipelineConfiguration {
     .integer("chunk_size", \.chunkSize, in: 1...1_000),
     period("snapshot_interval", \.snapshotInterval),
     .integer("max_slot_retained", \.maxSlotRetained, in: 8...1_000_000),
+    .flag("synchronized_standby_slots", \.waitsForStandbys).withoutExtremes(),
   ]
 
   private static let viewOptions: [ConfigurationOption<ViewOptions>] = [

@@ -28,5 +28,5 @@ extension System {
       machine: PipelineCluster.Configuration(pipeline, connector: connector),
       judges: pipeline.publishing.usesTopic ? pipeline.log.judges : [],
       waitingFunctions: ReplicatedLog.waitingFunctions)
-  }
+  }.warning { ReplicatedDatabase.idleRoles(in: $0, section: "database") }
 }

@@ -66,7 +66,7 @@ extension Application {
 
   /// Subscribes, and repeats that: a store forgets its subscribers in a crash, and notifications get lost.
   mutating func subscribe(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.subscribe, after: .milliseconds(100))
+    effects.setTimer(Timer.subscribe, after: configuration.tick * 10)
     let (key, store) = configuration.subscription(of: id)
     effects.send(.store(.subscribe(key: key, from: subscribedFrom)), to: store)
   }

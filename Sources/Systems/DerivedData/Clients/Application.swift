@@ -20,9 +20,6 @@ struct Application: StateMachine {
     case read(PendingRead)
   }
 
-  /// After how long a message to a store is sent again.
-  static let resendInterval: Nanoseconds = .milliseconds(40)
-
   let id: NodeID
   let configuration: Configuration
   let place: Int
@@ -82,9 +79,10 @@ struct Application: StateMachine {
     switch timer {
     case .think: begin(&effects)
     case .retry:
-      effects.setTimer(timer, after: Configuration.tick)
+      effects.setTimer(timer, after: configuration.tick)
       session.act(&effects) { $0.retry(&$1) }
-      guard let outstanding, effects.now - outstanding.sentAt >= Self.resendInterval else { return }
+      let interval: Nanoseconds = configuration.tick * 4
+      guard let outstanding, effects.now - outstanding.sentAt >= interval else { return }
       send(outstanding.message, to: outstanding.stores, &effects)
     case .timeout:
       switch operation {
@@ -97,7 +95,7 @@ struct Application: StateMachine {
   }
 
   private mutating func begin(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.retry, after: Configuration.tick)
+    effects.setTimer(Timer.retry, after: configuration.tick)
     effects.setTimer(Timer.timeout, after: workload.timeout)
     let key = effects.choose().below(workload.keys)
     let mayWrite = writesLeft > 0 && effects.now < workload.changesEnd

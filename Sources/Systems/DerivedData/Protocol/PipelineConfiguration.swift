@@ -7,9 +7,6 @@ import Replication
 ///
 /// A class: a node has room for every role, and a copy of this in each would make it several times larger.
 final class PipelineConfiguration: Sendable {
-  /// How often a machine retries its requests to the database and the log.
-  static let tick: Nanoseconds = .milliseconds(10)
-
   let database: ReplicatedDatabase.Configuration
   let log: ReplicatedLog.Configuration
   let workload: RowWorkload
@@ -38,6 +35,15 @@ final class PipelineConfiguration: Sendable {
 
   var publishing: Publishing { pipeline.publishing }
 
+  var tick: Nanoseconds { pipeline.retryInterval }
+
+  var decodesEarly: Bool { connector.decodesEarly(for: publishing) }
+
+  /// The setting that lets a failover lose what was published, if there is one.
+  var lossySetting: String? {
+    database.lossySetting ?? (decodesEarly ? "synchronized_standby_slots: false" : nil)
+  }
+
   /// The cache, if the application fills it.
   var lookAsideCache: NodeID? {
     views.cache == .log ? nil : stores.first { $0.kind == .cache }?.node
@@ -58,7 +64,9 @@ final class PipelineConfiguration: Sendable {
 
   func session(of node: NodeID, recovery: Recovery) -> Session {
     Embedded(
-      DatabaseSession(id: node, configuration: .init(servers: database.servers), recovery: recovery)
+      DatabaseSession(
+        id: node, configuration: .init(servers: database.servers, timeout: database.requestTimeout),
+        recovery: recovery)
     )
   }
 
@@ -99,6 +107,8 @@ struct PipelineOptions: ValidatedConfiguration {
   var publishing: Publishing = .cdc
   /// The rules that are judged although the settings do not promise them.
   var enforced: [PipelineRule] = []
+  /// How often instances and stores poll, and look after their requests to the database and the log.
+  var retryInterval: Nanoseconds = .milliseconds(10)
 }
 
 struct ConnectorOptions: ValidatedConfiguration {
@@ -119,6 +129,13 @@ struct ConnectorOptions: ValidatedConfiguration {
   /// How often an incremental snapshot is requested; zero for never.
   var snapshotInterval: Nanoseconds = .zero
   var maxSlotRetained: Int = 10_000
+  /// Whether the stream waits until a commit has its synchronous copies.
+  var waitsForStandbys: Bool = true
+
+  /// Whether a way to publish gets commits that a failover may still lose, even from a synchronous database.
+  func decodesEarly(for publishing: Publishing) -> Bool {
+    publishing.followsReplicationLog && !waitsForStandbys
+  }
 }
 
 struct ViewOptions: ValidatedConfiguration {

@@ -19,6 +19,8 @@ struct DatabaseGhost: Sendable {
   /// The rows of the outbox table; after a failover that loses records it is not exact.
   private(set) var outbox: SortedMap<UInt64, RowVersion> = SortedMap()
   private let maxSlotRetained: UInt64
+  /// The servers that take themselves for the leader.
+  private(set) var leaders: NodeSet = NodeSet()
 
   init(maxSlotRetained: Int) {
     self.maxSlotRetained = UInt64(maxSlotRetained)
@@ -27,6 +29,7 @@ struct DatabaseGhost: Sendable {
   mutating func observe(
     _ machine: ReplicatedDatabase, at node: NodeID, keys: Range<UInt64>, _ promises: inout Promises
   ) throws(InvariantViolation) -> News? {
+    if machine.isLeading { leaders.insert(node) } else { leaders.remove(node) }
     guard let state = machine.server, state != servers[node] else { return nil }
     let earlier = servers[node]?.compacted
     servers[node] = state
@@ -64,5 +67,9 @@ struct DatabaseGhost: Sendable {
     return news
   }
 
-  mutating func observeCrash(of node: NodeID) { servers[node] = nil }
+  mutating func observeCrash(of node: NodeID) {
+    guard servers[node] != nil else { return }
+    servers[node] = nil
+    leaders.remove(node)
+  }
 }

@@ -61,7 +61,8 @@ enum PipelineRule: Int, RuleName {
       Rule(
         "view-converges", "after the heal every view equals the database",
         because:
-          "The pipeline has drained, so the view stays wrong until the row is written again.")
+          "The faults have healed and the writes have stopped, so the pipeline has lost a change or "
+          + "is stalled. Readers get a wrong row or none.")
     case .cacheMonotonic:
       Rule(
         "cache-monotonic", "no entry of a cache-aside cache goes back to an earlier version",

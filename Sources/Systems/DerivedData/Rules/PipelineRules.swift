@@ -114,7 +114,7 @@ struct PipelineRules: Invariants {
       news = try database.observe(server.inner, at: node, keys: source.keys, &promises)
     } else if node == connector, let connector = machine.connector {
       // On a database that may lose writes a restart discards the offset.
-      let resumes = configuration.database.losesNothing
+      let resumes = configuration.lossySetting == nil
       let stored = try publisher.observe(
         connector.checkpoint, state: resumes ? connector.progress : connector.checkpoint.written,
         at: node, synced: synced, head: database.head.position, &promises)
@@ -164,9 +164,15 @@ struct PipelineRules: Invariants {
       }
       for row in news.rows { source.commit(row, at: clocks.instant) }
       for change in news.others { try judge(change) }
+      for place in stores.indices {
+        try stores[place].settle(
+          through: database.head.position, at: clocks.instant, by: source, &promises)
+      }
     }
     if let (store, rows) = shown.take() {
-      try stores[store].show(rows, at: clocks.instant, by: source, &promises)
+      try stores[store].show(
+        rows, committedThrough: configuration.decodesEarly ? database.head.position : .max,
+        at: clocks.instant, by: source, &promises)
       while let (row, derived) = answers.popLast() {
         try stores[store].judge(answer: row, derived: derived, &promises)
         guard stores[store].isLookAside else { continue }
@@ -228,6 +234,17 @@ struct PipelineRules: Invariants {
 
   mutating func observeEnd() throws(InvariantViolation) {
     hasEnded = true
+    do throws(InvariantViolation) {
+      try judgeEnd()
+    } catch {
+      guard database.leaders.count == 0 else { throw error }
+      throw InvariantViolation(
+        property: error.property, kind: error.kind,
+        detail: error.detail + "; the database has no leader")
+    }
+  }
+
+  private mutating func judgeEnd() throws(InvariantViolation) {
     if configuration.publishing == .polledOutbox {
       let left = database.outbox
       try promises.check(

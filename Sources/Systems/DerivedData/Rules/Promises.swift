@@ -12,6 +12,8 @@ struct Promises: RuleKeeper, Sendable {
   private var waivers: [String?] = PipelineRule.allCases.map { _ in nil }
   /// The rules about parts that the pipeline does not have.
   private(set) var absent: [PipelineRule] = []
+  /// Whether the stream waits for standbys, which PostgreSQL's does not by default.
+  private var assumesStandbySlots: Bool = false
   /// The first breach of each waived rule that means lost or phantom data.
   private var losses: SortedMap<Int, String> = SortedMap()
 
@@ -40,13 +42,16 @@ struct Promises: RuleKeeper, Sendable {
     if publishing == .dualWrite {
       waive([.monotonic, .converges, .ownWrites, .subscription], by: setting)
     }
-    if let setting = configuration.database.lossySetting {
+    if let setting = configuration.lossySetting {
       // Only a connector notices that its stream has diverged, and repairs the views by a snapshot.
       let kept: [PipelineRule] =
         [.slotRetains, .exactAnswer, .durable, .resolved, .resumes, .folds, .caughtUp, .recovers]
         + (publishing.followsReplicationLog ? [.converges] : [])
       waive(PipelineRule.allCases.filter { !kept.contains($0) }, by: setting)
     }
+    assumesStandbySlots =
+      publishing.followsReplicationLog && configuration.lossySetting == nil
+      && configuration.database.servers.count > 1
     if configuration.views.cache == .aside {
       waive(Self.cacheRules, by: "cache: \"aside\"")
     }
@@ -80,6 +85,11 @@ struct Promises: RuleKeeper, Sendable {
     var caveats = Caveats()
     for rule in PipelineRule.allCases {
       if let setting = waivers[rule.rawValue] { caveats.waive([rule], by: setting) }
+    }
+    if assumesStandbySlots {
+      caveats.assume(
+        "synchronized_standby_slots: true, off by default in PostgreSQL",
+        for: [PipelineRule.eventCommitted, .viewCommitted])
     }
     caveats.absent = absent.map(\.rule.slug)
     (caveats.losses, caveats.watchesLosses) = (Array(losses.values), true)

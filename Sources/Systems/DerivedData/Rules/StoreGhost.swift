@@ -14,6 +14,8 @@ struct StoreGhost: Sendable {
   /// For each partition, the shortest prefix that does; and the rows after those prefixes.
   private var prefixes: [Int]
   private var folded: [Int64?]
+  /// The rows that it has shown while their commits still waited for standbys.
+  private var early: [RowVersion] = []
   /// How long each change took from its commit until the store showed it, or a later one.
   private(set) var lags: ChunkedLog<Nanoseconds> = []
 
@@ -31,19 +33,41 @@ struct StoreGhost: Sendable {
     isLookAside ? Array(rows?.keys ?? []) : Array(source.keys)
   }
 
-  /// Judges the rows that the store shows after an event.
+  /// Judges the rows that the store shows after an event; those behind `head` wait for `settle`.
   mutating func show(
-    _ shown: SortedMap<UInt64, RowVersion>?, at instant: Instant, by source: SourceHistory,
-    _ promises: inout Promises
+    _ shown: SortedMap<UInt64, RowVersion>?, committedThrough head: UInt64 = .max,
+    at instant: Instant, by source: SourceHistory, _ promises: inout Promises
   ) throws(InvariantViolation) {
     guard shown != rows else { return }
     rows = shown
     guard let shown else { return }
     for key in keys(of: source) {
+      if let row = shown[key], row.version > head {
+        if !early.contains(row) { early.append(row) }
+        continue
+      }
       try judge(shown[key]?.value, of: key, at: instant, by: source, &promises)
     }
     guard !isLookAside, promises.keeps(.prefix) else { return }
     for partition in prefixes.indices { try judge(partition, of: shown, by: source, &promises) }
+  }
+
+  /// Judges the rows that it showed early, once the database has committed that or another record there.
+  mutating func settle(
+    through head: UInt64, at instant: Instant, by source: SourceHistory, _ promises: inout Promises
+  ) throws(InvariantViolation) {
+    while let place = early.firstIndex(where: { $0.version <= head }) {
+      let (row, name) = (early.remove(at: place), name)
+      let isKept: Bool =
+        source[row.key, source.index(of: row.key, at: row.version)].value == row.value
+      try promises.check(
+        .viewCommitted, that: isKept, otherwise: "a store has shown a write that a failover lost",
+        detail: """
+          \(name) has shown \(row.words), which a failover has lost: with \
+          synchronized_standby_slots: false it was published while it waited for the standbys
+          """)
+      if isKept { try judge(row.value, of: row.key, at: instant, by: source, &promises) }
+    }
   }
 
   private mutating func judge(

@@ -58,13 +58,14 @@ struct Connector: StateMachine {
     checkpoint = try Checkpoint(initially: ConnectorProgress(), recovery: recovery)
     (progress, acknowledged) = (checkpoint.written, checkpoint.written)
     // What it published behind the stored offset may be lost by now, and the stream could not tell.
-    if !configuration.database.losesNothing {
+    if configuration.lossySetting != nil {
       (progress, acknowledged) = (ConnectorProgress(), ConnectorProgress())
     }
     var source = ChangeStream.Configuration(servers: configuration.database.servers)
     (source.batchSize, source.acceptsSnapshots) = (configuration.connector.batchSize, false)
     source.timeout = configuration.connector.fetchTimeout
-    source.readsUncommitted = configuration.defects.contains(.uncommittedRead)
+    source.readsUncommitted =
+      configuration.decodesEarly || configuration.defects.contains(.uncommittedRead)
     source.offset = progress.offset ?? source.offset
     stream = Embedded(ChangeStream(id: id, configuration: source, recovery: recovery))
     session = configuration.session(of: id, recovery: recovery)
@@ -93,6 +94,10 @@ struct Connector: StateMachine {
     try session.receive(message, from: sender, &effects)
     try writer.receive(message, from: sender, &effects)
     if let result = session.act(&effects, { session, _ in session.takeResult() }) {
+      // Logical decoding runs on the primary, which is the server that answers a session.
+      if configuration.decodesEarly {
+        stream.act(&effects) { stream, _ in stream.turn(to: sender) }
+      }
       phase == .streaming ? advanceWindow(result, &effects) : advanceSnapshot(result, &effects)
     }
     work(fetches: wasBusy, &effects)

@@ -72,7 +72,7 @@ struct LogView: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.poll, after: Configuration.tick)
+    effects.setTimer(Timer.poll, after: configuration.tick)
     effects.setTimer(Timer.checkpoint, after: configuration.views.checkpointInterval)
     if configuration.views.rebuildInterval > .zero {
       effects.setTimer(Timer.rebuild, after: configuration.views.rebuildInterval)
@@ -112,7 +112,7 @@ struct LogView: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch timer {
     case .poll:
-      effects.setTimer(timer, after: Configuration.tick)
+      effects.setTimer(timer, after: configuration.tick)
       if writer.inner.isBusy { writer.act(&effects) { $0.retry(&$1) } }
       blue.readers.poll(&effects)
       green?.readers.poll(&effects)

@@ -36,7 +36,7 @@ struct LookAsideCache: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.poll, after: Configuration.tick)
+    effects.setTimer(Timer.poll, after: configuration.tick)
     effects.setTimer(Timer.checkpoint, after: configuration.views.checkpointInterval)
   }
 
@@ -98,7 +98,7 @@ struct LookAsideCache: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     switch timer {
     case .poll:
-      effects.setTimer(timer, after: Configuration.tick)
+      effects.setTimer(timer, after: configuration.tick)
       readers.poll(&effects)
     case .checkpoint:
       effects.setTimer(timer, after: configuration.views.checkpointInterval)

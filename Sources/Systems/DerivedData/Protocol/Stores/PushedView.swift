@@ -41,7 +41,7 @@ struct PushedView: StateMachine {
     checkpoint.store(state, &effects)
     for write in state.prepared.keys { inDoubt[write] = effects.now }
     if configuration.publishing == .twoPhaseCommit {
-      effects.setTimer(Timer.resolve, after: Configuration.tick)
+      effects.setTimer(Timer.resolve, after: configuration.tick)
     }
   }
 
@@ -108,7 +108,7 @@ struct PushedView: StateMachine {
 
   /// Tries to record an abort for a write that is in doubt for too long; the first decision stands.
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
-    effects.setTimer(timer, after: Configuration.tick)
+    effects.setTimer(timer, after: configuration.tick)
     guard resolving == nil else { return session.act(&effects) { $0.retry(&$1) } }
     let (now, patience) = (effects.now, configuration.views.resolveAfter)
     guard let write = inDoubt.first(where: { now - $0.value >= patience })?.key else { return }
