@@ -14,6 +14,8 @@ struct Promises: RuleKeeper, Sendable {
   private(set) var absent: [PipelineRule] = []
   /// The first breach of each waived rule that means lost, phantom or reordered data.
   private var breaches: SortedMap<Int, Sentence> = SortedMap()
+  /// Whether the stream waits for standbys, which PostgreSQL's does not by default.
+  private var assumesStandbySlots: Bool = false
 
   /// Promises everything.
   init(enforcing enforced: [PipelineRule] = []) {
@@ -40,13 +42,16 @@ struct Promises: RuleKeeper, Sendable {
     if publishing == .dualWrite {
       waive([.monotonic, .converges, .ownWrites, .subscription], by: setting)
     }
-    if let setting = configuration.database.lossySetting {
+    if let setting = configuration.lossySetting {
       // Only a connector notices that its stream has diverged, and repairs the views by a snapshot.
       let kept: [PipelineRule] =
         [.slotRetains, .exactAnswer, .durable, .resolved, .resumes, .folds, .caughtUp, .recovers]
         + (publishing.followsReplicationLog ? [.converges] : [])
       waive(PipelineRule.allCases.filter { !kept.contains($0) }, by: setting)
     }
+    assumesStandbySlots =
+      publishing.followsReplicationLog && configuration.lossySetting == nil
+      && configuration.database.servers.count > 1
     if configuration.views.cache == .aside {
       waive(Self.cacheRules, by: "cache: \"aside\"")
     }
@@ -78,6 +83,11 @@ struct Promises: RuleKeeper, Sendable {
     var caveats = Caveats()
     for rule in PipelineRule.allCases {
       if let setting = waivers[rule.rawValue] { caveats.waive([rule], by: setting) }
+    }
+    if assumesStandbySlots {
+      caveats.assume(
+        "synchronized_standby_slots: true, off by default in PostgreSQL",
+        for: [PipelineRule.eventCommitted, .viewCommitted])
     }
     caveats.absent = absent.map(\.rule.slug)
     for rule in PipelineRule.allCases {
