@@ -100,7 +100,7 @@ struct ZabProtocolTests {
     for step in 0..<400 as Range<UInt64> {
       let draw = Randomness(seed: seed).draw(.nodeChoice, step)
       for end in [0, 1] where step % 8 == 7 {
-        if let segment = ends[end].tick() { wire.append((1 - end, segment)) }
+        if let segment = ends[end].tick(longestPause: 3) { wire.append((1 - end, segment)) }
       }
       guard !wire.isEmpty else { continue }
       let (place, fate) = (Int(draw.below(UInt64(wire.count))), draw.purpose(1).below(3))
@@ -109,5 +109,14 @@ struct ZabProtocolTests {
     }
     #expect(delivered == packets.map(\.description))
     #expect(!ends[0].needsTick)
+  }
+
+  @Test(arguments: [(64, 999), (65, 16 + 7 + 9)])
+  func `retransmissions of a backlog back off, but never stop`(backlog: Int, expected: Int) {
+    var end = ZabConnection(port: ZabPort(incarnation: 0, number: 1), peer: nil)
+    for _ in 0..<backlog { end.send(.ping) }
+    #expect(end.nextSegment(atMost: backlog)?.packets.count == backlog)
+    let sizes = (0..<1_000).compactMap { _ in end.tick(longestPause: 100)?.packets.count }
+    #expect(sizes == Array(repeating: backlog, count: expected))
   }
 }

@@ -21,6 +21,8 @@ struct ZabConfiguration: ValidatedConfiguration {
   var finalizeWait: Nanoseconds { heartbeat / 4 }
   /// The period of retransmissions and delayed acknowledgements.
   var tick: Nanoseconds { heartbeat / 4 }
+  /// The most ticks between two retransmissions: a quarter of the election timeout.
+  var longestPause: Int { Int(electionTimeout.count / heartbeat.count) }
 
   var complaint: ConfigurationComplaint? {
     guard heartbeat >= electionTimeout else { return nil }

@@ -46,14 +46,19 @@ struct ZabSegment: Sendable, Visitable, CustomStringConvertible {
 /// The peer gets a prefix of what was sent, each packet once. Segments name both ends, so that none
 /// of an earlier connection between the same servers is taken for one of this.
 struct ZabConnection: Sendable {
+  /// A backlog of more packets is retransmitted at this many ticks in a row before the backoff begins.
+  private static let eager: (packets: Int, ticks: Int) = (64, 16)
+
   let port: ZabPort
   private(set) var peer: ZabPort?
   /// The packets from sequence number `acknowledged` on.
-  private var outbox: [ZabPacket] = []
+  private var outbox: ArraySlice<ZabPacket> = []
   private var acknowledged: Int = 0
   private var transmitted: Int = 0
   /// How many packets had been transmitted at the last tick.
   private var overdue: Int = 0
+  /// For how many ticks the overdue packets have been a backlog.
+  private var congestedTicks: Int = 0
   private var received: Int = 0
   /// Packets that have arrived and wait for their turn.
   private var inbox: SortedMap<Int, ZabPacket> = SortedMap()
@@ -103,16 +108,24 @@ struct ZabConnection: Sendable {
   }
 
   /// Retransmits what has been unacknowledged for a whole tick, or sends a delayed acknowledgement.
-  mutating func tick() -> ZabSegment? {
+  ///
+  /// The pauses between retransmissions of a backlog double, up to `longestPause` ticks. Otherwise a tick
+  /// far below the round trip would fill the link with copies of the backlog.
+  mutating func tick(longestPause: Int) -> ZabSegment? {
     defer { overdue = transmitted }
-    guard acknowledged < overdue || owesAcknowledgement else { return nil }
-    return segment(of: acknowledged..<max(acknowledged, overdue))
+    congestedTicks = overdue - acknowledged > Self.eager.packets ? congestedTicks + 1 : 0
+    let late = congestedTicks - Self.eager.ticks
+    let isDue =
+      late <= 0 || late.isMultiple(of: longestPause)
+      || late < longestPause && late.nonzeroBitCount == 1
+    if isDue, acknowledged < overdue { return segment(of: acknowledged..<overdue) }
+    return owesAcknowledgement ? segment(of: acknowledged..<acknowledged) : nil
   }
 
   private mutating func segment(of numbers: Range<Int>) -> ZabSegment {
     owesAcknowledgement = false
     return ZabSegment(
       source: port, destination: peer, first: numbers.lowerBound,
-      packets: numbers.map { outbox[$0 - acknowledged] }, received: received)
+      packets: numbers.map { outbox[outbox.startIndex + $0 - acknowledged] }, received: received)
   }
 }

@@ -75,8 +75,9 @@ extension ZabServer {
 
   mutating func tickConnections(_ effects: inout Effects<Message>) {
     isTicking = false
+    let pause = configuration.longestPause
     for node in connections.keys {
-      guard let segment = connections[existing: node].tick() else { continue }
+      guard let segment = connections[existing: node].tick(longestPause: pause) else { continue }
       if !segment.packets.isEmpty { effects.mark("packets-retransmitted") }
       effects.send(.segment(segment), to: node)
     }
