@@ -107,6 +107,8 @@ public struct Scenario: Sendable {
     public let journalSync: DelayDistribution
     /// What lies under the journals.
     public let disk: DiskModel
+    /// What a power loss leaves of an unsynced append to a file.
+    public let lostAppends: LostAppends
     /// How many messages wait for a paused process.
     public let inboxBound: Int
     /// How far wall clocks may be off at the start.

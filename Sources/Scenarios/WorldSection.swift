@@ -14,13 +14,7 @@ extension Scenario.World {
         }
         return (links, exceptions ?? [])
       } ?? (.lan, [])
-    (journalSync, disk) =
-      try file.optional("disk")?.object { (section) throws(ScenarioError) in
-        (
-          try DelayDistribution(section.required("sync", example: #""1ms""#)),
-          try DiskModel(section: &section)
-        )
-      } ?? (.exponential(shortest: .microseconds(50), mean: .microseconds(200)), .records)
+    (journalSync, disk, lostAppends) = try Self.disk(of: &file)
     (wallOffsetMost, driftMost, driftExtremes, clockSync) =
       try file.optional("clocks")?.object { (section) throws(ScenarioError) in
         let offset = try section.optional("offset")?.longDuration() ?? .zero
@@ -37,6 +31,22 @@ extension Scenario.World {
         let inbox: Int? = try section.optional("inbox")?.integer(in: 1...1_000_000)
         return (events ?? 1_000_000, inbox ?? 1_000)
       } ?? (1_000_000, 1_000)
+  }
+
+  private static func disk(
+    of file: inout StrictObject
+  ) throws(ScenarioError) -> (DelayDistribution, DiskModel, LostAppends) {
+    try file.optional("disk")?.object { (section) throws(ScenarioError) in
+      let sync = try DelayDistribution(section.required("sync", example: #""1ms""#))
+      let model = try DiskModel(section: &section)
+      guard let value = section.optional("lost_appends") else { return (sync, model, .zeros) }
+      guard model.hasSectors else {
+        throw value.failure(
+          "lost_appends applies to disks of sectors only",
+          hint: "add model: \"sectors\" to the section disk")
+      }
+      return (sync, model, try value.choice(of: "content"))
+    } ?? (.exponential(shortest: .microseconds(50), mean: .microseconds(200)), .records, .zeros)
   }
 
   private static func phases(

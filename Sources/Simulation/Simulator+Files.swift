@@ -17,6 +17,7 @@ extension Simulator {
   mutating func keep(_ files: consuming Files?, of node: NodeID) {
     usesFiles = true
     nodes[node].files = files
+    if configuration.lostAppends == .garbage { nodes[node].files?.leavesGarbage = true }
     beginFileSyncs(of: node)
   }
 

@@ -12,6 +12,8 @@ public struct WorldConfiguration: Hashable, Sendable {
   public var journalSync: DelayDistribution
   /// What lies under the journals.
   public var disk = DiskModel.records
+  /// What a power loss leaves of an unsynced append to a file on a disk of sectors.
+  public var lostAppends: LostAppends = .zeros
   /// How many messages wait for a paused process at the most.
   public var inboxBound = 1_000
   /// How far the wall clock of a node may be off at the start, either way.

@@ -34,6 +34,7 @@ extension Scenario {
       cluster: cluster, links: world.links, journalSync: world.journalSync, chaos: world.chaos,
       quiet: world.quiet)
     configuration.disk = world.disk
+    configuration.lostAppends = world.lostAppends
     configuration.linkExceptions = world.linkExceptions
     configuration.inboxBound = world.inboxBound
     configuration.wallOffsetMost = world.wallOffsetMost

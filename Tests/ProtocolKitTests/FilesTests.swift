@@ -45,6 +45,25 @@ struct FilesTests {
       })
   }
 
+  @Test(arguments: [false, true])
+  func `garbage stands only where an append was lost`(leavesGarbage: Bool) throws {
+    var files = try disk(["a": [1, 2]])
+    files.leavesGarbage = leavesGarbage
+    try files.write([3, 4], to: "a", at: 2)
+    try files.write([5, 6], to: "a", at: 6)
+    let all = outcomes(of: "a", in: files).compactMap(\.self)
+    #expect(all.allSatisfy { $0.starts(with: [1, 2]) })
+    let whole = all.filter { $0.count == 8 }
+    #expect(whole.allSatisfy { $0[4..<6] == [0, 0] }, "a hole has no blocks")
+    #expect(whole.contains([1, 2, 3, 4, 0, 0, 5, 6]))
+    for (place, bytes) in [(2, [3, 4] as [UInt8]), (6, [5, 6])] {
+      let lost = Set(whole.map { Array($0[place..<place + 2]) }).subtracting([bytes])
+      #expect(leavesGarbage ? lost.count > 10 : lost == [[0, 0]])
+    }
+    var synced = FilesOnDisk(files).synced
+    #expect(try synced.read("a") == [1, 2])
+  }
+
   @Test func `reads see writes, gaps and truncations at once`() throws {
     var files = Files()
     files.create("a")

@@ -74,13 +74,15 @@ struct FileTests {
   private func world(
     _ faults: [FaultPlan.Entry],
     of deployment: Deployment = Deployment(of: Appender.self, told: ()),
-    disk: DiskModel = .sectors(count: 1_000, size: 64), quiet: Nanoseconds = .zero
+    disk: DiskModel = .sectors(count: 1_000, size: 64), quiet: Nanoseconds = .zero,
+    lostAppends: LostAppends = .zeros
   ) throws -> World {
     var configuration = WorldConfiguration(
       cluster: ClusterShape(serverCount: 1, clientCount: 0),
       links: LinkConditions(delay: .constant(.microseconds(300))),
       journalSync: .constant(.milliseconds(1)), chaos: .microseconds(20_500), quiet: quiet)
     configuration.disk = disk
+    configuration.lostAppends = lostAppends
     return try World(
       configuration: configuration, deployment: deployment, plan: FaultPlan(faults), seed: 1
     ).finished()
@@ -132,6 +134,16 @@ struct FileTests {
   @Test func `a power loss tears a sector of a file`() throws {
     let tear = FaultPlan.Entry(.tornWrite(TornWriteFault(node: Self.node)), from: 0, to: 9_000)
     #expect(try world([tear, during(.powerLoss(0))]).evidence[.sectorsTorn] == 1)
+  }
+
+  @Test(arguments: LostAppends.allCases)
+  func `the world says what a lost append leaves`(content: LostAppends) throws {
+    let files = try #require(try world([], lostAppends: content).files(of: Self.node))
+    let bytes = try (UInt64(0)..<50).flatMap { seed in
+      var after = files.afterPowerLoss(Randomness(seed: seed).draw(.powerLoss))
+      return try after.read("log")
+    }
+    #expect((Set(bytes) == [0, 7]) == (content == .zeros))
   }
 
   @Test func `a twin works on a copy of the files`() throws {

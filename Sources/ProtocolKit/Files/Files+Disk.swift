@@ -101,7 +101,8 @@ extension Files {
     for (name, inode) in directory.cached {
       let (file, total) = (Subject("file", name: name), self[inode].unsyncedCount)
       var lost = 0
-      self[inode].losePower(keepsLength: isSpared(5, inode)) {
+      let garbage = leavesGarbage ? draw?.purpose(7).purpose(UInt64(inode)) : nil
+      self[inode].losePower(keepsLength: isSpared(5, inode), garbage: garbage) {
         place += 1
         guard place != torn else {
           loss.isTorn = true

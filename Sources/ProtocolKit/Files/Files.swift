@@ -16,6 +16,8 @@ public struct Files: Sendable {
 
   /// The unit that the disk writes atomically, unless a fault tears it.
   public let sectorSize: Int
+  /// Whether a power loss leaves garbage instead of zeros where an append did not reach the disk.
+  package var leavesGarbage: Bool = false
 
   var directory: FileDirectory = FileDirectory()
   var inodes: SortedMap<Int, StoredFile> = SortedMap()

@@ -1,3 +1,5 @@
+import Determinism
+
 /// One inode: its bytes as reads see them, its bytes on the disk, and what lies between the two.
 ///
 /// Clean sectors are not cached: damage to the disk shows in the next read.
@@ -95,23 +97,37 @@ struct StoredFile: Sendable {
   /// Ends a sync; with `dropsPages` only the length reaches the disk, and the pages count as clean.
   mutating func persist(through ticket: FileSync, dropsPages: Bool) {
     while let first = writebacks.first, first.ticket.number <= ticket.number {
-      resize(as: first)
+      cut(as: first)
+      medium.grow(to: first.size)
       if !dropsPages { for sector in first.sectors { store(sector.bytes, in: sector.number) } }
       writebacks.removeFirst()
     }
   }
 
   /// Leaves each unsynced sector as any sync that was asked for saw it, or as it is now, or was.
-  mutating func losePower(keepsLength: Bool, fate: () -> Fate) {
+  ///
+  /// With `garbage`, appended bytes that do not arrive are drawn from it instead of being zeros.
+  mutating func losePower(keepsLength: Bool, garbage: Draw?, fate: () -> Fate) {
     seal(for: FileSync(number: .max))
+    let written = garbage == nil ? [] : Set(writebacks.flatMap { $0.sectors.map(\.number) })
+    let stale = { [sectorSize] (offset: Int) -> UInt8 in
+      guard let garbage, written.contains(offset / sectorSize) else { return 0 }
+      return UInt8(garbage.purpose(UInt64(offset)).below(256))
+    }
     for writeback in writebacks {
-      if keepsLength { resize(as: writeback) }
+      if keepsLength {
+        cut(as: writeback)
+        medium.grow(to: writeback.size, with: stale)
+      }
       for (number, bytes) in writeback.sectors {
+        let arrived: [UInt8]
         switch fate() {
         case .lost: continue
-        case .written: store(bytes, in: number)
-        case .torn(let count): store(Array(bytes.prefix(count)), in: number)
+        case .written: arrived = bytes
+        case .torn(let count): arrived = Array(bytes.prefix(count))
         }
+        medium.grow(to: number * sectorSize, with: stale)
+        store(arrived, in: number)
       }
     }
     (cache, writebacks) = (medium, [])
@@ -146,13 +162,12 @@ struct StoredFile: Sendable {
     return true
   }
 
-  private mutating func resize(as writeback: Writeback) {
+  private mutating func cut(as writeback: Writeback) {
     if let size = writeback.truncatedTo, size < medium.count {
       medium.removeLast(medium.count - size)
       let count = extent
       unreadable.removeAll { $0 >= count }
     }
-    medium.grow(to: writeback.size)
   }
 
   private mutating func store(_ bytes: [UInt8], in number: Int) {
@@ -177,5 +192,9 @@ struct StoredFile: Sendable {
 extension [UInt8] {
   fileprivate mutating func grow(to size: Int) {
     if size > count { append(contentsOf: repeatElement(0, count: size - count)) }
+  }
+
+  fileprivate mutating func grow(to size: Int, with byte: (_ offset: Int) -> UInt8) {
+    if size > count { append(contentsOf: (count..<size).map(byte)) }
   }
 }

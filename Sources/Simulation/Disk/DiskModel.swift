@@ -9,6 +9,15 @@ public enum DiskModel: Hashable, Sendable {
   public var hasSectors: Bool { self != .records }
 }
 
+/// What a file holds where its length reached the disk before a power loss and its new data did not.
+@nonexhaustive
+public enum LostAppends: String, Hashable, Sendable, CaseIterable {
+  /// Zeros, as if the blocks were fresh.
+  case zeros
+  /// Random bytes, which stand for the earlier content of the blocks (ext4 with `data=writeback`).
+  case garbage
+}
+
 /// What a page cache does with pages that it failed to write.
 public enum PageCache: String, Hashable, Sendable, CaseIterable {
   /// It takes them for written: later syncs succeed without them, reads show them until the power
