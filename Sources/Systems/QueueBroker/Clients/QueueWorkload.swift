@@ -36,7 +36,7 @@ struct QueueWorkload: ValidatedConfiguration {
   var purpose = Purpose.work
   var publishing = Publishing.untilConfirmed
   /// Whether a publisher that gives up on a message leaves the silent broker too.
-  var recoversAutomatically: Bool = false
+  var recoversAutomatically: Bool = true
   var acknowledgement = Acknowledgement.afterProcessing
   /// How many messages each publisher publishes at the most.
   var operations = 1_000
@@ -46,6 +46,8 @@ struct QueueWorkload: ValidatedConfiguration {
   var thinkLongest = Nanoseconds.milliseconds(20)
   /// How long a client waits for an answer before it asks again.
   var timeout = Nanoseconds.milliseconds(100)
+  /// How long a publisher pauses after a refusal.
+  var backoff: ClosedRange<Nanoseconds> = Nanoseconds.milliseconds(1)...Nanoseconds.milliseconds(10)
   /// How long a publisher tries before it gives up.
   var patience = Nanoseconds.seconds(1)
   /// How many messages a consumer has at a time.
