@@ -100,4 +100,10 @@ public struct Draw: Hashable, Sendable {
     let width = UInt64(Swift.max(0, longest.count - shortest.count)) + 1
     return Nanoseconds(shortest.count + Int64(below(width)))
   }
+
+  /// A span within a range.
+  @inlinable @inline(__always)
+  public func between(_ bounds: ClosedRange<Nanoseconds>) -> Nanoseconds {
+    between(bounds.lowerBound, bounds.upperBound)
+  }
 }

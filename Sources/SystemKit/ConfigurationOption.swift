@@ -103,6 +103,22 @@ public struct ConfigurationOption<Configuration>: Sendable {
     }
   }
 
+  /// The range of a client's random pause after a refusal; safety never rests on it, so it has no extremes.
+  package static func backoff(
+    _ path: any WritableKeyPath<Configuration, ClosedRange<Nanoseconds>> & Sendable
+  ) -> Self {
+    Self("backoff") { (value, configuration) throws(ScenarioError) in
+      let span = try value.durationRange()
+      guard span.upperBound > .zero else {
+        throw value.failure("backoff must allow a pause", hint: #"such as ["1ms", "20ms"]"#)
+      }
+      configuration[keyPath: path] = span
+    } written: {
+      .list([.duration($0[keyPath: path].lowerBound), .duration($0[keyPath: path].upperBound)])
+    }
+    .withoutExtremes()
+  }
+
   /// A whole number within bounds.
   public static func integer<Integer: FixedWidthInteger & Sendable>(
     _ name: String, _ path: any WritableKeyPath<Configuration, Integer> & Sendable,

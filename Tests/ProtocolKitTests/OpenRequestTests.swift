@@ -19,6 +19,15 @@ import Testing
     #expect(request.id == nil, "a copy of the refusal counts for nothing")
   }
 
+  @Test func `the pause lies within the client's backoff`() {
+    let backoff: ClosedRange<Nanoseconds> = Nanoseconds.seconds(1)...Nanoseconds.seconds(2)
+    var request = OpenRequest(to: NodeID(0))
+    var pause: Nanoseconds?
+    var node = ScriptedNode<Letter>(NodeID(3))
+    node.perform { pause = request.redirect(to: nil, among: .first(3), backoff: backoff, &$0) }
+    #expect(pause.map(backoff.contains) == true)
+  }
+
   @Test(arguments: RetryPolicy.allCases)
   func `a policy holds until the attempts are used up`(policy: RetryPolicy) {
     var request = OpenRequest(to: NodeID(0))

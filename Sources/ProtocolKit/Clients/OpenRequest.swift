@@ -4,6 +4,11 @@ public import Determinism
 ///
 /// The client keeps the timers and makes the messages (Ongaro's dissertation, sections 6.2 and 6.3).
 public struct OpenRequest: Sendable {
+  /// The pause before a client asks again when no server knows a leader.
+  public static var defaultBackoff: ClosedRange<Nanoseconds> {
+    Nanoseconds.milliseconds(1)...Nanoseconds.milliseconds(20)
+  }
+
   /// The server to ask.
   public var server: NodeID
   /// How often an answer failed to come.
@@ -30,10 +35,18 @@ public struct OpenRequest: Sendable {
   public mutating func redirect(
     to hint: NodeID?, among servers: Membership, _ effects: inout Effects<some WireMessage>
   ) -> Nanoseconds? {
+    redirect(to: hint, among: servers, backoff: Self.defaultBackoff, &effects)
+  }
+
+  /// The same with a backoff of the client's own.
+  public mutating func redirect(
+    to hint: NodeID?, among servers: Membership, backoff: ClosedRange<Nanoseconds>,
+    _ effects: inout Effects<some WireMessage>
+  ) -> Nanoseconds? {
     let isNews = hint != nil && hint != server
     server = hint ?? servers.choose(effects.choose())
     id = nil
-    return isNews ? nil : effects.choose().between(.milliseconds(1), .milliseconds(20))
+    return isNews ? nil : effects.choose().between(backoff)
   }
 
   /// Counts a timeout, and returns how to go on: by the policy, or `never` after the last attempt.

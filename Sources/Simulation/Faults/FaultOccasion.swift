@@ -141,10 +141,3 @@ enum FaultScope: String, CaseIterable {
   /// How domains are written.
   static let domainsHint = "such as domains: [[\"n1\", \"n2\"], [\"n3\"]] under faults"
 }
-
-extension Draw {
-  /// A span between two bounds, both possible.
-  func between(_ bounds: ClosedRange<Nanoseconds>) -> Nanoseconds {
-    between(bounds.lowerBound, bounds.upperBound)
-  }
-}

@@ -83,6 +83,7 @@ extension DatabaseWorkload: ReadableWorkload {
     },
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout),
+    .backoff(\.backoff),
     .integer("attempts", \.attempts, in: 1...1_000),
     .choice("retry", \.retry),
     .choice("writes_to", \.writesTo),

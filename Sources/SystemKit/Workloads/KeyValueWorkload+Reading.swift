@@ -35,6 +35,7 @@ extension KeyValueWorkload: ReadableWorkload {
     },
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout),
+    .backoff(\.backoff),
     .integer("attempts", \.attempts, in: 1...1_000),
     .choice("retry", \.retry),
     .choice("reads_from", \.readsFrom),

@@ -58,6 +58,7 @@ struct LockServiceOptions: ValidatedConfiguration {
         .duration(.milliseconds(0)), .duration(.milliseconds(40))),
       .duration("timeout", \.holder.timeout).extremes(
         .duration(.milliseconds(25)), .duration(.milliseconds(150))),
+      .backoff(\.holder.backoff),
       .choice("fencing", \.storage.fencing),
     ]
 }

@@ -32,6 +32,7 @@ extension BrokerConfiguration {
     .duration("visibility_timeout", \.visibility, atLeast: .milliseconds(1)),
     .duration("heartbeat", \.heartbeat, atLeast: .milliseconds(1)),
     .duration("silence", \.silence, atLeast: .milliseconds(1)),
+    .duration("election_timeout", \.electionTimeout, atLeast: .milliseconds(1)).withoutExtremes(),
     .integer("snapshot_interval", \.snapshotInterval, in: 1...1_000_000),
   ]
 
@@ -57,6 +58,7 @@ extension QueueWorkload: ReadableWorkload {
     .integer("operations", \.operations, in: 1...100_000).withoutExtremes(),
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
+    .backoff(\.backoff),
     .duration("patience", \.patience, atLeast: .milliseconds(1)),
     .integer("prefetch", \.prefetch, in: 1...1_000),
     // Consumers that are any slower cannot empty the queue by the end of a run.

@@ -47,6 +47,7 @@ extension ShardingConfiguration: ValidatedConfiguration {
     .duration("report_interval", \.reportInterval, atLeast: .milliseconds(1)),
     .duration("call_timeout", \.callTimeout, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(25)), .duration(.milliseconds(120))),
+    .backoff(\.backoff),
     .duration("election_timeout", \.raft.electionTimeout, atLeast: .milliseconds(1)),
     .duration("heartbeat", \.raft.heartbeatInterval, atLeast: .milliseconds(1)),
     ConfigurationOption("snapshot_interval") { (value, configuration) throws(ScenarioError) in

@@ -104,7 +104,9 @@ extension DatabaseClient {
     }
     let shard = shard(of: task.action)
     users[user].favourites[shard] = hint
-    let pause = users[user].task?.request.redirect(to: hint, among: shards[shard], &effects)
+    let backoff = workload.backoff
+    let pause = users[user].task?.request.redirect(
+      to: hint, among: shards[shard], backoff: backoff, &effects)
     guard let pause else { return ask(user, &effects) }
     effects.cancelTimer(Timer(.timeout, lane: user))
     effects.setTimer(Timer(.retry, lane: user), after: pause)

@@ -54,6 +54,8 @@ public struct DatabaseWorkload: Hashable, ValidatedConfiguration {
   public var thinkLongest = Nanoseconds.milliseconds(20)
   /// How long a user waits for an answer.
   public var timeout = Nanoseconds.milliseconds(300)
+  /// How long a user pauses after a refusal that names no other leader.
+  public var backoff: ClosedRange<Nanoseconds> = OpenRequest.defaultBackoff
   /// How often a user asks before it gives up; at least once.
   public var attempts = 5
   /// What a user does when no answer comes in time.

@@ -113,7 +113,9 @@ extension KeyValueClient {
     guard let task = lanes[lane].task else { return }
     if isPinned(task.intent) { return finish(lane, completion: .fail, &effects) }
     lanes[lane].favourite = hint
-    let pause = lanes[lane].task?.request.redirect(to: hint, among: servers, &effects)
+    let backoff = workload.backoff
+    let pause = lanes[lane].task?.request.redirect(
+      to: hint, among: servers, backoff: backoff, &effects)
     guard let pause else { return ask(lane, &effects) }
     effects.cancelTimer(Timer(.timeout, lane: lane))
     effects.setTimer(Timer(.retry, lane: lane), after: pause)

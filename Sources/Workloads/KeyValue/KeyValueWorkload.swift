@@ -32,6 +32,8 @@ public struct KeyValueWorkload: Hashable, ValidatedConfiguration {
   public var thinkLongest = Nanoseconds.milliseconds(20)
   /// How long a client waits for an answer.
   public var timeout = Nanoseconds.milliseconds(300)
+  /// How long a client pauses after a refusal that names no other leader.
+  public var backoff: ClosedRange<Nanoseconds> = OpenRequest.defaultBackoff
   /// How often a client asks before it gives up; at least once.
   public var attempts = 5
   /// What a client does when no answer comes in time.

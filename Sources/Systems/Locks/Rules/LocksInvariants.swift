@@ -77,6 +77,8 @@ struct LocksInvariants: Invariants {
   private var latest = LogIndex.zero
   /// Whether times and single commands are judged: a known bug is there to show what comes of them.
   private let judgesTimes: Bool
+  /// Time to commit an expiry; the floor covers the disk, which an election timeout need not.
+  private let grace: Nanoseconds
 
   /// The rules of Raft, and those of locks.
   static var rules: [Rule] { EmbeddedRules<LockServer>.rules + LocksRule.allCases.map(\.rule) }
@@ -97,6 +99,7 @@ struct LocksInvariants: Invariants {
     raft = EmbeddedRules(configuration: configuration, nodeCount: nodeCount)
     seen = MemberMap(repeating: 0, of: configuration.raft.members)
     judgesTimes = configuration.defects == []
+    grace = max(configuration.raft.electionTimeout * 2, .milliseconds(300))
   }
 
   /// True: sessions have a time to live.
@@ -157,7 +160,7 @@ struct LocksInvariants: Invariants {
   /// Judges the end by Raft's rules, and the sessions that are left.
   mutating func observeEnd() throws(InvariantViolation) {
     try raft.observeEnd()
-    if judgesTimes { try times.judgeSilence(of: model.liveSessions, &counts) }
+    if judgesTimes { try times.judgeSilence(of: model.liveSessions, grace: grace, &counts) }
   }
 }
 

@@ -35,10 +35,10 @@ struct SessionTimes: Sendable {
 
   /// Judges the sessions that outlive a run; twice the TTL and the grace cover drift and the commit.
   func judgeSilence(
-    of sessions: some Sequence<LockSessionID>, _ counts: inout RuleCounts<LocksRule>
+    of sessions: some Sequence<LockSessionID>, grace: Nanoseconds,
+    _ counts: inout RuleCounts<LocksRule>
   ) throws(InvariantViolation) {
     guard let calmSince else { return }
-    let grace = Nanoseconds.milliseconds(300)
     for id in sessions {
       guard let life = lives[id], let since = life.since else { continue }
       counts[.silenceEnds] += 1

@@ -84,7 +84,7 @@ where Message.Application == PlanStore {
       server = hint ?? randomServer(&effects)
       if hint != nil { return ask(&effects) }
       effects.setTimer(
-        Timer.answer, after: effects.choose().between(.milliseconds(1), .milliseconds(20)))
+        Timer.answer, after: effects.choose().between(configuration.workload.backoff))
     case .sessionOpened, .sessionExpired: break
     }
   }

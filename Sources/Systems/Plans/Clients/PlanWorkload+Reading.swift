@@ -24,5 +24,6 @@ extension PlanWorkload: ReadableWorkload {
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .span("work", shortest: \.workShortest, longest: \.workLongest),
     .duration("timeout", \.timeout),
+    .backoff(\.backoff),
   ]
 }

@@ -19,6 +19,8 @@ struct PlanWorkload: Hashable, ValidatedConfiguration {
   var workLongest = Nanoseconds.milliseconds(10)
   /// How long an enactor waits for an answer before it asks another server.
   var timeout = Nanoseconds.milliseconds(100)
+  /// How long an enactor pauses after a refusal that names no leader.
+  var backoff: ClosedRange<Nanoseconds> = OpenRequest.defaultBackoff
   /// Known bugs that are switched on.
   var defects: PlanDefects = []
 

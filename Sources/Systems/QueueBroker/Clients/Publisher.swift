@@ -53,8 +53,7 @@ struct Publisher: StateMachine {
     case .notLeader(let hint):
       attempt?.isRefused = true
       line.turn(to: hint, &effects)
-      effects.setTimer(
-        Timer.retry, after: effects.choose().between(.milliseconds(1), .milliseconds(10)))
+      effects.setTimer(Timer.retry, after: effects.choose().between(workload.backoff))
     case .sessionOpened, .sessionExpired: break  // no session was requested
     }
   }

@@ -94,6 +94,8 @@ struct ShardingConfiguration: Sendable {
   var maxPendingMaps: Int = 3
   var reportInterval: Nanoseconds = .milliseconds(30)
   var callTimeout: Nanoseconds = .milliseconds(50)
+  /// How long a router pauses before it repeats a refused call.
+  var backoff: ClosedRange<Nanoseconds> = Nanoseconds.milliseconds(2)...Nanoseconds.milliseconds(20)
   var script: [ScriptedChange] = []
   var chaosEnd: LocalTime = LocalTime(nanoseconds: 0)
   /// When writes and splits stop, so that indexes and migrations can settle.

@@ -13,10 +13,13 @@ struct ReplicaProgress: Sendable {
   }
 
   /// How long a replica must have been polling since the heal to be judged.
-  private static let grace: Nanoseconds = .milliseconds(300)
+  private let grace: Nanoseconds
 
   private var servers: SortedMap<NodeID, Standing> = SortedMap()
   private var exposedAtHeal: UInt64?
+
+  /// The clients' timeout is what the scenario allows for a round trip.
+  init(clientTimeout: Nanoseconds) { grace = max(clientTimeout * 2, .milliseconds(300)) }
 
   mutating func heal(at exposed: UInt64) { exposedAtHeal = exposed }
 
@@ -34,7 +37,7 @@ struct ReplicaProgress: Sendable {
   func due(of replica: NodeID, following primary: NodeID) -> (csn: UInt64, wanted: UInt64)? {
     guard let exposedAtHeal, servers[primary]?.isServing == true, let standing = servers[replica],
       standing.isServing, let polls = standing.polls,
-      polls.upperBound - polls.lowerBound >= Self.grace
+      polls.upperBound - polls.lowerBound >= grace
     else { return nil }
     return (standing.csn, exposedAtHeal)
   }

@@ -22,7 +22,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   private var acknowledged: UInt64 = 0
   /// The last commit that a client or a replica has learnt of.
   private var exposed: UInt64 = 0
-  private var replicas: ReplicaProgress = ReplicaProgress()
+  private var replicas: ReplicaProgress
   /// The answers of this event; they are judged after its observations.
   private var answers: [StatementAnswer] = []
   /// The vacuum of this event, and whether no transaction was open during it.
@@ -33,6 +33,7 @@ struct TransactionRules: Invariants, RuleKeeper {
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     store = configuration.first
+    replicas = ReplicaProgress(clientTimeout: configuration.rest.workload.timeout)
     history = CommitHistory(store.initialRows)
     open = Array(repeating: SortedMap(), count: nodeCount)
   }

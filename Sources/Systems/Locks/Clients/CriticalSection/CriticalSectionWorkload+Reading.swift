@@ -45,7 +45,7 @@ extension CriticalSectionWorkload: ReadableWorkload {
 
   /// The judges of any lock, with or without tokens.
   func sectionJudges(of world: Scenario.World, timeToLive: Nanoseconds) -> [HistoryJudge] {
-    let bound = timeToLive + .seconds(1)
+    let bound = timeToLive + self.bound
     // Whether locks move can only be told of runs that are quiet for long enough.
     guard world.quiet >= bound else { return [counterJudge] }
     let end = Instant.start + world.chaos + world.quiet
@@ -70,5 +70,6 @@ extension CriticalSectionWorkload: ReadableWorkload {
     .span("think", shortest: \.thinkShortest, longest: \.thinkLongest),
     .span("work", shortest: \.workShortest, longest: \.workLongest),
     .duration("timeout", \.timeout),
+    .duration("bound", \.bound).withoutExtremes(),
   ]
 }

@@ -23,6 +23,8 @@ struct CriticalSectionWorkload: Hashable, ValidatedConfiguration {
   var workLongest = Nanoseconds.microseconds(100)
   /// How long a worker waits for the storage.
   var timeout = Nanoseconds.milliseconds(200)
+  /// How much longer than a time to live a wanted lock may stand still after the heal.
+  var bound: Nanoseconds = .seconds(1)
 
   /// Creates the default workload.
   init() {}

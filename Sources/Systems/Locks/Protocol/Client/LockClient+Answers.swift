@@ -16,8 +16,7 @@ extension LockClient {
     case .notLeader(let hint):
       follow(hint, &effects)
       if hint != nil { return askAgain(&effects) }
-      effects.setTimer(
-        inner: Timer.call, after: effects.choose().between(.milliseconds(1), .milliseconds(20)))
+      effects.setTimer(inner: Timer.call, after: effects.choose().between(configuration.backoff))
     case .sessionOpened, .sessionExpired: break
     }
     return nil

@@ -22,6 +22,8 @@ struct LockClient: Coordinator {
     var margin = Nanoseconds.milliseconds(1)
     /// How long to wait for an answer before asking another server.
     var timeout = Nanoseconds.milliseconds(100)
+    /// How long to pause after a refusal that names no leader.
+    var backoff: ClosedRange<Nanoseconds> = OpenRequest.defaultBackoff
     /// Known bugs that are switched on.
     var defects: LocksDefects = []
 

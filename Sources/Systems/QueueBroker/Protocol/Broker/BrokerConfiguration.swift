@@ -43,6 +43,8 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var heartbeat = Nanoseconds.milliseconds(25)
   /// How long a mirror may be silent before others do without it.
   var silence = Nanoseconds.milliseconds(150)
+  /// The election timeout of a quorum queue, whose leader sends three heartbeats within it.
+  var electionTimeout: Nanoseconds = .milliseconds(150)
   /// After how many commands the journal begins anew.
   var snapshotInterval = 256
   /// Known bugs that are switched on.

@@ -58,6 +58,8 @@ extension Raft: QueueCopies where Application == Queue {
     of group: Membership, told configuration: BrokerConfiguration
   ) -> RaftConfiguration {
     var raft = RaftConfiguration(members: group)
+    raft.electionTimeout = configuration.electionTimeout
+    raft.heartbeatInterval = configuration.electionTimeout / 3
     raft.snapshotInterval = configuration.snapshotInterval
     // These known bugs make the queue more than a function of the log; the queue's rules judge them.
     raft.isApplicationDeterministic = configuration.defects.isDisjoint(with: [

@@ -134,7 +134,7 @@ struct Router: Sendable {
     case .notLeader, .sessionOpened, .sessionExpired:
       leaders[call.group] = configuration.groups[call.group].choose(effects.choose())
     }
-    let due = effects.now + effects.choose().between(.milliseconds(2), .milliseconds(20))
+    let due = effects.now + effects.choose().between(configuration.backoff)
     tasks[task].calls[place] = Call(slots: call.slots, group: call.group, due: due)
     wake(at: due, &effects)
     return nil
