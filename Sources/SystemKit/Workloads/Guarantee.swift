@@ -2,6 +2,7 @@ import Checking
 import Determinism
 import Exploration
 import Histories
+import PropertyCheckers
 import Workloads
 
 /// What a replicated database may promise its users, each with the checker that judges it.
@@ -108,7 +109,25 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
       return workload.data == .accounts ? Self.serialJudge(of: workload).optional : nil
     }
     guard let name = checker(of: workload, settling: settling) else { return nil }
-    return HistoryJudge(
+    let judge = HistoryJudge(
       declaration, by: name, needsWholeRun: needsWholeRun, isPromised: isPromised)
+    return self == .convergence ? acceptingEarlierAgreement(judge, workload, settling) : judge
+  }
+
+  /// A retried write can end so late that no read follows the settling time.
+  ///
+  /// Earlier reads that agree show convergence all the same; if they differ, they show nothing.
+  private func acceptingEarlierAgreement(
+    _ judge: HistoryJudge, _ workload: DatabaseWorkload, _ settling: Nanoseconds
+  ) -> HistoryJudge {
+    let names = [2, 4, 8, 16].compactMap { checker(of: workload, settling: settling / $0) }
+    return judge.amending { assessment, history in
+      guard case .unknown = assessment.outcome else { return }
+      for name in names {
+        guard let earlier = try? Checkers.named(name)?.check(history) else { return }
+        if earlier.outcome == .valid { assessment = earlier }
+        guard case .unknown = earlier.outcome else { return }
+      }
+    }
   }
 }
