@@ -130,7 +130,8 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
       shows: ["confirms message", "replaces its copy"], seed: 0x49c1_1a41_243a_e374),
     AnomalousRun(
       .loss, "dynamo/exhibits/cart-last-write-wins?check={}",
-      by: "versions: \"last-write-wins\" with data: \"set\"", shows: ["invokes", "completes"]),
+      by: "versions: \"last-write-wins\" with data: \"set\"",
+      shows: ["invokes add", "acknowledges", "replacing"]),
     AnomalousRun(
       .loss,
       """
@@ -147,7 +148,8 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
       seed: 0x63dd_e6dc_2816_bd40),
     AnomalousRun(
       .loss, "multi-leader/cart-loses-items?check={}",
-      by: "conflicts: \"last-write-wins\" with data: \"set\"", shows: ["invokes", "completes"]),
+      by: "conflicts: \"last-write-wins\" with data: \"set\"",
+      shows: ["invokes add", "completes add", "discards"]),
     AnomalousRun(
       .loss,
       """

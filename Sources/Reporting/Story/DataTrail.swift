@@ -24,9 +24,9 @@ struct DataTrail {
       evidence.instant.map { events[place].instant <= $0 } ?? true
     }
     let notes = known.flatMap { place in events[place].sentences.map { (place, $0) } }
-    let mentions = evidence.detail.subjects.filter { $0.kind != "node" }.map { subject in
-      notes.filter { $0.1.subjects.contains(subject) || $0.1.subjects.contains(subject.dropped) }
-    }.filter { !$0.isEmpty }
+    let operations = record.toldOperations
+    let asked = known.filter { events[$0].isAbout(operations) }
+    let mentions = Self.mentions(of: evidence.detail.subjects, in: notes, since: asked.first ?? 0)
     let isLoss = record.outcome.finding?.property == DataAnomaly.loss.property
     let begin = Self.begin(of: mentions, about: evidence.detail.subjects.first)
     let end = isLoss ? Self.end(of: mentions, about: evidence.detail.subjects.first) : nil
@@ -34,14 +34,36 @@ struct DataTrail {
     let chosen = mentions.enumerated().filter { $0 == 0 || $1.count <= Self.mostMentions }
       .map { $1.filter { $0.0 <= end ?? .max } }
       .map { all in all.last?.0 ?? 0 < begin ? Array(all.suffix(1)) : all.filter { $0.0 >= begin } }
-    let operations = record.toldOperations
-    let told = Set(Self.varied(chosen) + known.filter { events[$0].isAbout(operations) }).sorted()
+    let told = Set(Self.varied(chosen) + asked).sorted()
     // Whoever held the data may have crashed with it.
     let lasts = told.filter { place in
       !told.contains { $0 > place && events[$0].node == events[place].node }
     }
     let crashes = lasts.compactMap { StoryRoots.crash(after: $0, in: events) }
     places = Set(told + crashes.filter { $0 < end ?? known.count }).sorted()
+  }
+
+  /// The notes about each subject that has any.
+  ///
+  /// Notes about a key name the elements of its set in words only. Those from the write on stand for
+  /// the element, and the key's others are left out.
+  private static func mentions(
+    of subjects: [Subject], in notes: [(Int, Sentence)], since write: Int
+  )
+    -> [[(Int, Sentence)]]
+  {
+    if let value = subjects.first(where: { $0.kind == "value" }),
+      let key = subjects.first(where: { $0.kind == "key" })
+    {
+      let named = notes.filter { place, note in
+        place >= write && note.subjects.contains(key)
+          && note.text.split { " ,[]".contains($0) }.contains { $0 == value.name }
+      }
+      if !named.isEmpty { return [named] }
+    }
+    return subjects.filter { $0.kind != "node" }.map { subject in
+      notes.filter { $0.1.subjects.contains(subject) || $0.1.subjects.contains(subject.dropped) }
+    }.filter { !$0.isEmpty }
   }
 
   /// The first note about the data; a name that was dropped before that belonged to other data.
