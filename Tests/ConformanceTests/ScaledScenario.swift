@@ -34,8 +34,12 @@ struct ScaledScenario {
         leaf.declaration.defaultValue.map { Self.times(in: $0, at: leaf.path) } ?? []
       }
     (self.name, self.settings) = (name, own)
-    // An option of a mechanism that is switched off may be refused.
-    times = written + defaults.filter { system.accepted(scenario, with: [$0]) != nil }
+    // An option of a mechanism that is switched off is refused with any value but its default.
+    let applicable = defaults.filter { path, value in
+      [Self.changing(value) { $0 * 2 }, Self.changing(value) { $0 / 2 }]
+        .contains { system.accepted(scenario, with: [(path, $0)]) != nil }
+    }
+    times = written + applicable
   }
 
   /// The scenario with its overrides, for the command line.
@@ -61,10 +65,15 @@ struct ScaledScenario {
   private func settings(for factor: Int64) -> [ScenarioSetting] {
     settings
       + times.map { path, value in
-        let scaled = Self.spans(of: value).map { JSON5Value.duration($0 * factor) }
-        let new = value.children.isEmpty ? scaled[0] : JSON5Value.list(scaled)
-        return ScenarioSetting(name: path, text: new.settingText)
+        ScenarioSetting(name: path, text: Self.changing(value) { $0 * factor }.settingText)
       }
+  }
+
+  private static func changing(
+    _ value: JSON5Value, _ change: (Nanoseconds) -> Nanoseconds
+  ) -> JSON5Value {
+    let changed = spans(of: value).map { JSON5Value.duration(change($0)) }
+    return value.children.isEmpty ? changed[0] : .list(changed)
   }
 
   /// The durations and ranges below a value, but for zeros, which mean "off".
