@@ -10,7 +10,7 @@ struct RedirectTests {
   private let brokers: Membership = Membership([n1, n2])
   private let capacity: Int = RedirectBudget.usualCapacity
 
-  /// Refuses each request with a copy from either broker until the client sends no more, and returns how many it has sent.
+  /// Refuses each request with a copy from either broker until the client stops; returns how many it has sent.
   private func chase(
     _ effects: inout Effects<LogMessage>,
     refusing: (LogMessage, NodeID, inout Effects<LogMessage>) -> Void

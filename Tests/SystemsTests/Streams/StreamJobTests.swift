@@ -35,14 +35,17 @@ struct StreamJobTests {
       "runtime: { checkpoint_timeout: '1ms', heartbeat_interval: '1ms', poll_interval: '2s' }",
       "streams-job-recovers"
     ),
-    (
-      "runtime: { parallelism: 1, records_per_poll: 1, poll_interval: '200ms' }",
-      "streams-watermark-advances"
-    ),
   ])
   func `a job that cannot keep up breaks a liveness rule`(options: String, rule: String?) throws {
     #expect(
       try experiment(options).run(seed: 1, recording: .none).outcome.finding?.property == rule)
+  }
+
+  @Test func `a job that catches up with more time leaves its liveness rule undecided`() throws {
+    let options = "runtime: { parallelism: 1, records_per_poll: 1, poll_interval: '200ms' }"
+    let outcome = try experiment(options).run(seed: 1, recording: .none).outcome
+    #expect(outcome.verdict == .unknown)
+    #expect(outcome.properties.first(where: \.isInconclusive)?.name == "streams-watermark-advances")
   }
 
   @Test(arguments: [
