@@ -1,4 +1,4 @@
-package import Determinism
+public import Determinism
 
 /// What some settings allow to happen to acknowledged data.
 ///
@@ -71,10 +71,10 @@ extension DataAnomaly {
 
 extension Subject {
   /// The same data in a note about its destruction; the story of its loss ends there.
-  package var dropped: Subject { Subject("dropped \(kind)", name: name) }
+  public var dropped: Subject { Subject("dropped \(kind)", name: name) }
 }
 
 extension Sentence {
   /// The same words about data that is destroyed.
-  package var dropping: Sentence { Sentence(text, about: subjects + subjects.map(\.dropped)) }
+  public var dropping: Sentence { Sentence(text, about: subjects + subjects.map(\.dropped)) }
 }

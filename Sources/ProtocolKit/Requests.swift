@@ -38,7 +38,7 @@ public struct Requests: Sendable {
   public private(set) var isPreempted = false
 
   /// Whether a client waits for something that its next operation needs first.
-  package private(set) var awaitsSession: Bool = false
+  public private(set) var awaitsSession: Bool = false
 
   /// Whether nothing is to happen after this event.
   public private(set) var endsRun: Bool = false

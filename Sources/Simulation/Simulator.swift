@@ -1,6 +1,6 @@
 public import Determinism
 public import Histories
-package import ProtocolKit
+public import ProtocolKit
 
 /// A world as a value: nodes, network, disks, clocks, faults, history and digest.
 ///
@@ -31,7 +31,7 @@ public struct Simulator: Sendable {
   /// When each client was last refused in favour of a competitor.
   var lastPreemptions = SortedMap<NodeID, Instant>()
   /// When running clients first and last asked for a session, since their last invocation.
-  package internal(set) var sessionWaits: SortedMap<NodeID, ClosedRange<Instant>> = SortedMap()
+  public internal(set) var sessionWaits: SortedMap<NodeID, ClosedRange<Instant>> = SortedMap()
   /// The faults that hit a node itself, in order.
   package internal(set) var nodeFaults: [(kind: FaultKind, node: NodeID)] = []
   /// Which faults hit something.

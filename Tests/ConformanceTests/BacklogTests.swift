@@ -21,6 +21,13 @@ import Testing
     #expect(try run("8s").verdict == .valid)
   }
 
+  @Test func `a stall of an idle system stays a violation, although chance would end it`() throws {
+    let outcome = try Repository.run(
+      "log-broker/defects/follower-abandons-idle-fetch", seed: 0x6fc2_4561_1894_bbb9
+    ).outcome
+    #expect(outcome.finding?.property == "in-sync-again")
+  }
+
   @Test func `a drain adds time and no load`() throws {
     let plain = try Repository.run("log-broker/steady")
     let drained = try Repository.run("log-broker/steady", with: ["phases.drain": "1s"])

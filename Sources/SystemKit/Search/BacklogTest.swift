@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import Histories
 import Scenarios
 import Simulation
 import Text
@@ -19,14 +20,18 @@ struct BacklogTest {
     let world = scenario.world
     // The backlog grows with the time under load. The drain adds no load, so no later write hides a defect.
     let drain = world.drain + (world.chaos + world.quiet - world.drain) * Self.factor
-    guard !scenario.isIntensified else {
-      // Nobody chose this intensity for these phases, so the run that has time for it counts.
-      return validRun(with: "phases.quiet", (world.quiet - world.drain) * Self.factor, recording)
-        ?? validRun(with: "phases.drain", drain, recording) ?? record
+    // Nobody chose a drawn intensity for these phases, so a run that has time for it counts instead.
+    if scenario.isIntensified,
+      let longer = validRun(
+        with: "phases.quiet", (world.quiet - world.drain) * Self.factor, recording)
+    {
+      return longer
     }
-    guard record.outcome.finding != nil, validRun(with: "phases.drain", drain, .none) != nil else {
-      return record
-    }
+    guard record.outcome.finding != nil, record.wasBusyAfterHeal,
+      let drained = validRun(
+        with: "phases.drain", drain, scenario.isIntensified ? recording : .none)
+    else { return record }
+    guard !scenario.isIntensified else { return drained }
     var undecided = record
     undecided.withdrawFinding(
       because: "the run ended before its backlog had drained; it passes with "
@@ -62,5 +67,17 @@ extension SimulationExperiment {
     return record.outcome.properties.allSatisfy {
       $0.status != .violated || eventual.contains($0.name)
     }
+  }
+}
+
+extension RunRecord {
+  /// Whether clients still had work for the system in the quiet phase.
+  ///
+  /// Otherwise it has had all of that phase to drain, and more time would only let chance end a stall.
+  fileprivate var wasBusyAfterHeal: Bool {
+    outcome.finding?.property == Scenario.Checks.progressName
+      || history.operations.contains { operation in
+        (operation.completionTime ?? operation.invocationTime).map { $0 >= world.healsAt } ?? false
+      }
   }
 }

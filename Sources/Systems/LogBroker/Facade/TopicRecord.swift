@@ -1,4 +1,4 @@
-package import Determinism
+public import Determinism
 public import ProtocolKit
 
 /// A record that a host writes to the log.
@@ -59,7 +59,7 @@ public struct CommittedRecords: Sendable {
 
 extension Subject {
   /// The place of a host's record, as the brokers' notes about its append and acknowledgement name it.
-  package static func record(at offset: UInt64, of partition: Int) -> Subject {
+  public static func record(at offset: UInt64, of partition: Int) -> Subject {
     PartitionID(.events, place: partition).subject(at: Offset(offset))
   }
 }

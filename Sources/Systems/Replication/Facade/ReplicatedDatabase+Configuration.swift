@@ -1,4 +1,4 @@
-package import Determinism
+public import Determinism
 public import Exploration
 public import ProtocolKit
 public import Scenarios
@@ -103,7 +103,7 @@ extension ReplicatedDatabase {
     public var servers: Membership { replica.members }
 
     /// What the scenario sets as the `timeout` of a host's sessions.
-    package var requestTimeout: Nanoseconds { replica.requestTimeout }
+    public var requestTimeout: Nanoseconds { replica.requestTimeout }
 
     /// Whether a committed record survives every failover.
     public var losesNothing: Bool { replica.losesNothing }

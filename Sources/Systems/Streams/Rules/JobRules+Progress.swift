@@ -156,7 +156,7 @@ extension JobRules {
       otherwise: "a job did not drain within the quiet phase",
       detail: """
         \(stored.record.checkpoint) is the last, with \(stored.watermark) and \(unread) events \
-        unread: the job is too slow, or phases.quiet too short
+        unread: the job is too slow, or its checkpoints outlast runtime.checkpoint_timeout
         """)
     if runtime.sink == .twoPhaseCommit, outputs.visible > 0 || !outputs.pending.isEmpty {
       let open = outputs.pending.values.first
