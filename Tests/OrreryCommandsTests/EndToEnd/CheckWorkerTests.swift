@@ -144,7 +144,7 @@ import Testing
     let command = CheckCommandBench.Result(
       name: "orrery check logs", seconds: 0.05, wall_seconds: 0.06, in_process_seconds: 0.025,
       slowdown: 2, bar: 3, meets_bar: true)
-    let line = StableJSON.line(CheckBench.Report(benchmarks: [], command: command))
+    let line = StableJSON.line(CheckBench.Report(benchmarks: [], sessions: [], command: command))
     try JSONSchema.expectValid([line[...]], from: "bench check --json")
   }
 }

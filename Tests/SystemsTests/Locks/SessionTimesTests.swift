@@ -28,6 +28,22 @@ struct SessionTimesTests {
     #expect(counts[.fullTime] == 1)
   }
 
+  @Test(arguments: [(318, false), (325, true)])
+  func `an early expiry is excused only by a clock beyond the bound`(shown: Int64, isExcused: Bool)
+    throws
+  {
+    var (service, times, counts) = (LockService(), SessionTimes(), RuleCounts<LocksRule>())
+    _ = service.apply(command(.open(.milliseconds(310))))
+    times.look(at: service)
+    let (zero, end) = (LocalTime(nanoseconds: 0), Instant.start + .milliseconds(300))
+    times.read(zero, of: NodeID(0), at: .start, driftBound: 60_000_000)
+    try times.settle(at: .start, &counts)
+    times.end(id)
+    times.read(zero + .milliseconds(shown), of: NodeID(0), at: end, driftBound: 60_000_000)
+    let passes = (try? times.settle(at: end, &counts)) != nil
+    #expect(passes == isExcused && times.isWaived == isExcused)
+  }
+
   @Test func `a session has its time from its last keep-alive on`() throws {
     try expire(at: .start + .milliseconds(500))
     #expect(throws: InvariantViolation.self) { try expire(at: .start + .milliseconds(499)) }

@@ -79,6 +79,7 @@ struct LocksInvariants: Invariants {
   private let judgesTimes: Bool
   /// Time to commit an expiry; the floor covers the disk, which an election timeout need not.
   private let grace: Nanoseconds
+  private let driftBound: Int64
 
   /// The rules of Raft, and those of locks.
   static var rules: [Rule] { EmbeddedRules<LockServer>.rules + LocksRule.allCases.map(\.rule) }
@@ -91,6 +92,9 @@ struct LocksInvariants: Invariants {
     if !judgesTimes {
       caveats.waive([LocksRule.fullTime, .asSpecified, .silenceEnds], by: "system.defects")
     }
+    if times.isWaived {
+      caveats.waive([LocksRule.fullTime], by: "a clock that drifts beyond drift_bound_ppb")
+    }
     return caveats
   }
 
@@ -99,6 +103,7 @@ struct LocksInvariants: Invariants {
     raft = EmbeddedRules(configuration: configuration, nodeCount: nodeCount)
     seen = MemberMap(repeating: 0, of: configuration.raft.members)
     judgesTimes = configuration.defects == []
+    driftBound = configuration.driftBound
     grace = max(configuration.raft.electionTimeout * 2, .milliseconds(300))
   }
 
@@ -109,7 +114,9 @@ struct LocksInvariants: Invariants {
   mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
-    if judgesTimes { try times.settle(at: clocks.instant, &counts) }
+    guard judgesTimes else { return }
+    times.read(clocks.monotonic(of: node), of: node, at: clocks.instant, driftBound: driftBound)
+    try times.settle(at: clocks.instant, &counts)
   }
 
   /// Shows Raft's messages to Raft's rules.

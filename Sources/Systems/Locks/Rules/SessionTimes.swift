@@ -23,6 +23,23 @@ struct SessionTimes: Sendable {
   private var isHealed: Bool = false
   /// Since when nothing is broken and one server leads.
   private var calmSince: Instant?
+  /// What the monotonic clock of each server showed at its last event.
+  private var readings: SortedMap<NodeID, (local: LocalTime, at: Instant)> = SortedMap()
+  /// When a server's clock was last seen to gain more than the allowance for drift.
+  private var lastExcess: Instant?
+  /// Whether a session expired early while a clock did that, which the service does not promise to survive.
+  private(set) var isWaived: Bool = false
+
+  /// Takes note of a server's clock; overlapping faults can make it faster than any one of them.
+  mutating func read(_ local: LocalTime, of server: NodeID, at now: Instant, driftBound: Int64) {
+    // A nanosecond more, since both readings are rounded.
+    if let last = readings[server],
+      local - last.local > (now - last.at).lengthened(by: driftBound) + Nanoseconds(1)
+    {
+      lastExcess = now
+    }
+    readings[server] = (local, now)
+  }
 
   /// Takes note that a server leads.
   mutating func lead(in term: UInt64) {
@@ -71,6 +88,10 @@ struct SessionTimes: Sendable {
       guard let life = lives[id], let since = life.since else { continue }
       counts[.fullTime] += 1
       guard now - since < life.timeToLive else { continue }
+      if let lastExcess, lastExcess > since {
+        isWaived = true
+        continue
+      }
       throw LocksRule.fullTime.broken(
         "a session expired before its time to live was over",
         detail:
