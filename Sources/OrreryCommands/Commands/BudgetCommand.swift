@@ -17,6 +17,8 @@ struct BudgetCommand {
     /// The property that some run broke.
     var broken: String?
     var replay: String?
+    /// How many runs could not be judged, where none broke anything.
+    var undecided: Int?
   }
 
   /// The whole search as machines read it.
@@ -85,16 +87,24 @@ struct BudgetCommand {
       of: [file.scenario.name],
       seeds: .drawn(from: context.arguments[.seed] ?? 1), runLimit: UInt64(runs),
       workers: jobs, in: ProcessWorkers([file], interruption: .ignored))
-    let witness = try campaign.firstFinding(isEnough: { Interrupt.isRequested })
+    var standing = CampaignStanding(of: [file.experiment], part: .all)
+    try campaign.run(
+      isEnough: {
+        Interrupt.isRequested
+          || standing.result.groups.first.map { standing.ended.reaches($0.ordinal) } ?? false
+      }, receive: { outcome, run in _ = standing.add(outcome, of: run) })
+    let (witness, undecided) = (standing.result.groups.first, standing.result.unknown.count)
     return Probe(
-      value: axis.text(of: value), runs: witness.map { Int($0.run.ordinal) + 1 } ?? runs,
-      broken: witness?.outcome.finding?.property,
-      replay: witness.map { CommandText.replay(file.reference, seed: $0.run.seed) })
+      value: axis.text(of: value), runs: witness.map { Int($0.ordinal) + 1 } ?? runs,
+      broken: witness?.example.property,
+      replay: witness.map { CommandText.replay(file.reference, seed: $0.example.seed) },
+      undecided: witness == nil && undecided > 0 ? undecided : nil)
   }
 
   private func show(_ probe: Probe) {
     guard !context.options.isQuiet else { return }
-    let outcome = probe.broken.map { "breaks \($0)" } ?? "holds"
+    let outcome =
+      probe.broken.map { "breaks \($0)" } ?? probe.undecided.map { "\($0) undecided" } ?? "holds"
     StandardError.write(
       "  \(TextLayout.padded(probe.value, to: 12))  \(outcome)"
         + " (\(TextLayout.counted(probe.runs, noun: "run")))\n")
@@ -106,6 +116,7 @@ struct BudgetCommand {
       let cells = [report.scenario, report.axis, report.holds_up_to ?? "", report.breaks_at ?? ""]
       return context.print(cells.joined(separator: "\t"))
     }
+    defer { warnOfUndecidedRuns(in: report) }
     guard let breaks = report.breaks_at, let probe = report.probes.last(where: { $0.broken != nil })
     else {
       let most = report.holds_up_to ?? "nothing"
@@ -118,5 +129,12 @@ struct BudgetCommand {
     context.print("\(holds)breaks at \(breaks)\(holds.isEmpty ? " " + report.means : "")")
     context.print("  \(probe.broken ?? "")")
     context.hint("  \(probe.replay ?? "")")
+  }
+
+  private func warnOfUndecidedRuns(in report: Report) {
+    guard let probe = report.probes.last(where: { $0.value == report.holds_up_to }),
+      let undecided = probe.undecided
+    else { return }
+    context.print("but at \(probe.value), \(undecided) of \(probe.runs) runs could not be checked")
   }
 }

@@ -33,7 +33,7 @@ struct SnapshotCheckerTests {
   @Test func `accounts that nobody read tell nothing`() throws {
     #expect(try Examination("bank", "0 invoke transfer {:from 0 :to 1}").advice != nil)
     #expect(throws: SpecificationError.self) {
-      try Examination("bank", "0 invoke read\n0 ok read [1 2]")
+      try Examination("bank", "0 invoke read\n0 ok read 3")
     }
   }
 

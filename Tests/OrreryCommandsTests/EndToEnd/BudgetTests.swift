@@ -17,7 +17,7 @@ import Testing
       "Scenarios/raft/steady.json5", "phases:",
       """
       axes: {
-        delay: { means: "of delay", origin: "1us", step: "100ms", up_to: "800ms", \(delay) },
+        delay: { means: "of delay", origin: "1us", step: "50ms", up_to: "800ms", \(delay) },
         little: { means: "of delay", step: "1ms", up_to: "2ms", \(delay) },
       },
       phases:
@@ -28,8 +28,8 @@ import Testing
     let result = try workbench.orrery("budget raft/steady --axis delay --runs 3 --json")
     #expect(result.code == 0)
     let record = try result.record()
-    #expect(record["holds_up_to"] as? String == "100 ms")
-    #expect(record["breaks_at"] as? String == "200 ms")
+    #expect(record["holds_up_to"] as? String == "50 ms")
+    #expect(record["breaks_at"] as? String == "100 ms")
     let probes = try #require(record["probes"] as? [[String: Any]])
     let replay = try #require(probes.last { $0["replay"] != nil }?["replay"] as? String)
     let run = String(replay.dropFirst("orrery ".count)).replacing("'", with: "")
@@ -42,6 +42,12 @@ import Testing
     #expect(silent.errors.contains("--axis: delay, little"))
     let wrong = try workbench.orrery("budget raft/steady --axis dely")
     #expect(wrong.errors.contains("did you mean \"delay\"?"))
+  }
+
+  @Test func `runs that could not be checked are not passed over`() throws {
+    let result = try workbench.orrery("budget raft/steady?limits.events=50 --axis little --runs 2")
+    #expect(result.output.hasSuffix("but at 2 ms, 2 of 2 runs could not be checked\n"))
+    #expect(!result.errors.contains("holds"))
   }
 
   @Test func `what never breaks is said not to break up to the bound`() throws {

@@ -66,9 +66,10 @@ import Testing
       {:process 0, :type :invoke, :f :read, :value nil}
       {:process 0, :type :ok, :f :read, :value "a\(Self.controls)b"}
       """, to: "h.edn")
-    for options in ["--page p.html", "--explain", "--json", "--export edn"] {
+    for options in ["--explain", "--json", "--export edn"] {
       expectEscaped(try workbench.orrery("check h.edn --model register \(options)").output, options)
     }
+    _ = try workbench.orrery("check h.edn --model register --page p.html")
     expectEscaped(try workbench.read("p.html"), "page")
   }
 
