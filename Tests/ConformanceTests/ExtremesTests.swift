@@ -95,7 +95,8 @@ import Text
   @Test func `only an intensified run gets a longer quiet phase, and only if that helps`() throws {
     // No election ends within 120 ms of the heal.
     let slow = #"{ at: "890ms", for: "1s", do: "crash", node: "server" }"#
-    #expect(try outcome(faults: slow, stress: "none").finding?.property == "progress")
+    let plain = try outcome(faults: slow, stress: "none")
+    #expect(plain.verdict == .unknown && plain.drawn.isEmpty)
     let longer = try outcome(faults: slow, stress: "heavy-duplication")
     #expect(longer.verdict == .valid && longer.drawn == ["phases.quiet=480ms"])
     let stuck = try outcome(

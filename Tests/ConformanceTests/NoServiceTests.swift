@@ -46,9 +46,12 @@ import Text
   @Test(arguments: rows.map { $0[0] })
   func `a cluster whose servers are all dead is a violation`(name: String) throws {
     let servers = try Repository.scenario("\(name).json5").cluster.servers.map { "'\($0)'" }
+    // The drain gives every client the time to ask again in the second half of the quiet phase.
     let death = "{at: '0ms', do: 'death', node: [\(servers.joined(separator: ", "))]}"
-    let outcome = try Repository.run(name, with: ["faults": "{script: [\(death)]}", "check": "{}"])
-      .outcome
+    let outcome = try Repository.run(
+      name, with: ["faults": "{script: [\(death)]}", "check": "{}", "phases.drain": "500ms"]
+    )
+    .outcome
     #expect(outcome.verdict == .invalid, "\(outcome.properties.filter(\.isInconclusive))")
   }
 }

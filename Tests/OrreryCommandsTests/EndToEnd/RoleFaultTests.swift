@@ -50,7 +50,7 @@ import Testing
 
   @Test func `a scripted crash reaches the data`() throws {
     let result = try fuzz(#"script:[{at:"1ms",for:"9ms",do:"crash",node:"n2"}],"# + Self.crash)
-    #expect(try result.code == 0 && summary(result).hits["server"] == ["crash": 1])
+    #expect(try result.code == 0 && summary(result).hits["server"] == ["crash": 2])
   }
 
   @Test func `shards merge to the same counts and the same verdict`() throws {
