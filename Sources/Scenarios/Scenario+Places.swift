@@ -1,9 +1,9 @@
-package import Text
+public import Text
 
 /// What a system needs to warn about a scenario.
 extension Scenario {
   /// A line that warns about a value, with its place in the file.
-  package func warning(at value: StrictValue, _ text: String) -> String {
+  public func warning(at value: StrictValue, _ text: String) -> String {
     let place = value.failure(text).span.start
     return "\(source.file):\(place.line):\(place.column): warning: \(text)"
   }

@@ -187,9 +187,8 @@ extension Scenario {
     let written = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
     clients = system.isMaelstrom ? written : written.withClientCount(in: source)
     let nodes = try system.cluster(with: clients)
-    cluster = nodes
     let world = try World(file: &file, in: nodes)
-    self.world = world
+    (cluster, self.world) = (nodes, world)
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }

@@ -21,7 +21,8 @@ import Text
         let hit = (UInt64(0)..<20).flatMap {
           alone.plan(for: cluster, within: .seconds(10), by: Randomness(seed: $0)).entries
         }.flatMap(\.fault.victims)
-        for role in cluster.roles where !role.nodes.isEmpty && !hit.isEmpty {
+        for role in cluster.roles
+        where role.name != ClusterShape.clientRole && !role.nodes.isEmpty && !hit.isEmpty {
           let isExempt = profile.obstacle(to: entry, at: role, in: cluster) != nil
           #expect(
             isExempt == !role.nodes.contains(where: hit.contains),
@@ -32,17 +33,15 @@ import Text
   }
 
   @Test func `the kinds that max_down bounds are those that take a node down`() throws {
+    let scenario = try Repository.scenario("fencing/redlock-swarm.json5")
     var seen: Set<FaultKind> = []
-    for path in Repository.files(in: "Scenarios", suffix: "swarm.json5")
-    where seen.count < FaultKind.allCases.count {
-      let scenario = try Repository.scenario(path)
-      let plan = scenario.profile.plan(
-        for: scenario.cluster, within: scenario.world.chaos, by: Randomness(seed: 1))
-      for fault in plan.entries.map(\.fault) where seen.insert(fault.kind).inserted {
-        #expect(
-          FaultKind.boundedByMaxDown.contains(fault.kind) == (fault.behaviour.nodeDown != nil))
-      }
+    for entry in scenario.profile.entries {
+      var profile = FaultProfile()
+      (profile.entries, profile.maxDown) = ([entry], .atMost(5))
+      let plan = profile.plan(for: scenario.cluster, within: .seconds(30), by: Randomness(seed: 1))
+      let fault = try #require(plan.entries.first).fault
+      if fault.behaviour.nodeDown != nil { seen.insert(fault.kind) }
     }
-    #expect(seen.isSuperset(of: FaultKind.boundedByMaxDown))
+    #expect(seen == Set(FaultKind.boundedByMaxDown))
   }
 }

@@ -71,7 +71,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
       properties[place(of: result.name)].add(result)
     }
     for kind in DataAnomaly.allCases where !outcome.allowed(kind).isEmpty {
-      let settings = Set(outcome.settings(allowing: kind)).sorted()
+      let settings = outcome.settings(allowing: kind).sortedDistinct
       let run = Loss(
         runs: 1, seed: outcome.seed, details: outcome.allowed(kind), ordinal: ordinal,
         settings: settings.map { Outcome.NamedCount(name: $0, count: 1) })

@@ -41,7 +41,7 @@ struct AnomalySurvey {
         cases.append(
           Case(
             occurrence: DataAnomaly.Occurrence(kind, detail, setting: setting),
-            operations: Set(shown + write(of: detail)).sorted(),
+            operations: (shown + write(of: detail)).sortedDistinct,
             judge: judge.property))
       }
     }
@@ -136,4 +136,9 @@ extension Value {
     guard case .list(let parts) = self else { return self == .integer(number) }
     return parts.contains { $0.has(number) }
   }
+}
+
+extension Array where Element: Comparable {
+  /// The elements in order, each once.
+  var sortedDistinct: [Element] { sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } } }
 }

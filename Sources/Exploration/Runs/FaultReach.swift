@@ -1,5 +1,5 @@
 import ProtocolKit
-package import Simulation
+import Simulation
 
 /// Which roles the random faults of a scenario can never hit.
 package struct FaultReach: Codable, Hashable, Sendable {
@@ -7,7 +7,10 @@ package struct FaultReach: Codable, Hashable, Sendable {
   package struct Exemption: Codable, Hashable, Sendable {
     package let role: String
     package let fault: String
-    package let obstacle: FaultObstacle
+    /// The key to change, and how.
+    package let remedy: String
+    /// Whether the scenario aims the fault elsewhere.
+    package let isChosen: Bool
   }
 
   /// The roles of the servers, in the order of the scenario.
@@ -20,7 +23,7 @@ package struct FaultReach: Codable, Hashable, Sendable {
   package init() {}
 
   /// Examines a profile; `dataRoles` are those that hold the system's data.
-  package init(of profile: FaultProfile, in cluster: ClusterShape, dataRoles: [String]) {
+  init(of profile: FaultProfile, in cluster: ClusterShape, dataRoles: [String]) {
     let servers = cluster.roles.filter { $0.name != ClusterShape.clientRole && !$0.groups.isEmpty }
     roles = servers.map(\.name)
     var (isWanted, isPossible) = (false, false)
@@ -29,7 +32,10 @@ package struct FaultReach: Codable, Hashable, Sendable {
       for role in servers {
         let obstacle = profile.obstacle(to: entry, at: role, in: cluster)
         if let obstacle {
-          exemptions.append(Exemption(role: role.name, fault: kind.rawValue, obstacle: obstacle))
+          exemptions.append(
+            Exemption(
+              role: role.name, fault: kind.rawValue, remedy: obstacle.remedy,
+              isChosen: obstacle.isChoiceOfVictims))
         }
         guard kind.takesDown, dataRoles.contains(role.name) else { continue }
         isWanted = isWanted || obstacle?.isChoiceOfVictims == false
@@ -51,11 +57,17 @@ package struct FaultReach: Codable, Hashable, Sendable {
     let isPierced = hits.contains {
       shieldedRoles.contains($0.role) && FaultKind(rawValue: $0.fault)?.takesDown == true
     }
-    let obstacles = exemptions.filter { shieldedRoles.contains($0.role) }.map(\.obstacle)
-    guard !isPierced, let obstacle = FaultObstacle.allCases.first(where: obstacles.contains) else {
-      return nil
-    }
+    let bound = exemptions.filter { shieldedRoles.contains($0.role) && !$0.isChosen }
+    // Deaths are drawn first and have a bound of their own, so the last says most.
+    guard !isPierced, let remedy = bound.last?.remedy else { return nil }
     return "no fault can take down a node that holds the data "
-      + "(\(shieldedRoles.joined(separator: ", "))); \(obstacle.remedy)"
+      + "(\(shieldedRoles.joined(separator: ", "))); \(remedy)"
+  }
+}
+
+extension SimulationExperiment {
+  /// Which roles its random faults can never hit; `dataRoles` are those that hold the system's data.
+  package func reach(dataRoles: [String]) -> FaultReach {
+    FaultReach(of: profile, in: world.cluster, dataRoles: dataRoles)
   }
 }

@@ -47,3 +47,17 @@ extension UInt32: BinaryCodable {
   /// Writes the number.
   public func encode(into writer: inout ByteWriter) { writer.write(UInt64(self)) }
 }
+
+extension RoleFaults: BinaryCodable {
+  package init(from reader: inout ByteReader) throws(DecodingFailure) {
+    self.init(
+      role: try reader.readText(), fault: try reader.readText(), count: Int(try reader.readSigned())
+    )
+  }
+
+  package func encode(into writer: inout ByteWriter) {
+    writer.write(role)
+    writer.write(fault)
+    writer.write(signed: Int64(count))
+  }
+}

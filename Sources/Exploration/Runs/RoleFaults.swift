@@ -1,4 +1,4 @@
-package import Determinism
+import Determinism
 import ProtocolKit
 import Simulation
 
@@ -6,21 +6,7 @@ import Simulation
 package struct RoleFaults: Codable, Hashable, Sendable {
   package let role: String
   package let fault: String
-  package fileprivate(set) var count: Int
-}
-
-extension RoleFaults: BinaryCodable {
-  package init(from reader: inout ByteReader) throws(DecodingFailure) {
-    self.init(
-      role: try reader.readText(), fault: try reader.readText(), count: Int(try reader.readSigned())
-    )
-  }
-
-  package func encode(into writer: inout ByteWriter) {
-    writer.write(role)
-    writer.write(fault)
-    writer.write(signed: Int64(count))
-  }
+  package internal(set) var count: Int
 }
 
 extension [RoleFaults] {

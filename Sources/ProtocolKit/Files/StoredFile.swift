@@ -109,9 +109,12 @@ struct StoredFile: Sendable {
   /// With `garbage`, appended bytes that do not arrive are drawn from it instead of being zeros.
   mutating func losePower(keepsLength: Bool, garbage: Draw?, fate: () -> Fate) {
     seal(for: FileSync(number: .max))
-    let written = garbage == nil ? [] : Set(writebacks.flatMap { $0.sectors.map(\.number) })
-    let stale = { [sectorSize] (offset: Int) -> UInt8 in
-      guard let garbage, written.contains(offset / sectorSize) else { return 0 }
+    var written = SortedMap<Int, Bool>()
+    for writeback in writebacks where garbage != nil {
+      for sector in writeback.sectors { written[sector.number] = true }
+    }
+    let stale = { [sectorSize, written] (offset: Int) -> UInt8 in
+      guard let garbage, written.contains(key: offset / sectorSize) else { return 0 }
       return UInt8(garbage.purpose(UInt64(offset)).below(256))
     }
     for writeback in writebacks {

@@ -1,9 +1,8 @@
-package import Exploration
-import Simulation
+public import Exploration
 import Terminal
 
 /// Which faults hit which roles, and which never can, in the words and records that all reports share.
-package struct RoleFaultReport {
+public struct RoleFaultReport {
   /// Roles that some kinds of random fault can never hit, for one reason.
   package struct Exemption: Encodable, Hashable, Sendable {
     let scenario: String
@@ -25,7 +24,7 @@ package struct RoleFaultReport {
   }
 
   /// Describes a campaign, as far as its runs have recorded it.
-  package init(_ result: CampaignResult) {
+  public init(_ result: CampaignResult) {
     self.init(
       result.judged.compactMap { judged in
         guard let reach = judged.reach, let hits = judged.tally?.faultsByRole else { return nil }
@@ -38,19 +37,21 @@ package struct RoleFaultReport {
     for scenario in scenarios { hits.add(scenario.hits) }
     roles = Self.distinct(scenarios.flatMap(\.reach.roles) + hits.map(\.role))
     let open = scenarios.map { (name: $0.name, all: $0.reach.exemptions(despite: $0.hits)) }
-    exemptions = FaultObstacle.allCases.flatMap { obstacle in
-      open.flatMap { name, all in Self.grouped(all.filter { $0.obstacle == obstacle }, of: name) }
+    let all = open.flatMap(\.all)
+    let remedies = Self.distinct((all.filter { !$0.isChosen } + all).map(\.remedy))
+    exemptions = remedies.flatMap { remedy in
+      open.flatMap { name, all in Self.grouped(all.filter { $0.remedy == remedy }, of: name) }
     }
   }
 
-  /// One entry for the roles that share their exempt faults; all have the same obstacle.
+  /// One entry for the roles that share their exempt faults; all have the same remedy.
   private static func grouped(_ all: [FaultReach.Exemption], of scenario: String) -> [Exemption] {
     let roles = distinct(all.map(\.role))
     let faults = { (role: String) -> [String] in all.filter { $0.role == role }.map(\.fault) }
     return distinct(roles.map(faults)).map { kinds in
       Exemption(
         scenario: scenario, roles: roles.filter { faults($0) == kinds }, faults: kinds,
-        remedy: all[0].obstacle.remedy)
+        remedy: all[0].remedy)
     }
   }
 
@@ -69,7 +70,7 @@ package struct RoleFaultReport {
   }
 
   /// A line for each role, such as `server: crash 12, pause 3`; none if no fault is about nodes.
-  package var hitLines: [String] {
+  public var hitLines: [String] {
     guard !hits.isEmpty || !exemptions.isEmpty else { return [] }
     return roles.map { role in
       let own = hits.filter { $0.role == role }.map {
@@ -80,7 +81,7 @@ package struct RoleFaultReport {
   }
 
   /// A sentence for each exemption.
-  package var exemptionLines: [String] {
+  public var exemptionLines: [String] {
     exemptions.map {
       (isOfSeveralScenarios ? "\($0.scenario): " : "")
         + "\($0.faults.joined(separator: ", ")) can never hit \($0.roles.joined(separator: ", ")); "

@@ -35,7 +35,7 @@ struct DataTrail {
       .map { $1.filter { $0.0 <= end ?? .max } }
       .map { all in all.last?.0 ?? 0 < begin ? Array(all.suffix(1)) : all.filter { $0.0 >= begin } }
     let told = Set(Self.varied(chosen) + asked).sorted()
-    // Whoever held the data may have crashed with it.
+    // A node that held the data may have crashed with it.
     let lasts = told.filter { place in
       !told.contains { $0 > place && events[$0].node == events[place].node }
     }

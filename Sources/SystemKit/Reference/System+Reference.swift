@@ -19,8 +19,18 @@ extension System {
       let options = form(example: nil, in: contexts) { context, value in
         document(roles: context.0, clients: context.1, options: value)
       }
-      return WorkloadReference(name: name, clients: clients, options: options)
+      return WorkloadReference(name: name, clients: clients.map(withClientCount), options: options)
     }
+  }
+
+  /// The scenario fills in `count` before a workload's decoder sees the section.
+  private func withClientCount(_ form: ValueForm) -> ValueForm {
+    guard name != Scenario.maelstromProtocol, case .object(var keys) = form,
+      let place = keys.firstIndex(where: { $0.name == "count" })
+    else { return form }
+    keys[place].isRequired = false
+    keys[place].defaultValue = .integer(Scenario.defaultClientCount)
+    return .object(keys)
   }
 
   /// The same for the workload and the roles of one scenario, which takes far fewer probes.

@@ -34,7 +34,7 @@ struct BacklogTest {
     guard !scenario.isIntensified else { return drained }
     var undecided = record
     undecided.withdrawFinding(
-      because: "the run ended before its backlog had drained; it passes with "
+      because: "the run ended before the system had caught up; it passes with "
         + "phases.drain=\(DurationText.format(drain))")
     return undecided
   }

@@ -34,8 +34,7 @@ extension Experiment {
       })
     programs = unvaried.programs
     let base = variants.base
-    reach = FaultReach(
-      of: base.profile, in: base.cluster, dataRoles: variants.system.dataRoles(in: base.cluster))
+    reach = unvaried.reach(dataRoles: variants.system.dataRoles(in: base.cluster))
     if case .finding(let properties, let within) = base.expectation, !base.isExpectationVoid {
       expected = ExpectedFinding(properties, within: within)
     }

@@ -1,6 +1,6 @@
 import Checking
 import Determinism
-package import Exploration
+public import Exploration
 import Histories
 import Workloads
 
@@ -90,7 +90,7 @@ extension Operation {
 
 extension [HistoryJudge] {
   /// The same judges where conflicts are settled by dropping a value, so that a set really loses what it lacks.
-  package func losingElements(if isLossy: Bool) -> [HistoryJudge] {
+  public func losingElements(if isLossy: Bool) -> [HistoryJudge] {
     map {
       isLossy && $0.property == Guarantee.noLostElement.rawValue
         ? $0.detectingLoss(as: ["lost"]) : $0

@@ -30,6 +30,7 @@ extension ReplicaConfiguration {
     if !coordinators.isEmpty { self.coordinators = Membership(coordinators) }
     monitors = cluster.nodes(of: Self.monitorRole).count
     followersAnswer = workload.readsFrom != .leader
+    refusalsAreFinal = workload.writesTo != .leader
     switch workload.data {
     case .accounts: initial = Database(accounts: workload.keys, balance: workload.balance)
     case .counter: initial = Database(accounts: workload.keys, balance: 0)

@@ -111,6 +111,10 @@ struct CampaignText {
             : "; \(isExplained ? "not reached" : "NOT REACHED"): \(Self.list(result.missedGoals))"))
     }
     labelled("coverage", text: behaviours)
+    writeGaps(isExplained: isExplained)
+  }
+
+  private func writeGaps(isExplained: Bool) {
     if !result.idleFaults.isEmpty {
       let names = Self.list(result.idleFaults)
       labelled(

@@ -82,13 +82,7 @@ struct ScenarioShrinker {
         }
         return witnesses.map { _ in false }
       })
-    guard needsDefects else { return }
-    var end: Date?
-    try retreatUntilFixable {
-      // Half of the time that a command has past its limit; the rest is for confirming the result.
-      if end == nil, file.limits.isOver { end = Date(timeIntervalSinceNow: 2) }
-      return end.map { Date() >= $0 } ?? false
-    }
+    if needsDefects { try retreatUntilFixable(within: file.limits) }
   }
 
   /// Whether a run is no mere backlog, which a limit on events cannot tell, and passes without its known bugs.
@@ -123,7 +117,13 @@ struct ScenarioShrinker {
   /// Undoes the last steps until the seeds with which `replay` tests a fix pass without the known bugs.
   ///
   /// If not even the original scenario does, the smallest stays.
-  private mutating func retreatUntilFixable(isLate: () -> Bool) throws(CommandFailure) {
+  private mutating func retreatUntilFixable(within limits: WorkLimits) throws(CommandFailure) {
+    var end: Date?
+    func isLate() -> Bool {
+      // Half of the time that a command has past its limit; the rest is for confirming the result.
+      if end == nil, limits.isOver { end = Date(timeIntervalSinceNow: 2) }
+      return end.map { Date() >= $0 } ?? false
+    }
     var kept = steps
     while let last = kept.last?.witness {
       let seeds = CapsuleReplay.neighbours(of: last.seed)

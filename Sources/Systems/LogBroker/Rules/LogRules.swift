@@ -50,12 +50,7 @@ struct LogRules: Invariants, RuleKeeper {
     switch deed {
     case .decided(let image): try follow(image, by: node)
     case .opened(let partition, let epochs, let end, let life):
-      if let ghost = partitions[partition], let copy = ghost.copies[node],
-        end < min(copy.end, ghost.committed)
-      {
-        shrunk[node] = false
-      }
-      partitions[partition]?.copies[node] = .init(epochs: epochs, end: end, incarnation: life)
+      open(.init(epochs: epochs, end: end, incarnation: life), of: partition, on: node)
     case .recovered(let partition, let watermark):
       try judge(recovered: watermark, of: partition, by: node)
     case .replayed(let logs): try judge(replayed: logs, by: node)
@@ -90,6 +85,16 @@ struct LogRules: Invariants, RuleKeeper {
     case .produce(let deed): try judge(deed, by: node)
     case .consumer: break  // for the rules of consumers
     }
+  }
+
+  private mutating func open(
+    _ copy: PartitionGhost.Copy, of partition: PartitionID, on node: NodeID
+  ) {
+    guard let ghost = partitions[partition] else { return }
+    if let old = ghost.copies[node], copy.end < min(old.end, ghost.committed) {
+      shrunk[node] = false
+    }
+    partitions[partition]?.copies[node] = copy
   }
 
   private mutating func judge(

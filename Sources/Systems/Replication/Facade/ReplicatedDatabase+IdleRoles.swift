@@ -1,5 +1,5 @@
 import ProtocolKit
-package import Scenarios
+public import Scenarios
 import Simulation
 import Text
 
@@ -7,7 +7,7 @@ extension ReplicatedDatabase {
   /// A warning for each role that has nodes although `failover` gives them nothing to do.
   ///
   /// A host names the section of its options that holds the database's.
-  package static func idleRoles(in scenario: Scenario, section: String? = nil) -> [String] {
+  public static func idleRoles(in scenario: Scenario, section: String? = nil) -> [String] {
     var own: Scenario = scenario
     if let section {
       var options = try? scenario.system.options?.peek()

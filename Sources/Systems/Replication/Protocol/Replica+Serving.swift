@@ -59,9 +59,12 @@ extension Replica {
     sequence: UInt64, seen: ReplicationToken, at level: ConsistencyLevel? = nil,
     _ effects: inout Effects<Message>
   ) {
-    guard mayLead(at: effects.now),
+    guard mayLead(at: effects.now), !refusals.contains(where: { $0 == (client, request) }),
       let operation = write(statement, of: user, sequence: sequence, seen: seen, &effects)
-    else { return reply(.notHere(hint: otherLeader), to: request, of: client, &effects) }
+    else {
+      if configuration.refusalsAreFinal { refusals = refusals.suffix(255) + [(client, request)] }
+      return reply(.notHere(hint: otherLeader), to: request, of: client, &effects)
+    }
     leadership?.writers.append(
       WaitingWriter(
         client: client, request: request, operation: operation, level: level, since: effects.now))

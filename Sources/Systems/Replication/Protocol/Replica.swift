@@ -49,6 +49,8 @@ struct Replica: StateMachine {
   var candidacy: Candidacy?
   /// How long a candidate waits to hear how far the others are.
   var pollTimeout: AdaptiveTimeout
+  /// The last writes that it refused for good: a duplicate of one must not take effect after an election.
+  var refusals: [(client: NodeID, request: RequestID)] = []
   /// Who fetches from it.
   var followers = SortedMap<NodeID, Follower>()
   /// What it asked of whom it follows, and when.

@@ -75,6 +75,8 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   var maxSlotRetained: Int?
   /// Whether change streams get every record that is on a server's disk, committed or not.
   var streamsFlushed: Bool = false
+  /// Whether clients report a refused write as failed, instead of looking for the leader.
+  var refusalsAreFinal: Bool = false
   /// How many of the last servers follow the one before them instead of the leader.
   var cascading = 0
   /// How long followers wait between two requests for records.

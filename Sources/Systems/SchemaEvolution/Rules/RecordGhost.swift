@@ -99,13 +99,7 @@ struct RecordGhost: RuleKeeper, Sendable {
     _ result: Result<Row, Unreadable>, at offset: UInt64, of partition: Int, by node: NodeID,
     among versions: [SchemaVersion]
   ) throws(InvariantViolation) {
-    counts[.noGap] += 1
-    if let stored = progress.storedOffset(of: node, in: partition) {
-      try require(
-        .resume, that: offset >= stored, otherwise: "a consumer goes behind its stored offset",
-        detail: "\(node) has stored offset \(stored) of partition \(partition) "
-          + "and resumes at \(offset)")
-    }
+    try judge(resumingAt: offset, of: partition, by: node)
     let key = try progress.consume(at: offset, of: partition, by: node)
     guard let original = originals[key] else { preconditionFailure("a commit has its original") }
     let (writer, isRewrite) = (original.version, partition != original.version.topic.inputPartition)
@@ -137,6 +131,18 @@ struct RecordGhost: RuleKeeper, Sendable {
       ?? Sentence(detail().text, about: [key.subject, .record(at: offset, of: partition)])
     misreads = ((misreads?.count ?? 0) + 1, first)
     if node == progress.rewriter { originals[key]?.isForfeit = true }
+  }
+
+  private mutating func judge(resumingAt offset: UInt64, of partition: Int, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    counts[.noGap] += 1
+    if let stored = progress.storedOffset(of: node, in: partition) {
+      try require(
+        .resume, that: offset >= stored, otherwise: "a consumer goes behind its stored offset",
+        detail: "\(node) has stored offset \(stored) of partition \(partition) "
+          + "and resumes at \(offset)")
+    }
   }
 
   /// Whether the two schemas explain an error, or every value that is not the one meant.

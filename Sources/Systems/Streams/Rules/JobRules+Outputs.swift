@@ -184,10 +184,8 @@ extension JobRules {
         )
         // Sliding windows overlap.
         let times = job.operator == .sliding ? min(count ?? 0, 1) : count ?? 0
-        let (due, id) = (isLate ? 0 : 1, event.id)
-        let detail = {
-          "\(id) is in \(times) final results, and \(isLate ? "" : "not ")late" as Sentence
-        }
+        let (due, id, lateness) = (isLate ? 0 : 1, event.id, isLate ? "late" : "not late")
+        let detail = { "\(id) is in \(times) final results, and \(lateness)" as Sentence }
         if isOncePromised {
           try require(
             .exactlyOnce, that: times == due, otherwise: "an event does not count once",

@@ -233,8 +233,10 @@ extension Mirror: QueueCopies {
 extension Mirror {
   /// No words, about the messages that only its own copy has.
   fileprivate func words(ofReplacingBy content: QueueContent) -> Sentence {
-    let kept = Set(content.messages)
-    let dropped = application.content.messages.filter { !kept.contains($0) }
+    let kept = content.messages.sorted().reduce(into: SortedMap<MessageID, Bool>()) {
+      $0[$1] = true
+    }
+    let dropped = application.content.messages.filter { !kept.contains(key: $0) }
     return Sentence("", about: dropped.map(\.subject.dropped))
   }
 }

@@ -1,0 +1,11 @@
+import Exploration
+import Testing
+
+/// A write that its client has reported as failed never takes effect.
+@Suite struct RefusedWriteTests {
+  @Test func `a new leader refuses the duplicate of a write that it refused before`() throws {
+    let outcome = try Repository.run("replication/failovers-swarm", seed: 0xaf49_1fb2_229a_49ea)
+      .outcome
+    #expect(outcome.verdict == .valid)
+  }
+}
