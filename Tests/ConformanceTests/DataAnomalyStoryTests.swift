@@ -144,7 +144,7 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
     AnomalousRun(
       .loss, "dynamo/exhibits/clock-eats-write?check={}",
       by: "versions: \"last-write-wins\" with times: \"wall\"",
-      shows: ["invokes write", "discards"],
+      shows: ["invokes write", "last-write-wins keeps", "acknowledges"],
       seed: 0x63dd_e6dc_2816_bd40),
     AnomalousRun(
       .loss, "multi-leader/cart-loses-items?check={}",
