@@ -3,10 +3,6 @@
 import Foundation
 import PackageDescription
 
-/// Whether somebody's package has this one by version: then SwiftPM refuses flags that it does not know
-/// to be safe, and whoever builds gives them instead (decision 0014).
-let isCheckout = Context.packageDirectory.contains("/checkouts/")
-
 /// Settings shared by every target: the strictest the toolchain offers, and no exceptions.
 let strict: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
@@ -18,9 +14,9 @@ let strict: [SwiftSetting] = [
 ]
 
 /// Specialises public generics across modules; without it the event loop runs many times slower.
-let specialized: [SwiftSetting] =
-  isCheckout
-  ? [] : [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+let specialized: [SwiftSetting] = [
+  .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))
+]
 
 /// Modules whose generic code runs in the loops of other modules.
 ///
@@ -31,13 +27,12 @@ let inner: Set<String> = [
 
 /// Modules that only pass on what others do: they are built without the optimiser (decision 0022).
 let thin: Set<String> = ["OrreryCommands", "Catalog"]
-let unoptimized: [SwiftSetting] =
-  isCheckout ? [] : [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 /// Backtraces need lines; the variables that debuggers show take a tenth of a build.
-let lines: [SwiftSetting] =
-  isCheckout
-  ? [] : [.unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))]
+let lines: [SwiftSetting] = [
+  .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
+]
 
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
@@ -45,16 +40,11 @@ func optimization(of layer: String) -> [SwiftSetting] {
 }
 
 /// Calls of the standard library go straight to it, not through a table of the dynamic linker.
-let standalone: [LinkerSetting] =
-  isCheckout
-  ? []
-  : [
-    .unsafeFlags(
-      [
-        "-static-stdlib", "-lCoreFoundation", "-l_FoundationICU", "-l_FoundationCollections",
-        "-l_FoundationCShims",
-      ], .when(configuration: .release))
-  ]
+let standalone: [LinkerSetting] = [
+  .unsafeFlags(
+    ["-static-stdlib", "-l_FoundationCollections", "-l_FoundationCShims"],
+    .when(platforms: [.linux], configuration: .release))
+]
 
 /// The layers, lowest first.
 ///
@@ -72,8 +62,9 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("Text", ["Determinism"]),
   ("Scenarios", ["Text", "Simulation", "ProtocolKit", "Determinism"]),
   ("Traces", ["Simulation", "Determinism"]),
-  ("Terminal", []),
-  ("Supervisor", ["CSupervisor", "Determinism"]),
+  ("OrreryPlatform", []),
+  ("Terminal", ["OrreryPlatform"]),
+  ("Supervisor", ["CSupervisor", "OrreryPlatform", "Determinism"]),
   (
     "SystemKit",
     [
@@ -85,7 +76,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "Benchmarks",
     [
       "SystemKit", "CheckerAudit", "PropertyCheckers", "Checking", "Simulation", "ProtocolKit",
-      "Histories", "Determinism",
+      "Histories", "Determinism", "OrreryPlatform",
     ]
   ),
   (
@@ -100,7 +91,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "Reporting",
     [
       "Terminal", "Traces", "Exploration", "Checking", "Histories", "Simulation", "ProtocolKit",
-      "Determinism",
+      "Determinism", "OrreryPlatform",
     ]
   ),
   (
@@ -108,7 +99,23 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     [
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
-      "ProtocolKit", "Determinism", "Maelstrom", "Supervisor",
+      "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform",
+    ]
+  ),
+  (
+    "OrreryKit",
+    [
+      "SystemKit", "Workloads", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
+      "Simulation", "ProtocolKit", "Histories", "Determinism",
+    ]
+  ),
+  ("OrreryScripting", ["ProtocolKit", "Histories", "Determinism"]),
+  (
+    "OrreryTesting",
+    [
+      "OrreryKit", "OrreryScripting", "Reporting", "Terminal", "OrreryPlatform", "SystemKit",
+      "Exploration",
+      "Scenarios", "Text", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
 ]
@@ -153,14 +160,16 @@ func withDependencies(_ names: [String]) -> Set<String> {
 }
 
 /// The families that are not built: none, unless `ORRERY_FAMILIES=Consensus,Locks` chooses some.
+///
+/// `ORRERY_FAMILIES=none` omits all, which leaves `check` and external programs.
 let omitted: Set<String> = {
   let all = families.map(\.name).sorted()
   let chosen = (Context.environment["ORRERY_FAMILIES"] ?? "")
     .split { $0 == "," || $0.isWhitespace }.map(String.init)
-  if let unknown = chosen.first(where: { !all.contains($0) }) {
+  if let unknown = chosen.first(where: { $0 != "none" && !all.contains($0) }) {
     let message = """
       error: ORRERY_FAMILIES: unknown family "\(unknown)"
-        the families are \(all.joined(separator: ", "))
+        the families are \(all.joined(separator: ", ")); "none" builds without any
 
       """
     FileHandle.standardError.write(Data(message.utf8))
@@ -183,7 +192,7 @@ let family: (folder: String, dependencies: [Target.Dependency]) = (
 func pages(in folder: String) -> [String] {
   let files = FileManager.default.enumerator(atPath: "\(Context.packageDirectory)/\(folder)")
   return (files?.allObjects ?? []).compactMap { $0 as? String }
-    .filter { $0.hasSuffix(".md") || $0.hasSuffix(".txt") }.sorted()
+    .filter { ($0.hasSuffix(".md") || $0.hasSuffix(".txt")) && !$0.contains(".docc/") }.sorted()
 }
 
 let testTargets: [(name: String, dependencies: [String])] = [
@@ -231,9 +240,11 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryCommandsTests",
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
-      "Supervisor", "TestKit", "CheckerAudit",
+      "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform",
     ]
   ),
+  ("OrreryPlatformTests", ["OrreryPlatform"]),
+  ("OrreryTestingTests", ["OrreryTesting"]),
 ]
 
 /// A test target that depends on one of these is not built: the tests of the catalog and of the program
@@ -255,7 +266,7 @@ func omittedTests() -> [String] {
 
 /// Tests that do most of their work themselves: they read every source character by character, or count bits.
 let busy: Set<String> = ["TidyTests", "DeterminismTests"]
-let optimized: [SwiftSetting] = isCheckout ? [] : [.unsafeFlags(["-O"])]
+let optimized: [SwiftSetting] = [.unsafeFlags(["-O"])]
 
 let libraryTargets: [Target] = libraries.map {
   let linked = $0.name == "Catalog" ? built.map(\.name) : []
@@ -280,7 +291,7 @@ let familyTargets: [Target] = built.map {
 
 let otherTargets: [Target] = [
   // Valgrind 3.19, which counts instructions, cannot read a program with clang's DWARF 5 in it.
-  .target(name: "CSupervisor", cSettings: isCheckout ? [] : [.unsafeFlags(["-gdwarf-4"])]),
+  .target(name: "CSupervisor", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
   .executableTarget(
     name: "orrery",
     dependencies: ["Catalog", "OrreryCommands"],
@@ -291,11 +302,12 @@ let otherTargets: [Target] = [
     swiftSettings: strict + lines, linkerSettings: standalone),
   // What several test targets share: dice, statistics, machines in scripts.
   .target(
-    name: "TestKit", dependencies: ["ProtocolKit", "Histories", "Determinism"],
+    name: "TestKit",
+    dependencies: ["OrreryScripting", "OrreryPlatform", "ProtocolKit", "Histories", "Determinism"],
     path: "Tests/TestKit", swiftSettings: strict),
   // What a test of journals in real files starts and kills.
   .executableTarget(
-    name: "JournalWriter", dependencies: ["ProtocolKit", "TestKit"],
+    name: "JournalWriter", dependencies: ["OrreryPlatform", "ProtocolKit", "TestKit"],
     path: "Tests/JournalWriter",
     swiftSettings: strict),
 ]
@@ -309,17 +321,22 @@ let tests: [Target] = testTargets.filter { untestable.isDisjoint(with: $0.depend
 
 let package = Package(
   name: "orrery",
+  platforms: [.macOS(.v15)],
   products: [
-    .library(name: "Orrery", targets: libraries.map(\.name)),
+    // Swift Testing is for test targets, so no other product links it.
+    .library(name: "Orrery", targets: libraries.map(\.name).filter { $0 != "OrreryTesting" }),
+    // What the author of a system needs, under one import.
+    .library(name: "OrreryKit", targets: ["OrreryKit"]),
+    // The same for a test target, with simulations as Swift Testing tests.
+    .library(name: "OrreryTesting", targets: ["OrreryTesting"]),
     // Readers, models and checkers alone, for those who judge histories of their own systems.
     .library(name: "OrreryChecking", targets: ["Histories", "Checking", "PropertyCheckers"]),
     // What a package with systems of its own needs: every verb, the world, the kit for protocols.
     .library(
       name: "OrreryLab",
       targets: [
-        "OrreryCommands", "SystemKit", "Workloads", "Exploration", "Scenarios", "Text",
-        "Simulation",
-        "PropertyCheckers", "Checking", "ProtocolKit", "Histories", "Determinism",
+        "OrreryCommands", "OrreryKit", "SystemKit", "Workloads", "Exploration", "Scenarios", "Text",
+        "Simulation", "PropertyCheckers", "Checking", "ProtocolKit", "Histories", "Determinism",
       ]),
     .executable(name: "orrery", targets: ["orrery"]),
     .executable(name: "orrery-raft", targets: ["orrery-raft"]),

@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// How long work takes beside the bare loop of the same moments.
 ///

@@ -1,7 +1,7 @@
 import CheckerAudit
 import Checking
-import Foundation
 import Histories
+import OrreryPlatform
 import PropertyCheckers
 
 /// A verdict that is known, to measure checkers by.

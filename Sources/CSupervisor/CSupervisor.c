@@ -1,9 +1,41 @@
 #define _GNU_SOURCE
 #include "CSupervisor.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+/// The call that kept a child from starting, and its errno; no call if it started.
+struct failure {
+  const char *step;
+  int code;
+};
+
+/// What a child is to become.
+struct plan {
+  const char *path, *directory;
+  char *const *words, *const *environment;
+  const int *streams;
+  int group;
+  const unsigned long *filter;
+  unsigned short filter_length;
+};
+
+/// Runs in the child, which may share its parent's memory: async-signal-safe calls only.
+static const char *prepare(const struct plan *plan) {
+  struct sigaction standard = {.sa_handler = SIG_DFL};
+  for (int number = 1; number < NSIG; number++) sigaction(number, &standard, 0);
+  if (setpgid(0, plan->group)) return "setpgid";
+  if (chdir(plan->directory)) return "chdir";
+  for (int number = 0; number < 3; number++)
+    if (dup2(plan->streams[number], number) < 0) return "dup2";
+  if (orrery_syscall(/* close_range */ 436, 3, ~0U, 0, 0, 0, 0) < 0)
+    for (int number = 3; number < 1024; number++) fcntl(number, F_SETFD, FD_CLOEXEC);
+  sigset_t none;
+  sigemptyset(&none);
+  return sigprocmask(SIG_SETMASK, &none, 0) ? "sigprocmask" : 0;
+}
 
 #if defined(__linux__) && defined(__x86_64__) && !defined(ORRERY_WITHOUT_SUPERVISION)
 #include <linux/filter.h>
@@ -28,51 +60,59 @@ static const char *submit(const unsigned long *filter, unsigned short length, pi
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_TSC, PR_TSC_SIGSEGV)) return "prctl";
   return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) ? "seccomp" : 0;
 }
+
+/// The child reports through the memory that vfork shares: under its filter it could not write to a pipe.
+static pid_t start(const struct plan *plan, volatile struct failure *failure) {
+  pid_t parent = getpid(), child = vfork();
+  if (child == 0) {
+    const char *step = prepare(plan);
+    if (!step && plan->filter) step = submit(plan->filter, plan->filter_length, parent);
+    if (!step) execve(plan->path, plan->words, plan->environment), step = "execve";
+    *failure = (struct failure){step, errno};
+    _exit(127);
+  }
+  if (child < 0) *failure = (struct failure){"vfork", errno};
+  return child;
+}
 #else
 const int orrery_can_supervise = 0;
 
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f) { return -ENOSYS; }
 
-static const char *submit(const unsigned long *filter, unsigned short length, pid_t parent) {
-  errno = ENOSYS;
-  return "ptrace";
+/// The child reports through a pipe that a successful exec closes: on macOS, vfork shares no memory.
+static pid_t start(const struct plan *plan, volatile struct failure *failure) {
+  int ends[2];
+  if (plan->filter) return *failure = (struct failure){"ptrace", ENOSYS}, -1;
+  if (pipe(ends)) return *failure = (struct failure){"pipe", errno}, -1;
+  for (int end = 0; end < 2; end++) fcntl(ends[end], F_SETFD, FD_CLOEXEC);
+  struct failure report = {0, 0};
+  pid_t child = fork();
+  if (child == 0) {
+    report.step = prepare(plan);
+    if (!report.step) execve(plan->path, plan->words, plan->environment), report.step = "execve";
+    report.code = errno;
+    _exit(write(ends[1], &report, sizeof report) < 0 ? 126 : 127);
+  }
+  if (child < 0) report = (struct failure){"fork", errno};
+  close(ends[1]);
+  if (child > 0 && read(ends[0], &report, sizeof report) != sizeof report) report.step = 0;
+  close(ends[0]);
+  *failure = report;
+  return child;
 }
 #endif
-
-/// Runs in the child, which shares its parent's memory: async-signal-safe calls only.
-static const char *prepare(const char *directory, const int *streams, int group) {
-  struct sigaction standard = {.sa_handler = SIG_DFL};
-  for (int number = 1; number < NSIG; number++) sigaction(number, &standard, 0);
-  if (setpgid(0, group)) return "setpgid";
-  if (chdir(directory)) return "chdir";
-  for (int number = 0; number < 3; number++)
-    if (dup2(streams[number], number) < 0) return "dup2";
-  if (orrery_syscall(/* close_range */ 436, 3, ~0U, 0, 0, 0, 0) < 0)
-    for (int number = 3; number < 1024; number++) close(number);
-  sigset_t none;
-  sigemptyset(&none);
-  return sigprocmask(SIG_SETMASK, &none, 0) ? "sigprocmask" : 0;
-}
 
 int orrery_spawn(const char *path, char *const *words, char *const *environment, const char *directory,
                  const int *streams, int group, const unsigned long *filter, unsigned short filter_length,
                  const char **step) {
-  const char *volatile failed = 0;
-  volatile int code = 0;
+  struct plan plan = {path, directory, words, environment, streams, group, filter, filter_length};
+  volatile struct failure failure = {0, 0};
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
-  pid_t parent = getpid(), child = vfork();
-  if (child == 0) {
-    failed = prepare(directory, streams, group);
-    if (!failed && filter) failed = submit(filter, filter_length, parent);
-    if (!failed) execve(path, words, environment), failed = "execve";
-    code = errno;
-    _exit(127);
-  }
-  if (child < 0) failed = "vfork", code = errno;
+  pid_t child = start(&plan, &failure);
   pthread_sigmask(SIG_SETMASK, &before, 0);
-  if (child > 0 && failed) waitpid(child, 0, 0);
-  *step = failed;
-  return failed ? -code : child;
+  if (child > 0 && failure.step) waitpid(child, 0, 0);
+  *step = failure.step;
+  return failure.step ? -failure.code : child;
 }

@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 import Reporting
 public import SystemKit
 
@@ -157,10 +157,6 @@ enum BuildFacts {
     #else
       let processor = "other processor"
     #endif
-    #if os(Linux)
-      return "\(processor) Linux"
-    #else
-      return "\(processor)"
-    #endif
+    return "\(processor) \(OwnProcess.systemName)"
   }
 }

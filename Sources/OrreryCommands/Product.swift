@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Scenarios
 import Simulation
 import SystemKit
@@ -58,7 +58,7 @@ struct Product: Sendable {
   /// The paths of all scenarios below the folder, in alphabetical order.
   func allScenarios() -> [String] {
     // With the dot, a folder that is a symbolic link is followed.
-    let paths = FileManager.default.subpaths(atPath: folder + "/.") ?? []
+    let paths = (try? FileManager.default.subpathsOfDirectory(atPath: folder + "/.")) ?? []
     return paths.filter { $0.hasSuffix(".json5") }.sorted().map { "\(folder)/\($0)" }
   }
 
@@ -69,13 +69,31 @@ struct Product: Sendable {
   func runnableScenarios() -> [String] {
     let all = allScenarios()
     guard families.contains(where: \.isOmitted) else { return all }
-    let runnable = all.filter { !isOfOmittedFamily($0) }
-    if runnable.count < all.count {
-      let skipped = TextLayout.counted(all.count - runnable.count, noun: "scenario")
-      StandardError.write(
-        "\(Program.name): skipping \(skipped) of families that ORRERY_FAMILIES omitted\n")
-    }
+    let runnable = all.filter { !isOmitted(ScenarioHeading(at: $0)) }
+    tellOfSkipping(all.count - runnable.count)
     return runnable
+  }
+
+  /// The headings of the same scenarios; a file that has none, or an unknown protocol, is an error.
+  func runnableHeadings() throws(CommandFailure) -> [ScenarioHeading] {
+    let (paths, protocols) = (allScenarios(), Set(families.flatMap(\.protocols)))
+    var headings: [ScenarioHeading] = []
+    for path in paths {
+      guard let heading = ScenarioHeading(at: path), protocols.contains(heading.protocolName) else {
+        _ = try scenarioToInspect(path)
+        continue
+      }
+      if !isOmitted(heading) { headings.append(heading) }
+    }
+    tellOfSkipping(paths.count - headings.count)
+    return headings
+  }
+
+  private func tellOfSkipping(_ count: Int) {
+    guard count > 0 else { return }
+    let skipped = TextLayout.counted(count, noun: "scenario")
+    StandardError.write(
+      "\(Program.name): skipping \(skipped) of families that ORRERY_FAMILIES omitted\n")
   }
 
   /// The same without those whose programs are not allowed; says on stderr how many these are.
@@ -94,8 +112,9 @@ struct Product: Sendable {
 
   private func startsForbiddenProgram(_ path: String) -> Bool {
     // Few files have the word, and looking for it is far cheaper than reading a scenario.
-    let word = Data(Scenario.maelstromProtocol.utf8)
-    guard FileManager.default.contents(atPath: path)?.range(of: word) != nil,
+    guard
+      FileManager.default.contents(atPath: path)?.contains(text: Scenario.maelstromProtocol)
+        == true,
       let programs = try? scenarioToInspect(path).experiment.programs
     else { return false }
     return !ProgramPermission.allows(programs.command)
@@ -103,10 +122,8 @@ struct Product: Sendable {
 
   /// The protocol of each readable scenario in a subfolder.
   func protocols(inFolder name: String) -> [String] {
-    allScenarios().filter { $0.hasPrefix("\(folder)/\(name)/") }.compactMap { path in
-      try? Scenario(SourceText(bytes: ScenarioFile.read(path), file: path)).system.protocolValue
-        .string()
-    }
+    allScenarios().filter { $0.hasPrefix("\(folder)/\(name)/") }
+      .compactMap { ScenarioHeading(at: $0)?.protocolName }
   }
 
   private func name(ofScenario path: String) -> String {
@@ -114,8 +131,8 @@ struct Product: Sendable {
   }
 
   /// False for a file that cannot be read, so that the command which opens it reports the error.
-  private func isOfOmittedFamily(_ path: String) -> Bool {
-    let scenario = try? Scenario(SourceText(bytes: ScenarioFile.read(path), file: path))
-    return scenario.flatMap(families.family)?.isOmitted ?? false
+  private func isOmitted(_ heading: ScenarioHeading?) -> Bool {
+    guard let heading else { return false }
+    return families.contains { $0.isOmitted && $0.protocols.contains(heading.protocolName) }
   }
 }

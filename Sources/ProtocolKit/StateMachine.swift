@@ -7,7 +7,7 @@ public protocol StateMachine: Sendable {
   /// What travels between the nodes of a cluster.
   associatedtype Message: WireMessage
   /// What a machine asks to be woken for; setting a timer again moves it.
-  associatedtype Timer: RawRepresentable<UInt64>, Sendable
+  associatedtype Timer: RawRepresentable<UInt64>, Sendable = NoTimer
   /// What every node of a cluster is told at the start.
   associatedtype Configuration: Sendable
   /// The rules that a cluster of such machines must never break.

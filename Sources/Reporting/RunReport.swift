@@ -1,8 +1,8 @@
+import OrreryPlatform
 import ProtocolKit
 import Simulation
 import Determinism
 public import Exploration
-import FoundationEssentials
 import Terminal
 
 /// One run as machines read it; scripts rely on these names.

@@ -15,3 +15,30 @@ extension Scenario {
     }
   }
 }
+
+/// The section `clients`, which a scenario of a system without workloads leaves out.
+extension Scenario {
+  private static let clientsExample: String = #"{ workload: "key-value", count: 2 }"#
+
+  /// The section with its `count` written out, so that cluster and workload agree on it.
+  static func clients(
+    in file: inout StrictObject, of system: System, document: JSON5Value, source: SourceText
+  ) throws(ScenarioError) -> StrictValue {
+    guard !system.isMaelstrom else { return try file.required("clients", example: clientsExample) }
+    let written = file.optional("clients")
+    let value = written?.value ?? JSON5Value(.object([]), at: document.span)
+    if let written, value[["count"]] != nil { return written }
+    let count = JSON5Value(
+      .integer(written == nil ? 0 : Int128(defaultClientCount)), at: value.span)
+    return StrictValue(
+      value.setting("count", to: count), label: written?.label ?? "clients", in: source)
+  }
+
+  /// Throws an error at its place if there are no clients to run a workload.
+  package func requireClients() throws(ScenarioError) {
+    guard clients.value[["count"]]?.kind == .integer(0) else { return }
+    var file = try StrictValue(document, label: "a scenario", in: source).peek()
+    var section = try file.required("clients", example: Self.clientsExample).peek()
+    let _: Int = try section.required("count").integer(in: 1...32)
+  }
+}

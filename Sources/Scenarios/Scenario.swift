@@ -184,8 +184,7 @@ extension Scenario {
     let example = #"{ protocol: "raft", roles: { server: 3 } }"#
     let system = try file.required("system", example: example).object(System.init)
     self.system = system
-    let written = try file.required("clients", example: #"{ workload: "key-value", count: 2 }"#)
-    clients = system.isMaelstrom ? written : written.withClientCount(in: source)
+    clients = try Self.clients(in: &file, of: system, document: document, source: source)
     let nodes = try system.cluster(with: clients)
     let world = try World(file: &file, in: nodes)
     (cluster, self.world) = (nodes, world)
@@ -217,7 +216,7 @@ extension Scenario {
 }
 
 extension Scenario.System {
-  fileprivate var isMaelstrom: Bool { (try? protocolValue.string()) == Scenario.maelstromProtocol }
+  var isMaelstrom: Bool { (try? protocolValue.string()) == Scenario.maelstromProtocol }
 
   /// Who is there, with the clients that their section counts; the rest of it belongs to the workload.
   fileprivate func cluster(with clients: StrictValue) throws(ScenarioError) -> ClusterShape {
@@ -225,7 +224,9 @@ extension Scenario.System {
       return ClusterShape(maelstrom: roles.map { ($0.name, $0.groups) })
     }
     var section = try clients.peek()
-    let count: Int = try section.required("count", example: "2").integer(in: 1...32)
+    let value = try section.required("count", example: "2")
+    // Only a system without workloads takes none, so errors name the range that the others have.
+    let count: Int = value.value.kind == .integer(0) ? 0 : try value.integer(in: 1...32)
     let idle: Int = try section.optional("idle")?.integer(in: 0...16) ?? 0
     return ClusterShape(
       roles.map { ($0.name, $0.groups) } + [(ClusterShape.clientRole, [count + idle])])
@@ -244,13 +245,6 @@ extension Scenario.System {
 }
 
 extension StrictValue {
-  /// The section `clients` with the default for `count` written out, so that cluster and workload agree on it.
-  fileprivate func withClientCount(in source: SourceText) -> StrictValue {
-    guard value[["count"]] == nil else { return self }
-    let count = JSON5Value(.integer(Int128(Scenario.defaultClientCount)), at: value.span)
-    return StrictValue(value.setting("count", to: count), label: label, in: source)
-  }
-
   /// Roles with the size of their group, or a list of sizes where there are several groups.
   fileprivate func roles() throws(ScenarioError) -> [Scenario.Role] {
     try object { (section) throws(ScenarioError) in

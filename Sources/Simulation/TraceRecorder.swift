@@ -79,6 +79,8 @@ public struct TraceRecorder: Sendable {
   public private(set) var digests: ChunkedLog<UInt64> = []
   /// The events in words.
   public private(set) var events: ChunkedLog<TraceEvent> = []
+  /// What is wrong with the first message that hid a field from the digest; only debug builds look.
+  package private(set) var hiddenField: String?
   /// The nodes that claim to lead.
   private var leaders: [NodeID]
 
@@ -115,6 +117,12 @@ public struct TraceRecorder: Sendable {
   @inline(never)
   private mutating func append(_ detail: TraceNote) {
     if !events.isEmpty { events[events.count - 1].details.append(detail) }
+  }
+
+  mutating func lookForHiddenFields(in message: some Visitable) {
+    guard hiddenField == nil else { return }
+    let hidden = HiddenFields(of: message)
+    if !hidden.isEmpty { hiddenField = hidden.description }
   }
 
   /// Notices when a node begins or ceases to claim that it leads.

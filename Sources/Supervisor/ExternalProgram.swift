@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// A running program that reads lines on stdin and writes lines on stdout and stderr.
 ///
@@ -66,7 +66,10 @@ package struct ProgramLimits: Hashable, Sendable {
 extension ProgramFailure {
   /// The end of a process, from the status that `waitpid` gives.
   init(waitStatus status: Int32) {
-    self = status & 0x7f == 0 ? .exited(code: status >> 8 & 0xff) : .killed(signal: status & 0x7f)
+    switch ChildExit(waitStatus: status) {
+    case .code(let code): self = .exited(code: code)
+    case .signal(let signal): self = .killed(signal: signal)
+    }
   }
 }
 
@@ -75,10 +78,10 @@ extension ProgramFailure: CustomStringConvertible {
   package var description: String {
     switch self {
     case .notStarted(let call, let code):
-      "could not be started: \(call) failed (\(String(cString: strerror(code))))"
+      "could not be started: \(call) failed (\(SystemMessage.text(of: code)))"
         + (call == "execve" && [ENOENT, ENOEXEC].contains(code) ? "; check its #! line" : "")
     case .lostControl(let call, let code):
-      "could not be supervised any longer: \(call) failed (\(String(cString: strerror(code))))"
+      "could not be supervised any longer: \(call) failed (\(SystemMessage.text(of: code)))"
     case .notAllowed: "was not started, because no --allow names its command"
     case .exited(let code): "exited with code \(code)"
     case .killed(let signal): "died of signal \(signal) (\(String(cString: strsignal(signal))))"

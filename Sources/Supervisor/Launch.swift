@@ -1,5 +1,5 @@
 import CSupervisor
-import Glibc
+import OrreryPlatform
 
 /// Everything that decides how a program starts.
 package struct Launch: Sendable {
@@ -95,7 +95,11 @@ extension Launch {
     seed: UInt64, switching: UInt64
   ) throws(ProgramFailure) -> any ExternalProgram {
     guard AllowedCommands.all.contains(command) else { throw .notAllowed }
+    #if os(Linux) && arch(x86_64)
     return try SupervisedProgram(self, seed: seed, switching: switching)
+    #else
+    throw .notStarted(call: "ptrace", code: ENOSYS)
+    #endif
   }
 
   /// Starts the program as an ordinary process, whose `run` waits for real time by a clock.

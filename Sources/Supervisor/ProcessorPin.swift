@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Keeps the calling thread, and the programs that it starts, on one processor while it lives.
 ///
@@ -38,3 +39,9 @@ package final class ProcessorPin {
     }
   }
 }
+#else
+/// Does nothing: no program is supervised on this system.
+package final class ProcessorPin {
+  package init() {}
+}
+#endif

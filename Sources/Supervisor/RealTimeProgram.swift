@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// Holds a simulation back so that its time does not pass faster than real time.
 package final class RealTimeClock {
@@ -43,7 +43,7 @@ final class RealTimeProgram: ExternalProgram {
   init(_ launch: Launch, clock: RealTimeClock) throws(ProgramFailure) {
     (self.clock, limits) = (clock, launch.limits)
     streams = try Streams(limits: launch.limits)
-    let pipe = try Descriptor.pipe()
+    let pipe = try Descriptor.programPipe()
     lifeline = pipe.writing
     group = try Launch(
       command: ["/bin/sh", "-c", Self.guardScript], directory: "/", limits: limits
@@ -97,20 +97,20 @@ final class RealTimeProgram: ExternalProgram {
       }
     }
     if hasEnded { throw ProgramFailure(waitStatus: status) }
-    guard ProcessFile("statm", of: identifier).anonymousBytes <= limits.memory << 20 else {
+    guard MemoryGauge(of: identifier).resident.anonymous <= limits.memory << 20 else {
       throw .exceedsMemory
     }
   }
 
   private func signal(_ number: Int32) {
-    for leader in [group, identifier] where leader != 0 { Glibc.kill(-leader, number) }
+    for leader in [group, identifier] where leader != 0 { OrreryPlatform.kill(-leader, number) }
   }
 
   fileprivate func suspend() {
     guard !isSuspended else { return }
     isSuspended = true
     signal(SIGSTOP)
-    Glibc.kill(group, SIGCONT)
+    OrreryPlatform.kill(group, SIGCONT)
   }
 
   func kill() {
@@ -118,7 +118,7 @@ final class RealTimeProgram: ExternalProgram {
     signal(SIGKILL)
     for child in [group, identifier] where child != 0 {
       // It may have left the group.
-      Glibc.kill(child, SIGKILL)
+      OrreryPlatform.kill(child, SIGKILL)
       while waitpid(child, nil, 0) < 0, errno == EINTR {}
     }
     group = 0

@@ -1,43 +1,9 @@
-import Glibc
+import OrreryPlatform
 
-/// A file descriptor that is closed with its owner.
-final class Descriptor {
-  let number: Int32
-
-  init(owning number: Int32) {
-    self.number = number
-  }
-
-  deinit { close(number) }
-
-  /// A new pipe.
-  static func pipe() throws(ProgramFailure) -> (reading: Descriptor, writing: Descriptor) {
-    var ends: [Int32] = [-1, -1]
-    guard Glibc.pipe(&ends) == 0 else { throw .notStarted(call: "pipe", code: errno) }
-    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    return (Descriptor(owning: ends[0]), Descriptor(owning: ends[1]))
-  }
-
-  var status: stat {
-    var status = stat()
-    fstat(number, &status)
-    return status
-  }
-
-  var isBlocking: Bool { fcntl(number, F_GETFL) & O_NONBLOCK == 0 }
-
-  /// Whether it is a socket of datagrams or packets.
-  var keepsMessageBounds: Bool {
-    var (type, size) = (Int32(0), socklen_t(4))
-    return getsockopt(number, SOL_SOCKET, SO_TYPE, &type, &size) == 0
-      && type != SOCK_STREAM.rawValue
-  }
-
-  /// Which of some `poll` events it has now, with errors and hang-ups.
-  func ready(for events: Int32) -> Int32 {
-    var request = pollfd(fd: number, events: Int16(truncatingIfNeeded: events), revents: 0)
-    while poll(&request, 1, 0) < 0, errno == EINTR {}
-    return Int32(request.revents)
+extension Descriptor {
+  /// A new pipe for a program that is about to start.
+  static func programPipe() throws(ProgramFailure) -> (reading: Descriptor, writing: Descriptor) {
+    do { return try pipe() } catch { throw .notStarted(call: "pipe", code: error.code) }
   }
 }
 
@@ -58,8 +24,8 @@ struct Streams {
 
   /// We keep the reading end of stdin open, so that writing to a dead program raises no SIGPIPE.
   init(limits: ProgramLimits) throws(ProgramFailure) {
-    input = try Descriptor.pipe()
-    let (output, errors) = (try Descriptor.pipe(), try Descriptor.pipe())
+    input = try Descriptor.programPipe()
+    let (output, errors) = (try Descriptor.programPipe(), try Descriptor.programPipe())
     (outputs, theirs) = ([output.reading, errors.reading], [output.writing, errors.writing])
     for end in outputs + [input.writing] { _ = fcntl(end.number, F_SETFL, O_NONBLOCK) }
     limit = limits.output << 20

@@ -1,5 +1,5 @@
 import CSupervisor
-import Glibc
+import OrreryPlatform
 
 /// Whether programs can run on virtual time on this machine.
 package enum Supervision {
@@ -7,7 +7,14 @@ package enum Supervision {
   ///
   /// Found once, by supervising a shell that exits at once.
   package static let obstacle: String? = {
-    guard orrery_can_supervise != 0 else { return "supervision needs Linux on x86-64" }
+    #if os(Linux) && arch(x86_64)
+    if orrery_can_supervise != 0 { return obstacleToShell() }
+    #endif
+    return "supervision needs Linux on x86-64"
+  }()
+
+  #if os(Linux) && arch(x86_64)
+  private static func obstacleToShell() -> String? {
     let launch = Launch(command: ["/bin/sh", "-c", "exit 7"], directory: "/", limits: .init())
     do throws(ProgramFailure) {
       let program = try SupervisedProgram(launch, seed: 0, switching: 0)
@@ -18,7 +25,7 @@ package enum Supervision {
       guard case .notStarted(let call, let code) = error else { return "\(error)" }
       return "\(call) failed (\(String(cString: strerror(code)))): \(remedy(for: call))"
     }
-  }()
+  }
 
   private static func remedy(for call: String) -> String {
     let container = "in Docker, add --security-opt seccomp=unconfined"
@@ -28,4 +35,5 @@ package enum Supervision {
     default: container
     }
   }
+  #endif
 }

@@ -1,5 +1,4 @@
-import FoundationEssentials
-import Glibc
+import OrreryPlatform
 import Synchronization
 
 /// A temporary directory with one subdirectory for each node of a run; removed with its owner.

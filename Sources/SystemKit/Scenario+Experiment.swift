@@ -14,10 +14,15 @@ extension Scenario {
         "this protocol has no action \"\(Reconfiguration.action)\"",
         hint: "remove the step; docs/faults.md says which protocols have it")
     }
+    let hasClients = !cluster.clients.isEmpty
+    if !hasClients, checks.progress, let named = checks.eventually?.first {
+      throw named.failure("progress is about clients, and there are none", hint: "remove it")
+    }
     let judges = setup.judges
     let asked = try checks.judges(among: judges)
     var bench = ScenarioJudges(
-      histories: asked, progress: checks.progress && setup.judgesProgress, goals: checks.goals,
+      histories: asked, progress: checks.progress && setup.judgesProgress && hasClients,
+      goals: checks.goals,
       forbidden: checks.forbidden, waitingFunctions: setup.waitingFunctions)
     bench.unasked = judges.filter { judge in !asked.contains { $0.property == judge.property } }
     (bench.failsOn, bench.maxOutage) = (checks.failsOn, checks.maxOutage)

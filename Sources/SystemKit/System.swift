@@ -54,6 +54,7 @@ public struct System: Sendable {
 
   /// What a scenario can set for one workload of a system.
   package struct WorkloadReference: Sendable {
+    /// Empty for the one reference of a system without workloads.
     package let name: String
     /// The section `clients`; nil if no small cluster gets as far as reading it.
     package let clients: ValueForm?
@@ -87,11 +88,11 @@ public struct System: Sendable {
   /// Declares a system of machines of one type.
   ///
   /// `setUp` reads what a scenario says about the system and its clients. It gets the names of the
-  /// defects that are switched on, each known to be declared.
+  /// defects that are switched on, each known to be declared. Without workloads, the system needs no clients.
   public init<Machine: StateMachine>(
     _ name: String, of machine: Machine.Type = Machine.self, summary: String,
-    roles: [Role] = [Role(ClusterShape.serverRole, size: 1...31)], workloads: [String],
-    defects: [String] = [], judges: [Judge], marks: [String] = [],
+    roles: [Role] = [Role(ClusterShape.serverRole, size: 1...31)], workloads: [String] = [],
+    defects: [String] = [], judges: [Judge] = [], marks: [String] = [],
     setUp:
       @escaping @Sendable (Scenario, _ defects: [String]) throws(ScenarioError) -> Setup<Machine>
   ) {
@@ -104,7 +105,8 @@ public struct System: Sendable {
     self.judges = judges
     self.marks = marks
     simulate = { (scenario, defects) throws(ScenarioError) in
-      try scenario.simulation(of: setUp(scenario, defects))
+      if !workloads.isEmpty { try scenario.requireClients() }
+      return try scenario.simulation(of: setUp(scenario, defects))
     }
   }
 
@@ -200,7 +202,7 @@ public struct Setup<Machine: StateMachine>: Sendable {
   /// Inlinable, so that the loop of these machines is specialised in their own module.
   @inlinable
   public init(
-    machine: Machine.Configuration, judges: [HistoryJudge], waitingFunctions: [String] = []
+    machine: Machine.Configuration, judges: [HistoryJudge] = [], waitingFunctions: [String] = []
   ) {
     self.init(
       Deployment(of: Machine.self, told: machine), judges: judges,

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Synchronization
 
 /// A terminal that hands over every key at once, and gets its ways back whatever happens.

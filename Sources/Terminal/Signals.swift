@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// How a process listens to signals.
 public enum Signals {
@@ -8,12 +8,6 @@ public enum Signals {
   public static func handle(
     _ number: Int32, by handler: @escaping @convention(c) (Int32) -> Void
   ) {
-    var action = sigaction()
-    action.__sigaction_handler.sa_handler = handler
-    sigaction(number, &action, nil)
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    sigaddset(&signals, number)
-    pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+    OwnProcess.handle(signal: number, by: handler)
   }
 }

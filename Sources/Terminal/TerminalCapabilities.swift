@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// What an output stream can show: decided once at start, then passed to the code that prints.
 public struct TerminalCapabilities: Equatable, Sendable {

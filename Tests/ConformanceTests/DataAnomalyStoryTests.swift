@@ -40,6 +40,7 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
       experiment.run(seed: $0, recording: .none).outcome.finding?.property == kind.property
     }
     let record = experiment.run(seed: try #require(found), recording: .events)
+    #expect(record.recorder.hiddenField == nil)
     let story = try #require(Story(record))
     #expect(story.why.joined().contains("is allowed by \(setting),"))
     var rest = Substring(story.happened.map(\.text).joined(separator: "\n"))

@@ -47,6 +47,12 @@ import Testing
     #expect(targets.isDisjoint(with: ["Consensus", "orrery-raft", "WorkloadsTests"]))
   }
 
+  @Test func `none leaves the program without any family`() throws {
+    let targets = try #require(try evaluate(families: "none").targets)
+    #expect(targets.isSuperset(of: ["orrery", "Maelstrom", "OrreryTesting"]))
+    #expect(targets.isDisjoint(with: ["Consensus", "Sagas", "orrery-raft"]))
+  }
+
   @Test func `an empty value builds everything`() throws {
     let targets = try #require(try evaluate(families: "").targets)
     #expect(targets.isSuperset(of: ["Top", "Sagas", "orrery-raft", "ConformanceTests"]))

@@ -18,18 +18,27 @@ import Text
     #expect(family.protocols == family.systems.map(\.name))
   }
 
-  /// A debug build asserts, in a narrated run, that each message shows all its fields to the digest.
-  @Test(arguments: [
-    "sharding/steady",
-    "streams/steady", "batch/pregel", "page-views/steady", "raft/extensions-swarm",
-    "raft/membership-script", "multi-paxos/steady", "viewstamped/steady", "zab/steady",
-    "pbft/lying-replica", "membership/churn-swarm",
-  ])
+  /// The scenario `steady` of every folder that has one.
+  private static func steadyScenarios() throws -> [String] {
+    let folder = Repository.root.appending(path: "Scenarios").path
+    return try FileManager.default.contentsOfDirectory(atPath: folder).sorted().map {
+      "\($0)/steady"
+    }
+    .filter { FileManager.default.fileExists(atPath: "\(folder)/\($0).json5") }
+  }
+
+  /// A debug build looks, in a narrated run, whether each message shows all its fields to the digest.
+  @Test(
+    arguments: try steadyScenarios() + [
+      "batch/pregel", "raft/extensions-swarm", "raft/membership-script", "pbft/lying-replica",
+      "membership/churn-swarm",
+    ])
   func `a narrated run has the digest of a plain one`(name: String) throws {
     let scenario = try Repository.scenario("\(name).json5", settings: [.events(1_500)])
     let experiment = try OrreryCatalog.systems.experiment(for: scenario)
-    let narrated = experiment.run(seed: 1, recording: .events).outcome
-    #expect(narrated.digest == experiment.run(seed: 1, recording: .none).outcome.digest)
+    let narrated = experiment.run(seed: 1, recording: .events)
+    #expect(narrated.recorder.hiddenField == nil)
+    #expect(narrated.outcome.digest == experiment.run(seed: 1, recording: .none).outcome.digest)
   }
 
   @Test func `the catalog names every family by its folder`() throws {

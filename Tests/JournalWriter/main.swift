@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import ProtocolKit
 import TestKit
 
@@ -8,7 +8,7 @@ import TestKit
 /// Tells whoever started this process, in one system call.
 func tell(_ text: String, on descriptor: Int32 = STDOUT_FILENO) {
   let bytes = Array("\(text)\n".utf8)
-  if Glibc.write(descriptor, bytes, bytes.count) != bytes.count { exit(2) }
+  if OrreryPlatform.write(descriptor, bytes, bytes.count) != bytes.count { exit(2) }
 }
 
 /// Ends the process with a complaint.

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Testing
 
 @testable import OrreryCommands
@@ -112,8 +112,8 @@ struct ChildProcessTests {
   @Test func `a line longer than the bound arrives in pieces`() throws {
     var ends: [Int32] = [-1, -1]
     try #require(pipe(&ends) == 0)
-    var reader = LineReader(OwnedDescriptor(ends[0]))
-    let writer = OwnedDescriptor(ends[1])
+    var reader = LineReader(Descriptor(owning: ends[0]))
+    let writer = Descriptor(owning: ends[1])
     var pieces: [String] = []
     for _ in 0..<40 {
       #expect(

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Testing
 
 @testable import OrreryCommands
@@ -10,7 +10,7 @@ struct StandardStreamsTests {
     let pipe = try Pipe()
     let writing = pipe.writing.number
     #expect(RawOutput.write("x", to: writing) == .complete)
-    let full = OwnedDescriptor(open("/dev/full", O_WRONLY))
+    let full = Descriptor(owning: open("/dev/full", O_WRONLY))
     #expect(RawOutput.write("x", to: full.number) == .failed(ENOSPC))
     #expect(RawOutput.write("", to: full.number) == .complete)
     #expect(RawOutput.write("x", to: -1) == .failed(EBADF))

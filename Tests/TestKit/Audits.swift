@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// Whether slow audits run too: suites whose names end in `Audits` ask for it.
 ///

@@ -1,4 +1,5 @@
 import Determinism
+@_exported public import OrreryScripting
 public import ProtocolKit
 
 /// What transcripts know about one protocol beyond what all machines have in common.

@@ -38,6 +38,11 @@ struct LawTests {
     #expect(Laws.forbiddenImports(in: "// import Foundation", permitted: []) == [])
   }
 
+  @Test func `ties to an operating system are found`() {
+    #expect(Laws.systemTies(in: "#if os(Linux)\nopen(\"/proc/self\")").count == 2)
+    #expect(Laws.systemTies(in: "#if DEBUG\nlet hint = \"a file's time or /proc\"").isEmpty)
+  }
+
   @Test func `collections with a hash order are found`() {
     #expect(Laws.hashedCollections(in: "var seen: Set<NodeID> = []") == ["uses Set<"])
     #expect(Laws.hashedCollections(in: "var a = 1\nvar b: [NodeID: Int]").count == 1)

@@ -2,13 +2,17 @@
 enum Laws {
   /// Libraries of the system that only some modules may use; the standard library is everyone's.
   static let systemImports: [String: Set<String>] = [
-    "Benchmarks": ["Foundation"], "Traces": ["FoundationEssentials"],
-    "Reporting": ["FoundationEssentials"], "Terminal": ["Glibc", "Synchronization"],
-    "Supervisor": ["FoundationEssentials", "Glibc", "Synchronization"],
-    "OrreryCommands": [
-      "Dispatch", "Foundation", "FoundationEssentials", "Glibc", "Synchronization",
-    ],
+    "OrreryPlatform": ["Darwin", "Foundation", "FoundationEssentials", "Glibc"],
+    "Terminal": ["Synchronization"], "Supervisor": ["Synchronization"],
+    "OrreryCommands": ["Dispatch", "Synchronization"], "OrreryTesting": ["Testing"],
   ]
+
+  /// What ties a text to one operating system.
+  static func systemTies(in text: String) -> [String] {
+    ["#if os(", "#elseif os(", "canImport(", "\"/proc/", "\"/sys/"].filter(text.contains).map {
+      "has \($0)"
+    }
+  }
 
   /// What a run must not depend on, and what cores must not contain.
   static let banned = [

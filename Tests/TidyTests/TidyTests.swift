@@ -36,8 +36,9 @@ struct TidyTests {
       "Workloads": ["ProtocolKit", "Histories", "Checking", "Determinism"],
       "Text": ["Determinism"],
       "Scenarios": ["Text", "Simulation", "ProtocolKit", "Determinism"],
-      "Traces": ["Simulation", "Determinism"], "Terminal": [],
-      "Supervisor": ["CSupervisor", "Determinism"],
+      "Traces": ["Simulation", "Determinism"], "OrreryPlatform": [],
+      "Terminal": ["OrreryPlatform"],
+      "Supervisor": ["CSupervisor", "OrreryPlatform", "Determinism"],
     ]
     for (module, dependencies) in architecture {
       #expect(graph.dependencies[module] == dependencies, "\(module) in Package.swift")
@@ -49,6 +50,17 @@ struct TidyTests {
       let permitted = graph.dependencies[file.module, default: []]
         .union(Laws.systemImports[file.module, default: []])
       expectNone(Laws.forbiddenImports(in: file.code, permitted: permitted), file)
+    }
+  }
+
+  /// The supervisor's tracer is for Linux on x86-64 alone, and says so in its first line.
+  @Test func `only the platform and the tracer know the operating system`() {
+    let condition = "#if os(Linux) && arch(x86_64)"
+    for file in Repository.sources where file.module != "OrreryPlatform" {
+      let isSupervisor = file.module == "Supervisor"
+      if isSupervisor, file.text.hasPrefix(condition) { continue }
+      let text = isSupervisor ? file.text.replacing(condition, with: "") : file.text
+      expectNone(Laws.systemTies(in: text), file)
     }
   }
 

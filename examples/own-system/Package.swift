@@ -5,9 +5,13 @@ import PackageDescription
 /// A program that puts a protocol of its own under test, with every verb of orrery.
 let package = Package(
   name: "own-system",
+  platforms: [.macOS(.v15)],
   dependencies: [.package(name: "orrery", path: "../..")],
   targets: [
     .executableTarget(
-      name: "own-system", dependencies: [.product(name: "OrreryLab", package: "orrery")])
+      name: "own-system", dependencies: [.product(name: "OrreryLab", package: "orrery")]),
+    .testTarget(
+      name: "RegisterTests",
+      dependencies: ["own-system", .product(name: "OrreryTesting", package: "orrery")]),
   ]
 )

@@ -1,9 +1,9 @@
 /// A violation that a campaign of a scenario must find.
 package struct ExpectedFinding: Codable, Hashable, Sendable {
   /// The properties of which one is to be violated.
-  let properties: [String]
+  package let properties: [String]
   /// How many runs that may take.
-  let within: Int
+  package let within: Int
 
   package init(_ properties: [String], within: Int) {
     (self.properties, self.within) = (properties, within)

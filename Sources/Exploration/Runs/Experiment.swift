@@ -71,6 +71,8 @@ public struct RunRecord: Sendable {
   public let recorder: TraceRecorder
   /// What the rules measured, with every sample.
   public var metrics: [Metric] = []
+  /// The last changes of the fields that a violation involves, if they were looked for.
+  package internal(set) var fieldChanges: [FieldChange] = []
 
   /// Takes the finding back, which leaves the run undecided for a reason.
   package mutating func withdrawFinding(because reason: String) {

@@ -17,7 +17,7 @@ public struct Finding: Codable, Hashable, Sendable {
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
 
-  /// Why the seed does not repeat the run of an external program; nil if it does, or if there is none.
+  /// Why the seed does not repeat the run; nil if it does, or if that was not tried.
   public internal(set) var replayObstacle: ReplayObstacle?
 
   /// The last setting in the name of a scenario whose runs end at the first impossible answer.

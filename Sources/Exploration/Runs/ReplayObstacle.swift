@@ -1,7 +1,7 @@
 import Determinism
 import Simulation
 
-/// Why a seed does not repeat a run of external programs.
+/// Why a seed does not repeat a run.
 public struct ReplayObstacle: Codable, Hashable, Sendable {
   /// The property that bounds a program's processor time and memory.
   package static let limitsProperty: String = "node-within-limits"
@@ -18,6 +18,23 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
     case cause, difference
   }
 
+  /// What usually keeps a state machine from repeating its run, each with its remedy.
+  package static let usualCauses: String =
+    "iterating over a Dictionary or Set (sort it, or set SWIFT_DETERMINISTIC_HASHING=1), "
+    + "system randomness such as Int.random, shuffled or UUID (use effects.randomGenerator), "
+    + "a real clock (use effects.now), or a global variable or class instance that outlives a run"
+
+  /// Compares a run of state machines with a rerun of its seed, which is nil if that died.
+  package init?(between outcome: Outcome, and rerun: Outcome?) {
+    guard rerun?.digest != outcome.digest || rerun?.finding?.signature != outcome.finding?.signature
+    else { return nil }
+    self.init(isRealTime: false, cause: Self.usualCauses, difference: [])
+  }
+
+  init(isRealTime: Bool, cause: String, difference: [String]) {
+    (self.isRealTime, self.cause, self.difference) = (isRealTime, cause, difference)
+  }
+
   /// The likely cause of a difference between two runs of supervised programs.
   package static func likelyCause(ofDifferenceIn fields: [String]) -> String {
     fields == ["content"]
@@ -25,6 +42,15 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
         + "(C++ random_device), a thread ID, its directory's name, a file's time or /proc"
       : "a node acted on something that is not simulated, such as a file outside its working "
         + "directory (a cache, a log), rdrand, a thread ID or /proc"
+  }
+}
+
+extension Outcome {
+  /// The same outcome, with the reason why its finding does not replay, if there is one.
+  package func noting(_ obstacle: ReplayObstacle?) -> Outcome {
+    var outcome = self
+    if let obstacle { outcome.finding?.replayObstacle = obstacle }
+    return outcome
   }
 }
 

@@ -1,3 +1,5 @@
+import Determinism
+
 /// Turns the content of a file into a history.
 public enum HistoryReader {
   /// Reads a history in a format, by default the one it seems to be in.
@@ -153,12 +155,9 @@ public enum HistoryReader {
 
   /// Refuses what is no text at all, such as a compressed file.
   private static func requireText(_ bytes: [UInt8]) throws(HistoryError) {
-    do throws(UTF8.ValidationError) {
-      _ = try UTF8Span(validating: bytes.span)
-    } catch {
-      throw SourceText(bytes).error(
-        at: error.byteOffsets.lowerBound, message: "this is not text in UTF-8",
-        fix: "save the file as UTF-8; unpack it first if it is compressed")
-    }
+    guard let offset = bytes.firstInvalidUTF8Offset else { return }
+    throw SourceText(bytes).error(
+      at: offset, message: "this is not text in UTF-8",
+      fix: "save the file as UTF-8; unpack it first if it is compressed")
   }
 }

@@ -1,5 +1,5 @@
 import Benchmarks
-import Foundation
+import OrreryPlatform
 import Reporting
 import SystemKit
 import Terminal

@@ -1,5 +1,5 @@
 import Benchmarks
-import Foundation
+import OrreryPlatform
 
 /// What `orrery check FOLDER` costs as users run it, beside the same verdicts in this process.
 ///
@@ -34,13 +34,13 @@ struct CheckCommandBench {
     let task = try baseline.prepare()
     var (inProcess, command, wall) = (Double.infinity, Double.infinity, Double.infinity)
     for _ in 0..<Self.samples {
-      let own = Self.processorTime(of: RUSAGE_SELF)
+      let own = OwnProcess.usage.processorSeconds
       _ = try task()
-      inProcess = min(inProcess, Self.processorTime(of: RUSAGE_SELF) - own)
-      let (children, began) = (Self.processorTime(of: RUSAGE_CHILDREN), Date())
+      inProcess = min(inProcess, OwnProcess.usage.processorSeconds - own)
+      let (children, began) = (OwnProcess.usageOfChildren.processorSeconds, Date())
       try runCommand()
       wall = min(wall, Date().timeIntervalSince(began))
-      command = min(command, Self.processorTime(of: RUSAGE_CHILDREN) - children)
+      command = min(command, OwnProcess.usageOfChildren.processorSeconds - children)
     }
     return Result(
       name: "\(Program.name) check \(folder)", seconds: rounded(command, places: 4),
@@ -60,12 +60,5 @@ struct CheckCommandBench {
         }
       }
     }
-  }
-
-  /// User and system time; that of children includes the workers for which they have waited.
-  private static func processorTime(of subject: __rusage_who) -> Double {
-    var usage = rusage()
-    getrusage(subject.rawValue, &usage)
-    return usage.processorSeconds
   }
 }

@@ -1,5 +1,5 @@
 import Benchmarks
-import Foundation
+import OrreryPlatform
 import Reporting
 import Terminal
 
@@ -69,12 +69,14 @@ struct ScaleStudy {
         .init(name: "by number of events", points: points(byEvents)),
       ])
     let text = String(decoding: try ScenarioFile.read(Self.document), as: UTF8.self)
-    guard let begin = text.range(of: Self.beginMark), let end = text.range(of: Self.endMark) else {
+    guard let begin = text.firstRange(of: Self.beginMark),
+      let end = text.firstRange(of: Self.endMark)
+    else {
       throw CommandFailure(
         "\(Program.name): \(Self.document) has no place for the table\n", code: .outputFailure)
     }
     let section = "\n\n" + table.joined(separator: "\n") + "\n\n"
-    let updated = text.replacingCharacters(in: begin.upperBound..<end.lowerBound, with: section)
+    let updated = text[..<begin.upperBound] + section + text[end.lowerBound...]
     do {
       try Data(updated.utf8).write(to: URL(fileURLWithPath: Self.document), options: .atomic)
       try Data(chart.svg.utf8).write(to: URL(fileURLWithPath: Self.picture), options: .atomic)

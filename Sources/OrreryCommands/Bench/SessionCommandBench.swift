@@ -1,6 +1,6 @@
 import Benchmarks
 import CheckerAudit
-import Foundation
+import OrreryPlatform
 import Supervisor
 
 /// What `orrery check` costs on a large file of sessions, from the start of its process to the end.
@@ -52,7 +52,7 @@ struct SessionCommandBench {
     let measurement = try PacedMeasurement(
       timed: {
         let usage = try usage(of: ["check", path, "--consistency", level, "--quiet"])
-        peak = max(peak, usage.ru_maxrss * 1_024)
+        peak = max(peak, usage.peakBytes)
         sampled()
         return usage.processorSeconds
       }, samples: 5)
@@ -74,12 +74,5 @@ struct SessionCommandBench {
         "\(words.joined(separator: " ")) ended with \(exit)", code: .internalError)
     }
     return child.usage
-  }
-}
-
-extension rusage {
-  /// User and system time.
-  var processorSeconds: Double {
-    [ru_utime, ru_stime].reduce(0) { $0 + Double($1.tv_sec) + Double($1.tv_usec) / 1_000_000 }
   }
 }

@@ -1,6 +1,6 @@
+import OrreryPlatform
 import Text
 import Exploration
-import Foundation
 import Reporting
 import Scenarios
 import Terminal

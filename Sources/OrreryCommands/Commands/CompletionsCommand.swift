@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// `orrery completions`: what a shell needs to complete command lines.
 struct CompletionsCommand {

@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 import Scenarios
 import SystemKit
 import Text
@@ -67,7 +67,7 @@ struct CoverageExamination {
   private static func exemptions(
     beside paths: [String]
   ) throws(CommandFailure) -> [(name: String, gap: String)] {
-    let files = Set(paths.map { ($0 as NSString).deletingLastPathComponent + "/" + exemptionFile })
+    let files = Set(paths.map { OutputFile.folder(of: $0) + exemptionFile })
     var exemptions: [(name: String, gap: String)] = []
     for file in files.sorted() where ScenarioFile.isFile(file) {
       let text = String(decoding: try ScenarioFile.read(file), as: UTF8.self)

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Synchronization
 
 /// Warns of each deprecated file once for a command, however often and in however many processes it is read.

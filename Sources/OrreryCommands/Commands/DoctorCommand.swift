@@ -1,7 +1,7 @@
+import OrreryPlatform
 import Text
 import CheckerAudit
 import Exploration
-import Foundation
 import Reporting
 import Scenarios
 import Simulation
@@ -114,7 +114,7 @@ struct DoctorCommand {
   ) throws(CommandFailure) -> ExitCode {
     Interrupt.install()
     let audits = all.filter { audit in
-      names.isEmpty || names.contains { audit.name.localizedStandardContains($0) }
+      names.isEmpty || names.contains { audit.name.lowercased().contains($0.lowercased()) }
     }
     guard !audits.isEmpty else {
       throw CommandFailure(
@@ -125,12 +125,13 @@ struct DoctorCommand {
     let results = AuditExamination(context, audits: audits, runs: runs).run()
     show(
       results.map { result in
-        Examination(
-          status: result.mismatches == 0 ? .ok : .fail,
-          text: "\(result.name): \(TextLayout.grouped(result.histories)) histories, "
-            + "\(result.valid * 100 / result.histories) % valid, "
-            + "\(TextLayout.grouped(result.mismatches)) different"
-            + (result.first_mismatch.map { "; \($0)" } ?? ""))
+        let parts: [String] = [
+          "\(result.name): \(TextLayout.grouped(result.histories)) histories, ",
+          "\(result.valid * 100 / result.histories) % valid, ",
+          "\(TextLayout.grouped(result.mismatches)) different",
+          result.first_mismatch.map { "; \($0)" } ?? "",
+        ]
+        return Examination(status: result.mismatches == 0 ? .ok : .fail, text: parts.joined())
       })
     if results.contains(where: { $0.mismatches > 0 }) { return .internalError }
     return Interrupt.exitCode ?? .clean

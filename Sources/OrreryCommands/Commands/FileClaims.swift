@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 import Synchronization
 
 /// What each file is to the command, so that no output replaces an input or another output.

@@ -1,5 +1,5 @@
 import Determinism
-import Foundation
+import OrreryPlatform
 import Traces
 
 /// The file that keeps the golden run of a scenario and seed.

@@ -1,5 +1,4 @@
-import Foundation
-import Glibc
+import OrreryPlatform
 
 /// The files that commands write.
 ///
@@ -41,7 +40,7 @@ enum OutputFile {
     guard path != "-" else { return }
     try prepareFolder(of: path, as: role)
     try withFolder(of: path) { file in
-      guard !ScenarioFile.isFolder(path) else { throw CocoaError(.fileWriteNoPermission) }
+      guard !ScenarioFile.isFolder(path) else { throw SystemFailure(code: EISDIR) }
       let status =
         switch try destination(of: file.path) {
         case .file(let target): access(folder(of: target), W_OK)
@@ -52,9 +51,9 @@ enum OutputFile {
     }
   }
 
-  private struct SystemFailure: LocalizedError {
+  private struct SystemFailure: Error, CustomStringConvertible {
     let code: Int32
-    var errorDescription: String? { SystemMessage.text(of: code) }
+    var description: String { SystemMessage.text(of: code) }
   }
 
   private static func write(_ text: String, toDescriptor number: Int32) throws {
@@ -70,7 +69,7 @@ enum OutputFile {
     var path = path
     for _ in 0..<40 {
       if let number = Int32(path.split(separator: "/").last ?? ""),
-        isSameFile(folder(of: path), "/proc/self/fd")
+        isSameFile(folder(of: path), OwnProcess.descriptorFolder)
       {
         return .descriptor(number)
       }
@@ -91,8 +90,9 @@ enum OutputFile {
     throw SystemFailure(code: ELOOP)
   }
 
-  private static func folder(of path: String) -> String {
-    path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+  /// The folder of a path, with its final slash.
+  static func folder(of path: String) -> String {
+    path.lastIndex(of: "/").map { String(path[...$0]) } ?? "./"
   }
 
   private static func isSameFile(_ one: String, _ other: String) -> Bool {
@@ -117,7 +117,7 @@ enum OutputFile {
       try use(file)
     } catch {
       throw CommandFailure(
-        "\(Program.name): cannot write \(path): \(error.localizedDescription)\n",
+        "\(Program.name): cannot write \(path): \(SystemMessage.text(of: error))\n",
         code: .outputFailure)
     }
   }

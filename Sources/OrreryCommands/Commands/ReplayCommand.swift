@@ -102,29 +102,28 @@ struct ReplayCommand {
       context.print("  recorded          another event (\(golden))")
     } else {
       context.print("  another process   \(divergence.other?.text ?? "")")
-      context.print("  differs in        \(fields.joined(separator: ", "))")
+      let parts = fields.isEmpty ? ["a field that the message's description omits"] : fields
+      context.print("  differs in        \(parts.joined(separator: ", "))")
     }
     hint(about: fields, hasChanged: hasChanged, file: file, seed: seed)
     return code
   }
 
   private func hint(about fields: [String], hasChanged: Bool, file: ScenarioFile, seed: UInt64) {
-    guard hasChanged || file.experiment.programs == nil else {
-      let cause = "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
+    guard hasChanged else {
+      let cause =
+        file.experiment.programs == nil
+        ? "common causes: \(ReplayObstacle.usualCauses)"
+        : "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
       for line in TextLayout.wrap(cause, width: 76) { context.hint("  " + line) }
       return
     }
     context.hint(
-      hasChanged
-        ? """
-          two processes of this build agree, so the code or the scenario has changed since the run
-          was recorded; \(CommandText.replay(file.reference, seed: seed)) --record
-          accepts that.
-        """
-        : """
-          common causes: a Dictionary or Set iterated in a handler, a clock or generator from outside
-          the simulator.
-        """)
+      """
+      two processes of this build agree, so the code or the scenario has changed since the run
+      was recorded; \(CommandText.replay(file.reference, seed: seed)) --record
+      accepts that.
+      """)
   }
 
   private func tell(_ outcome: Outcome, expected: Digest) -> ExitCode {

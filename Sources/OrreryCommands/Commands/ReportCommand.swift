@@ -20,7 +20,7 @@ struct ReportCommand {
       }
     }
     let (file, run) = try context.run()
-    let record = file.experiment.run(seed: run.seed, recording: .events)
+    let record = file.runForStory(seed: run.seed)
     let story = try StoryTelling(context).story(of: record.outcome, in: file)
     let replay = CommandText.replay(file.reference, seed: run.seed)
     let diary = file.experiment.study(seed: run.seed).map { StateDiary(of: $0, recorded: record) }

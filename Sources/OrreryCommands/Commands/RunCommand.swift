@@ -1,6 +1,6 @@
+import OrreryPlatform
 import Scenarios
 import Exploration
-import Glibc
 import Histories
 import Reporting
 import Simulation
@@ -20,7 +20,12 @@ struct RunCommand {
       return try runInChild(file, seed: seed)
     }
     let record = file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
-    let outcome = file.experiment.verifyingReplay(of: record.outcome)
+    var outcome = file.experiment.verifyingReplay(of: record.outcome)
+    // A story is told from a rerun, which must be the same run.
+    if outcome.finding != nil, file.experiment.programs == nil, StoryTelling(context).isWanted {
+      let rerun = file.experiment.run(seed: seed).outcome
+      outcome = outcome.noting(ReplayObstacle(between: outcome, and: rerun))
+    }
     let story = try StoryTelling(context).story(of: outcome, in: file)
     if wantsLog { EventLog(context).write(record) }
     show(outcome, story: story, file: file)

@@ -1,7 +1,7 @@
 import Determinism
+import OrreryPlatform
 import Text
 import Exploration
-import Foundation
 import ProtocolKit
 import Scenarios
 import Simulation
@@ -64,6 +64,15 @@ struct ScenarioFile {
   /// The scenario of one seed as a document, with all that the seed draws written out.
   func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
     try system.variants(of: scenario).scenario(for: seed).draft(for: seed)
+  }
+
+  /// A run with all that its story needs; says on stderr if a message hides a field from the digest.
+  func runForStory(seed: UInt64) -> RunRecord {
+    let record = experiment.runForStory(seed: seed)
+    if let complaint = record.recorder.hiddenField {
+      DeprecationWarnings.show("\(Program.name): error: \(complaint)", about: complaint)
+    }
+    return record
   }
 
   /// What a run of another scenario of the same system shows.
@@ -155,8 +164,7 @@ struct ScenarioFile {
   }
 
   static func isFolder(_ path: String) -> Bool {
-    var isFolder: ObjCBool = false
-    return FileManager.default.fileExists(atPath: path, isDirectory: &isFolder)
-      && isFolder.boolValue
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 }

@@ -42,7 +42,7 @@ struct StoryTelling {
     // Without some fault, what is done by hand would meet other events than it was meant for.
     let isRepeatable = file.scenario.interventions.isEmpty
     var worker = isTested && isRepeatable ? try SoleWorker(in: ProcessWorkers([file])) : nil
-    let record = file.experiment.run(seed: seed, recording: .events)
+    let record = file.runForStory(seed: seed)
     return Story(record) { since in
       // A run without some fault may trap, and then nothing is known about what is needed.
       guard case .answered(let ablation)? = try? worker?.ablation(of: 0, seed: seed, since: since)

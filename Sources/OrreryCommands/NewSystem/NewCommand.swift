@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// `orrery new system NAME`: a package with a system of its own, to start from.
 struct NewCommand {
@@ -23,7 +23,7 @@ struct NewCommand {
     context.hint(
       """
 
-      Next: cd \(name) && swift build
+      Next: cd \(name) && swift test
             .build/debug/\(name) fuzz swarm --runs 200
             .build/debug/\(name) fuzz answers-before-sync --max-failures 1
       """)
@@ -69,7 +69,7 @@ struct NewCommand {
       try Data(file.text.utf8).write(to: place, options: .atomic)
     } catch {
       throw CommandFailure(
-        "\(Program.name) new: cannot write \(place.path): \(error.localizedDescription)\n",
+        "\(Program.name) new: cannot write \(place.path): \(SystemMessage.text(of: error))\n",
         code: .outputFailure)
     }
   }

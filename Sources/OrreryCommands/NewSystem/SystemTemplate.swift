@@ -15,6 +15,8 @@ struct SystemTemplate {
   let name: String
   let dependency: OrreryDependency
 
+  private static func module(of target: String) -> String { target.replacing("-", with: "_") }
+
   /// Every file of the package.
   var files: [File] {
     Self.files.map { file in
@@ -23,7 +25,8 @@ struct SystemTemplate {
         text: file.text
           .replacing(Self.exampleDependency, with: dependency.declaration)
           .replacing("package: \"orrery\"", with: "package: \"\(dependency.identity)\"")
-          .replacing(Self.exampleName, with: name))
+          .replacing(Self.exampleName, with: name)
+          .replacing(Self.module(of: Self.exampleName), with: Self.module(of: name)))
     }
   }
 }

@@ -1,5 +1,5 @@
 import Exploration
-import Glibc
+import OrreryPlatform
 
 /// What the Swift runtime prints when a process traps; a worker's parent reads it instead of a person.
 struct Backtrace {
@@ -19,7 +19,7 @@ struct Backtrace {
       guard let compiler = realpath("\(folder)/swift", nil) else { continue }
       defer { free(compiler) }
       let root = String(cString: compiler).split(separator: "/").dropLast(2).joined(separator: "/")
-      let printer = "/\(root)/libexec/swift/linux/swift-backtrace-static"
+      let printer = "/\(root)/\(OwnProcess.backtracer)"
       if access(printer, X_OK) == 0 { return printer }
     }
     return nil

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// Waits for several children at once and hands out what they say, line by line.
 struct ChildPool {

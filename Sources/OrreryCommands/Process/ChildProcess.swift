@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Synchronization
 
 /// Another process with a pipe to its stdin and pipes from its stdout and, if wanted, stderr.
@@ -16,7 +16,7 @@ final class ChildProcess {
   private static let living = Mutex<Set<pid_t>>([])
 
   let identifier: pid_t
-  private var input: OwnedDescriptor?
+  private var input: Descriptor?
   private var output: LineReader
   private var errors: LineReader?
   private var exit: ChildExit?
@@ -24,11 +24,11 @@ final class ChildProcess {
   private(set) var usage: rusage = rusage()
 
   private init(
-    _ identifier: pid_t, input: consuming OwnedDescriptor, output: consuming LineReader,
+    _ identifier: pid_t, input: Descriptor, output: consuming LineReader,
     errors: consuming LineReader?
   ) {
     self.identifier = identifier
-    self.input = consume input
+    self.input = input
     self.output = consume output
     self.errors = consume errors
     _ = Self.living.withLock { $0.insert(identifier) }
@@ -45,32 +45,24 @@ final class ChildProcess {
     _ = wait()
   }
 
-  /// Starts this very executable again with other arguments, even if its file was replaced.
+  /// Starts this very executable again with other arguments.
   static func spawnSelf(
     _ arguments: [String], standardError: StandardError = .inherited
   ) throws(ProcessError) -> ChildProcess {
     try spawn(
-      "/proc/self/exe", arguments: arguments, named: Program.name, standardError: standardError)
+      OwnProcess.executable, arguments: arguments, named: Program.name, standardError: standardError
+    )
   }
 
   /// Starts this executable with our own stdout and stderr, and a socket for its stdin.
   ///
   /// `send` and `readOutput` then talk to the child's `ParentSocket`. `closeInput` does not reach it.
   static func spawnSelfWithSocket(_ arguments: [String]) throws(ProcessError) -> ChildProcess {
-    var ends: [Int32] = [-1, -1]
-    let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-    guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else {
-      throw ProcessError("cannot create a socket pair", code: errno)
-    }
-    let reading = OwnedDescriptor(ends[0])
-    let childEnd = OwnedDescriptor(ends[1])
-    let copy = fcntl(reading.number, F_DUPFD_CLOEXEC, 0)
-    guard copy >= 0 else { throw ProcessError("cannot duplicate a socket", code: errno) }
-    let writing = OwnedDescriptor(copy)
+    let (own, childEnd) = try Descriptor.socketPair()
     var plan = SpawnPlan()
     plan.connect(childEnd.number, to: 0)
-    let identifier = try plan.start("/proc/self/exe", words: [Program.name] + arguments)
-    return ChildProcess(identifier, input: writing, output: LineReader(reading), errors: nil)
+    let identifier = try plan.start(OwnProcess.executable, words: [Program.name] + arguments)
+    return ChildProcess(identifier, input: own, output: LineReader(own), errors: nil)
   }
 
   /// Starts a program by its path.
@@ -78,16 +70,13 @@ final class ChildProcess {
     _ path: String, arguments: [String], named name: String? = nil,
     standardError: StandardError = .inherited
   ) throws(ProcessError) -> ChildProcess {
-    let input = try Pipe()
-    let output = try Pipe()
-    let errors = standardError == .captured ? try Pipe() : nil
+    let input = try Descriptor.pipe()
+    let output = try Descriptor.pipe()
+    let errors = standardError == .captured ? try Descriptor.pipe() : nil
     var plan = SpawnPlan()
     plan.connect(input.reading.number, to: 0)
     plan.connect(output.writing.number, to: 1)
-    switch errors {
-    case .some(let errors): plan.connect(errors.writing.number, to: 2)
-    case .none: break
-    }
+    if let errors { plan.connect(errors.writing.number, to: 2) }
     let identifier = try plan.start(path, words: [name ?? path] + arguments)
     var errorReader: LineReader?
     if let errors { errorReader = LineReader(errors.reading) }
@@ -100,10 +89,7 @@ final class ChildProcess {
   ///
   /// Waits while the pipe is full, so a child must go on reading while it writes.
   func send(_ line: String) -> Bool {
-    switch input {
-    case .some(let descriptor): RawOutput.write(line + "\n", to: descriptor.number) == .complete
-    case .none: false
-    }
+    input.map { RawOutput.write(line + "\n", to: $0.number) } == .complete
   }
 
   /// Tells the child that no more input will come.

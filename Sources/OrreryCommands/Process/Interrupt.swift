@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Synchronization
 import Terminal
 

@@ -1,13 +1,13 @@
-import Glibc
+import OrreryPlatform
 
 /// The child's end of `ChildProcess.spawnSelfWithSocket`: lines from and to the parent.
 struct ParentSocket: ~Copyable {
-  private let descriptor: OwnedDescriptor
+  private let descriptor: Descriptor
 
   /// Takes the socket away from stdin, so that work which reads stdin cannot consume requests.
   init() {
-    descriptor = OwnedDescriptor(dup(0))
-    let nothing = OwnedDescriptor(open("/dev/null", O_RDONLY))
+    descriptor = Descriptor(owning: dup(0))
+    let nothing = Descriptor(owning: open("/dev/null", O_RDONLY))
     dup2(nothing.number, 0)
     // The child's process group is in the background, where `stty tostop` would suspend it for printing.
     signal(SIGTTOU, SIG_IGN)

@@ -1,6 +1,6 @@
 import Determinism
 import Exploration
-import Foundation
+import OrreryPlatform
 import Reporting
 
 /// Workers in processes of their own, which talk in lines of JSON.

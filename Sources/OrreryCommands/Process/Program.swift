@@ -1,5 +1,5 @@
 import Determinism
-import Foundation
+import OrreryPlatform
 import Synchronization
 
 /// What the program is called in hints, errors and help: commands that are printed can be typed.
@@ -11,14 +11,14 @@ enum Program {
 
   /// The folder in which the program lies, links followed.
   static var folder: String {
-    guard let file = realpath("/proc/self/exe", nil) else { return "." }
+    guard let file = realpath(OwnProcess.executable, nil) else { return "." }
     defer { free(file) }
     return String(cString: dirname(file))
   }
 
   /// The version and a digest of the program's file: another one after every change of the code.
   static let fingerprint =
-    "\(OrreryMain.version)+\(Digest(of: (try? ScenarioFile.read("/proc/self/exe")) ?? []))"
+    "\(OrreryMain.version)+\(Digest(of: (try? ScenarioFile.read(OwnProcess.executable)) ?? []))"
 
   /// Takes the name from the word by which the process was started; call once at start.
   static func takeName(from word: String) {

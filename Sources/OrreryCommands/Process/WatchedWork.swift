@@ -1,5 +1,5 @@
 import Dispatch
-import Foundation
+import OrreryPlatform
 import Synchronization
 
 /// Work on a thread of its own that is given up when it takes too long or too much.
@@ -59,8 +59,8 @@ struct WatchedWork {
   }
 
   /// How much memory this process holds now.
-  static var heldBytes: Int { ResidentMemory().total }
+  static var heldBytes: Int { MemoryGauge.own.resident.total }
 
   /// How much memory a process holds now; nothing if it has ended.
-  static func heldBytes(by process: pid_t) -> Int { ResidentMemory(of: process).total }
+  static func heldBytes(by process: pid_t) -> Int { MemoryGauge(of: process).resident.total }
 }

@@ -1,5 +1,5 @@
 import Determinism
-import Foundation
+import OrreryPlatform
 import Synchronization
 
 /// The limits that bind every phase of a command: set-up, runs and reporting.

@@ -1,5 +1,5 @@
 import Dispatch
-import Foundation
+import OrreryPlatform
 import Synchronization
 
 /// A thread with a large stack that runs one task after another, until the process ends.
@@ -13,14 +13,12 @@ final class WorkThread: Sendable {
   private let hasNext = DispatchSemaphore(value: 0)
 
   init() {
-    let thread = Thread { [self] in
+    DetachedThread.start(stackSize: Self.stackSize) { [self] in
       while true {
         hasNext.wait()
         next.withLock { $0.take() }?()
       }
     }
-    thread.stackSize = Self.stackSize
-    thread.start()
   }
 
   /// Starts a task; the previous one must have done its work.

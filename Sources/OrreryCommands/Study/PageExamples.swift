@@ -44,7 +44,7 @@ struct PageExamples {
     else { return nil }
     let report = CommandText.line(["report", CommandText.operand(run.description)])
     return try file.limits.watch("the page of \(run)") {
-      let record = file.experiment.run(seed: finding.seed, recording: .events)
+      let record = file.runForStory(seed: finding.seed)
       return .success(
         CampaignPage.Example(story, of: record, signature: finding.signature, report: report))
     }

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Terminal
 
 /// `orrery study`: a run in somebody's hands.

@@ -1,8 +1,8 @@
 import Checking
 import Determinism
 import Exploration
-import Foundation
 import Histories
+import OrreryPlatform
 import ProtocolKit
 import Simulation
 
@@ -73,11 +73,15 @@ private struct PartialHistory {
 extension Set<Value> {
   /// Its values as people sort them: 9 before 10.
   fileprivate var inNaturalOrder: [Value] {
-    sorted { first, second in
-      let (first, second) = (first.description, second.description)
-      let order = first.compare(second, options: .numeric)
-      // 01 and 1 are the same number, and must not come in the order of their hashes.
-      return order == .orderedSame ? first < second : order == .orderedAscending
+    map { (value: $0, key: Self.sortKey(of: $0.description)) }.sorted { $0.key < $1.key }.map(
+      \.value)
+  }
+
+  /// Pads every number to one width; the text itself follows, since 01 and 1 must not tie.
+  private static func sortKey(of text: String) -> String {
+    text.replacing(/[0-9]+/) {
+      String(repeating: "0", count: Swift.max(0, 20 - $0.count)) + $0.output
     }
+      + "\0" + text
   }
 }

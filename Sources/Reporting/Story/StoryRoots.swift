@@ -49,7 +49,9 @@ struct StoryRoots {
       } else {
         places = named.compactMap(notable.last)
       }
-      if !places.contains(last) { places.append(last) }
+      let changed = record.fieldChanges.map { EventID($0.event).place }
+      if evidence.isAtEnd, !changed.isEmpty { isEndIdle = !changed.contains(last) }
+      for place in changed + [last] where !places.contains(place) { places.append(place) }
     } else {
       places = cluster.servers.compactMap(notable.last)
     }

@@ -4,6 +4,7 @@ import Exploration
 import Histories
 import ProtocolKit
 import Simulation
+import Terminal
 
 /// What clients saw and what happened, in words.
 extension StoryTeller {
@@ -48,6 +49,7 @@ extension StoryTeller {
     let tellsAll = !slice.places.contains(where: slice.notable.isNotable)
     var told = slice.places.filter {
       tellsAll || slice.notable.isNotable($0) || $0 == slice.places.last
+        || !changes(in: events[$0]).isEmpty
         || events[$0].kind == .faultEnds && !notes(of: events[$0]).isEmpty
     }.filter { $0 != slice.idleEnd && !slice.isAside($0) }.map { events[$0] }.filter {
       $0.entry.map { faults.name(ofEntry: $0) != nil } ?? true
@@ -111,8 +113,22 @@ extension StoryTeller {
     case .other(let text):
       if notes.isEmpty { sentences.append(StoryWords.sentence(text)) }
     }
-    return (sentences + notes + lossSentences(of: event)).map(StoryWords.clippingQuotes)
-      .joined(separator: " ")
+    return (sentences + notes + changes(in: event) + lossSentences(of: event)).map(
+      StoryWords.clippingQuotes
+    )
+    .joined(separator: " ")
+  }
+
+  /// How an event changed the fields that the violation involves.
+  private func changes(in event: TraceEvent) -> [String] {
+    record.fieldChanges.filter { $0.event == event.id.number }.map { change in
+      let values = [change.old, change.new].map { $0.map { TextLayout.truncated($0, to: 100) } }
+      return switch (values[0], values[1]) {
+      case (let old?, let new?): "\(change.node) changes \(change.field) from \(old) to \(new)."
+      case (nil, let new): "\(change.node) sets \(change.field) to \(new ?? "nil")."
+      case (let old?, nil): "\(change.node) removes \(change.field), which was \(old)."
+      }
+    }
   }
 
   /// What the protocol and its clients tell about an event.

@@ -6,6 +6,8 @@ public struct StoryText {
   let width: Int
   private let hasDiagram: Bool
   private let isASCII: Bool
+  /// Where the events are that a story leaves out.
+  package var restOfEvents: String = "replay --log shows all"
 
   /// The narrowest layout; narrower screens wrap it.
   private static let leastWidth = 40
@@ -68,7 +70,7 @@ public struct StoryText {
   private var happened: [StyledLine] {
     var lines = [heading("WHAT HAPPENED")]
     if story.is_cut {
-      lines += plain(hanging("      ", text: "(selected events; replay --log shows all)"))
+      lines += plain(hanging("      ", text: "(selected events; \(restOfEvents))"))
     }
     let timeWidth = story.happened.map { StoryWords.milliseconds($0.ns).count }.max() ?? 0
     for (number, step) in story.happened.enumerated() {

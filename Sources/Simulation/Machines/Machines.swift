@@ -117,8 +117,9 @@ struct Machines<Machine: StateMachine>: Sendable {
     if effects.isNarrated { world.recorder.noteRole(of: node, leads: isLeading(at: seat)) }
     for place in effects.outboxPlaces {
       let (message, recipient) = effects.takeMessage(at: place)
-      assert(
-        !effects.isNarrated || HiddenFields(of: message).isEmpty, "\(HiddenFields(of: message))")
+      #if DEBUG
+        if effects.isNarrated { world.recorder.lookForHiddenFields(in: message) }
+      #endif
       if isJudged { try rules.observeSend(of: message, from: node, to: recipient) }
       let slot = messages.insert(message)
       if let fate = world.send(

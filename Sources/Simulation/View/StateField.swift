@@ -86,7 +86,9 @@ enum ReflectedText {
   private static func list(_ mirror: Mirror) -> String {
     var elements = mirror.children.suffix(mostElements).map { of($0.value) }
     // Hash tables have another order in every process.
-    if mirror.displayStyle == .set { elements = mirror.children.map { of($0.value) }.sorted() }
+    if mirror.displayStyle != .collection {
+      elements = mirror.children.map { of($0.value) }.sorted()
+    }
     let rest = Int(mirror.children.count) - elements.count
     return "[\(rest > 0 ? "\(rest) more, " : "")\(elements.joined(separator: ", "))]"
   }

@@ -1,5 +1,6 @@
+#if os(Linux) && arch(x86_64)
 import Determinism
-import Glibc
+import OrreryPlatform
 
 /// Deciding a trapped call; a call that was held is decided again from the start.
 extension SupervisedProgram {
@@ -70,3 +71,4 @@ extension SupervisedProgram {
     }
   }
 }
+#endif

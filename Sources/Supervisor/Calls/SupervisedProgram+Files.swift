@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Reads and writes: those that would wait are held, and output is taken straight from memory.
 extension SupervisedProgram {
@@ -131,7 +132,9 @@ extension SupervisedProgram {
       // The kernel's own write fails, and raises SIGPIPE in the program.
       guard events == POLLOUT else { return done > 0 ? .answer(done) : .execute }
       let part = bytes[done...].prefix(Self.atomicWrite)
-      let count = part.withUnsafeBytes { Glibc.write(copy.number, $0.baseAddress, $0.count) }
+      let count = part.withUnsafeBytes {
+        OrreryPlatform.write(copy.number, $0.baseAddress, $0.count)
+      }
       guard count > 0 else { return done > 0 ? .answer(done) : .failure(errno) }
       done += count
       hasChanged = true
@@ -140,3 +143,4 @@ extension SupervisedProgram {
     return done == bytes.count ? .answer(done) : awaitRoom(in: thread)
   }
 }
+#endif

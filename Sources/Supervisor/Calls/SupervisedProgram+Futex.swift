@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Futexes, emulated whole and first in, first out; those with priority inheritance are refused.
 extension SupervisedProgram {
@@ -96,3 +97,4 @@ extension SupervisedProgram {
     hasChanged = true
   }
 }
+#endif

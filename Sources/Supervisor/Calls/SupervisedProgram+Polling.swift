@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// `poll`, `select` and `epoll_wait`: readiness is the kernel's, asked of our copies of the descriptors.
 extension SupervisedProgram {
@@ -101,3 +102,4 @@ extension SupervisedProgram {
       maskAt: call == .epollWait ? 0 : arguments[4]) ?? .answer(0)
   }
 }
+#endif

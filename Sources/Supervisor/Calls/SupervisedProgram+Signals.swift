@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Signals and child processes, which stay within the program.
 ///
@@ -41,7 +42,7 @@ extension SupervisedProgram {
     if let target {
       Kernel.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
     } else {
-      Glibc.kill(process.identifier, signal)
+      OrreryPlatform.kill(process.identifier, signal)
     }
     noteSignal(to: process, only: target)
   }
@@ -91,7 +92,7 @@ extension SupervisedProgram {
     // A child that has ended takes signals until its parent has reaped it.
     let wouldWait =
       options & WNOHANG == 0 && children.contains { !$0.hasEnded }
-      && !children.contains { $0.hasEnded && Glibc.kill($0.identifier, 0) == 0 }
+      && !children.contains { $0.hasEnded && OrreryPlatform.kill($0.identifier, 0) == 0 }
     return wouldWait && !isInterrupted(thread) ? .hold(.change) : .execute
   }
 
@@ -102,3 +103,4 @@ extension SupervisedProgram {
     return isFirst && hasSiblings ? .hold(.change) : .execute
   }
 }
+#endif

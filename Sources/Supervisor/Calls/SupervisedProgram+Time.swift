@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Clocks, sleeps and alarms.
 extension SupervisedProgram {
@@ -93,3 +94,4 @@ extension SupervisedProgram {
     return earliest
   }
 }
+#endif

@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// The system calls that the supervisor traps, by their numbers on x86-64.
 enum SystemCall: Int, CaseIterable {
@@ -67,3 +68,4 @@ enum Treatment {
 
   static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }
 }
+#endif

@@ -1,3 +1,4 @@
+#if os(Linux) && arch(x86_64)
 import CSupervisor
 
 /// The system calls that the supervisor makes and Swift's C library lacks, by their numbers on x86-64.
@@ -86,3 +87,4 @@ struct Registers {
     words[16] += length
   }
 }
+#endif

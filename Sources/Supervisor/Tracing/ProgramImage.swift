@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// What is changed in a process right after exec, before its first instruction.
 ///
@@ -98,3 +99,4 @@ struct ProgramImage {
     }
   }
 }
+#endif

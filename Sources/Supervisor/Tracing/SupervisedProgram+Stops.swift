@@ -1,5 +1,6 @@
+#if os(Linux) && arch(x86_64)
 import Determinism
-import Glibc
+import OrreryPlatform
 
 /// Running one thread to its next stop, and following the births and deaths on the way.
 extension SupervisedProgram {
@@ -170,7 +171,9 @@ extension SupervisedProgram {
       return
     }
     noteSignal(to: parent)
-    processes.removeAll { $0.hasEnded && $0 !== process && Glibc.kill($0.identifier, 0) != 0 }
+    processes.removeAll {
+      $0.hasEnded && $0 !== process && OrreryPlatform.kill($0.identifier, 0) != 0
+    }
   }
 
   /// What follows when a process gives up its memory and descriptors, by exec or by its end.
@@ -182,3 +185,4 @@ extension SupervisedProgram {
     }
   }
 }
+#endif

@@ -1,5 +1,6 @@
+#if os(Linux) && arch(x86_64)
 import Determinism
-import Glibc
+import OrreryPlatform
 
 /// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.
 ///
@@ -70,7 +71,7 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   private var residentBytes: Int {
-    processes.reduce(0) { $0 + ($1.memory?.anonymousBytes ?? 0) }
+    processes.reduce(0) { $0 + ($1.memory?.resident.anonymous ?? 0) }
   }
 
   /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
@@ -141,9 +142,10 @@ final class SupervisedProgram: ExternalProgram {
     watchdog.dismiss()
     // Without a thread that we have not reaped, the number of the group may be somebody else's.
     if !threads.isEmpty {
-      Glibc.kill(-group, SIGKILL)
+      OrreryPlatform.kill(-group, SIGKILL)
       while nextStop() != nil {}
     }
     (threads, processes, current) = ([], [], nil)
   }
 }
+#endif

@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// Lets `rdtsc` trap in the supervisor's thread too, as it does in the programs.
 ///
@@ -24,3 +25,4 @@ enum TimeStampTrap {
     return work()
   }
 }
+#endif

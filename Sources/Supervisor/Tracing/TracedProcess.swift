@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// A process of a supervised program, and what its file descriptors stand for.
 final class TracedProcess {
@@ -18,7 +19,7 @@ final class TracedProcess {
   let virtualIdentifier: pid_t
   let parent: TracedProcess?
   /// Nil once it has ended, like the handle: a zombie must not cost us descriptors.
-  private(set) var memory: ProcessFile?
+  private(set) var memory: MemoryGauge?
   var hasHadSignal: Bool = false
   /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
   var alarm: (deadline: Int64, interval: Int64)?
@@ -31,7 +32,7 @@ final class TracedProcess {
   init(_ identifier: pid_t, virtual: pid_t, parent: TracedProcess?) {
     (self.identifier, virtualIdentifier, self.parent) = (identifier, virtual, parent)
     clockAddress = parent?.clockAddress
-    memory = ProcessFile("statm", of: identifier)
+    memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
   }
 
@@ -82,3 +83,4 @@ final class TracedProcess {
     if let number { files[number] = nil } else { files = [:] }
   }
 }
+#endif

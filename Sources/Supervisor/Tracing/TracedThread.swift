@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// A thread of a supervised program; unless it is the one that runs, it is in a ptrace stop.
 final class TracedThread {
@@ -94,3 +95,4 @@ final class TracedThread {
     }
   }
 }
+#endif

@@ -1,3 +1,4 @@
+#if os(Linux) && arch(x86_64)
 /// The time of a supervised program: that of its node, plus what its calls have cost since.
 struct VirtualClock {
   /// The clocks that a program can read.
@@ -85,3 +86,4 @@ struct VirtualClock {
   /// The instant that lies a span ahead; nil for a span so long that it means "never".
   func deadline(after span: Int64) -> Int64? { span < 1 << 60 ? now + max(0, span) : nil }
 }
+#endif

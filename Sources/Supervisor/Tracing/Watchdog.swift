@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 import Synchronization
 
 /// Kills a program whose running thread does not come back to the supervisor.
@@ -108,7 +109,7 @@ final class Watchdog: Sendable {
     on thread: pid_t, after suspicion: Suspicion, processorTime: Int64
   ) -> ProgramFailure? {
     // The supervisor applies the same limit after each event; this ends growth within one.
-    if ProcessFile("statm", of: thread).anonymousBytes > limits.memory << 20 {
+    if MemoryGauge(of: thread).resident.anonymous > limits.memory << 20 {
       return .exceedsMemory
     }
     if processorTime - suspicion.processorTime > limits.spin { return .spins }
@@ -117,3 +118,4 @@ final class Watchdog: Sendable {
     return .blocks(call: String(ProcessFile("syscall", of: thread).text.prefix { $0.isNumber }))
   }
 }
+#endif

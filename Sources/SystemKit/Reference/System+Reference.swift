@@ -5,6 +5,13 @@ extension System {
   /// Asks the system's own decoders for their keys, allowed values and defaults.
   package func reference() -> [WorkloadReference] {
     let clusters = sampleClusters()
+    guard !workloads.isEmpty else {
+      let none = JSON5Value.object(of: [("count", .integer(0))])
+      let options = form(example: nil, in: clusters) {
+        document(roles: $0, clients: none, options: $1)
+      }
+      return [WorkloadReference(name: "", clients: nil, options: options)]
+    }
     return workloads.map { name in
       let plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
       let clients = form(example: plain, in: clusters) { roles, value in

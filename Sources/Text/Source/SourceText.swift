@@ -1,3 +1,5 @@
+import Determinism
+
 /// The text of one file together with the name by which messages call it.
 public struct SourceText: Equatable, Sendable {
   /// The name of the file as the user gave it.
@@ -15,13 +17,9 @@ public struct SourceText: Equatable, Sendable {
 
   /// Decodes the bytes of a file; anything but UTF-8 is an error at the first bad byte.
   public init(bytes: [UInt8], file: String) throws(ScenarioError) {
-    let firstBadByte: Int
-    do throws(UTF8.ValidationError) {
-      _ = try UTF8Span(validating: bytes.span)
+    guard let firstBadByte = bytes.firstInvalidUTF8Offset else {
       self.init(String(decoding: bytes, as: UTF8.self), file: file)
       return
-    } catch {
-      firstBadByte = error.byteOffsets.lowerBound
     }
     let readable = SourceText(
       String(decoding: bytes[..<firstBadByte], as: UTF8.self), file: file)

@@ -1,4 +1,5 @@
 import Foundation
+import OrreryPlatform
 import Testing
 
 /// A folder with copies of the scenarios and of a golden run, in which the built program runs as users
@@ -28,7 +29,7 @@ final class Workbench {
   static let program =
     ProcessInfo.processInfo.environment["ORRERY_PROGRAM"].map { URL(fileURLWithPath: $0) }
     ?? debugProgram
-  static let debugProgram = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
+  static let debugProgram = URL(fileURLWithPath: OwnProcess.executable).resolvingSymlinksInPath()
     .deletingLastPathComponent().appending(path: "orrery")
 
   let folder: URL

@@ -150,7 +150,7 @@ extension HistoryReader {
         bytes, options: HistoryReadingOptions(),
         packing: PackedTransactions(takesWrites: takesWrites)),
       !file.history.operations.isEmpty, bytes.contains(UInt8(ascii: "\n")),
-      (try? UTF8Span(validating: bytes.span).count) != nil
+      bytes.firstInvalidUTF8Offset == nil
     else { return nil }
     return file
   }

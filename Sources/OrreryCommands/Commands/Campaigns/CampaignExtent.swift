@@ -1,6 +1,6 @@
 import Determinism
 import Exploration
-import Foundation
+import OrreryPlatform
 
 /// Which runs a campaign has, and how long it goes on.
 struct CampaignExtent {

@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 
 /// What a header must fulfil before a campaign is made, resumed or merged by it.
 extension CampaignHeader {

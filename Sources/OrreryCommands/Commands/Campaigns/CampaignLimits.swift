@@ -1,5 +1,5 @@
 import Determinism
-import Foundation
+import OrreryPlatform
 
 /// When a campaign ends; one that is gone on with keeps its limits, unless it is given others.
 struct CampaignLimits: Codable, Equatable {

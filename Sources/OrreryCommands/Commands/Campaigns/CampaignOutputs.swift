@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Reporting
 
 /// What a campaign writes for engines of continuous integration, beside its own output.

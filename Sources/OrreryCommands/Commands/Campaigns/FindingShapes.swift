@@ -1,6 +1,6 @@
 import Determinism
 import Exploration
-import Foundation
+import OrreryPlatform
 import Scenarios
 
 /// The small runs behind one signature, told apart by the faults that they need.

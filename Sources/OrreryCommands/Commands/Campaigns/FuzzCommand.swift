@@ -1,7 +1,7 @@
+import OrreryPlatform
 import Scenarios
 import Determinism
 import Exploration
-import Foundation
 import Reporting
 import Terminal
 
@@ -125,6 +125,7 @@ struct FuzzCommand {
       workers: header.jobs,
       in: ProcessWorkers(files, interruption: .ignored))
     var reason: String?
+    var reruns = FindingReruns()
     try campaign.run(
       isEnough: {
         progress.show(standing.result)
@@ -134,7 +135,8 @@ struct FuzzCommand {
       },
       receive: { outcome, run in
         if files[run.scenario].realTimeNotice == nil { sample.add(outcome, of: run) }
-        guard let group = standing.add(outcome, of: run) else { return }
+        let verified = reruns.verifying(outcome, of: files[run.scenario])
+        guard let group = standing.add(verified, of: run) else { return }
         let replay = header.replay(group)
         results?.save(CampaignReport.FindingRecord(group, replay: replay), in: standing)
         progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)

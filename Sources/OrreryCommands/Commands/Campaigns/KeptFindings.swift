@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Reporting
 
 /// The runs behind the findings of campaigns, kept where those were made: `F-…` names one like `SCENARIO@SEED`.

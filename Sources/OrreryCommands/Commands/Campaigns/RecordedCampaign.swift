@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Reporting
 
 /// The last campaign in a file of results, as far as it was written down.

@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// The folder from which CI services resolve the paths in reports.
 struct RepositoryRoot {

@@ -1,6 +1,5 @@
 import Exploration
-import Foundation
-import Glibc
+import OrreryPlatform
 import Reporting
 
 /// A file to which a campaign appends what it finds as soon as it finds it, and now and then how it stands.
@@ -15,7 +14,7 @@ final class ResultsFile {
   private static let beginning = #"{"digests":"#
 
   private let path: String
-  private let descriptor: OwnedDescriptor
+  private let descriptor: Descriptor
   private let limits: CampaignLimits
   private let began = Date()
   private var lastSaved = Date()
@@ -74,14 +73,14 @@ final class ResultsFile {
     ftruncate(descriptor.number, Self.wholeLength(of: bytes))
   }
 
-  private static func open(_ path: String) throws(CommandFailure) -> OwnedDescriptor {
-    let number = Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o666)
+  private static func open(_ path: String) throws(CommandFailure) -> Descriptor {
+    let number = OrreryPlatform.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o666)
     guard number >= 0 else {
       throw CommandFailure(
         "\(Program.name): cannot write \(path): \(SystemMessage.text(of: errno))\n",
         code: .outputFailure)
     }
-    return OwnedDescriptor(number)
+    return Descriptor(owning: number)
   }
 
   /// Appends records as lines of JSON, and sees them to the operating system together.

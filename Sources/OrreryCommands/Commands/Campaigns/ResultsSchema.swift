@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// The version of what campaigns store, which the key `schema` of a record states.
 enum ResultsSchema {
@@ -12,7 +12,7 @@ enum ResultsSchema {
   /// Refuses a record of another version of Orrery, whatever its other keys are.
   static func refuseUnknown(in record: Data, at path: String, line: Int) throws(CommandFailure) {
     // Most records have no schema, and are too long to be decoded for nothing.
-    guard record.range(of: Data(#""schema""#.utf8)) != nil,
+    guard record.contains(text: #""schema""#),
       let schema = try? JSONDecoder().decode(Versioned.self, from: record).schema,
       schema != current
     else { return }

@@ -1,6 +1,6 @@
 import Determinism
 import Exploration
-import Foundation
+import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation

@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Scenarios
 
 /// Makes a scenario smaller for as long as a run of it breaks the same property in the same way.

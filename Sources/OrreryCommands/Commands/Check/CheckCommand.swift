@@ -1,6 +1,7 @@
 import Checking
 import Determinism
-import Foundation
+import Dispatch
+import OrreryPlatform
 import Reporting
 import Terminal
 
@@ -104,7 +105,10 @@ extension CommandFailure {
   /// The same failure with text that steers nothing; a line break in one of the `names` begins no line.
   func inert(quoting names: [String]) -> CommandFailure {
     let quoted = names.filter { !$0.isEmpty }.reduce(text) {
-      $0.replacingOccurrences(of: $1, with: PrintableText($1).description, options: .literal)
+      // By bytes: a line break in a name may form one character with its neighbour.
+      String(
+        decoding: Array($0.utf8).replacing($1.utf8, with: PrintableText($1).description.utf8),
+        as: UTF8.self)
     }
     let lines = quoted.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
     return CommandFailure(

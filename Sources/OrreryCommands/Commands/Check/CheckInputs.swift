@@ -1,6 +1,5 @@
-import Foundation
-import Glibc
 import Histories
+import OrreryPlatform
 
 /// What the words of `orrery check` name: one history after the other.
 struct CheckInputs {
@@ -24,10 +23,7 @@ struct CheckInputs {
   }
 
   private static func files(_ word: String) throws(CommandFailure) -> [String] {
-    let manager = FileManager.default
-    var isFolder: ObjCBool = false
-    guard word != "-", manager.fileExists(atPath: word, isDirectory: &isFolder), isFolder.boolValue
-    else { return [word] }
+    guard word != "-", ScenarioFile.isFolder(word) else { return [word] }
     let folder = word.hasSuffix("/") ? String(word.dropLast()) : word
     let paths = StoreFolder.histories(in: folder)
     guard !paths.isEmpty else {
@@ -49,7 +45,7 @@ struct CheckInputs {
   static func read(_ input: Input) throws(CommandFailure) -> [UInt8] {
     var all: [UInt8] = []
     for path in input.paths {
-      guard path != "-" else { return [UInt8](FileHandle.standardInput.readDataToEndOfFile()) }
+      guard path != "-" else { return try stream(0, at: "stdin") }
       let bytes = try content(of: path)
       if input.paths.count == 1 { return bytes }
       all += bytes + [UInt8(ascii: "\n")]
@@ -71,7 +67,7 @@ struct CheckInputs {
     var failure: Int32 = 0
     let bytes = [UInt8](unsafeUninitializedCapacity: size) { buffer, filled in
       while filled < size {
-        let count = Glibc.read(file, buffer.baseAddress.map { $0 + filled }, size - filled)
+        let count = OrreryPlatform.read(file, buffer.baseAddress.map { $0 + filled }, size - filled)
         if count < 0, errno != EINTR { failure = errno }
         guard count > 0 || count < 0 && errno == EINTR else { return }
         filled += max(0, count)
@@ -87,20 +83,23 @@ struct CheckInputs {
   /// The bytes of a pipe, whose size is not known before its end.
   private static func stream(_ file: Int32, at path: String) throws(CommandFailure) -> [UInt8] {
     do {
-      return [UInt8](try FileHandle(fileDescriptor: file).readToEnd() ?? Data())
+      return try Descriptor.read(file)
     } catch {
       throw CommandFailure(
-        badInput: "\(Program.name): cannot read \(path): \(error.localizedDescription)\n")
+        badInput: "\(Program.name): cannot read \(path): \(SystemMessage.text(of: error.code))\n")
     }
   }
 
   /// Nil for a pipe, which would lose the bytes that are looked at.
   private static func format(of path: String) -> HistoryFormat? {
     var facts = stat()
-    guard path != "-", stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG,
-      let handle = FileHandle(forReadingAtPath: path),
-      let data = try? handle.read(upToCount: beginning)
-    else { return nil }
-    return HistoryFormat.detect([UInt8](data))
+    guard path != "-", stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else {
+      return nil
+    }
+    let file = Descriptor(owning: open(path, O_RDONLY | O_CLOEXEC))
+    guard let bytes = try? Descriptor.read(file.number, atMost: beginning), !bytes.isEmpty else {
+      return nil
+    }
+    return HistoryFormat.detect(bytes)
   }
 }

@@ -1,6 +1,6 @@
 import Checking
-import Foundation
 import Histories
+import OrreryPlatform
 import Synchronization
 import Terminal
 

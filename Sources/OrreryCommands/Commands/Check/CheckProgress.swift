@@ -1,5 +1,5 @@
-import Foundation
 import Histories
+import OrreryPlatform
 import Terminal
 
 /// What `orrery check` shows while it works: a status line on a terminal, plain lines elsewhere.

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// What a supervisor asks of its check worker: to judge the history in one file.
 struct CheckRequest {

@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 import Reporting
 
 /// `orrery check` with several histories: a worker judges them in order and prints the results.

@@ -1,4 +1,5 @@
 import Checking
+import OrreryPlatform
 
 /// `orrery check-worker`: judges the histories that a `CheckSupervisor` names, each within its own limits.
 ///
@@ -20,12 +21,13 @@ struct CheckWorker {
     Interrupt.install()
     let supervisor = ParentSocket()
     let limit = context.arguments[.memory] ?? SearchLimits.standard.bytes
-    let threshold = ResidentMemory().anonymous + limit / Self.leftoverDivisor
+    let threshold = MemoryGauge.own.resident.anonymous + limit / Self.leftoverDivisor
     while let line = supervisor.receive() {
       let path = CheckRequest(line: line).path
       let input = CheckInputs.Input(name: path, paths: [path])
       let (code, isAbandoned) = check(input)
-      let isLast = isAbandoned || Interrupt.isRequested || ResidentMemory().anonymous > threshold
+      let isLast =
+        isAbandoned || Interrupt.isRequested || MemoryGauge.own.resident.anonymous > threshold
       guard supervisor.send(CheckReply(code: code, isLast: isLast).line), !isLast else { break }
     }
     return .clean

@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 extension CommandContext {
   /// Refuses outputs that are one of the histories, which only a worker reads; `-` is stdin or stdout.

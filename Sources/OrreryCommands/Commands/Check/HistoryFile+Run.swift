@@ -1,6 +1,6 @@
 import Checking
-import Foundation
 import Histories
+import OrreryPlatform
 import PropertyCheckers
 
 /// What the run of Jepsen or Maelstrom that recorded a history says about how to judge it.

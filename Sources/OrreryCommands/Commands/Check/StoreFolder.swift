@@ -1,5 +1,4 @@
-import Foundation
-import Glibc
+import OrreryPlatform
 
 /// The histories below a folder, which may hold the runs of Jepsen or Maelstrom as `store/TEST/TIME/`.
 enum StoreFolder {

@@ -98,22 +98,19 @@ struct ListCommand {
   }
 
   private func listScenarios() throws(CommandFailure) {
-    var all: [ScenarioFile] = []
-    for path in context.product.runnableScenarios() {
-      all.append(try context.product.scenarioToInspect(path))
-    }
+    let all = try context.product.runnableHeadings()
     let files = try selected(from: all) { file in
-      let folders = file.scenario.name.split(separator: "/").dropLast()
+      let folders = file.name.split(separator: "/").dropLast()
       let paths = folders.indices.map { folders[...$0].joined(separator: "/") }
-      return (file.scenario.name, paths + paths.map { $0 + "/" } + groups(of: file.protocolName))
+      return (file.name, paths + paths.map { $0 + "/" } + groups(of: file.protocolName))
     }
-    guard let first = files.first(where: { $0.scenario.expectation == .clean }) ?? files.first
+    guard let first = files.first(where: { !$0.expectsFinding }) ?? files.first
     else {
       return write([])
     }
-    let fuzz = CommandText.line(["fuzz", first.scenario.name, "--runs", "200"])
+    let fuzz = CommandText.line(["fuzz", first.name, "--runs", "200"])
     guard kind == .families || context.arguments.words.isEmpty && isTooLong(files.count) else {
-      write(files.map { ListItem(name: $0.scenario.name, summary: $0.scenario.summary) })
+      write(files.map { ListItem(name: $0.name, summary: $0.summary) })
       return context.hint("\nNext: \(fuzz)")
     }
     text.writeOverview(of: files)

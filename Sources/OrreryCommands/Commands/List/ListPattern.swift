@@ -1,4 +1,4 @@
-import Glibc
+import OrreryPlatform
 
 /// Selects entries of a list by name, by family or by a shell pattern, ignoring case.
 struct ListPattern {

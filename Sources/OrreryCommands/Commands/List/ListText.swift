@@ -26,12 +26,12 @@ struct ListText {
   }
 
   /// One row for each top-level folder of scenarios.
-  func writeOverview(of files: [ScenarioFile]) {
-    let folder = { (file: ScenarioFile) in String(file.scenario.name.prefix { $0 != "/" }) }
+  func writeOverview(of files: [ScenarioHeading]) {
+    let folder = { (file: ScenarioHeading) in String(file.name.prefix { $0 != "/" }) }
     let rows = Set(files.map(folder)).sorted().map { name in
       let members = files.filter { folder($0) == name }
       let protocols = Set(members.map(\.protocolName)).sorted().joined(separator: ", ")
-      let planted = members.count { !$0.scenario.system.defects.isEmpty }
+      let planted = members.count { $0.hasKnownBug }
       return [name, "\(members.count)", "\(planted)", protocols]
     }
     let head = ["family", "scenarios", "with a known bug", "protocols"]

@@ -46,7 +46,7 @@ struct ProtocolReference: Encodable {
       if users.count < known.count { option.only_with = users }
       return option
     }
-    workloads = reference.map { workload in
+    workloads = reference.filter { !$0.name.isEmpty }.map { workload in
       let keys = (workload.clients?.keys ?? []).filter { !["workload", "count"].contains($0.name) }
       return Workload(name: workload.name, options: Self.options(in: keys))
     }

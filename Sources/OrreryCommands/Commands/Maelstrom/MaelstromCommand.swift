@@ -1,7 +1,7 @@
 import Determinism
 import Exploration
-import Foundation
 import Maelstrom
+import OrreryPlatform
 import Simulation
 import Terminal
 

@@ -1,8 +1,8 @@
 import Determinism
 import Exploration
-import Foundation
 import Histories
 import Maelstrom
+import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation

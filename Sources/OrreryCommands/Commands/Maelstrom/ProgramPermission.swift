@@ -1,5 +1,5 @@
 import Exploration
-import Foundation
+import OrreryPlatform
 import Simulation
 import Supervisor
 import Terminal
@@ -62,7 +62,7 @@ enum ProgramPermission {
     let parent = ProcessInfo.processInfo.environment[parentVariable].flatMap { pid_t($0) }
     setenv(parentVariable, "\(getpid())", 1)
     guard let parent else { return }
-    Thread.detachNewThread {
+    DetachedThread.start(stackSize: 1 << 20) {
       while getppid() == parent { usleep(50_000) }
       _exit(ExitCode.terminated.rawValue)
     }

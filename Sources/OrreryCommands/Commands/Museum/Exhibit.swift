@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 
 /// A page of the museum: something that one may believe of distributed systems, a campaign that shows it
 /// broken, and one that shows what helps.
@@ -62,8 +62,10 @@ struct Exhibit {
   /// The paragraphs of a section, each as one line and without marks of headings and code.
   private static func paragraphs(of section: Substring) -> [String] {
     section.split(separator: "\n\n").map { paragraph in
-      paragraph.split(separator: "\n").filter { !$0.hasPrefix("```") }.joined(separator: " ")
-        .trimmingCharacters(in: ["#", " "])
+      let lines = paragraph.split(separator: "\n").filter { !$0.hasPrefix("```") }
+      var text = lines.joined(separator: " ").drop(while: "# ".contains)
+      while text.last.map("# ".contains) == true { text.removeLast() }
+      return String(text)
     }
   }
 }

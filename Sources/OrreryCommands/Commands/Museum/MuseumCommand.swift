@@ -1,4 +1,4 @@
-import Foundation
+import OrreryPlatform
 import Reporting
 import Terminal
 import Text

@@ -1,6 +1,6 @@
 import Determinism
 import Exploration
-import Foundation
+import OrreryPlatform
 import Scenarios
 
 /// What campaigns make of one known bug: whether they find it from fresh seeds, and how soon.

@@ -11,5 +11,6 @@ extension SystemTemplate {
     registerRulesSwift,
     systemSwift,
     writeSwift,
+    registerTestsSwift,
   ]
 }

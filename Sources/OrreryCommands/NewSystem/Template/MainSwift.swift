@@ -6,7 +6,7 @@ extension SystemTemplate {
     path: "Sources/own-system/Main.swift",
     text: #"""
       import OrreryCommands
-      import SystemKit
+      import OrreryKit
 
       let systems: [System] = [.primaryBackup]
 

@@ -5,8 +5,7 @@ extension SystemTemplate {
   static let registerRulesSwift = File(
     path: "Sources/own-system/RegisterRules.swift",
     text: #"""
-      import Determinism
-      import ProtocolKit
+      import OrreryKit
 
       /// What must hold after every event.
       struct RegisterRules: Invariants, RuleKeeper {

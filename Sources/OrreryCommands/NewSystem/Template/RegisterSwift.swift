@@ -5,9 +5,7 @@ extension SystemTemplate {
   static let registerSwift = File(
     path: "Sources/own-system/Register.swift",
     text: #"""
-      import Determinism
-      import ProtocolKit
-      import Workloads
+      import OrreryKit
 
       /// A store on a primary and its backups: a write is answered once every one of them has it on disk.
       ///

@@ -5,11 +5,7 @@ extension SystemTemplate {
   static let systemSwift = File(
     path: "Sources/own-system/System.swift",
     text: #"""
-      import ProtocolKit
-      import Scenarios
-      import SystemKit
-      import Text
-      import Workloads
+      import OrreryKit
 
       /// Known mistakes, as switches.
       struct RegisterDefects: DefectSet {

@@ -5,9 +5,7 @@ extension SystemTemplate {
   static let writeSwift = File(
     path: "Sources/own-system/Write.swift",
     text: #"""
-      import Determinism
-      import ProtocolKit
-      import Workloads
+      import OrreryKit
 
       /// A change of one key, as it is replicated and as it lies in the journal.
       struct Write: Hashable, BinaryCodable, Visitable {

@@ -1,5 +1,5 @@
 import OrreryCommands
-import SystemKit
+import OrreryKit
 
 let systems: [System] = [.primaryBackup]
 

@@ -1,6 +1,4 @@
-import Determinism
-import ProtocolKit
-import Workloads
+import OrreryKit
 
 /// A store on a primary and its backups: a write is answered once every one of them has it on disk.
 ///

@@ -1,5 +1,4 @@
-import Determinism
-import ProtocolKit
+import OrreryKit
 
 /// What must hold after every event.
 struct RegisterRules: Invariants, RuleKeeper {

@@ -1,8 +1,4 @@
-import ProtocolKit
-import Scenarios
-import SystemKit
-import Text
-import Workloads
+import OrreryKit
 
 /// Known mistakes, as switches.
 struct RegisterDefects: DefectSet {

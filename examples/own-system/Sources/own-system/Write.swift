@@ -1,6 +1,4 @@
-import Determinism
-import ProtocolKit
-import Workloads
+import OrreryKit
 
 /// A change of one key, as it is replicated and as it lies in the journal.
 struct Write: Hashable, BinaryCodable, Visitable {

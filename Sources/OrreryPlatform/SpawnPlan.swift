@@ -1,11 +1,14 @@
-import Glibc
-
 /// What `posix_spawn` is to do with descriptors, signals and the process group of a child.
-struct SpawnPlan: ~Copyable {
-  private var actions = posix_spawn_file_actions_t()
-  private var attributes = posix_spawnattr_t()
+package struct SpawnPlan: ~Copyable {
+  #if canImport(Darwin)
+    private var actions: posix_spawn_file_actions_t?
+    private var attributes: posix_spawnattr_t?
+  #else
+    private var actions = posix_spawn_file_actions_t()
+    private var attributes = posix_spawnattr_t()
+  #endif
 
-  init() {
+  package init() {
     posix_spawn_file_actions_init(&actions)
     posix_spawnattr_init(&attributes)
     // Ignored and blocked signals would otherwise stay ignored and blocked in the child.
@@ -28,12 +31,12 @@ struct SpawnPlan: ~Copyable {
   }
 
   /// Makes a descriptor of ours available in the child under another number.
-  mutating func connect(_ descriptor: Int32, to number: Int32) {
+  package mutating func connect(_ descriptor: Int32, to number: Int32) {
     posix_spawn_file_actions_adddup2(&actions, descriptor, number)
   }
 
   /// Starts the program with our environment.
-  mutating func start(_ path: String, words: [String]) throws(ProcessError) -> pid_t {
+  package mutating func start(_ path: String, words: [String]) throws(ProcessError) -> pid_t {
     let arguments = words.map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     var identifier: pid_t = 0

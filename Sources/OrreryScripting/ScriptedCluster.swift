@@ -38,7 +38,7 @@ public struct ScriptedCluster<Machine: StateMachine> {
   /// What clients among the members asked and learned.
   public internal(set) var history = History()
   /// What happened, in words, if the cluster is narrated.
-  public internal(set) var log: [String] = []
+  public package(set) var log: [String] = []
   /// What machines told rules so far.
   public internal(set) var deeds: [Message.Observation] = []
   /// The observer; nil lets broken rules pass.

@@ -1,34 +1,27 @@
-import Glibc
-
 /// Reads whole lines from a descriptor without ever waiting.
-struct LineReader: ~Copyable {
+package struct LineReader: ~Copyable {
   /// A longer line is handed out in pieces of this many bytes, so that memory stays bounded.
-  static let maximumLineLength = 1 << 20
+  package static let maximumLineLength = 1 << 20
 
-  private var descriptor: OwnedDescriptor?
+  private var descriptor: Descriptor?
   private var pending: [UInt8] = []
   /// Where bytes arrive.
   private var chunk = [UInt8](repeating: 0, count: 1 << 16)
 
-  init(_ descriptor: consuming OwnedDescriptor) {
+  package init(_ descriptor: Descriptor) {
     let flags = fcntl(descriptor.number, F_GETFL)
     _ = fcntl(descriptor.number, F_SETFL, flags | O_NONBLOCK)
-    self.descriptor = consume descriptor
+    self.descriptor = descriptor
   }
 
   /// The descriptor to poll, or nil once the other side has closed.
-  var openDescriptor: Int32? {
-    switch descriptor {
-    case .some(let descriptor): descriptor.number
-    case .none: nil
-    }
-  }
+  package var openDescriptor: Int32? { descriptor?.number }
 
   /// The lines that have arrived since last time, without their line breaks.
   ///
   /// At most a megabyte is taken at once, so that one talkative writer cannot starve the others.
   /// At the end, an unfinished line is handed out as it is.
-  mutating func readAvailable() -> [String] {
+  package mutating func readAvailable() -> [String] {
     var lines: [String] = []
     for _ in 0..<16 {
       guard let number = openDescriptor else { break }

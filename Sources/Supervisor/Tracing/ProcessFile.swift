@@ -1,4 +1,5 @@
-import Glibc
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
 
 /// A small file below `/proc`; it reads as empty where there is none.
 struct ProcessFile {
@@ -36,13 +37,6 @@ struct ProcessFile {
     return nil
   }
 
-  /// The resident memory that no file backs, in bytes, if this is `statm`.
-  var anonymousBytes: Int {
-    let fields = text.utf8.split(separator: UInt8(ascii: " "), maxSplits: 3).prefix(3)
-    let pages = fields.map { $0.reduce(0) { $0 * 10 + Int($1 & 0xf) } }
-    return pages.count == 3 ? (pages[1] - pages[2]) * Int(getpagesize()) : 0
-  }
-
   /// Whether the thread sleeps in the kernel, and its processor time in nanoseconds, if this is `stat`.
   ///
   /// The time includes that of the children that its process has reaped.
@@ -61,3 +55,4 @@ struct ProcessFile {
     }
   }
 }
+#endif

@@ -1,0 +1,29 @@
+public import Determinism
+public import ProtocolKit
+
+extension Nanoseconds {
+  /// The whole nanoseconds of a duration; one beyond 292 years becomes that long.
+  public init(duration: Duration) {
+    self.init(Int64(clamping: duration.attoseconds / 1_000_000_000))
+  }
+
+  /// The same span as a duration.
+  public var duration: Duration { .nanoseconds(count) }
+}
+
+extension Effects {
+  /// Sets a timer, or moves it if it is set already, to fall due on the node's monotonic clock.
+  @_disfavoredOverload
+  @inlinable
+  public mutating func setTimer(_ timer: some RawRepresentable<UInt64>, after delay: Duration) {
+    setTimer(timer, after: Nanoseconds(duration: delay))
+  }
+}
+
+extension LocalTime {
+  /// The reading a duration later.
+  @_disfavoredOverload
+  public static func + (time: LocalTime, span: Duration) -> LocalTime {
+    time + Nanoseconds(duration: span)
+  }
+}

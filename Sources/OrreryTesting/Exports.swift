@@ -1,0 +1,3 @@
+@_exported public import OrreryKit
+@_exported public import OrreryScripting
+@_exported public import Testing

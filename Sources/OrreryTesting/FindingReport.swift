@@ -1,0 +1,82 @@
+import Determinism
+import Exploration
+import Reporting
+import Simulation
+import Terminal
+import Testing
+
+/// A violation as the text of an issue: what is wrong, how to replay it, and its story.
+struct FindingReport {
+  private static let width: Int = 80
+  /// How often a run that does not repeat is tried again for a story.
+  private static let mostAttempts: Int = 50
+
+  private let outcome: Outcome
+  private let obstacle: ReplayObstacle?
+  /// A recorded run with the same violation; the very same run unless there is an obstacle.
+  private let record: RunRecord?
+  private let story: Story?
+
+  /// Reruns the seed of a finding, and attaches the events of the rerun to the current test.
+  init(of outcome: Outcome, in experiment: Experiment) {
+    self.outcome = outcome
+    var rerun = experiment.runForStory(seed: outcome.seed)
+    let obstacle = ReplayObstacle(between: outcome, and: rerun.outcome)
+    let isAlike = { (record: RunRecord) in
+      record.outcome.finding?.signature == outcome.finding?.signature
+    }
+    for _ in 0..<Self.mostAttempts where !isAlike(rerun) {
+      rerun = experiment.runForStory(seed: outcome.seed)
+    }
+    (self.obstacle, record) = (obstacle, isAlike(rerun) ? rerun : nil)
+    story = record.flatMap { record in
+      Story(record) { since in
+        // Fault ablation compares reruns, which means nothing where they differ by themselves.
+        guard obstacle == nil, let finding = outcome.finding else { return nil }
+        return Ablation(of: finding, in: record, of: experiment, since: since)
+      }
+    }
+    if let record, Test.current != nil {
+      Attachment.record(Self.log(of: record), named: "events.txt")
+    }
+  }
+
+  var text: String {
+    let property = outcome.finding?.property ?? ""
+    var lines = wrapped(
+      "\"\(property)\" is violated with seed \(outcome.seed): \(outcome.finding?.detail ?? "")")
+    lines +=
+      obstacle.map { obstacle in
+        wrapped(
+          "NOT REPLAYABLE: the same seed gave another run; likely cause: \(obstacle.cause)."
+            + (story == nil ? "" : " The story is that of another run with this violation."))
+      } ?? ["replay: pass seed: \(outcome.seed), or run", "  \(replayCommand)"]
+    if let complaint = record?.recorder.hiddenField { lines += wrapped("error: \(complaint)") }
+    guard let story else { return lines.joined(separator: "\n") }
+    var layout = StoryText(story, width: Self.width)
+    layout.restOfEvents = "the attachment events.txt has all"
+    // The headline stands above already.
+    return (lines + layout.lines.map(\.text).drop { !$0.isEmpty }).joined(separator: "\n")
+  }
+
+  private func wrapped(_ text: String) -> [String] {
+    TextLayout.wrap(text, width: Self.width)
+  }
+
+  private var replayCommand: String {
+    let command = "ORRERY_SEED=\(outcome.seed) swift test"
+    guard let name = Test.current?.name.prefix(while: { $0 != "(" }) else { return command }
+    // The filter is a regular expression.
+    let pattern = name.filter { $0 != "`" }.map {
+      "\\^$.|?*+[]{}".contains($0) ? "\\\($0)" : "\($0)"
+    }
+    return "\(command) --filter \(ShellWord(pattern.joined()))"
+  }
+
+  private static func log(of record: RunRecord) -> String {
+    record.recorder.events.map { event in
+      "\(event.id.number)  \(event.instant)  \(event.text)\n"
+        + event.notes.map { "    \($0)\n" }.joined()
+    }.joined()
+  }
+}

@@ -1,0 +1,91 @@
+import Determinism
+import Exploration
+import OrreryPlatform
+import Reporting
+import Scenarios
+import Simulation
+import Terminal
+import Testing
+
+/// Why a test cannot run, or has not shown what it claims.
+struct TestFailure: Error {
+  let text: String
+
+  init(_ text: String) {
+    self.text = text
+  }
+}
+
+/// The runs of one test, one after the other on its own thread.
+struct TestCampaign {
+  private static let maxDownKey: String = "faults.max_down"
+
+  private let experiment: Experiment
+  /// What the test calls that key of a scenario.
+  private let maxDownName: String
+  private let seeds: ClosedRange<UInt64>
+  /// Whether the one seed was asked for by name; it need not show every fault.
+  private let isReplay: Bool
+
+  /// Runs an experiment, and records as an issue whatever keeps the test from passing.
+  static func run(
+    runs: Int, seed: UInt64?, at location: SourceLocation, maxDownName: String = maxDownKey,
+    of experiment: () throws(TestFailure) -> Experiment
+  ) -> Finding? {
+    var finding: Finding?
+    do throws(TestFailure) {
+      try TestCampaign(experiment(), runs: runs, seed: seed, maxDownName: maxDownName).run(
+        into: &finding)
+    } catch {
+      Issue.record(Comment(rawValue: LogText(error.text).description), sourceLocation: location)
+    }
+    return finding
+  }
+
+  private init(_ experiment: Experiment, runs: Int, seed: UInt64?, maxDownName: String)
+    throws(TestFailure)
+  {
+    (self.experiment, self.maxDownName) = (experiment, maxDownName)
+    let seed = try Self.number(in: "ORRERY_SEED") ?? seed
+    let wanted = try Self.number(in: "ORRERY_RUNS") ?? UInt64(max(0, runs))
+    guard wanted > 0 else { throw TestFailure("the number of runs must be at least 1") }
+    let count = experiment.expected.map { UInt64($0.within) } ?? wanted
+    (seeds, isReplay) = (seed.map { $0...$0 } ?? 1...count, seed != nil)
+  }
+
+  private static func number(in variable: String) throws(TestFailure) -> UInt64? {
+    guard let text = getenv(variable).map({ String(cString: $0) }), !text.isEmpty else {
+      return nil
+    }
+    guard let number = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
+    else { throw TestFailure("\(variable) must be a whole number, not \"\(text)\"") }
+    return number
+  }
+
+  private func run(into finding: inout Finding?) throws(TestFailure) {
+    var result = CampaignResult(of: [experiment])
+    for seed in seeds {
+      let record = experiment.run(seed: seed)
+      finding = record.outcome.finding
+      if let finding {
+        if !isReplay, experiment.expected?.properties.contains(finding.property) == true { return }
+        throw TestFailure(FindingReport(of: record.outcome, in: experiment).text)
+      }
+      guard record.outcome.events < record.world.eventLimit else {
+        throw TestFailure(
+          "inconclusive: seed \(seed) reached the limit of \(record.world.eventLimit) events after "
+            + "\(record.outcome.virtualTime); shorten the phases, or raise the setting limits.events"
+        )
+      }
+      _ = result.add(record.outcome, ordinal: seed - seeds.lowerBound)
+    }
+    var review = CampaignReview(result)
+    review.isPart = isReplay
+    guard review.gaps.isEmpty else {
+      let runs = TextLayout.counted(result.runs, noun: "run")
+      let gaps = review.gaps.map { "  " + $0.replacing(Self.maxDownKey, with: maxDownName) }
+      throw TestFailure(
+        (["inconclusive: no violation in \(runs), but"] + gaps).joined(separator: "\n"))
+    }
+  }
+}

@@ -1,0 +1,103 @@
+import ProtocolKit
+
+/// Values of any type as reflection shows them, with sets and dictionaries in one order for all processes.
+package enum Reflected {
+  /// References can form cycles, so only so many are followed in a row.
+  private static let mostReferences: Int = 3
+
+  /// Every field of a value at any depth, so that values which differ have different texts.
+  package static func exactText(of value: Any) -> String {
+    text(of: value, isExact: true, references: 0)
+  }
+
+  /// A value for people: it and its parts describe themselves where they can.
+  package static func text(of value: Any) -> String {
+    text(of: value, isExact: false, references: 0)
+  }
+
+  /// The same without asking the value itself, for one whose description this is.
+  package static func description(of value: Any) -> String {
+    let mirror = Mirror(reflecting: value)
+    guard mirror.children.isEmpty else {
+      return composite(value, in: mirror) { text(of: $0) }
+    }
+    return caseName(of: value) ?? "\(type(of: value))"
+  }
+
+  /// The fields, elements or entries of a value, each as a path names it; nil if it has none of its own.
+  ///
+  /// A machine has the fields of the machines in it, and not its configuration.
+  package static func parts(of value: Any) -> [(name: String, value: Any)]? {
+    let mirror = Mirror(reflecting: value)
+    switch mirror.displayStyle {
+    case .optional: return mirror.children.first.flatMap { parts(of: $0.value) }
+    case .collection: return mirror.children.enumerated().map { ("[\($0)]", $1.value) }
+    case .dictionary:
+      let entries = mirror.children.map { Array(Mirror(reflecting: $0.value).children) }
+      return entries.map { (name: "[\(text(of: $0[0].value))]", value: $0[1].value) }
+        .sorted { $0.name < $1.name }
+    case .struct where value is any StateMachine:
+      return mirror.children.flatMap { child -> [(name: String, value: Any)] in
+        if child.value is any StateMachine { return parts(of: child.value) ?? [] }
+        return child.label == "configuration" ? [] : [(".\(child.label ?? "")", child.value)]
+      }
+    case .struct, .tuple:
+      // One field with a description is a name or a number, and bytes are one value.
+      let isAtom = mirror.children.count == 1 && value is any CustomStringConvertible
+      guard !isAtom, !(value is any Collection<UInt8>) else { return nil }
+      return mirror.children.map { (".\(($0.label ?? "").drop { $0 == "." })", $0.value) }
+    default: return nil
+    }
+  }
+
+  private static func text(of value: Any, isExact: Bool, references: Int) -> String {
+    let mirror = Mirror(reflecting: value)
+    let depth = references + (mirror.displayStyle == .class ? 1 : 0)
+    let inner = { (part: Any) in text(of: part, isExact: isExact, references: depth) }
+    if mirror.displayStyle == .optional {
+      return mirror.children.first.map { inner($0.value) } ?? "nil"
+    }
+    if let text = value as? String { return text.debugDescription }
+    if [.collection, .set, .dictionary].contains(mirror.displayStyle) {
+      return composite(value, in: mirror, inner: inner)
+    }
+    if !isExact, value is any CustomStringConvertible { return "\(value)" }
+    // The mirror of `Data` has its address, and not all of its bytes.
+    if let bytes = value as? any Collection<UInt8> { return "\(Array(bytes))" }
+    guard depth <= mostReferences, !(value is any _Pointer) else { return "\(type(of: value))" }
+    guard !mirror.children.isEmpty else { return caseName(of: value) ?? "\(value)" }
+    return composite(value, in: mirror, inner: inner)
+  }
+
+  private static func composite(_ value: Any, in mirror: Mirror, inner: (Any) -> String) -> String {
+    if mirror.displayStyle == .enum, let payload = mirror.children.first {
+      let isTuple = Mirror(reflecting: payload.value).displayStyle == .tuple
+      return (payload.label ?? "") + (isTuple ? inner(payload.value) : "(\(inner(payload.value)))")
+    }
+    let parts: [String] = mirror.children.map { child in
+      guard mirror.displayStyle != .dictionary else {
+        return Mirror(reflecting: child.value).children.map { inner($0.value) }
+          .joined(separator: ": ")
+      }
+      let label = child.label.flatMap { $0.hasPrefix(".") ? nil : "\($0): " } ?? ""
+      return label + inner(child.value)
+    }
+    switch mirror.displayStyle {
+    case .collection: return "[\(parts.joined(separator: ", "))]"
+    case .set, .dictionary: return "[\(parts.sorted().joined(separator: ", "))]"
+    case .tuple: return "(\(parts.joined(separator: ", ")))"
+    default: return "\(type(of: value))(\(parts.joined(separator: ", ")))"
+    }
+  }
+
+  private static func caseName(of value: Any) -> String? {
+    enumCaseName(value).map { String(cString: $0) }
+  }
+}
+
+/// The name of an enum's case, or nil for another value.
+///
+/// `Mirror` has no name for a case without a payload, and `print` would ask for its description. This
+/// function of the runtime is the one that `print` falls back to.
+@_silgen_name("swift_EnumCaseName")
+private func enumCaseName<Value>(_ value: Value) -> UnsafePointer<CChar>?
