@@ -12,4 +12,12 @@ import Testing
       #expect(text.contains(String(piece.2)), "\(piece.1) has no such piece:\n\(piece.2)")
     }
   }
+
+  @Test func `the smallest test is shown whole, and has one import and twenty lines at most`()
+    throws
+  {
+    let test = try Repository.text("examples/swift-test/Tests/FailoverTests/FailoverTests.swift")
+    #expect(try Repository.text("docs/swift-testing.md").contains("```swift\n\(test)```"))
+    #expect(test.ranges(of: "import ").count == 1 && test.count { $0 == "\n" } <= 20)
+  }
 }

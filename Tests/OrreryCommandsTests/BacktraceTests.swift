@@ -1,5 +1,6 @@
 import Exploration
 import Foundation
+import OrreryPlatform
 import Reporting
 import Testing
 

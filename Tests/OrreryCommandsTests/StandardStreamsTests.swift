@@ -7,7 +7,7 @@ import Testing
 struct StandardStreamsTests {
   @Test func `writing where nobody reads or nothing fits is told apart`() throws {
     StandardOutput.ignoreBrokenPipes()
-    let pipe = try Pipe()
+    let pipe = try Descriptor.pipe()
     let writing = pipe.writing.number
     #expect(RawOutput.write("x", to: writing) == .complete)
     let full = Descriptor(owning: open("/dev/full", O_WRONLY))

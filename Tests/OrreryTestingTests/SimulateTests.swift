@@ -85,7 +85,8 @@ struct SimulateTests {
 
   @Test func `every fault that has a function is accepted and hits`() {
     let faults: [InjectedFault] = [
-      .crash(), .pause(), .partition(), .messageLoss(0.05), .duplication(0.05), .reordering(0.1),
+      .crash(), .pause(), .partition(), .messageLoss(0.05), .duplication(0.05),
+      .reordering(0.1, holdingBack: .seconds(1)),
       .delay(.milliseconds(1) ... .milliseconds(5)), .clockSkew(offset: .seconds(1), drift: 0.01),
       .named("clog"), .named("partition", parameters: ["shapes": "['bridge']"]),
     ]

@@ -197,6 +197,14 @@ struct CompletenessTests {
     }
   }
 
+  @Test func `every target name that dependents cannot have is documented`() throws {
+    let page = try #require(Repository.file("docs/swift-package.md")).text
+    let names = Repository.folders(in: "Sources") + Repository.folders(in: "Sources/Systems")
+    for name in names where name != "Systems" && !name.lowercased().hasPrefix("orrery") {
+      #expect(page.contains("`\(name)`"), "\(name): list it, or give it the prefix Orrery")
+    }
+  }
+
   @Test func `every scenario is named after its place`() {
     for file in Repository.files(below: "Scenarios", ending: ".json5") {
       let complaint = Laws.wrongName(in: file.text, at: file.path)

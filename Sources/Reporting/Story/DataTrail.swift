@@ -28,8 +28,9 @@ struct DataTrail {
     let asked = known.filter { events[$0].isAbout(operations) }
     let mentions = Self.mentions(of: evidence.detail.subjects, in: notes, since: asked.first ?? 0)
     let isLoss = record.outcome.finding?.property == DataAnomaly.loss.property
-    let begin = Self.begin(of: mentions, about: evidence.detail.subjects.first)
-    let end = isLoss ? Self.end(of: mentions, about: evidence.detail.subjects.first) : nil
+    let data = evidence.detail.subjects.first { $0.kind != "node" }
+    let begin = Self.begin(of: mentions, about: data)
+    let end = isLoss ? Self.end(of: mentions, about: data) : nil
     // What else is followed counts from the write on, unless it was all over by then.
     let chosen = mentions.enumerated().filter { $0 == 0 || $1.count <= Self.mostMentions }
       .map { $1.filter { $0.0 <= end ?? .max } }

@@ -82,12 +82,10 @@ package enum Reflected {
       let label = child.label.flatMap { $0.hasPrefix(".") ? nil : "\($0): " } ?? ""
       return label + inner(child.value)
     }
-    switch mirror.displayStyle {
-    case .collection: return "[\(parts.joined(separator: ", "))]"
-    case .set, .dictionary: return "[\(parts.sorted().joined(separator: ", "))]"
-    case .tuple: return "(\(parts.joined(separator: ", ")))"
-    default: return "\(type(of: value))(\(parts.joined(separator: ", ")))"
-    }
+    let isUnordered = mirror.displayStyle == .set || mirror.displayStyle == .dictionary
+    let list = (isUnordered ? parts.sorted() : parts).joined(separator: ", ")
+    if isUnordered || mirror.displayStyle == .collection { return "[\(list)]" }
+    return mirror.displayStyle == .tuple ? "(\(list))" : "\(type(of: value))(\(list))"
   }
 
   private static func caseName(of value: Any) -> String? {

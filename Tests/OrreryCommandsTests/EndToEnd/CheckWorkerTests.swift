@@ -1,4 +1,5 @@
 import Foundation
+import OrreryPlatform
 import Reporting
 import Testing
 

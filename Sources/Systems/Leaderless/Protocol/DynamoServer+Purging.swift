@@ -16,8 +16,8 @@ extension DynamoServer {
       effects.mark("deletion-forgotten")
       effects.note(
         """
-        \(id) purges the tombstone of k\(key)\(about: Subject("key", name: key)), which is older than \
-        tombstone_lifetime
+        \(id) purges the tombstone of \(key: key)\(KeyedCell(key: key, cell: holding.cell).subjects), \
+        which is older than tombstone_lifetime
         """)
       effects.observe(.purged(KeyedCell(key: key, cell: holding.cell), until: effects.journalEnd))
     }
