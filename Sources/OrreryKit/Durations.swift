@@ -13,10 +13,12 @@ extension Nanoseconds {
 
 extension Effects {
   /// Sets a timer, or moves it if it is set already, to fall due on the node's monotonic clock.
+  ///
+  /// A delay beyond a year counts as a year, so that one which means "never" cannot overflow the clock.
   @_disfavoredOverload
   @inlinable
   public mutating func setTimer(_ timer: some RawRepresentable<UInt64>, after delay: Duration) {
-    setTimer(timer, after: Nanoseconds(duration: delay))
+    setTimer(timer, after: Nanoseconds(duration: min(delay, .seconds(365 * 86_400))))
   }
 }
 

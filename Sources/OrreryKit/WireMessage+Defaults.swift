@@ -15,3 +15,14 @@ extension WireMessage {
   /// The name of its case or type with its fields, such as `vote(term: 3)`.
   public var description: String { Reflected.description(of: self) }
 }
+
+extension WireMessage where Self: BinaryCodable {
+  /// A record is encoded by this method, and its `init(from:)` could not read the text of reflection.
+  @available(*, unavailable, message: "a message that is also a record must implement visitFields")
+  public func visitFields(_ visitor: inout some FieldVisitor) {}
+}
+
+extension WireMessage where Self: WrappedNumber {
+  /// Visits the number.
+  public func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(number) }
+}

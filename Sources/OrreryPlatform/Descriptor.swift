@@ -20,7 +20,13 @@ package final class Descriptor: Sendable {
   /// Two connected stream sockets, likewise.
   package static func socketPair() throws(ProcessError) -> (Descriptor, Descriptor) {
     var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, streamSocket, 0, &ends) == 0 else {
+    #if canImport(Darwin)
+      let type = streamSocket
+    #else
+      // Another thread may start a child before `fcntl` has run.
+      let type = streamSocket | Int32(SOCK_CLOEXEC.rawValue)
+    #endif
+    guard socketpair(AF_UNIX, type, 0, &ends) == 0 else {
       throw ProcessError("cannot create a socket pair", code: errno)
     }
     return closedOnExec(ends)

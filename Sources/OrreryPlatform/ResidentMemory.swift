@@ -34,7 +34,9 @@ package struct MemoryGauge: Sendable {
     private let statm: Descriptor
 
     package init(of process: pid_t) {
-      statm = Descriptor(owning: open("/proc/\(process)/statm", O_RDONLY | O_CLOEXEC))
+      // In a PID namespace with the outer /proc, only `self` leads to this process.
+      let name = process == getpid() ? "self" : "\(process)"
+      statm = Descriptor(owning: open("/proc/\(name)/statm", O_RDONLY | O_CLOEXEC))
     }
 
     /// The first three fields count the pages that are mapped, resident, and resident but shared.

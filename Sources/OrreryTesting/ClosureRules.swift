@@ -19,6 +19,8 @@ struct Properties<Machine: StateMachine, Ghost: Sendable>: Sendable {
   let ghost: Ghost
   let always: Check?
   let eventually: Check?
+  /// When the quiet phase ends.
+  let end: Duration
 }
 
 /// Where rules find the closures of their test: a machine's configuration has no room for them.
@@ -57,12 +59,15 @@ struct ClosureRules<Machine: StateMachine, Ghost: Sendable>: Invariants {
   private let properties: Properties<Machine, Ghost>
   private let nodeCount: Int
   private var ghost: Ghost
+  /// Nodes start in one event each, and no invariant is meant for the states in between.
+  private var unstarted: [NodeID]
   private var state: ClusterState<Machine> = ClusterState()
   private var decisions: (always: Int, eventually: Int) = (0, 0)
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     properties = Self.current
     (self.nodeCount, ghost) = (nodeCount, properties.ghost)
+    unstarted = (0..<nodeCount).map { NodeID($0) }
   }
 
   var exercised: [Int] {
@@ -72,6 +77,7 @@ struct ClosureRules<Machine: StateMachine, Ghost: Sendable>: Invariants {
 
   mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {
     state[node] = machine
+    unstarted.removeAll { $0 == node }
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) { state[node] = nil }
@@ -82,7 +88,7 @@ struct ClosureRules<Machine: StateMachine, Ghost: Sendable>: Invariants {
   ) throws(InvariantViolation) {
     state.elapsed = (clocks.instant - .start).duration
     state.clocks = (0..<nodeCount).map { clocks.monotonic(of: NodeID($0)) }
-    guard let check = properties.always else { return }
+    guard let check = properties.always, unstarted.isEmpty else { return }
     decisions.always += 1
     try require(
       check, as: Self.always, otherwise: "the invariant is false after an event at \(node)")
@@ -91,6 +97,10 @@ struct ClosureRules<Machine: StateMachine, Ghost: Sendable>: Invariants {
   mutating func observeEnd() throws(InvariantViolation) {
     guard let check = properties.eventually else { return }
     decisions.eventually += 1
+    // A cluster that has stalled had its last event long ago.
+    let silence = max(.zero, properties.end - state.elapsed)
+    state.elapsed += silence
+    state.clocks = state.clocks.map { $0 + silence }
     try require(
       check, as: Self.eventually, otherwise: "the condition is false at the end of the run")
   }

@@ -9,6 +9,8 @@ import Text
 public struct InjectedFault: Sendable {
   /// The values of a scenario that it stands for.
   let settings: [ScenarioSetting]
+  /// The function that made it, if the arguments ask for no fault at all.
+  private(set) var idleCall: String?
 
   /// A process is killed and restarts; its journal survives, synced or not.
   public static func crash(
@@ -57,12 +59,12 @@ public struct InjectedFault: Sendable {
 
   /// Each message is lost with a probability.
   public static func messageLoss(_ probability: Double) -> InjectedFault {
-    setting("network.loss", to: "\(probability)")
+    setting("network.loss", to: "\(probability)").idle(if: probability == 0)
   }
 
   /// Each message arrives twice with a probability.
   public static func duplication(_ probability: Double) -> InjectedFault {
-    setting("network.duplication", to: "\(probability)")
+    setting("network.duplication", to: "\(probability)").idle(if: probability == 0)
   }
 
   /// Each message is held back with a probability, so that later ones overtake it.
@@ -70,6 +72,7 @@ public struct InjectedFault: Sendable {
     _ probability: Double, holdingBack longest: Duration = .milliseconds(50)
   ) -> InjectedFault {
     setting("network.reordering", to: "\(probability)").and([("network.hold_back", text(longest))])
+      .idle(if: probability == 0)
   }
 
   /// Messages take a uniformly distributed time, in place of the default of about a millisecond.
@@ -83,6 +86,7 @@ public struct InjectedFault: Sendable {
   public static func clockSkew(offset: Duration = .zero, drift: Double = 0) -> InjectedFault {
     let parts = Int64(exactly: (drift * 1e9).rounded()).map(String.init) ?? "\(drift)"
     return setting("clocks.offset", to: text(offset)).and([("clocks.drift_ppb", parts)])
+      .idle(if: offset == .zero && drift == 0)
   }
 
   /// Any value of a scenario by its path, such as `setting("faults.swarm", to: "true")`.
@@ -92,6 +96,10 @@ public struct InjectedFault: Sendable {
 
   private func and(_ others: [(String, String)]) -> InjectedFault {
     InjectedFault(settings: settings + others.map { ScenarioSetting(name: $0, text: $1) })
+  }
+
+  private func idle(if isIdle: Bool, call: String = #function) -> InjectedFault {
+    InjectedFault(settings: settings, idleCall: isIdle ? call : nil)
   }
 
   /// A duration as a JSON5 string.

@@ -22,7 +22,8 @@ import Text
 ///   - runs: How many seeds to try, from 1 on. The environment variable `ORRERY_RUNS` overrides it.
 ///   - seed: The only seed to run. The environment variable `ORRERY_SEED` overrides it.
 ///   - sourceLocation: Where an issue is recorded.
-///   - always: The invariant, checked after every event. It may throw a ``Violation`` to say what is wrong.
+///   - always: The invariant, checked after every handler once all nodes have started.
+///     It may throw a ``Violation`` to say what is wrong.
 ///   - eventually: What must hold at the end of the quiet phase.
 /// - Returns: The violation, if there is one.
 @discardableResult
@@ -59,7 +60,8 @@ public func simulate<Machine: StateMachine, Ghost: Sendable>(
   always: (@Sendable (ClusterState<Machine>, inout Ghost) throws -> Bool)? = nil,
   eventually: (@Sendable (ClusterState<Machine>, inout Ghost) throws -> Bool)? = nil
 ) -> Finding? {
-  let properties = Properties<Machine, Ghost>(ghost: ghost, always: always, eventually: eventually)
+  let properties = Properties<Machine, Ghost>(
+    ghost: ghost, always: always, eventually: eventually, end: chaos + quiet)
   return CurrentTest.$properties.withValue(properties) {
     TestCampaign.run(runs: runs, seed: seed, at: sourceLocation, maxDownName: "maxDown") {
       () throws(TestFailure) in

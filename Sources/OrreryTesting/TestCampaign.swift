@@ -24,7 +24,7 @@ struct TestCampaign {
   /// What the test calls that key of a scenario.
   private let maxDownName: String
   private let seeds: ClosedRange<UInt64>
-  /// Whether the one seed was asked for by name; it need not show every fault.
+  /// Whether the environment asks for one seed; it need not show every fault.
   private let isReplay: Bool
 
   /// Runs an experiment, and records as an issue whatever keeps the test from passing.
@@ -46,11 +46,11 @@ struct TestCampaign {
     throws(TestFailure)
   {
     (self.experiment, self.maxDownName) = (experiment, maxDownName)
-    let seed = try Self.number(in: "ORRERY_SEED") ?? seed
+    let replayed = try Self.number(in: "ORRERY_SEED")
     let wanted = try Self.number(in: "ORRERY_RUNS") ?? UInt64(max(0, runs))
     guard wanted > 0 else { throw TestFailure("the number of runs must be at least 1") }
     let count = experiment.expected.map { UInt64($0.within) } ?? wanted
-    (seeds, isReplay) = (seed.map { $0...$0 } ?? 1...count, seed != nil)
+    (seeds, isReplay) = ((replayed ?? seed).map { $0...$0 } ?? 1...count, replayed != nil)
   }
 
   private static func number(in variable: String) throws(TestFailure) -> UInt64? {
@@ -65,12 +65,14 @@ struct TestCampaign {
   private func run(into finding: inout Finding?) throws(TestFailure) {
     var result = CampaignResult(of: [experiment])
     for seed in seeds {
-      let record = experiment.run(seed: seed)
+      // Hidden fields show only in a recorded run.
+      let record = experiment.run(seed: seed, recording: seed == seeds.first ? .events : .none)
       finding = record.outcome.finding
       if let finding {
-        if !isReplay, experiment.expected?.properties.contains(finding.property) == true { return }
+        if experiment.expected?.properties.contains(finding.property) == true { return }
         throw TestFailure(FindingReport(of: record.outcome, in: experiment).text)
       }
+      if let complaint = record.recorder.hiddenField { throw TestFailure("error: \(complaint)") }
       guard record.outcome.events < record.world.eventLimit else {
         throw TestFailure(
           "inconclusive: seed \(seed) reached the limit of \(record.world.eventLimit) events after "
@@ -79,13 +81,25 @@ struct TestCampaign {
       }
       _ = result.add(record.outcome, ordinal: seed - seeds.lowerBound)
     }
-    var review = CampaignReview(result)
-    review.isPart = isReplay
-    guard review.gaps.isEmpty else {
+    let gaps = gaps(in: result).map { "  " + $0.replacing(Self.maxDownKey, with: maxDownName) }
+    guard gaps.isEmpty else {
       let runs = TextLayout.counted(result.runs, noun: "run")
-      let gaps = review.gaps.map { "  " + $0.replacing(Self.maxDownKey, with: maxDownName) }
       throw TestFailure(
         (["inconclusive: no violation in \(runs), but"] + gaps).joined(separator: "\n"))
     }
+  }
+
+  /// What the runs have not shown.
+  private func gaps(in result: CampaignResult) -> [String] {
+    var review = CampaignReview(result)
+    review.isPart = isReplay
+    guard review.gaps.isEmpty, !isReplay else { return review.gaps }
+    if let expected = experiment.expected {
+      return [
+        "the scenario expects a violation of \(expected.properties.joined(separator: " or "))"
+      ]
+    }
+    let standings = result.judged.flatMap(result.standings).map(\.standing)
+    return standings.contains(.held) ? [] : ["no property was exercised"]
   }
 }

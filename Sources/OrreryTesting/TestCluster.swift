@@ -23,6 +23,7 @@ struct TestCluster {
     guard !Machine.Rules.rules.isEmpty else {
       throw TestFailure("there is nothing to check: pass a closure as always: or eventually:")
     }
+    try refuseIdleFaults()
     let implied: [Any] = [Membership.first(nodes), ()]
     guard let configuration = given ?? implied.compactMap({ $0 as? Machine.Configuration }).first
     else {
@@ -35,6 +36,17 @@ struct TestCluster {
       return try system.experiment(for: Scenario(source, settings: faults.flatMap(\.settings)))
     } catch {
       throw TestFailure(([error.message] + [error.hint].compactMap(\.self)).joined(separator: "; "))
+    }
+  }
+
+  /// A fault that is replaced, or that asks for nothing, owes no evidence: its test would pass without it.
+  private func refuseIdleFaults() throws(TestFailure) {
+    if let idle = faults.compactMap(\.idleCall).first {
+      throw TestFailure("\(idle) injects nothing: pass a value above zero, or remove it")
+    }
+    let paths = faults.flatMap(\.settings).map(\.name)
+    for (place, path) in paths.enumerated() where paths[..<place].contains(path) {
+      throw TestFailure("two faults set \(path), and the second would replace the first: keep one")
     }
   }
 

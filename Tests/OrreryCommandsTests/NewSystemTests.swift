@@ -29,7 +29,7 @@ import Testing
     let manifest = try #require(folder.files.first { $0.path == "Package.swift" }).text
     #expect(manifest.contains(".package(name: \"orrery\", path: \"/opt/orrery\")"))
     #expect(!folder.files.contains { $0.text.contains("own-system") })
-    #expect(folder.files.contains { $0.text.contains("@testable import my_queue\n") })
+    #expect(folder.files.contains { $0.text.contains("@testable import `my_queue`\n") })
     let version = try #require(OrreryDependency("https://example.org/lab/orrery-fork.git@1.2.3"))
     let remote = SystemTemplate(name: "q", dependency: version)
     let text = try #require(remote.files.first { $0.path == "Package.swift" }).text

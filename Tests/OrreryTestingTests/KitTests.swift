@@ -56,6 +56,23 @@ struct KitTests {
     #expect([Empty().description, Number(value: 4).description] == ["Empty", "Number(value: 4)"])
   }
 
+  @Test func `a class has its inherited fields, and may refer to itself`() {
+    class Base: @unchecked Sendable { var term = 1 }
+    final class Link: Base, WireMessage, @unchecked Sendable { weak var next: Link? }
+    let (one, other) = (Link(), Link())
+    (one.next, other.next, other.term) = (one, other, 2)
+    #expect(digest(one) != digest(other))
+    #expect(one.description.hasPrefix("Link(next: Link(next: "))
+  }
+
+  @Test func `a wrapped number is a message as it is`() {
+    struct Term: WrappedNumber, WireMessage {
+      let number: UInt64
+      init(_ number: UInt64) { self.number = number }
+    }
+    #expect(digest(Term(1)) != digest(Term(2)))
+  }
+
   @Test func `a timer takes a duration`() {
     var node = ScriptedNode<Number>(NodeID(0))
     node.perform { $0.setTimer(Failover.Timer.silence, after: .seconds(0.25)) }

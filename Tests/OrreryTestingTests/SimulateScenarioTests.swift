@@ -69,7 +69,9 @@ struct SimulateScenarioTests {
       #expect(issue { simulate(system(), scenario: path) }.hasPrefix("\"one-leader\" is violated"))
     }
     try withScenario(partitions + expect) {
-      #expect(simulate(system(), scenario: $0)?.property == "one-leader")
+      let finding = simulate(system(), scenario: $0)
+      #expect(finding?.property == "one-leader")
+      #expect(simulate(system(), scenario: $0, seed: finding?.seed) == finding)
     }
     try withScenario(expect) { path in
       #expect(

@@ -88,9 +88,37 @@ struct SimulateTests {
       .crash(), .pause(), .partition(), .messageLoss(0.05), .duplication(0.05),
       .reordering(0.1, holdingBack: .seconds(1)),
       .delay(.milliseconds(1) ... .milliseconds(5)), .clockSkew(offset: .seconds(1), drift: 0.01),
-      .named("clog"), .named("partition", parameters: ["shapes": "['bridge']"]),
+      .named("clog"),
     ]
+    let bridge = InjectedFault.named("partition", parameters: ["shapes": "['bridge']"])
+    #expect(simulate(Failover.self, nodes: 3, faults: [bridge], runs: 5) { _ in true } == nil)
     #expect(simulate(Failover.self, nodes: 3, faults: faults, runs: 5) { _ in true } == nil)
+  }
+
+  @Test func `a fault that would be replaced, or asks for nothing, is refused`() {
+    let complaint = { (faults: [InjectedFault]) in
+      issue { simulate(Failover.self, nodes: 3, faults: faults) { _ in true } }
+    }
+    #expect(complaint([.crash(), .crash(every: .seconds(2))]).contains("set faults.crash"))
+    #expect(complaint([.clockSkew()]).hasPrefix("clockSkew(offset:drift:) injects nothing"))
+    #expect(complaint([.messageLoss(0)]).contains("injects nothing"))
+  }
+
+  @Test func `a test whose closures are never called does not pass`() {
+    let faults = [InjectedFault.setting("check", to: "{ always: [] }")]
+    let text = issue { simulate(Failover.self, nodes: 3, faults: faults, runs: 1) { _ in true } }
+    #expect(text.contains("no property was exercised"), "\(text)")
+  }
+
+  @Test func `the closures see every node at first, and the end of the run at last`() {
+    let finding = simulate(
+      Announcer<Number>.self, nodes: 3, configuration: { Number(value: 1) }, runs: 3
+    ) {
+      $0.count == 3
+    } eventually: {
+      $0.elapsed == .seconds(7) && $0.clock(of: NodeID(2)).nanoseconds == 7_000_000_000
+    }
+    #expect(finding == nil)
   }
 
   @Test func `mistakes in the call are named`() {
@@ -130,6 +158,10 @@ struct SimulateTests {
       }
     }
     #expect(text.contains("visitFields of Sloppy skips the field index (7)"))
+    let clean = issue {
+      simulate(Announcer<Sloppy>.self, nodes: 2, configuration: { Sloppy() }) { _ in true }
+    }
+    #expect(clean.contains("skips the field index"))
   }
 
   @Test func `a script decides what happens`() throws {

@@ -20,6 +20,7 @@ struct RunCommand {
       return try runInChild(file, seed: seed)
     }
     let record = file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
+    ScenarioFile.reportHiddenField(in: record)
     var outcome = file.experiment.verifyingReplay(of: record.outcome)
     // A story is told from a rerun, which must be the same run.
     if outcome.finding != nil, file.experiment.programs == nil, StoryTelling(context).isWanted {

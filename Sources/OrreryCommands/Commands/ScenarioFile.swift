@@ -69,10 +69,13 @@ struct ScenarioFile {
   /// A run with all that its story needs; says on stderr if a message hides a field from the digest.
   func runForStory(seed: UInt64) -> RunRecord {
     let record = experiment.runForStory(seed: seed)
-    if let complaint = record.recorder.hiddenField {
-      DeprecationWarnings.show("\(Program.name): error: \(complaint)", about: complaint)
-    }
+    Self.reportHiddenField(in: record)
     return record
+  }
+
+  static func reportHiddenField(in record: RunRecord) {
+    guard let complaint = record.recorder.hiddenField else { return }
+    DeprecationWarnings.show("\(Program.name): error: \(complaint)", about: complaint)
   }
 
   /// What a run of another scenario of the same system shows.

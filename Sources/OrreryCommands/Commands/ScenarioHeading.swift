@@ -15,6 +15,8 @@ struct ScenarioHeading {
     else {
       return nil
     }
+    let warnings = scenario.warnings.joined(separator: "\n")
+    if !warnings.isEmpty { DeprecationWarnings.show(warnings, about: path) }
     self.init(scenario)
   }
 

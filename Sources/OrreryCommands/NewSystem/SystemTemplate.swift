@@ -26,7 +26,8 @@ struct SystemTemplate {
           .replacing(Self.exampleDependency, with: dependency.declaration)
           .replacing("package: \"orrery\"", with: "package: \"\(dependency.identity)\"")
           .replacing(Self.exampleName, with: name)
-          .replacing(Self.module(of: Self.exampleName), with: Self.module(of: name)))
+          // The name may be a keyword, such as `protocol`.
+          .replacing(Self.module(of: Self.exampleName), with: "`\(Self.module(of: name))`"))
     }
   }
 }

@@ -19,7 +19,7 @@ struct Seat<Machine: StateMachine>: Sendable {
     _ rawTimer: UInt64, _ effects: inout Effects<Machine.Message>
   ) throws(InvariantViolation) {
     guard let timer = Machine.Timer(rawValue: rawTimer) else {
-      preconditionFailure("a machine sets its own timers")
+      preconditionFailure("a machine set a timer that is not its Timer: is timerFired missing?")
     }
     try machine?.timerFired(timer, &effects)
   }

@@ -61,11 +61,15 @@ package enum Reflected {
     if [.collection, .set, .dictionary].contains(mirror.displayStyle) {
       return composite(value, in: mirror, inner: inner)
     }
-    if !isExact, value is any CustomStringConvertible { return "\(value)" }
+    // The default description of a message comes back here, and would begin to count references anew.
+    let mayCycle = mirror.displayStyle == .class && value is any WireMessage
+    if !isExact, !mayCycle, value is any CustomStringConvertible { return "\(value)" }
     // The mirror of `Data` has its address, and not all of its bytes.
     if let bytes = value as? any Collection<UInt8> { return "\(Array(bytes))" }
     guard depth <= mostReferences, !(value is any _Pointer) else { return "\(type(of: value))" }
-    guard !mirror.children.isEmpty else { return caseName(of: value) ?? "\(value)" }
+    guard mirror.displayStyle == .class || !mirror.children.isEmpty else {
+      return caseName(of: value) ?? "\(value)"
+    }
     return composite(value, in: mirror, inner: inner)
   }
 
@@ -74,7 +78,8 @@ package enum Reflected {
       let isTuple = Mirror(reflecting: payload.value).displayStyle == .tuple
       return (payload.label ?? "") + (isTuple ? inner(payload.value) : "(\(inner(payload.value)))")
     }
-    let parts: [String] = mirror.children.map { child in
+    let children = sequence(first: mirror, next: \.superclassMirror).flatMap(\.children)
+    let parts: [String] = children.map { child in
       guard mirror.displayStyle != .dictionary else {
         return Mirror(reflecting: child.value).children.map { inner($0.value) }
           .joined(separator: ": ")
