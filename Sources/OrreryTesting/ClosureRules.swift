@@ -10,6 +10,12 @@ public struct Violation: Error {
   public init(_ detail: Sentence) {
     self.detail = detail
   }
+
+  /// The same with a text that was put together before.
+  @_disfavoredOverload
+  public init(_ detail: String) {
+    self.detail = Sentence(detail)
+  }
 }
 
 /// The closures of one test, and the ghost state with which each of its runs begins.

@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryPlatform
 import Reporting
 import Simulation
 import Terminal
@@ -32,13 +33,22 @@ struct FindingReport {
     story = record.flatMap { record in
       Story(record) { since in
         // Fault ablation compares reruns, which means nothing where they differ by themselves.
-        guard obstacle == nil, let finding = outcome.finding else { return nil }
+        guard obstacle == nil, Self.wantsAblation, let finding = outcome.finding else { return nil }
+        // A rerun without some fault may trap, and take the issue with it.
+        print(
+          "\"\(finding.property)\" is violated with seed \(outcome.seed); "
+            + "testing which faults it needs (ORRERY_ABLATION=0 skips that)")
+        fflush(nil)
         return Ablation(of: finding, in: record, of: experiment, since: since)
       }
     }
     if let record, Test.current != nil {
       Attachment.record(Self.log(of: record), named: "events.txt")
     }
+  }
+
+  private static var wantsAblation: Bool {
+    getenv("ORRERY_ABLATION").map { String(cString: $0) } != "0"
   }
 
   var text: String {

@@ -66,7 +66,9 @@ struct TestCampaign {
     var result = CampaignResult(of: [experiment])
     for seed in seeds {
       // Hidden fields show only in a recorded run.
-      let record = experiment.run(seed: seed, recording: seed == seeds.first ? .events : .none)
+      let record = Self.namingThread(after: seed) {
+        experiment.run(seed: seed, recording: seed == seeds.first ? .events : .none)
+      }
       finding = record.outcome.finding
       if let finding {
         if experiment.expected?.properties.contains(finding.property) == true { return }
@@ -79,6 +81,7 @@ struct TestCampaign {
             + "\(record.outcome.virtualTime); shorten the phases, or raise the setting limits.events"
         )
       }
+      if seed == seeds.first { warnUnlessRepeated(record.outcome) }
       _ = result.add(record.outcome, ordinal: seed - seeds.lowerBound)
     }
     let gaps = gaps(in: result).map { "  " + $0.replacing(Self.maxDownKey, with: maxDownName) }
@@ -87,6 +90,24 @@ struct TestCampaign {
       throw TestFailure(
         (["inconclusive: no violation in \(runs), but"] + gaps).joined(separator: "\n"))
     }
+  }
+
+  /// On Linux the backtrace of a trap has the name of its thread, and so the seed.
+  private static func namingThread(after seed: UInt64, _ work: () -> RunRecord) -> RunRecord {
+    let name = Descriptor(owning: open("/proc/thread-self/comm", O_RDWR | O_CLOEXEC))
+    let old: [UInt8] = ((try? Descriptor.read(name.number)) ?? []).dropLast()
+    let new: [UInt8] = Array("seed \(seed)".utf8)
+    // A name has at most 15 bytes, and a part of a seed would mislead.
+    if new.count <= 15 { _ = write(name.number, new, new.count) }
+    defer { _ = write(name.number, old, old.count) }
+    return work()
+  }
+
+  /// Code that reads a real clock hardly sees virtual time pass, so its pass may mean little.
+  private func warnUnlessRepeated(_ outcome: Outcome) {
+    let rerun: Outcome = experiment.run(seed: outcome.seed).outcome
+    guard let obstacle = ReplayObstacle(between: outcome, and: rerun) else { return }
+    print("warning: seed \(outcome.seed) does not repeat its run; likely cause: \(obstacle.cause)")
   }
 
   /// What the runs have not shown.

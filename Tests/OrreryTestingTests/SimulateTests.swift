@@ -35,7 +35,7 @@ struct SimulateTests {
       simulate(Failover.self, nodes: 3, faults: [.partition()], always: Self.oneLeader)
     }
     #expect(text.ranges(of: "changes isLeader from false to true").count == 2, "\(text)")
-    #expect(text.contains("n1 changes isLeader"))
+    #expect(text.contains("n1 changes isLeader") && text.contains("partitions"))
     #expect(!text.contains("changes beats"))
   }
 

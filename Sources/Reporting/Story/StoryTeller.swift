@@ -59,8 +59,11 @@ struct StoryTeller {
     let shown = slice.highlights + (slice.idleEnd == nil ? [] : slice.roots)
     let cutShort = shown.compactMap { record.recorder.events[$0].entry }
     let between = faults.restarts(between: slice.places.map { record.recorder.events[$0] })
+    // Without operations, nothing leads the slice back to the fault that began it all.
+    let isFromStart = self.ablation != nil && record.history.operations.isEmpty
     faults.choose(
-      within: span, needed: self.ablation?.entriesToBlame.map { $0 + cutShort }, restarts: between,
+      within: isFromStart ? .start...span.upperBound : span,
+      needed: self.ablation?.entriesToBlame.map { $0 + cutShort }, restarts: between,
       inSlice: slice.places.compactMap { record.recorder.events[$0].entry }, losses: losses,
       nodes: nodes)
   }

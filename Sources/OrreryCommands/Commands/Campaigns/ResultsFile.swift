@@ -70,7 +70,7 @@ final class ResultsFile {
     guard RecordedCampaign.isHeader(first) || zip(first, Self.beginning).allSatisfy(==) else {
       return
     }
-    ftruncate(descriptor.number, Self.wholeLength(of: bytes))
+    ftruncate(descriptor.number, off_t(Self.wholeLength(of: bytes)))
   }
 
   private static func open(_ path: String) throws(CommandFailure) -> Descriptor {
