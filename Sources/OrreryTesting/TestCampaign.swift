@@ -65,8 +65,8 @@ struct TestCampaign {
   private func run(into finding: inout Finding?) throws(TestFailure) {
     var result = CampaignResult(of: [experiment])
     for seed in seeds {
-      // Hidden fields show only in a recorded run.
-      let record = Self.namingThread(after: seed) {
+      // The backtrace of a trap has the name of its thread. Hidden fields show only in a recorded run.
+      let record = ThreadName.using("seed \(seed)") {
         experiment.run(seed: seed, recording: seed == seeds.first ? .events : .none)
       }
       finding = record.outcome.finding
@@ -90,17 +90,6 @@ struct TestCampaign {
       throw TestFailure(
         (["inconclusive: no violation in \(runs), but"] + gaps).joined(separator: "\n"))
     }
-  }
-
-  /// On Linux the backtrace of a trap has the name of its thread, and so the seed.
-  private static func namingThread(after seed: UInt64, _ work: () -> RunRecord) -> RunRecord {
-    let name = Descriptor(owning: open("/proc/thread-self/comm", O_RDWR | O_CLOEXEC))
-    let old: [UInt8] = ((try? Descriptor.read(name.number)) ?? []).dropLast()
-    let new: [UInt8] = Array("seed \(seed)".utf8)
-    // A name has at most 15 bytes, and a part of a seed would mislead.
-    if new.count <= 15 { _ = write(name.number, new, new.count) }
-    defer { _ = write(name.number, old, old.count) }
-    return work()
   }
 
   /// Code that reads a real clock hardly sees virtual time pass, so its pass may mean little.
