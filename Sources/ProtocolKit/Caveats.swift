@@ -54,6 +54,9 @@ public struct Caveats: Hashable, Sendable {
   /// What the rules have measured on the way, for reports and comparisons.
   public var metrics: [Metric] = []
 
+  /// What a reader of any finding of this run should know too, in sentences.
+  package var remarks: [String] = []
+
   /// Creates the caveats of rules that were enforced throughout.
   public init() {}
 
@@ -127,6 +130,7 @@ public struct Caveats: Hashable, Sendable {
     both.watches += right.watches
     both.historyWaiver = left.historyWaiver ?? right.historyWaiver
     both.metrics += right.metrics
+    both.remarks += right.remarks
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both
   }

@@ -13,8 +13,10 @@ public struct Experiment: Sendable {
   /// The names of the evidence that a campaign must show: every trouble that is configured.
   public let owedEvidence: [String]
 
-  /// The external programs that it runs, if any; such runs have no futures, and cannot be studied.
+  /// The external programs that it runs, if any; `study` gives nothing for them, since its users fork worlds.
   package var programs: ExternalPrograms?
+  /// What makes the world of a seed, if there is one.
+  package var simulation: (@Sendable (_ seed: UInt64) -> SimulationExperiment)?
 
   /// Which roles its random faults can never hit.
   package var reach: FaultReach = FaultReach()

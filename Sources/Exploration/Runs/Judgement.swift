@@ -22,6 +22,7 @@ struct Judgement {
   var allowances: [Outcome.Allowance] = []
   var longestOutage: Nanoseconds?
   let metrics: [Metric]
+  private let remarks: [String]
 
   init(
     of world: Simulator, violation: InvariantViolation?,
@@ -35,7 +36,7 @@ struct Judgement {
     self.seed = seed
     let caveats = world.caveats
     let judges = judges.waiving(by: caveats.historyWaiver)
-    metrics = caveats.metrics
+    (metrics, remarks) = (caveats.metrics, caveats.remarks)
     judgeRules(violation, caveats: caveats)
     let wasCutShort = violation != nil || world.isAtLimit || !isWhole
     for judge in judges.histories {
@@ -86,6 +87,7 @@ struct Judgement {
     _ kind: Result.Kind, property: String, how: String, detail: String,
     evidence: Evidence
   ) {
+    let detail = ([detail] + (finding == nil ? remarks : [])).joined(separator: ". ")
     results.append(Result(kind: kind, name: property, status: .violated, detail: detail))
     guard finding == nil else { return }
     self.evidence = evidence

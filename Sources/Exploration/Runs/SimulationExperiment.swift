@@ -85,13 +85,15 @@ public struct SimulationExperiment: Sendable {
   /// Runs futures of a seed's world: from one of its events on, all that is drawn by chance is drawn anew.
   ///
   /// The first future keeps its chance. The world is run up to the event once, without a record, and
-  /// every future begins with a copy of it.
+  /// every future begins with a copy of it. Processes cannot be copied, so they run up to it for each.
   public func futures(seed: UInt64, from turn: Turn) -> [RunRecord] {
-    guard programs == nil else { return [] }
-    var past = world(seed: seed, recording: .none)
-    guard (try? past.run(before: turn.event)) != nil else { return [] }
-    return (0..<UInt64(turn.count)).map { number in
-      var world = past
+    let makePast = { () -> Simulator? in
+      var past = world(seed: seed, recording: .none)
+      return (try? past.run(before: turn.event)) == nil ? nil : past
+    }
+    let shared: Simulator? = programs == nil ? makePast() : nil
+    return (0..<UInt64(turn.count)).compactMap { number in
+      guard var world = programs == nil ? shared : makePast() else { return nil }
       if number > 0 { world.drawAnew(number) }
       if turn.isSkipped { world.skipEvent() }
       return complete(&world, seed: seed, until: turn.horizon)
@@ -123,8 +125,7 @@ public struct SimulationExperiment: Sendable {
 
   /// The run of a seed before its first event, to be studied.
   public func study(seed: UInt64) -> StudiedRun {
-    precondition(programs == nil, "a world with processes in it cannot be copied")
-    return StudiedRun(of: self, seed: seed)
+    StudiedRun(of: self, seed: seed)
   }
 
   /// Runs a world on to its end or to a horizon, unless something is wrong before, and judges it.

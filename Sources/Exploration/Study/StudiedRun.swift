@@ -5,7 +5,8 @@ public import Simulation
 /// A run in somebody's hands: it stands at one of its events, goes on or back, and can be changed.
 ///
 /// It is a value: a copy is another branch of the same past. Worlds are kept on the way, and what lies
-/// between them is computed again whenever it is wanted.
+/// between them is computed again whenever it is wanted. A world with processes in it can go on only once, so
+/// there every move begins at the start.
 public struct StudiedRun: Sendable {
   let experiment: SimulationExperiment
   let seed: UInt64
@@ -42,7 +43,7 @@ public struct StudiedRun: Sendable {
     run(&world, to: target.number - 1)
     guard world.eventCount == target.number - 1 else { return go(to: EventID(world.eventCount)) }
     let previous = world
-    snapshots.visit(world)
+    if canCopy { snapshots.visit(world) }
     // The last step is made apart, so that it can be told and compared with what was before.
     world.record(.events)
     guard takeStep(&world) else { return go(to: EventID(world.eventCount)) }
@@ -53,7 +54,7 @@ public struct StudiedRun: Sendable {
 
   /// Goes to the last event up to an instant.
   public mutating func go(to instant: Instant) {
-    var world = snapshots.last(upTo: instant)
+    var world = canCopy ? snapshots.last(upTo: instant) : nearest(before: .genesis)
     world.interventions = interventions
     let isBehind = run(&world, to: .max, until: .behind(instant))
     go(to: EventID(world.eventCount - (isBehind ? 1 : 0)))
@@ -61,7 +62,8 @@ public struct StudiedRun: Sendable {
 
   /// Goes on until a landmark is reached; false if the run ends before.
   public mutating func go(on landmark: Landmark) -> Bool {
-    var world = present
+    var world = canCopy ? present : nearest(before: .genesis)
+    run(&world, to: present.eventCount)
     let isReached = run(&world, to: .max, until: landmark)
     go(to: EventID(world.eventCount))
     return isReached
@@ -103,10 +105,15 @@ public struct StudiedRun: Sendable {
       present, seed: seed, violation: end?.violation, isWhole: end != nil)
   }
 
+  private var canCopy: Bool { experiment.programs == nil }
+
   /// The latest world that is known and lies before an event, with all that is done by hand.
   private func nearest(before event: EventID) -> Simulator {
-    var world = snapshots.last(before: event)
-    if present.eventCount < event.number, present.eventCount > world.eventCount { world = present }
+    var world =
+      canCopy ? snapshots.last(before: event) : experiment.world(seed: seed, recording: .none)
+    if canCopy, present.eventCount < event.number, present.eventCount > world.eventCount {
+      world = present
+    }
     world.interventions = interventions
     return world
   }
@@ -144,7 +151,7 @@ public struct StudiedRun: Sendable {
         end(world)
         return false
       }
-      snapshots.keep(world)
+      if canCopy { snapshots.keep(world) }
     }
     return false
   }

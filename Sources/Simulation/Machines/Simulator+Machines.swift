@@ -20,7 +20,9 @@ extension Simulator {
     var unobserved: Caveats = Caveats()
     unobserved.absent = caveats.absent
     // External programs are measured by their supervisor.
-    if deployment.programs != nil { unobserved.metrics = caveats.metrics }
+    if deployment.programs != nil {
+      (unobserved.metrics, unobserved.remarks) = (caveats.metrics, caveats.remarks)
+    }
     return unobserved
   }
 

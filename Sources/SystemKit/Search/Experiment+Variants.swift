@@ -33,6 +33,7 @@ extension Experiment {
         return backlog.reconsider(record, recording: recording)
       })
     programs = unvaried.programs
+    simulation = { variant($0).experiment }
     let base = variants.base
     reach = unvaried.reach(dataRoles: variants.system.dataRoles(in: base.cluster))
     if case .finding(let properties, let within) = base.expectation, !base.isExpectationVoid {
