@@ -58,6 +58,8 @@ static const char *submit(const unsigned long *filter, unsigned short length, pi
   if (personality(ADDR_NO_RANDOMIZE) < 0) return "personality";
   if (ptrace(PTRACE_TRACEME, 0, 0, 0)) return "ptrace";
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_TSC, PR_TSC_SIGSEGV)) return "prctl";
+  // Without a filter it is meant for a debugger, which Yama lets attach only if asked; elsewhere this fails.
+  if (!length) return prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY), (const char *)0;
   return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) ? "seccomp" : 0;
 }
 

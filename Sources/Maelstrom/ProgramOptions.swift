@@ -18,6 +18,8 @@ struct ProgramOptions: ValidatedConfiguration {
   /// How likely a system call lets another thread run.
   var switching: Ratio = .percent(10)
   var limits: ProgramLimits = ProgramLimits()
+  /// Within what time after its node a program starts; unless zero, the seed also sets the wall clock.
+  var startSpread: Nanoseconds = .zero
 
   /// Why the programs run in real time; nil if they are supervised.
   var realTimeReason: String? {
@@ -47,6 +49,7 @@ struct ProgramOptions: ValidatedConfiguration {
     } written: { _ in
       JSON5Value.decimal("0.1")
     },
+    .duration("start_spread", \.startSpread, atLeast: .zero),
     .integer("memory_mib", \.limits.memory, in: 1...1 << 20),
     .integer("output_mib", \.limits.output, in: 1...1 << 12),
     .duration("spin_limit", \.spinLimit, atLeast: .milliseconds(100)),

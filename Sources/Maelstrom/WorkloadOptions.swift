@@ -101,7 +101,7 @@ struct WorkloadOptions: ValidatedConfiguration {
     if workload == .broadcast { options.append(.choice("topology", \.topology)) }
     if workload.isTransactional || workload == .kafka {
       options.append(.integer("key_count", \.keyCount, in: 1...10_000))
-      options.append(.integer("max_writes_per_key", \.maxWritesPerKey, in: 1...1_000_000))
+      options.append(.integer("max_writes_per_key", \.maxWritesPerKey, in: 1...1_000_000_000))
     }
     guard workload.isTransactional else { return options }
     return options + [

@@ -10,6 +10,9 @@ package protocol ExternalProgram: AnyObject {
   /// Lets the program do what it can at an instant, at which the node's wall clock shows `wallClock`.
   func run(at now: Int64, wallClock: Int64) -> ProgramStep
 
+  /// What it has written to stdout since the last line break.
+  var unendedLine: String { get }
+
   /// Kills the program and every process that it started; later calls do nothing.
   func kill()
 }
@@ -24,6 +27,10 @@ package struct ProgramStep: Sendable {
   package var wake: Int64?
   /// Why the program is gone, if it is.
   package var failure: ProgramFailure?
+  /// The system calls that failed because the supervisor does not simulate them.
+  package var refusedCalls: [String] = []
+  /// The function in which it was found spinning.
+  package var spinningPlace: String?
 }
 
 /// How a program ended, or which limit it exceeded; the program is dead in either case.

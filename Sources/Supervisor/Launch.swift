@@ -6,10 +6,13 @@ package struct Launch: Sendable {
   /// The variables that a program inherits; others differ between shells, and would change its run.
   private static let inheritedNames: [String] = [
     "PATH", "HOME", "USER", "LD_LIBRARY_PATH", "CLASSPATH", "VIRTUAL_ENV",
-    "GODEBUG", "GOGC", "GOMEMLIMIT", "GOTRACEBACK",
+    "GODEBUG", "GOGC", "GOMEMLIMIT", "GOTRACEBACK", "GORACE", "GHCRTS", "CONDA_PREFIX",
+    "SWIFT_BACKTRACE", "SWIFT_DETERMINISTIC_HASHING", "PERL5LIB", "LUA_PATH", "LUA_CPATH",
   ]
   private static let inheritedPrefixes: [String] = [
     "PYTHON", "PYENV_", "RUBY", "RBENV_", "GEM_", "BUNDLE_", "NODE_", "JAVA_", "RUST_",
+    "DOTNET_", "COMPlus_", "ERL_", "ELIXIR_", "MIX_", "BUN_", "DENO_", "JULIA_", "OCAML", "ASDF_",
+    "MISE_", "LIBDISPATCH_",
   ]
   /// Both keep a runtime from writing files that the next run would find.
   private static let defaults: [String] = [
@@ -62,7 +65,7 @@ package struct Launch: Sendable {
     return (inherited + unset + ["LANG=C.UTF-8", "TZ=UTC0", "TMPDIR=\(directory)"]).sorted()
   }
 
-  /// Starts the program in a process group, zero for its own; with a filter it is traced.
+  /// Starts the program in a process group, zero for its own; with a filter, even an empty one, it is traced.
   func spawn(streams: [Int32], group: pid_t, filter: [UInt]?) throws(ProgramFailure) -> pid_t {
     let (words, environment) = (words.map { strdup($0) }, environment.map { strdup($0) })
     defer { for text in words + environment { free(text) } }

@@ -57,6 +57,8 @@ final class RealTimeProgram: ExternalProgram {
 
   deinit { kill() }
 
+  var unendedLine: String { streams.unendedLine }
+
   func feed(_ line: String) {
     streams.feed(line)
     lastActivity = nil

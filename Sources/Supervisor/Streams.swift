@@ -21,6 +21,10 @@ struct Streams {
   private var written: (second: Int64, bytes: Int) = (0, 0)
   /// The lines so far.
   var step: ProgramStep = ProgramStep()
+  /// Whether stdout is dropped: what a program sends after a limit was exceeded depends on real time.
+  var isMuted: Bool = false
+
+  var unendedLine: String { String(decoding: partialLines[0].prefix(1_000), as: UTF8.self) }
 
   /// We keep the reading end of stdin open, so that writing to a dead program raises no SIGPIPE.
   init(limits: ProgramLimits) throws(ProgramFailure) {
@@ -58,6 +62,7 @@ struct Streams {
   mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: Int64)
     throws(ProgramFailure)
   {
+    guard stream == 1 || !isMuted else { return }
     let second = time / 1_000_000_000
     written = (second, (written.second == second ? written.bytes : 0) + bytes.count)
     var rest = bytes
@@ -69,6 +74,13 @@ struct Streams {
     }
     partialLines[stream] += rest
     guard max(written.bytes, partialLines[stream].count) <= limit else { throw .floodsOutput }
+  }
+
+  /// Fills and drains the real pipe behind a non-blocking descriptor, which gives epoll an edge.
+  func signalRoom(in stream: Int, through copy: Descriptor, capacity: Int) {
+    var bytes: [UInt8] = Array(repeating: 0, count: capacity)
+    _ = write(copy.number, bytes, capacity)
+    _ = read(outputs[stream].number, &bytes, capacity)
   }
 
   private mutating func endLine(of stream: Int, at time: Int64) {

@@ -68,4 +68,21 @@ import Testing
     #expect(misses > 10)
     #expect(Set(reads.suffix(50)).count == 1 && reads[99] != nil)
   }
+
+  @Test(arguments: [
+    ("{}", "[]", false), (#""\u00e9""#, #""e\u0301""#, false), ("1", "1.0", false),
+    ("0.10", "0.1", true), (#"{"a":1,"b":2}"#, #"{"b":2,"a":1}"#, true),
+  ])
+  func `keys and values are compared as parsed JSON`(one: String, other: String, isEqual: Bool)
+    throws
+  {
+    var state = KeyValueState()
+    let answer = { (body: String) in
+      try KeyValueRequest(JSON(parsing: body))?.apply(to: &state)["type"]?.string
+    }
+    _ = try answer(#"{"type":"write","key":\#(one),"value":\#(one)}"#)
+    #expect(try (answer(#"{"type":"read","key":\#(other)}"#) == "read_ok") == isEqual)
+    let swap = try answer(#"{"type":"cas","key":\#(one),"from":\#(other),"to":0}"#)
+    #expect((swap == "cas_ok") == isEqual)
+  }
 }

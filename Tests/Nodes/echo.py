@@ -60,12 +60,23 @@ def grows():
 
 
 def blocks():
-    os.mkfifo("pipe")
-    open("pipe")
+    import fcntl
+    files = [open("lock", "w") for _ in range(2)]
+    for file in files:
+        fcntl.fcntl(file, fcntl.F_OFD_SETLKW, bytes([fcntl.F_WRLCK]) + bytes(31))
+
+
+def needs_ring():
+    import ctypes
+    sys.exit(ctypes.CDLL(None).syscall(425, 4, bytes(120)))
+
+
+def birth(started=time.time_ns()):
+    return started
 
 
 def leaks():
-    return threading.get_native_id()
+    return int(os.readlink("/proc/self"))
 
 
 def lingers():
@@ -124,12 +135,10 @@ def children():
 
 
 def groups():
-    import ctypes
     import subprocess
     child = subprocess.Popen(["sleep", "1000"], start_new_session=True)
     os.killpg(child.pid, signal.SIGTERM)
     assert child.wait() == -signal.SIGTERM
-    assert ctypes.CDLL(None).signalfd(-1, ctypes.create_string_buffer(128), 0) == -1
 
 
 def cancels():

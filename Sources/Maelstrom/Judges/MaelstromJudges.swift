@@ -19,7 +19,7 @@ extension System.Judge {
   fileprivate static let isolation: Self = Self(
     "isolation", summary: "the transactions satisfy every level in consistency_models")
   fileprivate static let stats: Self = Self(
-    "stats", summary: "every kind of operation succeeds at least once; otherwise it is unknown")
+    "stats", summary: "every kind of operation succeeds at least once")
   fileprivate static let okFraction: Self = Self(
     "ok-fraction", summary: "at least the share availability of all operations succeeds")
 
@@ -49,7 +49,9 @@ extension WorkloadOptions {
         (history) throws(SpecificationError) in
         Assessment(try LinearizabilityChecker(RegisterSpecification()).check(history))
       }
-    case .kafka: HistoryJudge(.log, by: "log", needsWholeRun: true).amending(Self.demandPolls)
+    case .kafka:
+      HistoryJudge(.log, by: "log", needsWholeRun: true).amending(Self.allowWriteCycles).amending(
+        Self.demandPolls)
     case .listAppend: isolation(by: "list-append")
     case .readWriteRegister: isolation(by: "rw-register")
     }
@@ -91,6 +93,15 @@ extension WorkloadOptions {
     assessment.anomalies.append(Anomaly("no-echo", operations: [OperationID(place)], text: text))
   }
 
+  /// Maelstrom does not ask that offsets follow the order of sends in real time.
+  @Sendable private static func allowWriteCycles(
+    in assessment: inout Assessment, of history: History
+  ) {
+    guard assessment.outcome == .invalid else { return }
+    assessment.anomalies.removeAll { $0.name.hasPrefix("G0") }
+    if assessment.anomalies.isEmpty { assessment.outcome = .valid }
+  }
+
   /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.
   @Sendable private static func demandPolls(of assessment: inout Assessment, in history: History) {
     // The final `assign` succeeds without a node, so it proves nothing.
@@ -119,17 +130,29 @@ extension WorkloadOptions {
     )
   }
 
+  /// A few tries may all fail at a correct node, above all those of `cas`; that leaves the run undecided.
   private static var stats: HistoryJudge {
     HistoryJudge(System.Judge.stats.name, needsWholeRun: true) { history in
-      var succeeded = SortedMap<String, Bool>()
+      var kinds: SortedMap<String, (tries: Int, hasSucceeded: Bool)> = SortedMap()
       for operation in history.operations where operation.invocation.function != "crash" {
-        let function = operation.invocation.function
-        succeeded[function] = operation.hasSucceeded || succeeded[function] == true
+        let old = kinds[operation.invocation.function] ?? (0, false)
+        kinds[operation.invocation.function] = (
+          old.tries + 1, old.hasSucceeded || operation.hasSucceeded
+        )
       }
-      let never = succeeded.filter { !$0.value }.map(\.key)
-      return Assessment(
-        never.isEmpty
-          ? .valid : .unknown(advice: "no \(Sentence.list(never, with: "or")) succeeded"))
+      let never = kinds.filter { !$0.value.hasSucceeded }
+      guard !never.isEmpty else { return Assessment(.valid) }
+      let tries: Int = never.reduce(0) { $0 + $1.value.tries }
+      let text: String = "no \(Sentence.list(never.map(\.key), with: "or")) succeeded"
+      guard
+        never.count == kinds.count && tries >= 10
+          || never.contains(where: { $0.value.tries >= ($0.key == "cas" ? 30 : 10) })
+      else { return Assessment(.unknown(advice: text)) }
+      let first: Int? = history.operations.firstIndex { $0.invocation.function == never[0].key }
+      let anomaly = Anomaly(
+        "never-succeeds", operations: first.map { [OperationID($0)] } ?? [],
+        text: "\(text) in \(tries) tries")
+      return Assessment(.invalid, anomalies: [anomaly])
     }
   }
 

@@ -48,7 +48,7 @@ struct NodeRules: Invariants {
 
   var caveats: Caveats {
     var caveats = Caveats()
-    caveats.metrics = session.figures.metrics
+    (caveats.metrics, caveats.remarks) = (session.figures.metrics, session.remarks.sentences)
     // A flood still ends the run, but spinning and the memory of child processes go unseen.
     if session.options.realTimeReason != nil {
       caveats.waive([NodeRule.withinLimits], by: "real time")
@@ -71,7 +71,7 @@ struct Misbehaviour: Error {
 }
 
 extension Misbehaviour {
-  init(_ failure: ProgramFailure, limits: ProgramLimits) {
+  init(_ failure: ProgramFailure, limits: ProgramLimits, place: String? = nil) {
     let limited = { (kind: String, detail: String) in (NodeRule.withinLimits, kind, detail) }
     let spin = DurationText.format(Nanoseconds(limits.spin))
     (rule, kind, detail) =
@@ -80,9 +80,14 @@ extension Misbehaviour {
       case .exited: (.keepsRunning, "exited", failure.description)
       case .killed: (.keepsRunning, "died of a signal", failure.description)
       case .spins:
-        limited("spins", "computed for more than \(spin) without waiting (spin_limit)")
+        limited(
+          "spins",
+          "computed for more than \(spin) without waiting (spin_limit)\(place.map { ", in \($0)" } ?? "")"
+        )
       case .blocks:
-        limited("blocks outside the simulation", "\(failure) for more than \(spin) (spin_limit)")
+        limited(
+          "blocks outside the simulation",
+          "\(failure) for more than \(spin) (spin_limit); \(Remarks.doubt)")
       case .floodsOutput:
         limited(
           "floods its output",
@@ -90,7 +95,7 @@ extension Misbehaviour {
             + "lines, in one second (output_mib)")
       case .exceedsMemory:
         limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
-      case .lostControl: limited("could not be supervised", failure.description)
+      case .lostControl: limited("could not be supervised", "\(failure); \(Remarks.doubt)")
       case .exceedsThreads: limited("has too many threads", failure.description)
       }
   }

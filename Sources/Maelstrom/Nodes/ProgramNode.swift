@@ -15,6 +15,8 @@ struct ProgramNode: StateMachine {
     case initDeadline
     /// A violation is thrown in an event of its own, so that the last lines of stderr are recorded.
     case failure
+    /// The program starts, a while after its node.
+    case launch
   }
 
   private static let initTimeout: Nanoseconds = .seconds(10)
@@ -29,6 +31,7 @@ struct ProgramNode: StateMachine {
   private var deadline: LocalTime = LocalTime(nanoseconds: 0)
   /// The messages that wait for the end of the set-up.
   private var held: [(packet: Packet, sender: NodeID)] = []
+  private var isLaunched: Bool = false
   private var holdsPeers: Bool = true
   private var mentions: Mentions = Mentions()
   private var misbehaviour: Misbehaviour?
@@ -38,10 +41,18 @@ struct ProgramNode: StateMachine {
   }
 
   func name(of timer: Timer) -> String {
-    ["wake-up", "release", "init", "failure"][Int(timer.rawValue)]
+    ["wake-up", "release", "init", "failure", "launch"][Int(timer.rawValue)]
   }
 
   mutating func start(_ effects: inout Effects<Packet>) {
+    session.booting.append(id)
+    let spread: Nanoseconds = session.options.startSpread
+    guard spread > .zero else { return launch(with: &effects) }
+    effects.setTimer(Timer.launch, after: effects.choose().between(Nanoseconds(1), spread))
+  }
+
+  private mutating func launch(with effects: inout Effects<Packet>) {
+    isLaunched = true
     do throws(ProgramFailure) {
       try session.start(id, seed: effects.choose().bits)
     } catch {
@@ -69,6 +80,7 @@ struct ProgramNode: StateMachine {
     _ timer: Timer, _ effects: inout Effects<Packet>
   ) throws(InvariantViolation) {
     switch timer {
+    case .launch: launch(with: &effects)
     case .wakeUp: run(with: &effects)
     case .release:
       holdsPeers = false
@@ -108,7 +120,7 @@ struct ProgramNode: StateMachine {
   /// Runs the program on all input that it may have, again whenever the set-up has advanced.
   private mutating func run(with effects: inout Effects<Packet>) {
     var stage: Int?
-    while stage != setUp.count, misbehaviour == nil {
+    while isLaunched, stage != setUp.count, misbehaviour == nil {
       stage = setUp.count
       held.removeAll { [setUp, holdsPeers, session, id] packet, sender in
         let mustWait =
@@ -146,7 +158,9 @@ struct ProgramNode: StateMachine {
     }
     session.counts[.keepsRunning] += 1
     session.counts[.withinLimits] += 1
-    if let failure = step.failure { throw Misbehaviour(failure, limits: session.options.limits) }
+    if let failure = step.failure {
+      throw Misbehaviour(failure, limits: session.options.limits, place: step.spinningPlace)
+    }
     guard let wake = step.wake else { return effects.cancelTimer(Timer.wakeUp) }
     effects.setTimer(Timer.wakeUp, after: LocalTime(nanoseconds: wake) - effects.now)
   }
@@ -156,7 +170,13 @@ struct ProgramNode: StateMachine {
   ) throws(Misbehaviour) {
     session.figures.count(packet)
     let body = packet.body
-    guard let type = setUp.first?["type"]?.string else { return }
+    guard let type = setUp.first?["type"]?.string else {
+      guard !["init_ok", "topology_ok"].contains(body["type"]?.string) else { return }
+      return session.remarks.note(
+        .replyToSetUpClient,
+        "\(id) sent \(packet.text.clipped(to: 200)) to c0, which only sets nodes up; "
+          + "the dest of a reply must be the src of its request")
+    }
     guard body["in_reply_to"]?.integer == setUpID else {
       guard body["type"]?.string == "\(type)_ok" else { return }
       throw Misbehaviour(

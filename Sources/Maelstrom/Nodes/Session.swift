@@ -15,6 +15,9 @@ final class Session: @unchecked Sendable {
   var figures: Figures = Figures()
   var counts: RuleCounts<NodeRule> = RuleCounts()
   var logs: SortedMap<NodeID, StandardErrorLog> = SortedMap()
+  var remarks: Remarks = Remarks()
+  /// How far all wall clocks are ahead in this run.
+  var wallShift: Nanoseconds = .zero
   /// The nodes that run and have not answered their set-up messages.
   var booting: [NodeID] = []
   private var programs: [(any ExternalProgram)?]
@@ -48,7 +51,6 @@ final class Session: @unchecked Sendable {
       ? try launch.supervised(
         seed: seed, switching: UInt64(switching / UInt128(options.switching.denominator)))
       : try launch.unsupervised(by: clock)
-    booting.append(node)
   }
 
   func feed(_ packet: Packet, to node: NodeID) {
@@ -57,10 +59,14 @@ final class Session: @unchecked Sendable {
   }
 
   func run(_ node: NodeID, at now: LocalTime, wallClock: LocalTime) -> ProgramStep? {
-    programs[node.denseIndex]?.run(at: now.nanoseconds, wallClock: wallClock.nanoseconds)
+    let step: ProgramStep? = programs[node.denseIndex]?
+      .run(at: now.nanoseconds, wallClock: (wallClock + wallShift).nanoseconds)
+    for call in step?.refusedCalls ?? [] { remarks.noteRefusal(of: call, to: node) }
+    return step
   }
 
   func kill(_ node: NodeID) {
+    remarks.noteUnendedLine(programs[node.denseIndex]?.unendedLine ?? "", of: node)
     programs[node.denseIndex].take()?.kill()
     booting.removeAll { $0 == node }
   }

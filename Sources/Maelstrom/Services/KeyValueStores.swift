@@ -15,7 +15,7 @@ struct KeyValueRequest {
     guard let type = body["type"]?.string, ["read", "write", "cas"].contains(type) else {
       return nil
     }
-    (self.body, self.type, key) = (body, type, (body["key"] ?? .null).value.description)
+    (self.body, self.type, key) = (body, type, (body["key"] ?? .null).canonical)
   }
 
   /// The reply, and the value to store, when the key has some value.
@@ -30,7 +30,8 @@ struct KeyValueRequest {
     guard type == "cas" else { return (.body("read_ok", with: [("value", current)]), nil) }
     let expected = body["from"] ?? .null
     let text = "current value \(current.line) is not \(expected.line)"
-    return current.value == expected.value ? swap : (ErrorCode.preconditionFailed.body(text), nil)
+    return current.canonical == expected.canonical
+      ? swap : (ErrorCode.preconditionFailed.body(text), nil)
   }
 
   func apply(to state: inout KeyValueState) -> JSON {
@@ -48,13 +49,18 @@ struct SequentialStore: Sendable {
   private var states: [KeyValueState] = [KeyValueState()]
   private var latest: Int = 0
   private var seen: SortedMap<String, Int> = SortedMap()
+  /// By how many writes the last answer was behind, and what it missed; nil if that made no difference.
+  private(set) var staleness: (writes: Int, current: JSON?)?
 
   mutating func answer(_ request: KeyValueRequest, of client: String, by draw: Draw) -> JSON {
+    staleness = nil
     let mostBehind = min(latest - (seen[client] ?? 0), states.count - 1)
     let behind = Int(draw.below(UInt64(mostBehind + 1)))
     let old = states[states.count - 1 - behind][request.key]
     let (reply, written) = request.outcome(on: old)
-    if written == nil || written?.value == old?.value {
+    if written == nil || written?.canonical == old?.canonical {
+      let current: JSON? = states[states.count - 1][request.key]
+      if current?.canonical != old?.canonical { staleness = (behind, current) }
       seen[client] = latest - behind
       return reply
     }
@@ -106,5 +112,23 @@ struct LastWriteWinsStore: Sendable {
     }
     replicas[source].unsent = []
     replicas[target].clock = max(replicas[target].clock, replicas[source].clock)
+  }
+}
+
+extension JSON {
+  /// A text in ASCII that two values share exactly if they are equal once parsed, as Maelstrom compares them.
+  fileprivate var canonical: String {
+    switch self {
+    case .scalar(.text(let text)):
+      "\"" + text.unicodeScalars.map { $0.escaped(asASCII: true) }.joined() + "\""
+    case .scalar(.number(let digits)) where digits.contains(where: ".eE".contains):
+      Double(digits)?.description ?? digits
+    case .scalar: line
+    case .list(let elements): "[" + elements.map(\.canonical).joined(separator: ",") + "]"
+    case .object(let members):
+      "{"
+        + members.map { "\(JSON.text($0).canonical):\($1.canonical)" }.sorted().joined(
+          separator: ",") + "}"
+    }
   }
 }

@@ -32,6 +32,11 @@ struct Services: StateMachine {
     let request = packet.body
     let reply = answer(request, to: name, from: packet.source, by: effects.choose())
       .adding("in_reply_to", value: request["msg_id"] ?? .null)
+    if name == .sequential, let (writes, current) = sequential.staleness {
+      effects.note(
+        "seq-kv answers from a stale state, \(writes) \(writes == 1 ? "write" : "writes") behind; the latest value is \(current?.line.clipped(to: 80) ?? "absent")"
+      )
+    }
     session.send(Packet(from: name.rawValue, to: packet.source, body: reply), with: &effects)
   }
 

@@ -38,6 +38,8 @@ struct Clients: StateMachine {
     /// The final operation that its timer is to begin.
     var planned: Request?
     var finalCount: Int = 0
+    /// Until then, no reply to an earlier request can be on its way.
+    var hasTimedOut: Bool = false
   }
 
   private let session: Session
@@ -60,6 +62,14 @@ struct Clients: StateMachine {
   func name(of timer: Timer) -> String { timer.rawValue == 0 ? "generator" : "c\(timer.rawValue)" }
 
   func start(_ effects: inout Effects<Packet>) {
+    // As under Maelstrom the nodes share one wall clock, which no program has read yet.
+    if session.options.startSpread > .zero {
+      session.wallShift = effects.choose().between(.zero, .seconds(86_400))
+    }
+    awaitNodes(with: &effects)
+  }
+
+  private func awaitNodes(with effects: inout Effects<Packet>) {
     effects.setTimer(Timer.generator, after: .milliseconds(10))
   }
 
@@ -70,12 +80,13 @@ struct Clients: StateMachine {
       return begin(request, at: worker, with: &effects)
     }
     effects.note("c\(worker + 1) times out")
+    workers[worker].hasTimedOut = true
     fail(worker, isDefinite: false, with: &effects)
   }
 
   private mutating func generate(with effects: inout Effects<Packet>) {
     switch phase {
-    case .booting where !session.booting.isEmpty: start(&effects)
+    case .booting where !session.booting.isEmpty: awaitNodes(with: &effects)
     case .booting:
       timeLimit = timeLimit + min(Nanoseconds(effects.now.nanoseconds), slack)
       phase = .working(isOwed: false)
@@ -156,9 +167,11 @@ struct Clients: StateMachine {
   ) throws(InvariantViolation) {
     let reply = packet.body
     guard let worker = session.directory.worker(named: packet.destination),
-      reply["in_reply_to"]?.integer == workers[worker].messageID,
       let request = workers[worker].open?.request, case .message(let body) = request.course
     else { return }
+    guard reply["in_reply_to"]?.integer == workers[worker].messageID else {
+      return noteStray(packet, to: workers[worker], answering: body)
+    }
     guard reply["type"]?.string != "error" else {
       let code = reply["code"]?.integer.flatMap(ErrorCode.init)
       return fail(worker, isDefinite: code?.isDefinite ?? false, with: &effects)
@@ -174,10 +187,24 @@ struct Clients: StateMachine {
       }
     } catch {
       let detail = "answered \(body.line.clipped(to: 200)) with \(packet.text.clipped(to: 200))"
+      if let (anomaly, why) = error.anomaly {
+        throw Rule("log", why, because: why).broken(anomaly, detail: "\(sender) \(detail): \(why)")
+      }
       let misbehaviour = Misbehaviour(
         rule: .wellFormed, kind: "answered \(type) without \(error.expectation)", detail: detail)
       throw session.violation(misbehaviour, by: sender)
     }
+  }
+
+  /// Remarks on a reply that is neither late nor a second one, and still matches no request.
+  private func noteStray(_ packet: Packet, to worker: Worker, answering request: JSON) {
+    let (reply, expected) = (packet.body, "\(request["type"]?.string ?? "")_ok")
+    let isOld: Bool = reply["in_reply_to"]?.integer.map((1...worker.messageID).contains) ?? false
+    guard !isOld || !worker.hasTimedOut && reply["type"]?.string == expected else { return }
+    session.remarks.note(
+      .strayReply,
+      "\(packet.destination) ignored the reply \(packet.text.clipped(to: 200)) of \(packet.source): "
+        + "its in_reply_to must be \(worker.messageID), the msg_id of the request")
   }
 
   private mutating func fail(_ worker: Int, isDefinite: Bool, with effects: inout Effects<Packet>) {

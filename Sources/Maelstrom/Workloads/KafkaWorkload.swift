@@ -19,6 +19,8 @@ struct KafkaWorkload: Workload {
   private var consumers: [Consumer]
   /// The highest offset that any client knows of, by key.
   private var ends: SortedMap<String, Int64> = SortedMap()
+  /// The highest offset that any client has asked to commit, by key.
+  private var commits: SortedMap<String, Int64> = SortedMap()
 
   init(_ options: WorkloadOptions) {
     keys = KeyPool(options)
@@ -82,7 +84,7 @@ struct KafkaWorkload: Workload {
     guard case .message(let body) = request.course else { preconditionFailure("it has a reply") }
     switch request.function {
     case "assign":
-      _ = try reply.field("offsets", as: "an object") { $0.members ?? $0.elements.map { _ in [] } }
+      try judgeCommitted(in: reply)
       // Like Maelstrom's client, it starts a new key at zero whatever was committed.
       let old = consumers[worker].positions
       consumers[worker].positions.removeAll()
@@ -97,6 +99,19 @@ struct KafkaWorkload: Workload {
       let message = Value.list([.integer(offset), body["msg"]?.value ?? .none])
       return .result(.list([.list([.keyword("send"), .text(key), message])]))
     default: return try commit(after: reply, to: request, of: worker)
+    }
+  }
+
+  /// A consumer that resumed beyond every commit would skip messages. Zero or less may mean "none".
+  private func judgeCommitted(in reply: JSON) throws(MalformedReply) {
+    let listed = try reply.field("offsets", as: "an object") {
+      $0.members ?? $0.elements.map { _ in [] }
+    }
+    for (key, offset) in listed where offset.integer ?? 0 > commits[key] ?? 0 {
+      let most: String = commits[key].map { "no offset above \($0)" } ?? "no offset"
+      throw MalformedReply(
+        expectation: "committed offsets",
+        anomaly: ("uncommitted-offset", "clients have committed \(most) for key \(key)"))
     }
   }
 
@@ -131,7 +146,9 @@ struct KafkaWorkload: Workload {
     let polled = logs.compactMap { key, pairs in pairs.map(\.0).max().map { (key, $0) } }
     consumers[worker].polled = polled
     guard !polled.isEmpty else { return .result(result) }
-    for (key, offset) in polled { ends[key] = max(ends[key] ?? 0, offset) }
+    for (key, offset) in polled {
+      (ends[key], commits[key]) = (max(ends[key] ?? 0, offset), max(commits[key] ?? 0, offset))
+    }
     var next = request
     let offsets = JSON.object(polled.map { ($0, .integer($1)) })
     (next.course, next.pendingResult) = (

@@ -28,10 +28,12 @@ enum Interpretation {
   case next(Request)
 }
 
-/// A reply lacks a field, or has it in another form.
+/// A reply lacks a field, has it in another form, or says what the history has no room to show wrong.
 struct MalformedReply: Error {
   /// What the reply should have had, such as `an integer in value`.
   let expectation: String
+  /// The name and the reason, if it is well-formed and breaks the property `log`.
+  var anomaly: (name: String, reason: String)?
 }
 
 /// What the clients of one of Maelstrom's workloads ask, and how they read the replies.

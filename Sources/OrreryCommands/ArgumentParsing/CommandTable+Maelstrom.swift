@@ -63,7 +63,7 @@ extension CommandSpecification {
     .value(
       .maxTxnLength, "N", .integer(1...1_000), help: "Most steps in a transaction (default: 4)."),
     .value(
-      .maxWritesPerKey, "N", .integer(1...1_000_000),
+      .maxWritesPerKey, "N", .integer(1...1_000_000_000),
       help: "Writes before a key is retired (default: 16)."),
   ]
 }

@@ -88,6 +88,9 @@ extension CommandSpecification {
       .flag(.record, help: "Save this run in traces/ as the golden trace."),
       .value(
         .expectDigest, "HEX", .hexadecimal, help: "Fail with exit code 3 on any other digest."),
+      .value(
+        .debug, "EVENT", .integer(1 ... .max),
+        help: "Stop an external program before this event, for gdb or delve."),
     ] + storyOptions,
     example: "\(Program.name) replay raft/swarm@0x2a")
 

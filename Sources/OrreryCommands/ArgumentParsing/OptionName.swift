@@ -19,6 +19,7 @@ extension OptionName<Int> {
   static let ballast = OptionName("ballast")
   static let memory = OptionName("memory")
   static let runMemory = OptionName("run-memory")
+  static let debug = OptionName("debug")
   static let futures = OptionName("futures")
   static let nodeCount = OptionName("node-count")
   static let timeLimit = OptionName("time-limit")

@@ -14,6 +14,7 @@ struct ReplayCommand {
     let (runs, capsules) = (context.arguments.runReferences, context.arguments.words)
     let isAboutOneRun =
       context.arguments.has(.log) || context.arguments[.expectDigest] != nil
+      || context.arguments[.debug] != nil
     if runs.isEmpty, context.arguments.has(.record) {
       throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
@@ -22,6 +23,9 @@ struct ReplayCommand {
       throw CommandFailure(
         "\(Program.name) replay: one SCENARIO@SEED at a time, or any number of capsules\n",
         code: .usage)
+    }
+    if let event = context.arguments[.debug] {
+      return try DebuggerHandOver(context: context).run(before: UInt64(event))
     }
     return try replay(context.run().run)
   }
@@ -146,8 +150,10 @@ struct ReplayCommand {
     _ outcome: Outcome, file: ScenarioFile, hasGolden: Bool
   ) throws(CommandFailure) -> ExitCode {
     let partner = hasGolden ? "another process and the golden run agree" : "another process agrees"
-    let story = try StoryTelling(context).story(of: outcome, in: file)
+    let telling = StoryTelling(context)
+    var story = telling.comesLast(for: file) ? nil : try telling.story(of: outcome, in: file)
     let code = show(outcome, story: story, partner: partner)
+    if telling.comesLast(for: file) { story = try telling.tell(outcome, in: file) }
     if story != nil, !context.arguments.has(.log) {
       context.hint("\n  events   \(CommandText.replay(file.reference, seed: outcome.seed)) --log")
     }

@@ -27,9 +27,11 @@ struct RunCommand {
       let rerun = file.experiment.run(seed: seed).outcome
       outcome = outcome.noting(ReplayObstacle(between: outcome, and: rerun))
     }
-    let story = try StoryTelling(context).story(of: outcome, in: file)
+    let telling = StoryTelling(context)
+    let story = telling.comesLast(for: file) ? nil : try telling.story(of: outcome, in: file)
     if wantsLog { EventLog(context).write(record) }
     show(outcome, story: story, file: file)
+    if telling.comesLast(for: file) { try telling.tell(outcome, in: file) }
     return outcome.finding?.replayObstacle?.code ?? Self.code(of: outcome.verdict)
   }
 

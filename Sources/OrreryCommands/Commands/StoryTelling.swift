@@ -26,6 +26,38 @@ struct StoryTelling {
     return try story(of: outcome.seed, in: file, isTested: isTested)
   }
 
+  /// Whether the verdict is printed before the story is made: reruns of programs can take minutes.
+  func comesLast(for file: ScenarioFile) -> Bool {
+    file.experiment.programs != nil && !context.options.wantsJSON
+  }
+
+  /// The story of a run whose verdict has been printed; that stands even if the story is interrupted.
+  @discardableResult
+  func tell(_ outcome: Outcome, in file: ScenarioFile) throws(CommandFailure) -> Story? {
+    guard isWanted, outcome.finding?.replayObstacle == nil, outcome.finding != nil else {
+      return nil
+    }
+    let reruns: String =
+      Self.isWorthAblation(outcome, in: file)
+      ? ", and up to 24 more to test which faults it needs" : ""
+    context.hint("\nmaking the story takes one more run\(reruns); Ctrl-C skips it")
+    do throws(CommandFailure) {
+      let story: Story? = try story(of: outcome, in: file)
+      story.map { show($0, seed: outcome.seed) }
+      return story
+    } catch {
+      guard error.isCutOff else { throw error }
+      return nil
+    }
+  }
+
+  /// For programs it is not without faults, nor where each rerun is long or runs into a limit.
+  private static func isWorthAblation(_ outcome: Outcome, in file: ScenarioFile) -> Bool {
+    file.experiment.programs == nil
+      || !file.experiment.owedEvidence.isEmpty && outcome.events <= 10_000
+        && outcome.finding?.property != ReplayObstacle.limitsProperty
+  }
+
   /// The story of a seed whose run violates a property without a trap.
   func story(
     of seed: UInt64, in file: ScenarioFile, isTested: Bool
@@ -43,6 +75,7 @@ struct StoryTelling {
     let isRepeatable = file.scenario.interventions.isEmpty
     var worker = isTested && isRepeatable ? try SoleWorker(in: ProcessWorkers([file])) : nil
     let record = file.runForStory(seed: seed)
+    if !isWorthAblation(record.outcome, in: file) { worker = nil }
     return Story(record) { since in
       // A run without some fault may trap, and then nothing is known about what is needed.
       guard case .answered(let ablation)? = try? worker?.ablation(of: 0, seed: seed, since: since)

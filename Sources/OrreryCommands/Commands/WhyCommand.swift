@@ -10,13 +10,15 @@ import Terminal
 struct WhyCommand {
   /// How many futures are tried from each moment on, unless the command line says otherwise.
   private static let usualTries = 20
+  /// Each future of external programs is a run from the start.
+  private static let triesOfPrograms: Int = 8
 
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
     Interrupt.install()
     let (file, run) = try context.run()
-    try file.requireSnapshots(for: "why")
+    try file.requireReplay()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file]))
     // A run that kills its process leaves nothing to ask about.
@@ -27,7 +29,9 @@ struct WhyCommand {
           + "\(Program.name) replay shows where\n", code: .violation)
     }
     let record = file.experiment.run(seed: run.seed, recording: .events)
-    let tries = context.arguments[.futures] ?? Self.usualTries
+    let tries =
+      context.arguments[.futures]
+      ?? (file.experiment.programs == nil ? Self.usualTries : Self.triesOfPrograms)
     guard var points = TurningPoints(record, named: run.description, tries: tries) else {
       StandardError.write("\(Program.name) why: \(run) violates no property\n")
       return .inconclusive

@@ -10,7 +10,7 @@ struct StudyCommand {
       (path, String(decoding: try ScenarioFile.read(path), as: UTF8.self))
     }
     let (file, reference) = try context.runOrScenario()
-    try file.requireSnapshots(for: "study")
+    try file.requireReplay()
     let width = min(context.output.width, 120)
     guard var session = StudySession(file, seed: reference.seed, width: width) else {
       throw CommandFailure(

@@ -54,7 +54,10 @@ struct StudySession {
 
   /// Begins to study the run of a seed; nil if there is nothing to study.
   init?(_ file: ScenarioFile, seed: UInt64, width: Int) {
-    guard let run = file.experiment.study(seed: seed) else { return nil }
+    guard
+      let run = file.experiment.simulation?(seed).study(seed: seed)
+        ?? file.experiment.study(seed: seed)
+    else { return nil }
     (self.file, self.seed, self.width) = (file, seed, width)
     state = State(branches: [Branch(name: "main", run: run)])
   }

@@ -6,10 +6,23 @@ import OrreryPlatform
 extension SupervisedProgram {
   func handle(_ call: TracedThread.Call, of thread: TracedThread) -> Treatment {
     if let result = call.result { return .answer(result) }
-    return switch call.kind {
+    let treatment: Treatment = treatment(of: call, in: thread)
+    return thread.call?.isMalformed == true ? .failure(EINVAL) : treatment
+  }
+
+  private func treatment(of call: TracedThread.Call, in thread: TracedThread) -> Treatment {
+    switch call.kind {
     case .clockGettime, .clockGetres, .gettimeofday, .time: readClock(call.kind, for: thread)
     case .nanosleep, .clockNanosleep: sleep(call.kind, in: thread)
     case .alarm, .setitimer, .getitimer: setAlarm(call.kind, for: thread)
+    case .timerfdCreate, .timerfdSet, .timerfdGet: timerFile(call.kind, for: thread)
+    case .timerCreate, .timerSet, .timerGet, .timerOverrun, .timerDelete:
+      signalTimer(call.kind, for: thread)
+    case .signalfd, .signalfd4: signalFile(call.kind, for: thread)
+    case .sigqueue, .tgsigqueue: queueSignal(call.kind, from: thread)
+    case .open, .openat: open(call.kind, for: thread)
+    case .dup, .fcntl: duplicate(call.kind, for: thread)
+    case .flock: lock(for: thread)
     case .futex: futex(of: thread)
     case .read, .readv, .pread, .recvfrom, .recvmsg: read(call.kind, for: thread)
     case .write, .writev, .sendto, .sendmsg: write(call.kind, for: thread)
@@ -24,9 +37,20 @@ extension SupervisedProgram {
     case .yield: .answer(0)
     case .getpid: .answer(Int(thread.process.virtualIdentifier))
     case .getppid: .answer(Int(thread.process.parent?.virtualIdentifier ?? 1))
+    case .gettid: .answer(Int(thread.virtualIdentifier))
+    case .getpgrp, .getpgid, .getsid: .answer(Int(virtualIdentifier(ofProcess: group)))
+    case .getPriority, .setPriority, .setParameters, .getParameters, .setScheduler, .getScheduler,
+      .prlimit, .setAttributes, .getAttributes:
+      translateIdentifier(of: call.kind, for: thread)
     case .getrandom: fill(thread.registers[0], count: thread.registers[1], in: thread)
     case .getAffinity, .getcpu, .getrusage, .sysinfo, .times: describeMachine(call.kind, to: thread)
     }
+  }
+
+  /// Fails a call that is not simulated, and remembers it for the findings.
+  func refuse(_ name: String, with code: Int32) -> Treatment {
+    if !streams.step.refusedCalls.contains(name) { streams.step.refusedCalls.append(name) }
+    return .failure(code)
   }
 
   /// Answers with a result once some values are written to an address, which may be null.

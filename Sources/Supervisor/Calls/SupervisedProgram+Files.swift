@@ -5,26 +5,16 @@ import OrreryPlatform
 extension SupervisedProgram {
   /// A write of at most this many bytes to a pipe that is ready does not wait.
   private static var atomicWrite: Int { 4_096 }
+  /// What one write can put into stdout or stderr, which are read between any two calls.
+  private static var pipeCapacity: Int { 65_536 }
 
-  func file(_ number: Int32, of thread: TracedThread) -> TracedProcess.File? {
+  func file(_ number: Int32, of thread: TracedThread) -> DescriptorTable.File? {
     do throws(ProgramFailure) {
       return try thread.process.file(number, outputs: outputInodes)
     } catch {
       failure = error
       return nil
     }
-  }
-
-  /// A call that closes a descriptor or changes what others wait for.
-  func change(_ call: SystemCall, by thread: TracedThread) -> Treatment {
-    switch call {
-    case .close: thread.process.forgetFile(thread.registers.integer(0))
-    case .dup2, .dup3: thread.process.forgetFile(thread.registers.integer(1))
-    case .closeRange: thread.process.forgetFile(nil)
-    default: break
-    }
-    hasChanged = true
-    return .execute
   }
 
   func read(_ call: SystemCall, for thread: TracedThread) -> Treatment {
@@ -40,6 +30,10 @@ extension SupervisedProgram {
           else { return total }
           return total + max(0, count)
         })
+    case .simulated(let file as TimerFile) where call == .read || call == .readv:
+      return read(file, by: call, for: thread)
+    case .simulated(let file as SignalFile) where call == .read || call == .readv:
+      return read(file, by: call, for: thread)
     case .stream(let copy) where call != .pread && (call != .read || arguments[2] > 0):
       guard copy.ready(for: POLLIN) == 0 else {
         // A writer may have room now.
@@ -49,6 +43,7 @@ extension SupervisedProgram {
       guard mayWait(call, on: copy, in: thread) else {
         return pollAgain(thread, timeout: 0) ?? .failure(EAGAIN)
       }
+      if hasExpired(copy.timeout(SO_RCVTIMEO), for: thread) { return .failure(EAGAIN) }
       return isInterrupted(thread) ? .execute : .hold(.change)
     default: return .execute
     }
@@ -66,12 +61,14 @@ extension SupervisedProgram {
 
   func write(_ call: SystemCall, for thread: TracedThread) -> Treatment {
     switch file(thread.registers.integer(0), of: thread) {
-    case .output(let stream) where call == .write || call == .writev:
-      return emit(call, to: stream, from: thread)
+    case .output(let stream, let copy) where call == .write || call == .writev:
+      return emit(call, to: stream, through: copy, from: thread)
+    case .simulated: return .failure(EINVAL)
     case .stream(let copy):
       guard mayWait(call, on: copy, in: thread) else { break }
-      guard copy.ready(for: POLLOUT) != 0 else { return awaitRoom(in: thread) }
-      guard call != .sendmsg, !copy.keepsMessageBounds, let bytes = bytes(of: call, in: thread),
+      guard copy.ready(for: POLLOUT) != 0 else { return awaitRoom(in: copy, for: thread) }
+      guard call != .sendmsg, !copy.keepsMessageBounds,
+        let (bytes, _) = bytes(of: call, in: thread),
         bytes.count > Self.atomicWrite
       else { break }
       return write(bytes, to: copy, for: thread)
@@ -81,14 +78,17 @@ extension SupervisedProgram {
     return .execute
   }
 
-  private func awaitRoom(in thread: TracedThread) -> Treatment {
-    guard isInterrupted(thread) else { return .hold(.change) }
+  private func awaitRoom(in copy: Descriptor, for thread: TracedThread) -> Treatment {
     let done = thread.call?.progress ?? 0
+    if hasExpired(copy.timeout(SO_SNDTIMEO), for: thread) {
+      return done > 0 ? .answer(done) : .failure(EAGAIN)
+    }
+    guard isInterrupted(thread) else { return .hold(.change) }
     return done > 0 ? .answer(done) : .execute
   }
 
   /// The buffers of a read or write; nil for a bad address.
-  private func vectors(
+  func vectors(
     of call: SystemCall, in thread: TracedThread
   ) -> [(address: Int, length: Int)]? {
     let arguments = thread.registers
@@ -99,30 +99,48 @@ extension SupervisedProgram {
     }
   }
 
-  /// What a write is to write, up to 16 MiB, which makes it a short one; nil for a bad address.
-  private func bytes(of call: SystemCall, in thread: TracedThread) -> [UInt8]? {
+  /// Some of what a write is to write, and whether more follows; nil for a bad address.
+  ///
+  /// The default of 16 MiB makes a longer write a short one.
+  private func bytes(
+    of call: SystemCall, in thread: TracedThread, from start: Int = 0, atMost limit: Int = 1 << 24
+  ) -> (bytes: [UInt8], hasMore: Bool)? {
     guard let vectors = vectors(of: call, in: thread) else { return nil }
-    var bytes: [UInt8] = []
+    var (bytes, toSkip, hasMore): ([UInt8], Int, Bool) = ([], start, false)
     for (address, length) in vectors {
-      let count = min(length, 1 << 24 - bytes.count)
-      guard let part = thread.read(count, of: UInt8.self, at: address) else { return nil }
-      bytes += part
+      let skipped: Int = min(toSkip, length)
+      let count: Int = min(length - skipped, limit - bytes.count)
+      guard let part = thread.read(count, of: UInt8.self, at: address + skipped) else { return nil }
+      bytes = bytes.isEmpty ? part : bytes + part
+      (toSkip, hasMore) = (toSkip - skipped, hasMore || skipped + count < length)
     }
-    return bytes
+    return (bytes, hasMore)
   }
 
-  private func emit(_ call: SystemCall, to stream: Int, from thread: TracedThread) -> Treatment {
+  /// A write that overfills the pipe is short, or goes on once other threads have had their chance.
+  private func emit(
+    _ call: SystemCall, to stream: Int, through copy: Descriptor, from thread: TracedThread
+  ) -> Treatment {
     guard stream == 1 || clock.maySend else { return .postpone }
     clock.noteIdleness()
     clock.emptyPolls = 0
-    guard let bytes = bytes(of: call, in: thread) else { return .failure(EFAULT) }
+    let done: Int = thread.call?.progress ?? 0
+    guard let (bytes, hasMore) = bytes(of: call, in: thread, from: done, atMost: Self.pipeCapacity)
+    else { return .failure(EFAULT) }
     do throws(ProgramFailure) {
       try streams.add(bytes[...], to: stream, at: clock.now)
-      return .answer(bytes.count)
     } catch {
       failure = error
       return .hold(.nothing)
     }
+    guard hasMore else { return .answer(done + bytes.count) }
+    hasChanged = true
+    guard copy.isBlocking else {
+      streams.signalRoom(in: stream, through: copy, capacity: Self.pipeCapacity)
+      return .answer(done + bytes.count)
+    }
+    thread.call?.progress = done + bytes.count
+    return .hold(.change)
   }
 
   /// A long write would wait half way, so we make it ourselves, in parts as the reader makes room.
@@ -140,7 +158,17 @@ extension SupervisedProgram {
       hasChanged = true
     }
     thread.call?.progress = done
-    return done == bytes.count ? .answer(done) : awaitRoom(in: thread)
+    return done == bytes.count ? .answer(done) : awaitRoom(in: copy, for: thread)
+  }
+}
+
+extension Descriptor {
+  /// `SO_RCVTIMEO` or `SO_SNDTIMEO` in nanoseconds; nil if it is not set, or this is no socket.
+  fileprivate func timeout(_ option: Int32) -> Int64? {
+    var (time, size) = (timeval(), socklen_t(MemoryLayout<timeval>.size))
+    guard getsockopt(number, SOL_SOCKET, option, &time, &size) == 0 else { return nil }
+    let span = Int64(min(time.tv_sec, 1 << 30) * 1_000_000_000 + time.tv_usec * 1_000)
+    return span == 0 ? nil : span
   }
 }
 #endif

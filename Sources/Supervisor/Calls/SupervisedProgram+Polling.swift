@@ -29,12 +29,14 @@ extension SupervisedProgram {
     case .plain, .random: wanted & (POLLIN | POLLOUT)
     case .output: wanted & POLLOUT
     case .stream(let copy): copy.ready(for: wanted)
+    case .simulated(let file): file.placeholder.isReadable ? wanted & POLLIN : 0
     }
   }
 
   private func milliseconds(_ count: Int32) -> Int64? { count < 0 ? nil : Int64(count) * 1_000_000 }
 
   func poll(_ call: SystemCall, for thread: TracedThread) -> Treatment {
+    refreshSignalFiles(for: thread)
     let arguments = thread.registers
     guard (0...1 << 20).contains(arguments.integer(1)),
       var requests = thread.read(Int(arguments.integer(1)), of: pollfd.self, at: arguments[0])
@@ -58,6 +60,7 @@ extension SupervisedProgram {
   }
 
   func select(_ call: SystemCall, for thread: TracedThread) -> Treatment {
+    refreshSignalFiles(for: thread)
     let arguments = thread.registers
     let (bound, unit) = (Int(arguments.integer(0)), Int64(call == .select ? 1_000 : 1))
     guard (0...1 << 20).contains(bound) else { return .failure(EINVAL) }
@@ -90,6 +93,7 @@ extension SupervisedProgram {
   }
 
   func epoll(_ call: SystemCall, for thread: TracedThread) -> Treatment {
+    refreshSignalFiles(for: thread)
     let arguments = thread.registers
     guard events(POLLIN, of: arguments.integer(0), in: thread) == 0 else {
       clock.emptyPolls = 0

@@ -11,9 +11,14 @@ extension SupervisedProgram {
   }
 
   /// The span in such a structure, at most 2⁶² ns; nil for a null pointer.
+  ///
+  /// A `timespec` that is out of range makes the call fail.
   func span(at address: Int, unit: Int64 = 1, in thread: TracedThread) -> Int64? {
     guard address != 0 else { return nil }
     let fields = thread.read(2, of: Int64.self, at: address) ?? [0, 0]
+    if unit == 1, fields[0] < 0 || !(0..<Self.second).contains(fields[1]) {
+      thread.call?.isMalformed = true
+    }
     let fraction = min(max(0, fields[1]), Self.second) * unit
     return min(max(0, fields[0]), (1 << 62) / Self.second) * Self.second + fraction
   }
@@ -89,7 +94,7 @@ extension SupervisedProgram {
         process.alarm = interval == 0 ? nil : clock.deadline(after: interval).map { ($0, interval) }
         send(SIGALRM, to: process)
       }
-      earliest = min(earliest, process.alarm?.deadline ?? .max)
+      earliest = min(earliest, process.alarm?.deadline ?? .max, ringTimers(of: process))
     }
     return earliest
   }

@@ -12,6 +12,14 @@ enum SystemCall: Int, CaseIterable {
   case clockGetres = 229, clockNanosleep = 230, epollWait = 232, epollControl = 233, tgkill = 234
   case waitid = 247, pselect = 270, ppoll = 271, epollPwait = 281, dup3 = 292, getcpu = 309
   case getrandom = 318, closeRange = 436, epollPwait2 = 441
+  case sigqueue = 129, tgsigqueue = 297, signalfd = 282, signalfd4 = 289
+  case timerCreate = 222, timerSet = 223, timerGet = 224, timerOverrun = 225, timerDelete = 226
+  case timerfdCreate = 283, timerfdSet = 286, timerfdGet = 287
+  case open = 2, dup = 32, fcntl = 72, flock = 73, openat = 257
+  case getpgrp = 111, getpgid = 121, getsid = 124, gettid = 186
+  case getPriority = 140, setPriority = 141, setParameters = 142, getParameters = 143
+  case setScheduler = 144, getScheduler = 145, prlimit = 302
+  case setAttributes = 314, getAttributes = 315
 
   /// Whether a loop of nothing but such calls is busy waiting.
   var isPolling: Bool {
@@ -21,21 +29,47 @@ enum SystemCall: Int, CaseIterable {
     }
   }
 
+  /// Whether it is decided at once: it takes no time, and no other thread runs unless it has to wait.
+  ///
+  /// So trapping one more such call changes no run.
+  var isImmediate: Bool {
+    switch self {
+    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid: true
+    default: placeOfIdentifier != nil
+    }
+  }
+
+  /// The argument that names a process or thread, if nothing else about the call is simulated.
+  var placeOfIdentifier: Int? {
+    switch self {
+    case .getPriority, .setPriority: 1
+    case .setParameters, .getParameters, .setScheduler, .getScheduler, .prlimit, .setAttributes,
+      .getAttributes:
+      0
+    default: nil
+    }
+  }
+
+  /// The calls that fail because they are not simulated; a finding names those that a node has made.
+  static let refusals: [Int: (name: String, code: Int32)] = [
+    // Nodes talk through the simulated network alone.
+    41: ("socket", EACCES),
+    // They would bypass the emulation of pipes.
+    40: ("sendfile", ENOSYS), 275: ("splice", ENOSYS), 276: ("tee", ENOSYS),
+    278: ("vmsplice", ENOSYS), 326: ("copy_file_range", ENOSYS),
+    // Waits and signals that we would not see.
+    425: ("io_uring_setup", ENOSYS), 434: ("pidfd_open", ENOSYS), 449: ("futex_waitv", ENOSYS),
+    424: ("pidfd_send_signal", ENOSYS),
+  ]
+
   /// The calls that the filter answers by itself, each with an errno or with success.
-  private static let refused: [(numbers: [Int], code: Int32)] = [
-    // socket: nodes talk through the simulated network alone.
-    ([41], EACCES),
-    // fsync, fdatasync, sync, syncfs: no power is lost. setpgid, setsid: all stay in one process group.
-    // sched_setaffinity: there is one processor.
-    ([74, 75, 162, 306, 109, 112, 203], 0),
-    // sendfile, splice, tee, vmsplice, copy_file_range: they would bypass the emulation of pipes.
-    ([40, 275, 276, 278, 326], ENOSYS),
-    // timer_create, timerfd_create: real time. rseq: the real processor. io_uring_setup, pidfd_open,
-    // futex_waitv: waits that are not simulated.
-    ([222, 283, 334, 425, 434, 449], ENOSYS),
-    // signalfd, signalfd4: only their owner can poll them. rt_sigqueueinfo, rt_tgsigqueueinfo,
-    // pidfd_send_signal: signals that we would not see.
-    ([282, 289, 129, 297, 424], ENOSYS),
+  static let fixedAnswers: [Int: Int32] = [
+    // fsync, fdatasync, sync, syncfs: no power is lost.
+    74: 0, 75: 0, 162: 0, 306: 0,
+    // setpgid, setsid: all stay in one process group. sched_setaffinity: there is one processor.
+    109: 0, 112: 0, 203: 0,
+    // rseq would tell the real processor. glibc tries it in every thread, and does without.
+    334: ENOSYS,
   ]
 
   /// The seccomp filter, as `sock_filter` instructions; calls that it does not name run as they are.
@@ -45,9 +79,8 @@ enum SystemCall: Int, CaseIterable {
     let skipUnless = { (value: Int) in UInt(0x15 | 1 << 24) | UInt(value) << 32 }
     let skipIf = { (value: Int) in UInt(0x15 | 1 << 16) | UInt(value) << 32 }
     let answer = { (action: Int) in UInt(0x06) | UInt(action) << 32 }
-    let actions =
-      allCases.map { ($0.rawValue, trace) }
-      + refused.flatMap { group in group.numbers.map { ($0, fail | Int(group.code)) } }
+    let traced: [(Int, Int)] = (allCases.map(\.rawValue) + refusals.keys).map { ($0, trace) }
+    let actions: [(Int, Int)] = traced + fixedAnswers.map { ($0, fail | Int($1)) }
     // Programs for another architecture number their calls differently.
     let architecture = [load(4), skipIf(0xc000_003e), answer(killProcess)]
     return architecture + [load(0)] + actions.flatMap { [skipUnless($0), answer($1)] }
@@ -59,8 +92,12 @@ enum SystemCall: Int, CaseIterable {
 enum Treatment {
   /// The kernel executes it; it is known not to wait.
   case execute
+  /// The kernel executes it, or another call, with some arguments replaced; `finish` maps the result.
+  case rewrite(call: Int? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
   /// It is skipped, and returns this.
   case answer(Int)
+  /// A signal ends its wait: it begins again after a handler with `SA_RESTART`, or after any.
+  case interrupt(restartsAlways: Bool = false)
   /// The thread stays at its stop; the call is decided again when the wait may be over.
   case hold(TracedThread.Wait)
   /// The same until the world's time has caught up with the program's.

@@ -4,11 +4,14 @@ import CSupervisor
 /// The system calls that the supervisor makes and Swift's C library lacks, by their numbers on x86-64.
 enum Kernel: Int {
   case ptrace = 101
+  case queueSignal = 129
   case control = 157
   case getThread = 186
+  case tkill = 200
   case setAffinity = 203
   case getAffinity = 204
   case tgkill = 234
+  case queueToThread = 297
   case getProcessor = 309
   case readMemory = 310
   case writeMemory = 311
@@ -30,10 +33,13 @@ enum TraceRequest: Int {
   case resume = 7
   case getRegisters = 12
   case setRegisters = 13
+  case detach = 17
+  case resumeToCall = 24
   case setOptions = 0x4200
   case getEventMessage = 0x4201
   case getSignalInfo = 0x4202
   case setSignalInfo = 0x4203
+  case getCallInfo = 0x420e
 }
 
 /// Why a tracee stopped, besides for a signal.
@@ -44,8 +50,10 @@ enum TraceEvent: Int32 {
   case exec = 4
   case seccomp = 7
 
-  /// All of these, and `PTRACE_O_EXITKILL`: no tracee outlives its tracer.
-  static let options: Int = 1 << 1 | 1 << 2 | 1 << 3 | 1 << 4 | 1 << 7 | 1 << 20
+  /// The signal of a stop at the beginning or end of a call, under `PTRACE_O_TRACESYSGOOD`.
+  static let callSignal: Int32 = 0x85
+  /// That option, all events, and `PTRACE_O_EXITKILL`: no tracee outlives its tracer.
+  static let options: Int = 1 | 1 << 1 | 1 << 2 | 1 << 3 | 1 << 4 | 1 << 7 | 1 << 20
 }
 
 /// `user_regs_struct` of x86-64.
@@ -73,12 +81,17 @@ struct Registers {
 
   /// An argument of the system call, from zero.
   subscript(argument: Int) -> Int {
-    let places: InlineArray<6, Int> = [14, 13, 12, 7, 9, 8]
-    return words[places[argument]]
+    get { words[Self.places[argument]] }
+    set { words[Self.places[argument]] = newValue }
   }
+
+  private static var places: InlineArray<6, Int> { [14, 13, 12, 7, 9, 8] }
 
   /// An argument of the C type `int`, whose upper half is undefined.
   func integer(_ argument: Int) -> Int32 { Int32(truncatingIfNeeded: self[argument]) }
+
+  /// Goes back before the `syscall` instruction, which is two bytes long.
+  mutating func repeatCall() { (result, words[16]) = (call, words[16] - 2) }
 
   /// Does what `rdtsc` (two bytes long) or `rdtscp` (three) would.
   mutating func readTimeStamp(_ count: Int, length: Int) {

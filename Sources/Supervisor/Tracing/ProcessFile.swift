@@ -24,15 +24,21 @@ struct ProcessFile {
 
   /// The file and the offset in it behind an address of shared memory, if this is `maps`.
   func sharedPlace(of address: Int) -> (file: Substring, offset: Int)? {
+    guard let (fields, offset) = mapping(of: address), fields[1].last == "s" else { return nil }
+    return (fields[3] + " " + fields[4], offset)
+  }
+
+  /// The fields of the line of `maps` that covers an address, and the address's offset in its file.
+  func mapping(of address: Int) -> (fields: [Substring], offset: Int)? {
     var all = ""
     while case let part = text(from: all.utf8.count), !part.isEmpty { all += part }
-    for fields in all.split(separator: "\n").map({ $0.split(separator: " ") })
-    where fields.count > 4 && fields[1].last == "s" {
+    for fields in all.split(separator: "\n").map({ $0.split(separator: " ", maxSplits: 5) })
+    where fields.count > 4 {
       let numbers = (fields[0].split(separator: "-") + [fields[2]]).compactMap {
         Int($0, radix: 16)
       }
       guard numbers.count == 3, numbers[0] <= address, address < numbers[1] else { continue }
-      return (fields[3] + " " + fields[4], numbers[2] + address - numbers[0])
+      return (fields, numbers[2] + address - numbers[0])
     }
     return nil
   }

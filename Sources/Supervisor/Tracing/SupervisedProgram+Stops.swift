@@ -34,7 +34,8 @@ extension SupervisedProgram {
 
   private func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedProcess {
     processCount += 1
-    processes.append(TracedProcess(identifier, virtual: processCount, parent: parent))
+    processes.append(
+      TracedProcess(identifier, virtual: processCount, parent: parent, hasFilter: hasFilter))
     return processes[processes.count - 1]
   }
 
@@ -44,14 +45,16 @@ extension SupervisedProgram {
     publishTime(to: thread)
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
     watchdog.beginTurn(of: thread.identifier, in: thread.process.identifier)
-    thread.trace(.resume)
+    thread.proceed()
     while let (identifier, status) = nextStop() {
       guard Self.isStop(status) else {
         bury(identifier, status: status)
         guard identifier == thread.identifier else { continue }
         return isExiting ? wakeJoiners(in: thread.process) : awaitEnd(of: thread.process)
       }
-      let event = TraceEvent(rawValue: status >> 16)
+      let isEntry: Bool =
+        !hasFilter && status >> 8 == TraceEvent.callSignal && thread.isEnteringCall
+      let event = isEntry ? .seccomp : TraceEvent(rawValue: status >> 16)
       if event != nil, event != .seccomp { clock.charge(isPolling: false) }
       if event == .exec { return replaceImage(of: thread.process) }
       guard identifier == thread.identifier else {
@@ -62,7 +65,10 @@ extension SupervisedProgram {
         deliver(status >> 8 & 0xff, to: thread)
         continue
       }
-      return event == .seccomp ? trap(thread) : adoptChild(of: thread, by: event)
+      guard event == .seccomp else { return adoptChild(of: thread, by: event) }
+      guard let treatment = trap(thread) else { return }
+      thread.apply(treatment)
+      thread.proceed()
     }
     preconditionFailure("a thread vanished without a status")
   }
@@ -81,32 +87,62 @@ extension SupervisedProgram {
     thread.write([ProgramImage.fastReadings, now, offset], at: address)
   }
 
-  private func trap(_ thread: TracedThread) {
+  /// Looks at a trapped call; returns its treatment if the thread goes on at once.
+  private func trap(_ thread: TracedThread) -> Treatment? {
     thread.transferRegisters(.getRegisters)
-    let kind = SystemCall(rawValue: thread.registers.call)
-    thread.call = kind.map { TracedThread.Call(kind: $0) }
-    clock.charge(isPolling: kind?.isPolling ?? false)
+    thread.restart = nil
+    guard let kind = SystemCall(rawValue: thread.registers.call) else {
+      return SystemCall.refusals[thread.registers.call].map { refuse($0.name, with: $0.code) }
+        ?? SystemCall.fixedAnswers[thread.registers.call].map(Treatment.failure) ?? .execute
+    }
+    let call = TracedThread.Call(kind: kind)
+    thread.call = call
+    guard kind.isImmediate || kind == .futex && takesLock(thread) else {
+      clock.charge(isPolling: kind.isPolling)
+      return nil
+    }
+    let treatment: Treatment = handle(call, of: thread)
+    if case .hold(let wait) = treatment {
+      thread.hold(until: wait)
+      return nil
+    }
+    thread.call = nil
+    return treatment
   }
 
   /// Passes a signal on, unless it stops the process or stands for a read of the time-stamp counter.
   private func deliver(_ signal: Int32, to thread: TracedThread) {
+    guard signal != TraceEvent.callSignal else {
+      thread.finishCall()
+      return thread.proceed()
+    }
+    if signal == SIGSTOP, watchdog.verdict == .spins { return locateSpin(of: thread) }
     let isSwallowed =
       signal == SIGSEGV
       ? emulateTimeStamp(of: thread) : [SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU].contains(signal)
-    if !isSwallowed { disguiseSender(to: thread) }
-    thread.trace(.resume, data: isSwallowed ? 0 : Int(signal))
+    guard !isSwallowed else { return thread.proceed() }
+    var info = SignalInfo()
+    withUnsafeMutablePointer(to: &info) { pointer in
+      thread.trace(.getSignalInfo, data: Int(bitPattern: pointer))
+      disguise(&pointer.pointee, takenBy: thread.process)
+      thread.trace(.setSignalInfo, data: Int(bitPattern: pointer))
+    }
+    if let restart = thread.restart.take() {
+      thread.transferRegisters(.getRegisters)
+      if thread.registers.instruction == restart.instruction { thread.registers = restart }
+      thread.transferRegisters(.setRegisters)
+    }
+    thread.proceed(with: signal)
   }
 
-  /// We send the program's signals for it, and glibc drops a cancellation that comes from another process.
-  private func disguiseSender(to thread: TracedThread) {
-    let (code, sender) = (2, 4)
-    withUnsafeTemporaryAllocation(of: Int32.self, capacity: 32) { info in
-      info.initialize(repeating: 0)
-      thread.trace(.getSignalInfo, data: Int(bitPattern: info.baseAddress))
-      guard info[code] <= 0, info[sender] == getpid() else { return }
-      info[sender] = thread.process.virtualIdentifier
-      thread.trace(.setSignalInfo, data: Int(bitPattern: info.baseAddress))
-    }
+  /// Notes the function that a thread is in. An interpreter knows better, and is asked for its traceback.
+  private func locateSpin(of thread: TracedThread) {
+    thread.transferRegisters(.getRegisters)
+    let place = CodePlace(of: thread.registers.instruction, in: thread.identifier)
+    streams.isMuted = true
+    guard !CodePlace.isInterpreter(thread.identifier) else { return thread.proceed(with: SIGINT) }
+    streams.step.spinningPlace = place?.description
+    OrreryPlatform.kill(-group, SIGKILL)
   }
 
   private func emulateTimeStamp(of thread: TracedThread) -> Bool {
@@ -130,8 +166,15 @@ extension SupervisedProgram {
       earlyStops.append(other)
     }
     earlyStops.removeAll { $0 == identifier }
-    let process = event == .clone ? parent.process : addProcess(identifier, parent: parent.process)
-    threads.append(TracedThread(identifier, of: process))
+    if event == .clone { threadCount += 1 }
+    let child: TracedThread =
+      event == .clone
+      ? TracedThread(identifier, virtual: threadCount, of: parent.process)
+      : TracedThread(identifier, of: addProcess(identifier, parent: parent.process))
+    threads.append(child)
+    parent.sequel = TracedThread.Sequel(original: nil) { [virtual = child.virtualIdentifier] in
+      $0 > 0 ? Int(virtual) : $0
+    }
     if event == .vfork { (parent.wait, parent.isRunnable) = (.vfork(child: identifier), false) }
     if threads.count > ProgramLimits.threads { failure = .exceedsThreads }
   }
@@ -162,6 +205,7 @@ extension SupervisedProgram {
     guard let place = threads.firstIndex(where: { $0.identifier == identifier }) else { return }
     let thread = threads.remove(at: place)
     thread.isRunnable = false
+    wakeHeirs()
     let process = thread.process
     guard identifier == process.identifier else { return }
     process.end()
@@ -178,7 +222,7 @@ extension SupervisedProgram {
 
   /// What follows when a process gives up its memory and descriptors, by exec or by its end.
   private func release(_ process: TracedProcess) {
-    process.forgetFile(nil)
+    process.forgetImage()
     hasChanged = true
     for thread in threads where thread.wait == .vfork(child: process.identifier) {
       thread.isRunnable = true

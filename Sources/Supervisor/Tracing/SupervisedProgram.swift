@@ -24,10 +24,13 @@ final class SupervisedProgram: ExternalProgram {
   /// New threads whose first stop came before their parent's event.
   var earlyStops: [pid_t] = []
   var futexTickets: Int = 0
+  /// The latest virtual IDs.
   var processCount: pid_t = 0
+  var threadCount: pid_t = 0
 
   /// The first process, which leads the process group of all.
   let group: pid_t
+  let hasFilter: Bool = !HandOver.isPrepared
   let watchdog: Watchdog
   let outputInodes: [ino_t]
   private let limits: ProgramLimits
@@ -42,9 +45,11 @@ final class SupervisedProgram: ExternalProgram {
     self.switching = Ratio(switching, in: 1_000_000)
     streams = try Streams(limits: limits)
     outputInodes = streams.outputs.map(\.status.st_ino)
-    group = try streams.connect(to: launch, group: 0, filter: SystemCall.filter)
+    group = try streams.connect(to: launch, group: 0, filter: hasFilter ? SystemCall.filter : [])
     watchdog = Watchdog(group: group, limits: limits)
-    processCount = 5_000_000 + pid_t(draw(.processIdentifier).below(1_000_000))
+    processCount =
+      TracedProcess.leastVirtualIdentifier + pid_t(draw(.processIdentifier).below(1_000_000))
+    threadCount = processCount + 2_000_000
     try adoptFirstProcess()
   }
 
@@ -55,18 +60,24 @@ final class SupervisedProgram: ExternalProgram {
     return randomness.draw(.nodeChoice, purpose.rawValue, drawCounts[Int(purpose.rawValue)])
   }
 
+  var unendedLine: String { streams.unendedLine }
+
   func feed(_ line: String) { streams.feed(line) }
 
   func run(at now: Int64, wallClock: Int64) -> ProgramStep {
     guard !isDead else { return ProgramStep() }
     clock.catchUp(with: now, wallClock: wallClock)
     if streams.flushInput() { hasChanged = true }
+    if !hasFilter, HandOver.isDue {
+      handOver()
+      return ProgramStep()
+    }
     let wake = TimeStampTrap.sharing(runThreads)
     watchdog.pause(endingStretch: clock.takeRest())
     if failure == nil, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
-    if failure != nil { kill() }
+    if failure != nil || watchdog.verdict != nil { kill() }
     var step = streams.takeStep(at: clock.now, failure: watchdog.verdict ?? failure)
-    if failure == nil { step.wake = wake }
+    if step.failure == nil { step.wake = wake }
     return step
   }
 
@@ -122,13 +133,9 @@ final class SupervisedProgram: ExternalProgram {
     switch thread.call.map({ handle($0, of: thread) }) ?? .execute {
     case .postpone: return false
     case .hold(let wait):
-      (thread.wait, thread.isRunnable) = (wait, false)
-      thread.call?.hasWaited = true
+      thread.hold(until: wait)
       return true
-    case .answer(let result):
-      (thread.registers.call, thread.registers.result) = (-1, result)
-      thread.transferRegisters(.setRegisters)
-    case .execute: break
+    case let treatment: thread.apply(treatment)
     }
     guard failure == nil else { return true }
     if thread.call?.kind == .yield { current = nil }

@@ -1,23 +1,18 @@
 #if os(Linux) && arch(x86_64)
+import Determinism
 import OrreryPlatform
 
 /// A process of a supervised program, and what its file descriptors stand for.
 final class TracedProcess {
-  /// How reads and writes of a descriptor are treated.
-  enum File {
-    /// They never wait.
-    case plain
-    case random
-    /// The program's stdout (0) or stderr (1).
-    case output(Int)
-    /// They may wait; our copy of the descriptor tells whether they would.
-    case stream(Descriptor)
-  }
+  /// Linux has no real ID from here on.
+  static let leastVirtualIdentifier: pid_t = 5_000_000
 
   let identifier: pid_t
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
   let parent: TracedProcess?
+  /// False if it stops at every call instead; see `HandOver`.
+  let hasFilter: Bool
   /// Nil once it has ended, like the handle: a zombie must not cost us descriptors.
   private(set) var memory: MemoryGauge?
   var hasHadSignal: Bool = false
@@ -26,12 +21,18 @@ final class TracedProcess {
   /// Where its vDSO reads the time; see `ProgramImage`.
   var clockAddress: Int?
   var publishedTime: (now: Int64, offset: Int64)?
+  /// The code and the sender of the latest signal of each number that we have sent for the program.
+  var origins: [Int32: (code: Int32, sender: pid_t)] = [:]
+  var timers: SortedMap<Int32, SignalTimer> = SortedMap()
+  var timerCount: Int32 = 0
+  var files: DescriptorTable
   private var handle: Descriptor?
-  private var files: [Int32: File] = [:]
 
-  init(_ identifier: pid_t, virtual: pid_t, parent: TracedProcess?) {
+  init(_ identifier: pid_t, virtual: pid_t, parent: TracedProcess?, hasFilter: Bool) {
+    self.hasFilter = hasFilter
     (self.identifier, virtualIdentifier, self.parent) = (identifier, virtual, parent)
     clockAddress = parent?.clockAddress
+    files = parent?.files.inherited ?? DescriptorTable()
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
   }
@@ -39,6 +40,13 @@ final class TracedProcess {
   var hasEnded: Bool { handle == nil }
 
   func end() { (memory, handle) = (nil, nil) }
+
+  /// Forgets what exec, or the end of the process, has taken from it.
+  func forgetImage() {
+    let closed: [Int32] = files.simulated.keys.filter { (try? copy(of: $0)) == nil }
+    files.close(where: closed.contains)
+    timers.removeAll()
+  }
 
   /// Whether it is another process, or was started by that one or by its descendants.
   func isOfFamily(of other: pid_t) -> Bool {
@@ -55,7 +63,7 @@ final class TracedProcess {
   }
 
   /// What a descriptor stands for, given the inodes of stdout and stderr; nil if it is not open.
-  func file(_ number: Int32, outputs: [ino_t]) throws(ProgramFailure) -> File? {
+  func file(_ number: Int32, outputs: [ino_t]) throws(ProgramFailure) -> DescriptorTable.File? {
     if let known = files[number] { return known }
     let copy: Descriptor
     do throws(ProgramFailure) {
@@ -66,21 +74,8 @@ final class TracedProcess {
       }
       throw .lostControl(call: call, code: code)
     }
-    let status = copy.status
-    // The devices 1:8 and 1:9 are /dev/random and /dev/urandom.
-    files[number] =
-      switch status.st_mode & S_IFMT {
-      case S_IFREG, S_IFDIR, S_IFBLK: .plain
-      case S_IFCHR: [0x108, 0x109].contains(status.st_rdev) ? .random : .plain
-      case S_IFIFO: outputs.firstIndex(of: status.st_ino).map(File.output) ?? .stream(copy)
-      default: .stream(copy)
-      }
+    files.cache[number] = DescriptorTable.File(copy, outputs: outputs)
     return files[number]
-  }
-
-  /// Drops our copy before the process closes a descriptor, or every copy; it would keep a pipe open.
-  func forgetFile(_ number: Int32?) {
-    if let number { files[number] = nil } else { files = [:] }
   }
 }
 #endif

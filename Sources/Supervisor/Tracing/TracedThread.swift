@@ -24,9 +24,24 @@ final class TracedThread {
     var result: Int?
     /// How many bytes a write has moved.
     var progress: Int = 0
+    /// Whether a time in its arguments is out of range.
+    var isMalformed: Bool = false
+    /// The ID that goes into the lock for which it waits.
+    var lockOwner: pid_t?
+    /// Our reading end of the named pipe that it waits to open.
+    var standIn: Descriptor?
+  }
+
+  /// What is left to do when the kernel has executed a call.
+  struct Sequel {
+    /// The registers before the call was rewritten, if it was.
+    let original: Registers?
+    let finish: (Int) -> Int
   }
 
   let identifier: pid_t
+  /// What `gettid` returns.
+  let virtualIdentifier: pid_t
   let process: TracedProcess
   var registers: Registers = Registers()
   /// The call that it is about to make; nil at any other stop.
@@ -36,9 +51,58 @@ final class TracedThread {
   var isRunnable: Bool = true
   /// Whether a signal was sent to it or its process since it last ran.
   var mayHaveSignal: Bool = false
+  var sequel: Sequel?
+  /// The registers with which the kernel restarts a call that was just answered with EINTR.
+  var restart: Registers?
 
-  init(_ identifier: pid_t, of process: TracedProcess) {
+  /// The first thread of a process has the ID of the process.
+  init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {
     (self.identifier, self.process) = (identifier, process)
+    virtualIdentifier = virtual ?? process.virtualIdentifier
+  }
+
+  /// The signals that it could take now if it did not block them.
+  var pendingSignals: UInt64 {
+    ProcessFile("status", of: identifier).signalSets(["SigPnd", "ShdPnd"]).reduce(0, |)
+  }
+
+  /// Lets it run, with a signal if that is not zero.
+  func proceed(with signal: Int32 = 0) {
+    trace(sequel == nil && process.hasFilter ? .resume : .resumeToCall, data: Int(signal))
+  }
+
+  func hold(until wait: Wait) {
+    (self.wait, isRunnable) = (wait, false)
+    call?.hasWaited = true
+  }
+
+  /// Prepares the end of its stop at a call that does not wait.
+  func apply(_ treatment: Treatment) {
+    switch treatment {
+    case .execute: return
+    case .rewrite(let call, let arguments, let finish):
+      sequel = Sequel(original: registers, finish: finish)
+      registers.call = call ?? registers.call
+      for (place, value) in arguments { registers[place] = value }
+    case .answer(let result): (registers.call, registers.result) = (-1, result)
+    case .interrupt(let restartsAlways):
+      // ERESTARTNOINTR and ERESTARTSYS must never reach the program, so they wait for the signal's stop.
+      restart = registers
+      restart?.result = restartsAlways ? -513 : -512
+      return apply(.failure(EINTR))
+    case .hold, .postpone: preconditionFailure("the thread is to run")
+    }
+    transferRegisters(.setRegisters)
+  }
+
+  /// Runs the sequel at the end of a call, and gives the program its arguments back.
+  func finishCall() {
+    guard let sequel = sequel.take() else { return }
+    transferRegisters(.getRegisters)
+    let result: Int = sequel.finish(registers.result)
+    registers = sequel.original ?? registers
+    registers.result = result
+    transferRegisters(.setRegisters)
   }
 
   func trace(_ request: TraceRequest, data: Int = 0) {
@@ -48,6 +112,15 @@ final class TracedThread {
   /// Copies the registers from the thread, or to it.
   func transferRegisters(_ request: TraceRequest) {
     withUnsafeMutablePointer(to: &registers) { trace(request, data: Int(bitPattern: $0)) }
+  }
+
+  /// Whether a stop at a call is at its beginning.
+  var isEnteringCall: Bool {
+    var kind: UInt8 = 0
+    withUnsafeMutablePointer(to: &kind) {
+      _ = Kernel.ptrace(TraceRequest.getCallInfo.rawValue, Int(identifier), 1, Int(bitPattern: $0))
+    }
+    return kind == 1
   }
 
   /// The number that comes with an event, such as the ID of a new thread.
@@ -66,6 +139,19 @@ final class TracedThread {
       filled = transfer(bytes, at: address, by: .readMemory) ? count : 0
     }
     return values.count == count ? values : nil
+  }
+
+  /// The C string at an address, up to the length of a path; nil if it is not readable, or not UTF-8.
+  func string(at address: Int) -> String? {
+    var bytes: [UInt8] = []
+    while bytes.count < 4_096 {
+      // No part crosses the end of a page.
+      let next: Int = address &+ bytes.count
+      guard let part = read(256 - (next & 255), of: UInt8.self, at: next) else { return nil }
+      bytes += part.prefix { $0 != 0 }
+      if part.contains(0) { return String(validating: bytes, as: UTF8.self) }
+    }
+    return nil
   }
 
   /// Writes some values to an address; false if that is not writable.

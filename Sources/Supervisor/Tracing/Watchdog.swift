@@ -13,6 +13,9 @@ final class Watchdog: Sendable {
     var sleep: Int64 = 0
   }
 
+  /// How many looks a program that spins has left to say where.
+  private static let lastLooks: Int = 20
+
   /// The processor time of each process at the first and at the latest look within one stretch.
   private struct Stretch {
     let number: Int
@@ -41,6 +44,7 @@ final class Watchdog: Sendable {
   private let process: Atomic<Int> = Atomic(0)
   private let stretch: Mutex<Stretch> = Mutex(Stretch(number: 0))
   private let state: Mutex<(suspicion: Suspicion?, verdict: ProgramFailure?)> = Mutex((nil, nil))
+  private let looksSinceVerdict: Atomic<Int> = Atomic(0)
 
   init(group: pid_t, limits: ProgramLimits) {
     (self.group, self.limits) = (group, limits)
@@ -80,6 +84,11 @@ final class Watchdog: Sendable {
     let turn = turn.load(ordering: .relaxed)
     let thread = pid_t(truncatingIfNeeded: turn)
     guard thread != 0 else { return }
+    guard verdict == nil else {
+      let looks: Int = looksSinceVerdict.add(1, ordering: .relaxed).newValue
+      if looks > Self.lastLooks { kill(-group, SIGKILL) }
+      return
+    }
     let activity = ProcessFile("stat", of: thread).activity
     state.withLock { state in
       var suspicion =
@@ -87,9 +96,13 @@ final class Watchdog: Sendable {
         ?? Suspicion(turn: turn, processorTime: activity.processorTime)
       suspicion.sleep = activity.isAsleep ? suspicion.sleep + Self.interval : 0
       state.suspicion = suspicion
-      guard state.verdict == nil else { return }
       state.verdict = verdict(on: thread, after: suspicion, processorTime: activity.processorTime)
-      if state.verdict != nil { kill(-group, SIGKILL) }
+      if state.verdict == .spins {
+        // The supervisor sees this stop, and looks where the thread is.
+        Kernel.tkill(Int(thread), Int(SIGSTOP))
+      } else if state.verdict != nil {
+        kill(-group, SIGKILL)
+      }
     }
   }
 

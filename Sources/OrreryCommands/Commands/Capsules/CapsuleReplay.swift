@@ -13,6 +13,8 @@ import Terminal
 struct CapsuleReplay {
   /// How many other seeds must be clean before something counts as mended.
   private static let neighbourCount: UInt64 = 200
+  /// The same for external programs, whose runs take a thousand times as long.
+  private static let neighbourCountOfPrograms: Int = 20
 
   /// Those seeds, for a capsule with a seed of its own.
   static func neighbours(of seed: UInt64) -> [UInt64] {
@@ -149,7 +151,7 @@ struct CapsuleReplay {
     }
     return Result(
       path: path, state: .fixed,
-      detail: "\(capsule.property) holds, with \(neighbourCount) other seeds as well")
+      detail: "\(capsule.property) holds, with \(outcomes.count - 1) other seeds as well")
   }
 
   /// The result for a capsule that cannot be read; one of a later version is refused, not stale.
@@ -172,7 +174,13 @@ struct CapsuleReplay {
   private func neighbours(
     of seed: UInt64, in file: ScenarioFile, team: inout WorkerTeam<ProcessWorkers>
   ) throws(CommandFailure) -> [Outcome] {
-    let seeds = Self.neighbours(of: seed)
+    var seeds = Self.neighbours(of: seed)
+    if file.experiment.programs != nil {
+      seeds = Array(seeds.prefix(Self.neighbourCountOfPrograms))
+      if !context.options.isQuiet {
+        StandardError.write("the capsule's own seed finds nothing; trying \(seeds.count) others\n")
+      }
+    }
     var outcomes: [Outcome] = []
     for start in stride(from: 0, to: seeds.count, by: team.count) {
       let some = Array(seeds[start...].prefix(team.count))

@@ -48,16 +48,15 @@ struct MaelstromRun {
     let outcome = try watch("repeating") { [file] in
       file.experiment.verifyingReplay(of: record.outcome)
     }
-    let story = try story(of: outcome)
     let results = MaelstromResults(
       record, isReplayable: outcome.finding?.replayObstacle == nil && file.realTimeNotice == nil)
+    if !context.options.wantsJSON { show(outcome, results: results, folder: folder) }
+    let story: Story? =
+      context.options.wantsJSON
+      ? try story(of: outcome) : try StoryTelling(context).tell(outcome, in: file)
     let json = StableJSON.line(Document(report: RunReport(outcome, story: story), results: results))
     try OutputFile.write(json + "\n", to: "\(folder)/results.json")
-    if context.options.wantsJSON {
-      context.print(json)
-    } else {
-      show(outcome, story: story, results: results, folder: folder)
-    }
+    if context.options.wantsJSON { context.print(json) }
     return Interrupt.exitCode ?? outcome.finding?.replayObstacle?.code
       ?? RunCommand.code(of: outcome.verdict)
   }
@@ -105,12 +104,11 @@ struct MaelstromRun {
     }
   }
 
-  private func show(_ outcome: Outcome, story: Story?, results: MaelstromResults, folder: String) {
+  private func show(_ outcome: Outcome, results: MaelstromResults, folder: String) {
     var text = RunText(
       outcome, in: context, reference: file.reference, servers: file.scenario.cluster.serverCount)
     text.figures = results.figures
     text.write()
-    story.map { StoryTelling(context).show($0, seed: seed) }
     text.writeNextStep(unless: outcome.finding?.replayObstacle?.lines ?? file.realTimeNotice)
     context.hint("  files    \(folder)")
   }

@@ -28,7 +28,8 @@ struct MaelstromScenario {
     let nemeses = try names(in: .nemesis, among: Self.nemeses)
     try require(arguments[.latencyDist], of: .latencyDist, among: Self.distributions)
     try require(arguments[.topology], of: .topology, among: MaelstromNames.topologies)
-    let mode: Members = arguments.has(.realTime) ? [("mode", .text("real-time"))] : []
+    let mode: Members =
+      arguments.has(.realTime) ? [("mode", .text("real-time"))] : [("start_spread", .text("100ms"))]
     let system: Members = [
       ("protocol", .text(Scenario.maelstromProtocol)),
       ("roles", .object(of: [("server", .integer(nodeCount))])),

@@ -14,14 +14,6 @@ extension ScenarioFile {
     guard let notice = realTimeNotice else { return }
     throw CommandFailure("\(Program.name): \(notice[0])\n", code: .inconclusive)
   }
-
-  /// Refuses a verb that goes back in a run by copying its world.
-  func requireSnapshots(for verb: String) throws(CommandFailure) {
-    guard experiment.programs != nil else { return }
-    throw CommandFailure(
-      "\(Program.name) \(verb): it needs snapshots of the nodes, and a process has none\n"
-        + "  explain, report, shrink and replay --log work on external programs\n", code: .usage)
-  }
 }
 
 extension ReplayObstacle {

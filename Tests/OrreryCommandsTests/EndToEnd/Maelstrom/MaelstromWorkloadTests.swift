@@ -69,9 +69,9 @@ import Testing
     let logged = try bench.test("echo.py wall_clock", flags)
     #expect(
       logged.output.contains(
-        /recv at 10\.\d+ ms: client -> n0  echo \(from c1\).*\nn0 stderr at 10\./))
+        /recv at (\d+)\.\d+ ms: client -> n0  echo \(from c1\).*\nn0 stderr at \1\./))
     let folder = try #require(logged.output.firstMatch(of: /files +(\S+)/)?.1)
-    #expect(try bench.read("\(folder)/node-logs/n0.log").contains(/^10\.\d+ ms: about to act\n/))
+    #expect(try bench.read("\(folder)/node-logs/n0.log").contains(/^\d+\.\d+ ms: about to act\n/))
     #expect(try bench.orrery("check \(folder)/history.edn").code == 0)
   }
 

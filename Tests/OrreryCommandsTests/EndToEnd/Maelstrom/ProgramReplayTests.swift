@@ -63,10 +63,17 @@ import Testing
     #expect(
       try bench.orrery("report \(match.1) --no-story -o -", allowing: node).output.contains(
         "\"n0\""))
-    for verb in ["study", "why"] {
-      let refusal = try bench.orrery("\(verb) \(match.1)", allowing: node)
-      #expect(refusal.code == 64 && refusal.errors.contains("needs snapshots"))
-    }
+    try bench.write("step 12\nback 3\n", to: "steps")
+    let study = try bench.orrery("study \(match.1) --script steps", allowing: node)
+    #expect(study.code == 0 && study.output.contains(/#12\] > back 3\n.*#9/), "\(study.output)")
+  }
+
+  @Test func `why tries the futures of a program`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.saveEcho("exits")
+    let why = try bench.orrery("why test.json5@1 --futures 5 --plain", allowing: "echo.py exits")
+    #expect(
+      why.code == 0 && why.lines.last?.contains("\t5\t") == true, "\(why.output)\(why.errors)")
   }
 
   @Test func `merged results replay with the permission of their campaign`() throws {
@@ -106,7 +113,7 @@ import Testing
     let text = result.output.replacing(/\s+/, with: " ")
     #expect(result.code == 3)
     #expect(
-      text.contains(/NOT REPLAYABLE.*thread ID.*first difference: #\d+.*extra \d+ in another run/))
+      text.contains(/NOT REPLAYABLE.*\/proc.*first difference: #\d+.*extra \d+ in another run/))
     #expect(!text.contains("orrery replay"))
   }
 

@@ -1,0 +1,57 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// An open file whose behaviour the supervisor decides; only the thread of its program touches it.
+protocol SimulatedFile: AnyObject, Sendable {
+  var placeholder: Placeholder { get }
+}
+
+/// Our copy of the eventfd that a program holds for a simulated file.
+///
+/// It is readable exactly when the file is, so that poll and the kernel's epoll need to know nothing more.
+final class Placeholder {
+  /// `eventfd2`, whose flags are those of `timerfd_create` and `signalfd4`.
+  static let creatingCall: Int = 290
+
+  let copy: Descriptor
+  private(set) var isReadable: Bool = false
+
+  init(_ copy: Descriptor) {
+    self.copy = copy
+  }
+
+  func raise() {
+    guard !isReadable else { return }
+    var count: UInt64 = 1
+    isReadable = write(copy.number, &count, 8) == 8
+  }
+
+  func lower() {
+    // A process that got the descriptor through a socket may have read it.
+    guard isReadable else { return }
+    var count: UInt64 = 0
+    if copy.ready(for: POLLIN) != 0 { _ = read(copy.number, &count, 8) }
+    isReadable = false
+  }
+}
+
+/// A timerfd.
+final class TimerFile: SimulatedFile, @unchecked Sendable {
+  let placeholder: Placeholder
+  var timer: IntervalTimer
+
+  init(_ placeholder: Placeholder, clock: VirtualClock.Kind) {
+    (self.placeholder, timer) = (placeholder, IntervalTimer(clock: clock))
+  }
+}
+
+/// A signalfd.
+final class SignalFile: SimulatedFile, @unchecked Sendable {
+  let placeholder: Placeholder
+  var mask: UInt64
+
+  init(_ placeholder: Placeholder, mask: UInt64) {
+    (self.placeholder, self.mask) = (placeholder, mask)
+  }
+}
+#endif
