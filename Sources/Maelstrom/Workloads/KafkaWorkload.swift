@@ -102,7 +102,7 @@ struct KafkaWorkload: Workload {
     }
   }
 
-  /// A consumer that resumed beyond every commit would skip messages. Zero or less may mean "none".
+  /// A consumer that resumed beyond every commit would skip messages; zero or less may mean "none".
   private func judgeCommitted(in reply: JSON) throws(MalformedReply) {
     let listed = try reply.field("offsets", as: "an object") {
       $0.members ?? $0.elements.map { _ in [] }

@@ -135,7 +135,7 @@ extension SupervisedProgram {
     thread.proceed(with: signal)
   }
 
-  /// Notes the function that a thread is in. An interpreter knows better, and is asked for its traceback.
+  /// Notes the function that a thread is in; an interpreter knows better, and is asked for its traceback.
   private func locateSpin(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
     let place = CodePlace(of: thread.registers.instruction, in: thread.identifier)
