@@ -212,7 +212,10 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "WorkloadsTests",
     ["Workloads", "Consensus", "ProtocolKit", "Histories", "Determinism", "TestKit"]
   ),
-  ("MaelstromTests", ["Maelstrom", "ProtocolKit", "Histories", "Determinism"]),
+  (
+    "MaelstromTests",
+    ["Maelstrom", "Supervisor", "OrreryPlatform", "ProtocolKit", "Histories", "Determinism"]
+  ),
   ("TextTests", ["Text", "Determinism"]),
   ("ScenariosTests", ["Scenarios", "Text", "Simulation", "ProtocolKit", "Determinism"]),
   ("TracesTests", ["Traces", "Determinism"]),

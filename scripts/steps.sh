@@ -39,6 +39,18 @@ require_packages() {
   fi
 }
 
+# Puts the programs of Debian packages on PATH without installing them, which would start their services.
+unpack_packages() {
+  command -v apt-get >/dev/null || return 0
+  mkdir -p "$scratch/packages"
+  (
+    cd "$scratch/packages"
+    apt-get download -qq "$@" 2>/dev/null || { apt-get update -qq && apt-get download -qq "$@"; }
+    for package in *.deb; do dpkg -x "$package" root; done
+  )
+  PATH="$PATH:$scratch/packages/root/usr/bin:$scratch/packages/root/usr/sbin"
+}
+
 # The compiler is about a tenth faster with jemalloc. No program under test has it.
 build() {
   local allocator

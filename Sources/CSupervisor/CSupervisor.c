@@ -20,6 +20,7 @@ struct plan {
   int group;
   const unsigned long *filter;
   unsigned short filter_length;
+  const struct orrery_sandbox *sandbox;
 };
 
 /// Runs in the child, which may share its parent's memory: async-signal-safe calls only.
@@ -40,15 +41,59 @@ static const char *prepare(const struct plan *plan) {
 #if defined(__linux__) && defined(__x86_64__) && !defined(ORRERY_WITHOUT_SUPERVISION)
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sched.h>
+#include <string.h>
+#include <sys/mount.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
 
 const int orrery_can_supervise = 1;
 
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f) {
   long result = syscall(number, a, b, c, d, e, f);
   return result == -1 ? -errno : result;
+}
+
+static int put(const char *path, const char *text) {
+  int number = open(path, O_WRONLY | O_CLOEXEC);
+  if (number < 0) return -1;
+  int failed = write(number, text, strlen(text)) < 0, code = errno;
+  close(number);
+  return errno = code, failed;
+}
+
+static int attach(const struct orrery_mount *entry) {
+  unsigned long read_only[4] = {/* MOUNT_ATTR_RDONLY */ 1};
+  if (entry->kind == orrery_temporary) return mount("tmpfs", entry->target, "tmpfs", 0, "size=512m");
+  // Only a mount point in a temporary directory is missing.
+  mkdir(entry->target, 0755);
+  if (mount(entry->source, entry->target, 0, MS_BIND | MS_REC, 0)) return -1;
+  if (entry->kind == orrery_writable) return 0;
+  return syscall(/* mount_setattr */ 442, AT_FDCWD, entry->target, /* AT_RECURSIVE */ 0x8000, read_only, 32);
+}
+
+static const char *confine(const struct orrery_sandbox *sandbox) {
+  struct orrery_mount root = {sandbox->root, sandbox->root, orrery_read_only};
+  if (unshare(CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS)) return "unshare";
+  if (put("/proc/self/setgroups", "deny") || put("/proc/self/uid_map", sandbox->user_map) ||
+      put("/proc/self/gid_map", sandbox->group_map))
+    return "uid_map";
+  if (sethostname(sandbox->host_name, strlen(sandbox->host_name))) return "sethostname";
+  // The new root is unbindable, so that a tree which contains it does not bring its mounts along.
+  if (mount(0, "/", 0, MS_REC | MS_PRIVATE, 0) || attach(&root) || mount(0, root.target, 0, MS_UNBINDABLE, 0))
+    return "mount";
+  for (int place = 0; place < sandbox->mount_count; place++)
+    if (attach(sandbox->mounts + place)) return "mount";
+  if (chdir(root.target) || syscall(/* pivot_root */ 155, ".", ".") || umount2(".", MNT_DETACH)) return "pivot_root";
+  // Where the machine's limit on descriptors is lower, it stays.
+  setrlimit(RLIMIT_NOFILE, &(struct rlimit){4096, 4096});
+  setrlimit(RLIMIT_STACK, &(struct rlimit){8 << 20, 8 << 20});
+  setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+  umask(022);
+  return 0;
 }
 
 static const char *submit(const unsigned long *filter, unsigned short length, pid_t parent) {
@@ -67,7 +112,8 @@ static const char *submit(const unsigned long *filter, unsigned short length, pi
 static pid_t start(const struct plan *plan, volatile struct failure *failure) {
   pid_t parent = getpid(), child = vfork();
   if (child == 0) {
-    const char *step = prepare(plan);
+    const char *step = plan->sandbox ? confine(plan->sandbox) : 0;
+    if (!step) step = prepare(plan);
     if (!step && plan->filter) step = submit(plan->filter, plan->filter_length, parent);
     if (!step) execve(plan->path, plan->words, plan->environment), step = "execve";
     *failure = (struct failure){step, errno};
@@ -106,8 +152,8 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
 
 int orrery_spawn(const char *path, char *const *words, char *const *environment, const char *directory,
                  const int *streams, int group, const unsigned long *filter, unsigned short filter_length,
-                 const char **step) {
-  struct plan plan = {path, directory, words, environment, streams, group, filter, filter_length};
+                 const struct orrery_sandbox *sandbox, const char **step) {
+  struct plan plan = {path, directory, words, environment, streams, group, filter, filter_length, sandbox};
   volatile struct failure failure = {0, 0};
   sigset_t all, before;
   sigfillset(&all);

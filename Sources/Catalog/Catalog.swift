@@ -225,7 +225,9 @@ public enum OrreryCatalog {
         family.provide([.storageEngine], benchmarks: StorageBenchmarks.all)
       #endif
     },
-    SystemFamily("Maelstrom", protocols: ["maelstrom"]) { $0.provide([.maelstrom]) },
+    SystemFamily("Maelstrom", protocols: ["maelstrom", "programs"]) {
+      $0.provide([.maelstrom, .programs])
+    },
   ]
 
   /// Every system of this build; reading it loads all families.

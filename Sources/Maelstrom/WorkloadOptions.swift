@@ -58,6 +58,11 @@ struct WorkloadOptions: ValidatedConfiguration {
     self = options
   }
 
+  /// The defaults for drivers of real servers.
+  init(ofDrivers workload: Name) {
+    (self.workload, rate, timeout) = (workload, 20, .seconds(5))
+  }
+
   /// The mean time between two operations; nil if there are none.
   var interval: Nanoseconds? { rate == 0 ? nil : per / Int64(rate) }
 

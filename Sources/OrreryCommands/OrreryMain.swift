@@ -1,5 +1,6 @@
 import OrreryPlatform
 import Reporting
+import Synchronization
 public import SystemKit
 
 /// The program: understands the command line and hands it to a verb.
@@ -57,6 +58,7 @@ public enum OrreryMain {
     do throws(CommandFailure) {
       if let directory = options.directory { try enter(directory) }
       try ProgramPermission.grant(options.allowed)
+      ProgramPermission.trustsNamedScenarios.store(options.allowsScenario, ordering: .relaxed)
       var arguments = arguments
       arguments.positionals = try arguments.positionals.map(KeptFindings.run)
       let context = CommandContext(

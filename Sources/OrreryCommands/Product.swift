@@ -113,11 +113,11 @@ struct Product: Sendable {
   private func startsForbiddenProgram(_ path: String) -> Bool {
     // Few files have the word, and looking for it is far cheaper than reading a scenario.
     guard
-      FileManager.default.contents(atPath: path)?.contains(text: Scenario.maelstromProtocol)
-        == true,
+      let text = FileManager.default.contents(atPath: path),
+      [Scenario.maelstromProtocol, Scenario.serversProtocol].contains(where: text.contains(text:)),
       let programs = try? scenarioToInspect(path).experiment.programs
     else { return false }
-    return !ProgramPermission.allows(programs.command)
+    return !ProgramPermission.allows(programs)
   }
 
   /// The protocol of each readable scenario in a subfolder.

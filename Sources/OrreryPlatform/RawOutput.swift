@@ -10,10 +10,14 @@ package enum WriteOutcome: Equatable {
 /// Writes to descriptors without buffering, however many pieces the system makes of it.
 package enum RawOutput {
   package static func write(_ text: String, to descriptor: Int32) -> WriteOutcome {
+    write(Array(text.utf8), to: descriptor)
+  }
+
+  package static func write(_ bytes: [UInt8], to descriptor: Int32) -> WriteOutcome {
     var written = 0
-    while written < text.utf8.count {
-      let count = text.withCString {
-        OrreryPlatform.write(descriptor, $0 + written, text.utf8.count - written)
+    while written < bytes.count {
+      let count = bytes[written...].withUnsafeBytes {
+        OrreryPlatform.write(descriptor, $0.baseAddress, $0.count)
       }
       if count >= 0 {
         written += count

@@ -57,6 +57,27 @@ public struct Caveats: Hashable, Sendable {
   /// What a reader of any finding of this run should know too, in sentences.
   package var remarks: [String] = []
 
+  /// A property that the programs of a run declare themselves.
+  package struct Claim: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
+      /// It has held so often.
+      case held(Int)
+      /// Some run of a campaign must reach the mark with its name.
+      case goal
+      /// The run could not decide it, for this reason.
+      case undecided(String)
+    }
+
+    package let name: String
+    package let kind: Kind
+
+    package init(_ name: String, kind: Kind) {
+      (self.name, self.kind) = (name, kind)
+    }
+  }
+
+  package var claims: [Claim] = []
+
   /// Creates the caveats of rules that were enforced throughout.
   public init() {}
 
@@ -131,6 +152,7 @@ public struct Caveats: Hashable, Sendable {
     both.historyWaiver = left.historyWaiver ?? right.historyWaiver
     both.metrics += right.metrics
     both.remarks += right.remarks
+    both.claims += right.claims
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both
   }

@@ -28,8 +28,9 @@ extension Scenario {
     let written = file.optional("clients")
     let value = written?.value ?? JSON5Value(.object([]), at: document.span)
     if let written, value[["count"]] != nil { return written }
-    let count = JSON5Value(
-      .integer(written == nil ? 0 : Int128(defaultClientCount)), at: value.span)
+    // A test program is one client.
+    let usual: Int = system.isOfServers && value[["workload"]] == nil ? 1 : defaultClientCount
+    let count = JSON5Value(.integer(written == nil ? 0 : Int128(usual)), at: value.span)
     return StrictValue(
       value.setting("count", to: count), label: written?.label ?? "clients", in: source)
   }

@@ -16,6 +16,9 @@ public struct Scenario: Sendable {
   /// The protocol of external programs, whose clusters have Maelstrom's shape and names.
   package static let maelstromProtocol: String = "maelstrom"
 
+  /// The protocol of real servers, whose roles the user names.
+  package static let serversProtocol: String = "programs"
+
   /// How many clients there are unless `clients.count` says otherwise.
   package static let defaultClientCount: Int = 3
 
@@ -180,7 +183,7 @@ extension Scenario {
     (self.document, self.source) = (document, source)
     _ = try file.required(ScenarioFormat.key, example: "1").integer(in: 1...ScenarioFormat.version)
     name = try file.required("name", example: #""my-scenario""#).scenarioName()
-    summary = try file.required("summary", example: #""What it shows, in a sentence.""#).string()
+    summary = try Self.summary(in: &file, of: document)
     let example = #"{ protocol: "raft", roles: { server: 3 } }"#
     let system = try file.required("system", example: example).object(System.init)
     self.system = system
@@ -191,15 +194,14 @@ extension Scenario {
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }
-    let faults = file.optional("faults")
+    let (faults, disk) = (file.optional("faults"), system.faultyDisk(in: world))
     var planned =
       try faults?.object { (section) throws(ScenarioError) in
-        try FaultSection.decode(
-          &section, in: nodes, chaos: Instant.start + world.chaos, disk: world.disk)
+        try FaultSection.decode(&section, in: nodes, chaos: Instant.start + world.chaos, disk: disk)
       } ?? FaultSection()
     planned.profile.contract = contract
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)
-    interventions = try InterventionSection.decode(&file, in: nodes, disk: world.disk)
+    interventions = try InterventionSection.decode(&file, in: nodes, disk: disk)
     let check = file.optional("check")
     checks = try check?.object(Checks.init) ?? .everything
     markReferences =

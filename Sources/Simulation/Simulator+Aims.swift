@@ -50,7 +50,7 @@ extension Simulator {
     recordEvent(.aimedCrash, node: node, cause: event.cause, content: .other(text))
     crash(node, losingPower: losesPower)
     nodeFaults.append((.aimedCrash, node))
-    if !nodes[node].process.isUp { evidence[.aimedCrashes] += 1 }
+    if !nodes[node].process.isUp || hosts != nil { evidence[.aimedCrashes] += 1 }
     schedule(.aimedRestart, for: node, at: now + lasts)
   }
 

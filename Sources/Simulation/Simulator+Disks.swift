@@ -75,6 +75,7 @@ extension Simulator {
   mutating func disturbDisk(of node: NodeID, by disturbance: DiskDisturbance) {
     disks[node].begin(disturbance)
     nodes[node].journal.sectors?.set(disturbance, isOn: true)
+    if let hosts { updateDisk(of: node, in: hosts) }
     let isDamaged = damageDisk(of: node, by: disturbance)
     switch disturbance {
     case .rot: evidence[.bitsFlipped] += isDamaged ? 1 : 0
@@ -86,6 +87,7 @@ extension Simulator {
   mutating func relieveDisk(of node: NodeID, from disturbance: DiskDisturbance) {
     disks[node].end(disturbance)
     nodes[node].journal.sectors?.set(disturbance, isOn: false)
+    if let hosts { updateDisk(of: node, in: hosts) }
     releaseSync(of: node)
   }
 
@@ -105,6 +107,7 @@ extension Simulator {
   mutating func healDisk(of node: NodeID) {
     disks[node].heal()
     nodes[node].journal.sectors?.heal()
+    if let hosts { updateDisk(of: node, in: hosts) }
     releaseSync(of: node)
   }
 }

@@ -121,14 +121,19 @@ extension Simulator {
   }
 
   private mutating func reach(_ places: ContiguousArray<StaticString>, at node: NodeID) {
-    for mark in places {
-      let name = "\(mark)"
-      marks[name, default: 0] += 1
-      markedNodes[name, default: []].moveToEnd(node)
-      trail.note(name, at: node)
-      recorder.add(.mark(name))
-      if !aims.isEmpty { hit(node, reaching: name) }
+    guard let hosts else {
+      for mark in places { reach("\(mark)", at: node) }
+      return
     }
+    for name in hosts.takeMarks() { reach(name, at: node) }
+  }
+
+  private mutating func reach(_ name: String, at node: NodeID) {
+    marks[name, default: 0] += 1
+    markedNodes[name, default: []].moveToEnd(node)
+    trail.note(name, at: node)
+    recorder.add(.mark(name))
+    if !aims.isEmpty { hit(node, reaching: name) }
   }
 
   /// Plans an event of the world itself.

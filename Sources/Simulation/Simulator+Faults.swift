@@ -31,6 +31,7 @@ extension Simulator: FaultTarget {
     // Only the original has a disk to come back from.
     removeTwin(of: node)
     nodes[node].process.downs += 1
+    if let hosts, !losingPower { return stopPrograms(of: node, in: hosts) }
     guard !nodes[node].process.isUp else { return kill(node, losingPower: losingPower) }
     // The process is gone already, but not what it wrote without a sync.
     guard losingPower else { return }
@@ -67,13 +68,15 @@ extension Simulator: FaultTarget {
 
   private mutating func losePower(of node: NodeID) {
     evidence[.powerLosses] += 1
+    if let hosts { return losePower(of: node, in: hosts) }
     loseUnsynced(of: node)
     loseUnsyncedFiles(of: node)
   }
 
   mutating func wipeJournal(of node: NodeID) {
     let hadFiles = nodes[node].files.take()?.isEmpty == false
-    nodes[node].process.isWiped = nodes[node].journal.end > .start || hadFiles
+    nodes[node].process.isWiped = nodes[node].journal.end > .start || hadFiles || hosts != nil
+    hosts?.wipe(node)
     nodes[node].journal.wipe()
     machines.observeWipe(of: node)
   }
@@ -94,6 +97,7 @@ extension Simulator: FaultTarget {
   }
 
   mutating func startAgain(_ node: NodeID) throws(InvariantViolation) {
+    if let hosts, nodes[node].process.isUp { return startPrograms(of: node, in: hosts) }
     guard !nodes[node].process.isUp, nodes[node].process.downs == 0, !disks[node].hasRefused
     else { return }
     guard !nodes[node].process.isPaused else {
@@ -108,7 +112,9 @@ extension Simulator: FaultTarget {
   mutating func startMachine(_ node: NodeID) throws(InvariantViolation) {
     guard !nodes[node].process.isDead, var recovery = recover(node) else { return }
     recovery.files = nodes[node].files ?? Files(sectorSize: sectorSize)
-    if recovery.incarnation > 0 {
+    if let hosts {
+      if recovery.incarnation > 0 { startPrograms(of: node, in: hosts) }
+    } else if recovery.incarnation > 0 {
       countRestart(of: node, from: recovery)
       let (records, files) = (nodes[node].journal.end.count, recovery.files.names.count)
       let found = files == 0 ? "" : records == 0 ? "\(files) files" : "\(files) files and "
@@ -120,7 +126,7 @@ extension Simulator: FaultTarget {
     }
   }
 
-  private mutating func countRestart(of node: NodeID, from recovery: Recovery) {
+  mutating func countRestart(of node: NodeID, from recovery: Recovery) {
     evidence[.restarts] += 1
     let process = nodes[node].process
     if process.isWiped, recovery.records.isEmpty { evidence[.journalsWiped] += 1 }

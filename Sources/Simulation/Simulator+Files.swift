@@ -124,6 +124,9 @@ extension Simulator {
 
   /// Damages one place among all that the journal and the files take; returns whether it hit.
   mutating func damageDisk(of node: NodeID, by disturbance: DiskDisturbance) -> Bool {
+    if let hosts, case .rot(let place) = disturbance {
+      return flipBit(of: node, at: place, in: hosts)
+    }
     let journal = nodes[node].journal.sectors?.disk.extent ?? 0
     let total = journal + (nodes[node].files?.extent ?? 0)
     var hit: Sentence?

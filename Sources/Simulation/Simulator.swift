@@ -72,6 +72,8 @@ public struct Simulator: Sendable {
   var twins: [Twin] = []
   /// What waits for a process to reach a mark.
   var aims: [Aim] = []
+  /// The operating systems, if the nodes run real servers.
+  let hosts: (any Hosts)?
 
   /// Creates the world of a seed; nothing has happened in it yet.
   public init(
@@ -84,7 +86,9 @@ public struct Simulator: Sendable {
     self.plan = plan
     self.deployment = deployment
     recorder = TraceRecorder(level: recording)
-    restingMachines = deployment.makeMachines(configuration.cluster.nodeCount, recording == .events)
+    let made: (machines: any AnyMachines, hosts: (any Hosts)?) = deployment.makeMachines(
+      configuration.cluster.nodeCount, recording == .events, seed)
+    (restingMachines, hosts) = (made.machines, made.hosts)
     network = Network(
       nodeCount: configuration.cluster.nodeCount, conditions: configuration.links,
       exceptions: configuration.linkExceptions)

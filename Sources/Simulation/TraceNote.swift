@@ -78,3 +78,9 @@ extension TraceNote {
     }
   }
 }
+
+extension Subject {
+  /// What the notes of real servers are about: data that a fault destroyed, or a line of a log.
+  package static let destruction: Subject = Subject("host", name: "destruction")
+  package static let logLine: Subject = Subject("host", name: "log")
+}

@@ -34,6 +34,10 @@ public struct WorldConfiguration: Hashable, Sendable {
   public var checksInvariants = true
   /// How many events a run has at the most; reaching it ends the run early and is reported.
   public var eventLimit: UInt64 = 1_000_000
+  /// Whether the nodes run real servers.
+  package var hasHosts: Bool = false
+  /// Whether the seed replaces `journalSync`, by a median from 0.1 to 25.6 ms.
+  package var drawsSyncLatency: Bool = false
 
   /// Creates a world in which faults last for `chaos` and calm for `quiet`.
   public init(

@@ -23,6 +23,8 @@ package struct ProgramStep: Sendable {
   package var output: [String] = []
   /// The lines of stderr, each with the time at which it was completed.
   package var errors: [(time: Int64, text: String)] = []
+  /// The lines that a real server has written to its file of assertions.
+  package var assertions: [String] = []
   /// When the program has to run again even without input; nil if only input can wake it.
   package var wake: Int64?
   /// Why the program is gone, if it is.
@@ -50,6 +52,7 @@ package enum ProgramFailure: Error, Hashable, Sendable {
   case floodsOutput
   case exceedsMemory
   case exceedsThreads
+  case exceedsBuffers
 }
 
 /// What a program may use.
@@ -97,6 +100,7 @@ extension ProgramFailure: CustomStringConvertible {
     case .floodsOutput: "wrote too much"
     case .exceedsMemory: "used too much memory"
     case .exceedsThreads: "had more than \(ProgramLimits.threads) threads"
+    case .exceedsBuffers: "held more than 256 MiB in the buffers of its sockets"
     }
   }
 }

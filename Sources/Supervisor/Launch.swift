@@ -24,6 +24,11 @@ package struct Launch: Sendable {
   /// The program's working directory.
   package let directory: String
   package let limits: ProgramLimits
+  /// What differs for a real server, whose paths are those of its sandbox: variables, and the use of stdout.
+  var server: (environment: [String], replies: Bool)?
+
+  /// Runs some work with the sandbox for a program that has these words and variables.
+  typealias Confinement = (_ texts: [String], _ work: (UnsafePointer<orrery_sandbox>) -> pid_t) -> pid_t
 
   /// Creates a launch.
   package init(command: [String], directory: String, limits: ProgramLimits) {
@@ -40,7 +45,9 @@ package struct Launch: Sendable {
 
   /// The words for `execve`.
   private var words: [String] {
-    [Self.path(ofProgram: command[0]) ?? command[0]] + command.dropFirst().map(Self.anchored)
+    let isFinal: Bool = server != nil && command[0].contains("/")
+    return [(isFinal ? nil : Self.path(ofProgram: command[0])) ?? command[0]]
+      + command.dropFirst().map { server == nil ? Self.anchored($0) : $0 }
   }
 
   /// Makes an argument absolute if it is a path, or a list of paths, since the directory changes.
@@ -62,17 +69,25 @@ package struct Launch: Sendable {
         || Self.inheritedPrefixes.contains(where: entry.hasPrefix)
     }
     let unset = Self.defaults.filter { !inherited.map(name).contains(name($0)) }
-    return (inherited + unset + ["LANG=C.UTF-8", "TZ=UTC0", "TMPDIR=\(directory)"]).sorted()
+    let usual: [String] = inherited + unset + ["LANG=C.UTF-8", "TZ=UTC0", "TMPDIR=\(directory)"]
+    let byName = (usual + (server?.environment ?? [])).map { (name($0), $0) }
+    return Dictionary(byName) { $1 }.values.sorted()
   }
 
   /// Starts the program in a process group, zero for its own; with a filter, even an empty one, it is traced.
-  func spawn(streams: [Int32], group: pid_t, filter: [UInt]?) throws(ProgramFailure) -> pid_t {
-    let (words, environment) = (words.map { strdup($0) }, environment.map { strdup($0) })
+  func spawn(
+    streams: [Int32], group: pid_t, filter: [UInt]?, confine: Confinement? = nil
+  ) throws(ProgramFailure) -> pid_t {
+    let texts: (words: [String], environment: [String]) = (words, environment)
+    let (words, environment) = (texts.words.map { strdup($0) }, texts.environment.map { strdup($0) })
     defer { for text in words + environment { free(text) } }
     var step: UnsafePointer<CChar>?
-    let identifier = orrery_spawn(
-      self.words[0], words + [nil], environment + [nil], directory, streams, group, filter,
-      UInt16(filter?.count ?? 0), &step)
+    let start = { (sandbox: UnsafePointer<orrery_sandbox>?) -> pid_t in
+      orrery_spawn(
+        texts.words[0], words + [nil], environment + [nil], directory, streams, group, filter,
+        UInt16(filter?.count ?? 0), sandbox, &step)
+    }
+    let identifier: pid_t = confine?(texts.words + texts.environment, start) ?? start(nil)
     guard let step else { return identifier }
     throw .notStarted(call: String(cString: step), code: -identifier)
   }
@@ -83,7 +98,7 @@ package struct Launch: Sendable {
   }
 
   /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
-  private static func absolute(_ path: String) -> String {
+  static func absolute(_ path: String) -> String {
     guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
     defer { free(directory) }
     return "\(String(cString: directory))/\(path.trimmingPrefix("./"))"

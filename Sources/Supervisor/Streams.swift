@@ -15,7 +15,7 @@ struct Streams {
   /// The program's ends of the same, until it has started.
   private var theirs: [Descriptor]
   private var backlog: ArraySlice<UInt8> = []
-  private var partialLines: [[UInt8]] = [[], []]
+  private var partialLines: [[UInt8]] = [[], [], []]
   private let limit: Int
   /// The second of the program's clock in which it wrote last, and how much.
   private var written: (second: Int64, bytes: Int) = (0, 0)
@@ -37,11 +37,14 @@ struct Streams {
 
   /// Starts the program with the other ends.
   mutating func connect(
-    to launch: Launch, group: pid_t, filter: [UInt]?
+    to launch: Launch, group: pid_t, filter: [UInt]?, confine: Launch.Confinement? = nil
   ) throws(ProgramFailure) -> pid_t {
     defer { theirs = [] }
+    // A server logs on both streams, and the order of its lines matters.
+    let ends: [Descriptor] = launch.server?.replies == false ? [theirs[1], theirs[1]] : theirs
     return try launch.spawn(
-      streams: ([input.reading] + theirs).map(\.number), group: group, filter: filter)
+      streams: ([input.reading] + ends).map(\.number), group: group, filter: filter,
+      confine: confine)
   }
 
   mutating func feed(_ line: String) {
@@ -58,11 +61,11 @@ struct Streams {
     return true
   }
 
-  /// Takes what the program wrote to stdout (0) or stderr (1); throws if that exceeds the limit.
+  /// Takes what the program wrote to stdout (0), stderr (1) or its assertions (2); throws if that exceeds the limit.
   mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: Int64)
     throws(ProgramFailure)
   {
-    guard stream == 1 || !isMuted else { return }
+    guard stream != 0 || !isMuted else { return }
     let second = time / 1_000_000_000
     written = (second, (written.second == second ? written.bytes : 0) + bytes.count)
     var rest = bytes
@@ -86,7 +89,11 @@ struct Streams {
   private mutating func endLine(of stream: Int, at time: Int64) {
     let text = String(decoding: partialLines[stream], as: UTF8.self)
     partialLines[stream].removeAll(keepingCapacity: true)
-    if stream == 0 { step.output.append(text) } else { step.errors.append((time, text)) }
+    switch stream {
+    case 0: step.output.append(text)
+    case 1: step.errors.append((time, text))
+    default: step.assertions.append(text)
+    }
   }
 
   /// The lines since the last call; the last words of a program need no line break.

@@ -30,6 +30,9 @@ extension Scenario {
       .map(\.property)
     var world = worldConfiguration
     world.linkExceptions = setup.links + world.linkExceptions
+    world.quiet = world.quiet + Nanoseconds(setup.overtime)
+    world.hasHosts = system.isOfServers
+    world.drawsSyncLatency = system.isOfServers && !namesSyncLatency
     return SimulationExperiment(
       name: name, world: world, deployment: setup.deployment,
       profile: profile, script: script, interventions: interventions, judges: bench)

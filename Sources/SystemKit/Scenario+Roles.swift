@@ -4,6 +4,7 @@ import Text
 extension Scenario.System {
   /// Throws an error at the place in the file unless the roles are those that a system has.
   func require(_ declared: [System.Role]) throws(ScenarioError) {
+    guard !isOfServers else { return }
     for given in roles { try given.require(declared) }
     // Most systems keep nodes in a `NodeSet`; one that does not declares a larger role.
     let limit = max(31, declared.map(\.size.upperBound).max() ?? 0)

@@ -123,16 +123,18 @@ public struct System: Sendable {
   public func experiment(
     for scenario: Scenario, planting planted: [String] = []
   ) throws(ScenarioError) -> Experiment {
+    let isOpen: Bool = scenario.system.isOfServers
     try scenario.system.require(roles)
     for defect in scenario.system.defects {
       _ = try defect.value.choice(of: "defect", among: defects)
     }
     let marks = marks + WorldMark.allCases.map(\.rawValue)
-    for value in scenario.markReferences {
+    // Real servers name their marks and assertions as they run.
+    for value in scenario.markReferences where !isOpen {
       let points = value.label == "after" ? CrashPoint.allCases.map(\.rawValue) : []
       _ = try value.choice(of: "mark", among: marks + points)
     }
-    for value in scenario.expectedProperties {
+    for value in scenario.expectedProperties where !isOpen {
       _ = try value.choice(of: "property", among: properties)
     }
     let defects = scenario.system.defects.map(\.name) + planted
@@ -147,7 +149,7 @@ public struct System: Sendable {
       for variant in try scenario.variants() {
         try variant.system.require(roles)
         let programs = try simulate(variant, defects).programs
-        guard programs?.command == fixed.programs?.command,
+        guard programs?.commands == fixed.programs?.commands,
           programs?.realTimeReason == fixed.programs?.realTimeReason
         else {
           throw (scenario.system.options ?? scenario.system.protocolValue).failure(
@@ -161,6 +163,7 @@ public struct System: Sendable {
 
   /// The roles of a cluster that hold the system's data.
   func dataRoles(in cluster: ClusterShape) -> [String] {
+    guard name != Scenario.serversProtocol else { return cluster.roles.prefix(1).map(\.name) }
     let present = roles.filter { !cluster.groups(of: $0.name).isEmpty }
     let declared = present.filter(\.holdsData)
     return (declared.isEmpty ? Array(present.prefix(1)) : declared).map(\.name)
@@ -194,6 +197,8 @@ public struct Setup<Machine: StateMachine>: Sendable {
   package var links: [LinkException] = []
   /// Whether clients go on asking after the faults have healed, which `progress` needs.
   package var judgesProgress: Bool = true
+  /// How long a run of real servers may go on after its phases, in nanoseconds.
+  package var overtime: Int64 = 0
   /// Whether the machines carry out the script's reconfigurations; otherwise a scenario with any is refused.
   public var reconfigures: Bool = false
 

@@ -18,6 +18,13 @@ public struct CampaignResult: Codable, Sendable {
     public let name: String
     /// How many runs reached it.
     public fileprivate(set) var runs = 0
+    /// The scenario whose programs declare it, unless a file names it.
+    fileprivate var declaredIn: String?
+
+    private enum CodingKeys: String, CodingKey {
+      case name, runs
+      case declaredIn = "declared_in"
+    }
   }
 
   /// The properties that runs of a scenario were judged by.
@@ -108,11 +115,18 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// The goals that no run of their scenario reached.
-  public var missedGoals: [String] { owedGoals.map(words) }
+  public var missedGoals: [String] { unreachedGoals.map(words) }
+
+  private var unreachedGoals: [Debt] {
+    owedGoals
+      + goals.filter { $0.runs == 0 }.compactMap { goal in
+        goal.declaredIn.map { Debt(scenario: $0, name: goal.name) }
+      }
+  }
 
   /// The goals of one scenario that none of its runs reached.
   public func missedGoals(of scenario: String) -> [String] {
-    owedGoals.filter { $0.scenario == scenario }.map(\.name)
+    unreachedGoals.filter { $0.scenario == scenario }.map(\.name)
   }
 
   /// The evidence of configured faults that no run showed: those faults never hit anything.
@@ -153,6 +167,9 @@ public struct CampaignResult: Codable, Sendable {
       stoppedEarly.saved = stoppedEarly.saved.saturatingSum(
         with: max(.zero, planned - outcome.virtualTime))
     }
+    for goal in outcome.properties where goal.kind == .sometimes {
+      declare(Debt(scenario: outcome.scenario, name: goal.name))
+    }
     for index in goals.indices
     where outcome.marks.contains(where: { $0.name == goals[index].name && $0.count > 0 }) {
       goals[index].runs += 1
@@ -165,6 +182,14 @@ public struct CampaignResult: Codable, Sendable {
     if outcome.verdict == .unknown { countUnknown(outcome, ordinal: ordinal) }
     guard let finding = outcome.finding else { return nil }
     return add(Group(finding, of: outcome, ordinal: ordinal))
+  }
+
+  /// Owes a goal that no scenario file names: an assertion of a program, which only its runs show.
+  private mutating func declare(_ goal: Debt) {
+    guard !goals.contains(where: { $0.name == goal.name }) else { return }
+    // Sorted, so that the order of the runs does not matter.
+    let place: Int? = goals.firstIndex { $0.declaredIn != nil && $0.name > goal.name }
+    goals.insert(Goal(name: goal.name, declaredIn: goal.scenario), at: place ?? goals.count)
   }
 
   private static func settle(
@@ -247,6 +272,7 @@ extension CampaignResult {
     stoppedEarly.saved = stoppedEarly.saved.saturatingSum(with: part.stoppedEarly.saved)
     digestSum &+= part.digestSum
     for goal in part.goals {
+      if let scenario = goal.declaredIn { declare(Debt(scenario: scenario, name: goal.name)) }
       guard let place = goals.firstIndex(where: { $0.name == goal.name }) else { continue }
       goals[place].runs += goal.runs
     }

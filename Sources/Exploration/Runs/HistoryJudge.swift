@@ -109,6 +109,13 @@ public struct HistoryJudge: Sendable {
   }
 }
 
+extension Assessment {
+  /// The answer for a history that gave a judge nothing to decide: neither a pass nor a doubt.
+  package static var unexercised: Assessment {
+    Assessment(.valid, facts: [Fact("exercised", value: .integer(0))])
+  }
+}
+
 /// Which properties are judged besides the machine's own rules.
 public struct ScenarioJudges: Sendable {
   /// The property that forbids every loss of acknowledged data.

@@ -32,6 +32,22 @@ extension Judgement {
     }
   }
 
+  /// Lists what the programs claim; after a violation, nothing is owed that the run had no time to decide.
+  mutating func list(_ claims: [Caveats.Claim], besides violation: InvariantViolation?) {
+    for claim in claims where claim.name != violation?.property {
+      switch claim.kind {
+      case .held(let count):
+        let detail: String = count == 0 ? "not exercised" : ""
+        results.append(
+          Result(kind: .always, name: claim.name, status: .holds, detail: detail, checked: count))
+      case .undecided(let reason) where violation == nil && isWhole:
+        results.removeAll { $0.name == claim.name }
+        results.append(Result(kind: .always, name: claim.name, status: .unknown, detail: reason))
+      case .undecided, .goal: break
+      }
+    }
+  }
+
   /// Lists the judges that were not asked, each with the reason.
   mutating func list(unasked judges: [HistoryJudge]) {
     for judge in judges where !judge.isOptional {

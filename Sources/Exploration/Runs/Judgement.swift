@@ -56,7 +56,9 @@ struct Judgement {
         wasCutShort: violation != nil || !isWhole, besides: judges.waitingFunctions)
     }
     judgeForbidden(judges.forbidden)
-    judgeGoals(judges.goals)
+    list(caveats.claims, besides: violation)
+    let declared: [String] = caveats.claims.filter { $0.kind == .goal }.map(\.name)
+    judgeGoals(judges.goals + declared.filter { !judges.goals.contains($0) })
   }
 
   var outcome: Outcome {
@@ -118,7 +120,8 @@ struct Judgement {
     do throws(SpecificationError) {
       let assessment = try judge.examine(world.history)
       switch assessment.outcome {
-      case .valid where operationCounts.ok > 0 && world.history.isWithoutData:
+      case .valid
+      where operationCounts.ok > 0 && (assessment == .unexercised || world.history.isWithoutData):
         results.append(
           Result(kind: .always, name: name, status: .holds, detail: "not exercised", checked: 0))
       case .valid:

@@ -46,7 +46,7 @@ public struct SimulationExperiment: Sendable {
     // No run can pay these, so a campaign with such a domain is inconclusive.
     let domains = profile.unreachableDomains(in: world.cluster).map { "\($0) of the domain \($1)" }
     let owed = kinds.map(\.evidence) + world.links.owedEvidence + drifts + domains
-    guard programs != nil else { return owed }
+    guard programs != nil, !world.hasHosts else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
     let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
     return owed.filter { $0 != ordered.name }
@@ -60,6 +60,11 @@ public struct SimulationExperiment: Sendable {
     let randomness = Randomness(seed: seed)
     var configuration = world
     if profile.isSwarm { configuration.links = world.links.swarmed(randomness) }
+    if world.drawsSyncLatency {
+      let draw: Draw = randomness.draw(.journalSync, .max)
+      let median: Nanoseconds = .microseconds(100) * (1 << Int64(draw.below(9)))
+      configuration.journalSync = .logNormalLike(median: median, sigma: .percent(50))
+    }
     let plan = profile.plan(
       for: world.cluster, within: world.chaos, by: randomness, besides: script)
     var simulator = Simulator(

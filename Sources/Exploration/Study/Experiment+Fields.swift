@@ -39,7 +39,8 @@ extension StudiedRun {
 
 extension RunRecord {
   fileprivate var needsFieldChanges: Bool {
-    guard let evidence, evidence.instant != nil, evidence.essential == nil, !evidence.followsData
+    guard let evidence, evidence.instant != nil, evidence.essential == nil, !evidence.followsData,
+      !world.hasHosts
     else { return false }
     return !recorder.events.contains { event in
       event.details.contains { if case .told = $0 { true } else { false } }

@@ -31,9 +31,10 @@ extension System.Judge {
 
 /// The checkers behind Maelstrom's verdict.
 extension WorkloadOptions {
-  func judges(of directory: Directory) -> [HistoryJudge] {
-    let readsAtEnd = workload.hasFinalPhase && workload != .kafka
-    let judge = readsAtEnd ? workloadJudge.amending(directory.judgeFinalReads) : workloadJudge
+  /// Without a directory the clients are drivers, which see to their final reads themselves.
+  func judges(of directory: Directory?) -> [HistoryJudge] {
+    let reader = workload.hasFinalPhase && workload != .kafka ? directory : nil
+    let judge = reader.map { workloadJudge.amending($0.judgeFinalReads) } ?? workloadJudge
     return [judge, Self.stats] + (availability.map { [Self.okFraction(atLeast: $0)] } ?? [])
   }
 

@@ -97,6 +97,7 @@ extension Misbehaviour {
         limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
       case .lostControl: limited("could not be supervised", "\(failure); \(Remarks.doubt)")
       case .exceedsThreads: limited("has too many threads", failure.description)
+      case .exceedsBuffers: limited("buffers too much", failure.description)
       }
   }
 }

@@ -41,9 +41,11 @@ struct StandardErrorLog: Sendable {
   }
 
   /// The end of a finding's detail.
-  var words: String {
+  var words: String { words(calling: "stderr") }
+
+  func words(calling name: String) -> String {
     let lines = lines.map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
-    guard !lines.isEmpty else { return "its stderr is empty" }
+    guard !lines.isEmpty else { return "its \(name) is empty" }
     let early: ArraySlice<String> = lines.dropLast(Self.mostTold)
     let headline: Int? = early.lastIndex { line in
       Self.headlines.contains(where: line.hasPrefix) && !line.hasPrefix("panic(")
@@ -51,6 +53,6 @@ struct StandardErrorLog: Sendable {
     let head: [String] =
       headline.map { [early[$0]] + Self.ownFrame(in: early[$0...]) + ["..."] } ?? []
     let told: [String] = head + lines.suffix(Self.mostTold)
-    return "its stderr ends with [\(told.joined(separator: " | "))]"
+    return "its \(name) ends with [\(told.joined(separator: " | "))]"
   }
 }

@@ -122,7 +122,7 @@ extension JSON {
     case .scalar(.text(let text)):
       "\"" + text.unicodeScalars.map { $0.escaped(asASCII: true) }.joined() + "\""
     case .scalar(.number(let digits)) where digits.contains(where: ".eE".contains):
-      Double(digits)?.description ?? digits
+      Self.canonical(decimal: digits)
     case .scalar: line
     case .list(let elements): "[" + elements.map(\.canonical).joined(separator: ",") + "]"
     case .object(let members):
@@ -130,5 +130,16 @@ extension JSON {
         + members.map { "\(JSON.text($0).canonical):\($1.canonical)" }.sorted().joined(
           separator: ",") + "}"
     }
+  }
+
+  /// A number with a fraction or an exponent, as its digits without outer zeros and a power of ten.
+  private static func canonical(decimal: String) -> String {
+    let parts: [Substring] = decimal.split { $0 == "e" || $0 == "E" }
+    let fraction: Int = parts[0].drop { $0 != "." }.dropFirst().count
+    let digits: Substring = parts[0].filter(\.isNumber).drop { $0 == "0" }
+    let zeros: Int = digits.reversed().prefix { $0 == "0" }.count
+    guard let exponent = parts.count > 1 ? Int32(parts[1]) : 0 else { return decimal }
+    guard !digits.isEmpty else { return "0e0" }
+    return "\(decimal.prefix { $0 == "-" })\(digits.dropLast(zeros))e\(Int(exponent) - fraction + zeros)"
   }
 }

@@ -180,7 +180,7 @@ struct ArgumentParser {
       isQuiet: isGiven("quiet"),
       wantsJSON: isGiven("json"), wantsPlain: isGiven("plain"), wantsASCII: isGiven("ascii"),
       color: color, directory: text(of: "directory"), scenarios: text(of: "scenarios"),
-      allowed: allowed)
+      allowed: allowed, allowsScenario: isGiven(FlagName.allowScenario.rawValue))
   }
 
   private func text(of option: String) -> String? {

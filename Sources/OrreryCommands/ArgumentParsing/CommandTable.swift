@@ -72,6 +72,7 @@ extension CommandSpecification {
       .flag(.earlyStop, help: "End the run soon after its history becomes invalid."),
       .flag(.log, help: "Print every event of the run."),
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
     ] + storyOptions,
     example: "\(Program.name) run raft/steady --seed 0x2a")
 
@@ -91,6 +92,8 @@ extension CommandSpecification {
       .value(
         .debug, "EVENT", .integer(1 ... .max),
         help: "Stop an external program before this event, for gdb or delve."),
+      .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
+      .value(.pcap, "FILE", .text, help: "Write the traffic of real servers, for Wireshark."),
     ] + storyOptions,
     example: "\(Program.name) replay raft/swarm@0x2a")
 

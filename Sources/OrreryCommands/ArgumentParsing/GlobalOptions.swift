@@ -13,6 +13,7 @@ struct GlobalOptions: Equatable, Sendable {
   var scenarios: String?
   /// The commands that scenarios may start, each as a shell would take it.
   var allowed: [String] = []
+  var allowsScenario: Bool = false
 
   static let specifications: [OptionSpecification] = [
     .flag(.quiet, letter: "q", help: "Print results only, without progress or hints."),
@@ -27,6 +28,7 @@ struct GlobalOptions: Equatable, Sendable {
     .value(.scenarios, "DIR", .text, help: "Look up scenario names in this directory."),
     .value(
       .allow, "COMMAND", .text, help: "Let a scenario start exactly this command; may be repeated."),
+    .flag(.allowScenario, help: "Let the scenarios that you name start all their commands."),
     .flag(.help, letter: "h", help: "Show help for a verb, or an overview."),
     .flag(.version, help: "Print the version."),
   ]

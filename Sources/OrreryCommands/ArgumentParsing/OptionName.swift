@@ -97,6 +97,7 @@ extension OptionName<String> {
   static let directory = OptionName("directory")
   static let scenarios = OptionName("scenarios")
   static let allow = OptionName("allow")
+  static let pcap: OptionName = OptionName("pcap")
   static let workload = OptionName("workload")
   static let bin = OptionName("bin")
   static let rate = OptionName("rate")
@@ -116,6 +117,8 @@ extension OptionName<String> {
 /// An option that is either given or not, by its long name.
 enum FlagName: String, Sendable {
   case log, record, canary, check, explain, scale, save, markdown, resume, all
+  case keep
+  case allowScenario = "allow-scenario"
   case earlyStop = "early-stop"
   case fullScreen = "full-screen"
   case inProcess = "in-process"

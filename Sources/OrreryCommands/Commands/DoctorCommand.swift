@@ -41,7 +41,7 @@ struct DoctorCommand {
             + "  \(hint ?? "one of \(known.joined(separator: ", "))")\n", code: .usage)
       }
     }
-    var examinations = [build, cores, programs]
+    var examinations = [build, cores, programs, servers]
     let paths = context.product.allowedScenarios()
     examinations.append(
       paths.isEmpty
@@ -181,6 +181,13 @@ struct DoctorCommand {
     }
     return Examination(
       status: .warn, text: "external programs run in real time, and do not replay: \(obstacle)")
+  }
+
+  private var servers: Examination {
+    guard let obstacle = HostPlan.obstacle else {
+      return Examination(status: .ok, text: "real servers run in namespaces of their own")
+    }
+    return Examination(status: .warn, text: "real servers cannot run: \(obstacle)")
   }
 
   /// A few seeds of one scenario in all surroundings.

@@ -20,16 +20,22 @@ enum OutputFile {
     _ text: String, to path: String, as role: String = FileClaims.output
   ) throws(CommandFailure) {
     guard path != "-" else { return StandardOutput.write(text) }
+    try write(bytes: Array(text.utf8), to: path, as: role)
+  }
+
+  static func write(
+    bytes: [UInt8], to path: String, as role: String = FileClaims.output
+  ) throws(CommandFailure) {
     try prepareFolder(of: path, as: role)
     try withFolder(of: path) { file in
       switch try destination(of: file.path) {
-      case .file(let target): try Data(text.utf8).write(to: URL(filePath: target), options: .atomic)
-      case .descriptor(let number): try write(text, toDescriptor: number)
+      case .file(let target): try Data(bytes).write(to: URL(filePath: target), options: .atomic)
+      case .descriptor(let number): try write(bytes, toDescriptor: number)
       case .inPlace:
         let number = open(file.path, O_WRONLY | O_TRUNC | O_NOCTTY | O_CLOEXEC)
         guard number >= 0 else { throw SystemFailure(code: errno) }
         defer { close(number) }
-        try write(text, toDescriptor: number)
+        try write(bytes, toDescriptor: number)
       }
     }
     FileClaims.noteWritten(path)
@@ -56,8 +62,8 @@ enum OutputFile {
     var description: String { SystemMessage.text(of: code) }
   }
 
-  private static func write(_ text: String, toDescriptor number: Int32) throws {
-    switch RawOutput.write(text, to: number) {
+  private static func write(_ bytes: [UInt8], toDescriptor number: Int32) throws {
+    switch RawOutput.write(bytes, to: number) {
     case .complete: return
     case .closed: throw SystemFailure(code: EPIPE)
     case .failed(let code): throw SystemFailure(code: code)

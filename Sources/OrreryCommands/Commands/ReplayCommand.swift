@@ -14,7 +14,8 @@ struct ReplayCommand {
     let (runs, capsules) = (context.arguments.runReferences, context.arguments.words)
     let isAboutOneRun =
       context.arguments.has(.log) || context.arguments[.expectDigest] != nil
-      || context.arguments[.debug] != nil
+      || context.arguments[.debug] != nil || context.arguments[.pcap] != nil
+      || context.arguments.has(.keep)
     if runs.isEmpty, context.arguments.has(.record) {
       throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
@@ -33,6 +34,7 @@ struct ReplayCommand {
   private func replay(_ reference: RunReference) throws(CommandFailure) -> ExitCode {
     let wantsLog = try context.wantsLog()
     let file = try context.product.scenario(reference.scenario)
+    try files(of: file).prepare()
     let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
     // A capsule bears the name of its origin, but is another run.
@@ -68,6 +70,12 @@ struct ReplayCommand {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
     return try show(record.outcome, file: file, hasGolden: recorded != nil)
+  }
+
+  private func files(of file: ScenarioFile) -> ServerFiles {
+    ServerFiles(
+      context: context, file: file, keepsAlways: context.arguments.has(.keep),
+      capture: context.arguments[.pcap])
   }
 
   /// Where two runs part.
@@ -154,6 +162,7 @@ struct ReplayCommand {
     var story = telling.comesLast(for: file) ? nil : try telling.story(of: outcome, in: file)
     let code = show(outcome, story: story, partner: partner)
     if telling.comesLast(for: file) { story = try telling.tell(outcome, in: file) }
+    try files(of: file).keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
     if story != nil, !context.arguments.has(.log) {
       context.hint("\n  events   \(CommandText.replay(file.reference, seed: outcome.seed)) --log")
     }

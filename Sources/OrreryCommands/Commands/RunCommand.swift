@@ -19,6 +19,8 @@ struct RunCommand {
     guard context.arguments.has(.inProcess) else {
       return try runInChild(file, seed: seed)
     }
+    let files = ServerFiles(context: context, file: file, keepsAlways: context.arguments.has(.keep))
+    try files.prepare()
     let record = file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
     ScenarioFile.reportHiddenField(in: record)
     var outcome = file.experiment.verifyingReplay(of: record.outcome)
@@ -32,6 +34,7 @@ struct RunCommand {
     if wantsLog { EventLog(context).write(record) }
     show(outcome, story: story, file: file)
     if telling.comesLast(for: file) { try telling.tell(outcome, in: file) }
+    try files.keep(seed: seed, hasFailed: outcome.finding != nil)
     return outcome.finding?.replayObstacle?.code ?? Self.code(of: outcome.verdict)
   }
 

@@ -63,7 +63,8 @@ struct ScenarioFile {
 
   /// The scenario of one seed as a document, with all that the seed draws written out.
   func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
-    try system.variants(of: scenario).scenario(for: seed).draft(for: seed)
+    let draft = try system.variants(of: scenario).scenario(for: seed).draft(for: seed)
+    return experiment.programs?.folder.map(draft.finding(filesIn:)) ?? draft
   }
 
   /// A run with all that its story needs; says on stderr if a message hides a field from the digest.

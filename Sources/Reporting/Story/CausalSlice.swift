@@ -58,7 +58,7 @@ struct CausalSlice {
     events = record.recorder.events
     notable = NotableEvents(record)
     let start = StoryRoots(record, notable: notable)
-    let trail = DataTrail(record).places
+    let trail = record.world.hasHosts ? ServerTimeline(record).places : DataTrail(record).places
     roots = trail.isEmpty ? start.places : trail
     idleEnd = trail.isEmpty && start.isEndIdle ? start.places.last : nil
     // A story about clients begins when the first of their operations that matter does.
@@ -67,7 +67,7 @@ struct CausalSlice {
     relevance = Relevance(ranking: ranking)
     guard let last = roots.last else { return }
     guard trail.isEmpty else {
-      follow(trail)
+      follow(trail, withSenders: !record.world.hasHosts)
       return
     }
     highlights = Array(ranking.onTopic.filter { !roots.contains($0) }.prefix(limit * 2 / 3))
@@ -88,9 +88,9 @@ struct CausalSlice {
   }
 
   /// Takes the events of a trail, and for the picture those that silently sent their messages.
-  private mutating func follow(_ trail: [Int]) {
+  private mutating func follow(_ trail: [Int], withSenders: Bool) {
     let senders = trail.map { events[$0] }.filter { $0.kind == .deliver && $0.cause != .genesis }
-      .map(\.cause.place).filter { !notable.isNotable($0) && isVisible($0) }
+      .map(\.cause.place).filter { withSenders && !notable.isNotable($0) && isVisible($0) }
     (highlights, places, isCut) = (trail, Set(trail + senders).sorted(), true)
   }
 

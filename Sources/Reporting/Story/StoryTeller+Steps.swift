@@ -93,7 +93,7 @@ extension StoryTeller {
     switch event.content {
     case .message(let message, let sender):
       // What a client learns says from whom.
-      if !event.details.contains(where: isToldAsLearned) {
+      if !event.details.contains(where: isToldAsLearned), !record.world.hasHosts || notes.isEmpty {
         let brief = StoryWords.brief(message)
         sentences.append("\(event.node) receives \"\(brief)\" from \(sender)\(delay(of: event)).")
       }
@@ -135,6 +135,8 @@ extension StoryTeller {
   func notes(of event: TraceEvent) -> [String] {
     let told: [String] = event.details.compactMap { detail in
       switch detail {
+      case .told(let sentence) where sentence.subjects.contains(.logLine):
+        return event.tellingLogLines.contains(sentence.text) ? sentence.text : nil
       case .told(let sentence):
         return slice.relevance.isOutshone(sentence, in: event) ? nil : sentence.text
       case .stops(let node, let mark): return "\(node) pauses right after \(mark)"

@@ -86,7 +86,10 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
       let event = record.recorder.events[place]
       return Moment(event, text: suspects.contains(place) ? teller.words(event) : "")
     }
-    horizon = record.evidence?.instant.map { $0 + ($0 - first.instant) / 2 }
+    // A story of one instant gives no measure of how late the violation may come.
+    horizon = record.evidence?.instant.flatMap {
+      $0 > first.instant ? $0 + ($0 - first.instant) / 2 : nil
+    }
   }
 
   /// What has to be asked about the run, in the order of the moments.

@@ -12,6 +12,8 @@ struct DiskConditions: Sendable {
   var waitingFileSyncs: [Int] = []
   /// Whether the node refused its damaged journal, after which it never starts again.
   var hasRefused = false
+  /// The active faults that make calls of a real server fail.
+  private(set) var failures: [DiskDisturbance] = []
 
   /// How many times as long a sync takes.
   var slowness: Int64 { factors.max() ?? 1 }
@@ -26,7 +28,8 @@ struct DiskConditions: Sendable {
     case .slow(let factor): factors.append(factor)
     case .stalled: stalls += 1
     case .torn: tears += 1
-    case .full, .syncError, .misdirected, .rot, .unreadable: break
+    case .full, .syncError: failures.append(disturbance)
+    case .misdirected, .rot, .unreadable: break
     }
   }
 
@@ -37,13 +40,15 @@ struct DiskConditions: Sendable {
       if let place = factors.firstIndex(of: factor) { factors.remove(at: place) }
     case .stalled: stalls = max(0, stalls - 1)
     case .torn: tears = max(0, tears - 1)
-    case .full, .syncError, .misdirected, .rot, .unreadable: break
+    case .full, .syncError:
+      if let place = failures.firstIndex(of: disturbance) { failures.remove(at: place) }
+    case .misdirected, .rot, .unreadable: break
     }
   }
 
   /// Takes all of them back; what waits goes on waiting.
   mutating func heal() {
-    factors = []
+    (factors, failures) = ([], [])
     (stalls, tears) = (0, 0)
   }
 }

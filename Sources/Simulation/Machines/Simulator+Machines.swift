@@ -22,6 +22,7 @@ extension Simulator {
     // External programs are measured by their supervisor.
     if deployment.programs != nil {
       (unobserved.metrics, unobserved.remarks) = (caveats.metrics, caveats.remarks)
+      (unobserved.claims, unobserved.historyWaiver) = (caveats.claims, caveats.historyWaiver)
     }
     return unobserved
   }

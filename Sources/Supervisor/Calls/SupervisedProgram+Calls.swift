@@ -33,6 +33,7 @@ extension SupervisedProgram {
     case .kill, .tkill, .tgkill: sendSignal(call.kind, from: thread)
     case .pause, .sigsuspend, .sigtimedwait: awaitSignal(call.kind, in: thread)
     case .wait4, .waitid: awaitChild(call.kind, in: thread)
+    case .ofHost, .ofHostAtOnce: handleHostCall(of: thread)
     case .exit: exit(thread)
     case .yield: .answer(0)
     case .getpid: .answer(Int(thread.process.virtualIdentifier))

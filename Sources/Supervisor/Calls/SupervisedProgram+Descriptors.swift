@@ -14,7 +14,9 @@ extension SupervisedProgram {
       let (first, last) = (arguments[0] & 0xffff_ffff, arguments[1] & 0xffff_ffff)
       let onlyMarks: Bool = arguments[2] & 4 != 0
       process.files.close { !onlyMarks && first <= $0 && $0 <= last }
-    default: break
+    case .shutdown:
+      if let file = socketFile(arguments.integer(0), of: thread) { return shutDown(file, for: thread) }
+    default: if let treatment = changeInterest(for: thread) { return treatment }
     }
     hasChanged = true
     return .execute
@@ -23,6 +25,9 @@ extension SupervisedProgram {
   /// `dup`, and `fcntl` with `F_DUPFD` or `F_DUPFD_CLOEXEC`.
   func duplicate(_ call: SystemCall, for thread: TracedThread) -> Treatment {
     let (old, process) = (thread.registers.integer(0), thread.process)
+    if call == .fcntl, thread.registers.integer(1) == F_SETFL {
+      socketFile(old, of: thread)?.isBlocking = thread.registers.integer(2) & O_NONBLOCK == 0
+    }
     guard call == .dup || [0, 1_030].contains(thread.registers.integer(1)),
       process.files.simulated.contains(key: old)
     else { return .execute }
@@ -49,7 +54,7 @@ extension SupervisedProgram {
   }
 
   /// What becomes of a read of a simulated file that has nothing.
-  func awaitInput(of file: any SimulatedFile, in thread: TracedThread) -> Treatment {
+  func awaitInput(of file: any ReadableFile, in thread: TracedThread) -> Treatment {
     guard file.placeholder.copy.isBlocking else {
       return pollAgain(thread, timeout: 0) ?? .failure(EAGAIN)
     }
@@ -75,14 +80,16 @@ extension SupervisedProgram {
     let (address, flags) = (arguments[first], arguments.integer(first + 1))
     guard let path = thread.string(at: address) else { return .execute }
     // Below these two, a path means something else to us than to the program; no named pipe lies there.
-    if path.hasPrefix("/proc/") { return open(path, belowProcAt: address, for: thread) }
-    guard !path.hasPrefix("/dev/") || path.hasPrefix("/dev/shm/") else { return .execute }
+    if path.hasPrefix("/proc/"), host == nil { return open(path, belowProcAt: address, for: thread) }
+    guard !path.hasPrefix("/dev/") || path.hasPrefix("/dev/shm/"), !path.hasPrefix("/proc/") else {
+      return .execute
+    }
     let folder: Int32 = call == .open ? AT_FDCWD : arguments.integer(0)
-    let base: String = "/proc/\(thread.identifier)/" + (folder == AT_FDCWD ? "cwd" : "fd/\(folder)")
-    let whole: String = path.hasPrefix("/") ? path : "\(base)/\(path)"
+    let base: String = path.hasPrefix("/") ? "root" : folder == AT_FDCWD ? "cwd" : "fd/\(folder)"
+    let whole: String = "/proc/\(thread.identifier)/\(base)/\(path)"
     var status = stat()
     guard flags & O_DIRECTORY == 0, stat(whole, &status) == 0, status.st_mode & S_IFMT == S_IFIFO
-    else { return .execute }
+    else { return host.map { open(at: first, flags: flags, for: thread, on: $0) } ?? .execute }
     return open(pipeAt: whole, flags: flags, for: thread)
   }
 

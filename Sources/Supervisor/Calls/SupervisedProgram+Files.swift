@@ -10,7 +10,7 @@ extension SupervisedProgram {
 
   func file(_ number: Int32, of thread: TracedThread) -> DescriptorTable.File? {
     do throws(ProgramFailure) {
-      return try thread.process.file(number, outputs: outputInodes)
+      return try thread.process.file(number, outputs: outputInodes, disk: host?.disk)
     } catch {
       failure = error
       return nil
@@ -30,6 +30,7 @@ extension SupervisedProgram {
           else { return total }
           return total + max(0, count)
         })
+    case .simulated(let file as SocketFile): return receive(from: file, by: call, for: thread)
     case .simulated(let file as TimerFile) where call == .read || call == .readv:
       return read(file, by: call, for: thread)
     case .simulated(let file as SignalFile) where call == .read || call == .readv:
@@ -49,22 +50,32 @@ extension SupervisedProgram {
     }
   }
 
+  /// The flags of a call that sends or receives.
+  func messageFlags(of call: SystemCall, in thread: TracedThread) -> Int {
+    switch call {
+    case .recvfrom, .sendto: thread.registers[3]
+    case .recvmsg, .sendmsg: thread.registers[2]
+    default: 0
+    }
+  }
+
   private func mayWait(_ call: SystemCall, on copy: Descriptor, in thread: TracedThread) -> Bool {
-    let flags =
-      switch call {
-      case .recvfrom, .sendto: thread.registers[3]
-      case .recvmsg, .sendmsg: thread.registers[2]
-      default: 0
-      }
-    return flags & MSG_DONTWAIT == 0 && copy.isBlocking
+    messageFlags(of: call, in: thread) & MSG_DONTWAIT == 0 && copy.isBlocking
   }
 
   func write(_ call: SystemCall, for thread: TracedThread) -> Treatment {
     switch file(thread.registers.integer(0), of: thread) {
     case .output(let stream, let copy) where call == .write || call == .writev:
       return emit(call, to: stream, through: copy, from: thread)
+    case .simulated(let file as SocketFile): return send(through: file, by: call, for: thread)
     case .simulated: return .failure(EINVAL)
+    case .data(let file, let copy) where call == .write || call == .writev:
+      guard let host else { preconditionFailure("only a real server has a disk") }
+      return write(call, to: file, through: copy, at: nil, for: thread, on: host)
     case .stream(let copy):
+      if host != nil, isForeignSocket(at: recipientAddress(of: call, in: thread), for: thread) {
+        return .failure(ECONNREFUSED)
+      }
       guard mayWait(call, on: copy, in: thread) else { break }
       guard copy.ready(for: POLLOUT) != 0 else { return awaitRoom(in: copy, for: thread) }
       guard call != .sendmsg, !copy.keepsMessageBounds,
@@ -92,9 +103,15 @@ extension SupervisedProgram {
     of call: SystemCall, in thread: TracedThread
   ) -> [(address: Int, length: Int)]? {
     let arguments = thread.registers
-    guard call == .readv || call == .writev else { return [(arguments[1], max(0, arguments[2]))] }
-    let count = min(max(0, Int(arguments.integer(2))), 1_024)
-    return thread.read(count * 2, of: Int.self, at: arguments[1]).map { words in
+    var (address, count): (Int, Int) = (arguments[1], Int(arguments.integer(2)))
+    if call == .sendmsg || call == .recvmsg {
+      guard let header = thread.read(4, of: Int.self, at: arguments[1]) else { return nil }
+      (address, count) = (header[2], header[3])
+    } else if call != .readv, call != .writev {
+      return [(arguments[1], max(0, arguments[2]))]
+    }
+    count = min(max(0, count), 1_024)
+    return thread.read(count * 2, of: Int.self, at: address).map { words in
       (0..<count).map { (words[2 * $0], max(0, words[2 * $0 + 1])) }
     }
   }
@@ -102,7 +119,7 @@ extension SupervisedProgram {
   /// Some of what a write is to write, and whether more follows; nil for a bad address.
   ///
   /// The default of 16 MiB makes a longer write a short one.
-  private func bytes(
+  func bytes(
     of call: SystemCall, in thread: TracedThread, from start: Int = 0, atMost limit: Int = 1 << 24
   ) -> (bytes: [UInt8], hasMore: Bool)? {
     guard let vectors = vectors(of: call, in: thread) else { return nil }
@@ -121,7 +138,7 @@ extension SupervisedProgram {
   private func emit(
     _ call: SystemCall, to stream: Int, through copy: Descriptor, from thread: TracedThread
   ) -> Treatment {
-    guard stream == 1 || clock.maySend else { return .postpone }
+    guard stream != 0 || clock.maySend else { return .postpone }
     clock.noteIdleness()
     clock.emptyPolls = 0
     let done: Int = thread.call?.progress ?? 0

@@ -1,4 +1,5 @@
 #if os(Linux) && arch(x86_64)
+import Determinism
 import OrreryPlatform
 
 /// `poll`, `select` and `epoll_wait`: readiness is the kernel's, asked of our copies of the descriptors.
@@ -26,10 +27,10 @@ extension SupervisedProgram {
   private func events(_ wanted: Int32, of number: Int32, in thread: TracedThread) -> Int32 {
     switch file(number, of: thread) {
     case nil: POLLNVAL
-    case .plain, .random: wanted & (POLLIN | POLLOUT)
+    case .plain, .random, .data: wanted & (POLLIN | POLLOUT)
     case .output: wanted & POLLOUT
     case .stream(let copy): copy.ready(for: wanted)
-    case .simulated(let file): file.placeholder.isReadable ? wanted & POLLIN : 0
+    case .simulated(let file): file.events & (wanted | POLLERR | POLLHUP)
     }
   }
 
@@ -95,7 +96,13 @@ extension SupervisedProgram {
   func epoll(_ call: SystemCall, for thread: TracedThread) -> Treatment {
     refreshSignalFiles(for: thread)
     let arguments = thread.registers
-    guard events(POLLIN, of: arguments.integer(0), in: thread) == 0 else {
+    if let file = thread.process.files.simulated[arguments.integer(0)] as? EpollFile {
+      guard arguments.integer(2) > 0 else { return .failure(EINVAL) }
+      if case let found = file.take(atMost: Int(arguments.integer(2))), !found.isEmpty {
+        clock.emptyPolls = 0
+        return answer(found.count, writing: found, at: arguments[1], in: thread)
+      }
+    } else if events(POLLIN, of: arguments.integer(0), in: thread) != 0 {
       clock.emptyPolls = 0
       return .execute
     }

@@ -20,6 +20,8 @@ enum SystemCall: Int, CaseIterable {
   case getPriority = 140, setPriority = 141, setParameters = 142, getParameters = 143
   case setScheduler = 144, getScheduler = 145, prlimit = 302
   case setAttributes = 314, getAttributes = 315
+  /// Any `HostCall`, by whether it is immediate.
+  case ofHost = -100, ofHostAtOnce = -101
 
   /// Whether a loop of nothing but such calls is busy waiting.
   var isPolling: Bool {
@@ -34,7 +36,8 @@ enum SystemCall: Int, CaseIterable {
   /// So trapping one more such call changes no run.
   var isImmediate: Bool {
     switch self {
-    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid: true
+    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid, .ofHostAtOnce:
+      true
     default: placeOfIdentifier != nil
     }
   }
@@ -73,19 +76,28 @@ enum SystemCall: Int, CaseIterable {
   ]
 
   /// The seccomp filter, as `sock_filter` instructions; calls that it does not name run as they are.
-  static let filter: [UInt] = {
+  static let filter: [UInt] = makeFilter(alsoTracing: [])
+  static let filterOfServers: [UInt] = makeFilter(alsoTracing: HostCall.allCases)
+
+  private static func makeFilter(alsoTracing others: [HostCall]) -> [UInt] {
     let (trace, fail, allow, killProcess) = (0x7ff0_0000, 0x5_0000, 0x7fff_0000, 0x8000_0000)
     let load = { (offset: Int) in UInt(0x20 | offset << 32) }
     let skipUnless = { (value: Int) in UInt(0x15 | 1 << 24) | UInt(value) << 32 }
     let skipIf = { (value: Int) in UInt(0x15 | 1 << 16) | UInt(value) << 32 }
     let answer = { (action: Int) in UInt(0x06) | UInt(action) << 32 }
-    let traced: [(Int, Int)] = (allCases.map(\.rawValue) + refusals.keys).map { ($0, trace) }
+    let numbers: [Int] = allCases.map(\.rawValue).filter { $0 >= 0 } + refusals.keys
+    let traced: [(Int, Int)] = (numbers + others.filter { $0 != .mmap }.map(\.rawValue)).map { ($0, trace) }
     let actions: [(Int, Int)] = traced + fixedAnswers.map { ($0, fail | Int($1)) }
     // Programs for another architecture number their calls differently.
     let architecture = [load(4), skipIf(0xc000_003e), answer(killProcess)]
+    // Of mmap, only a call with MAP_SHARED among its flags matters.
+    let skipUnlessShared: UInt = 0x45 | 1 << 24 | 1 << 32
+    let shared: [UInt] = [
+      skipIf(HostCall.mmap.rawValue), answer(allow), load(40), skipUnlessShared, answer(trace),
+    ]
     return architecture + [load(0)] + actions.flatMap { [skipUnless($0), answer($1)] }
-      + [answer(allow)]
-  }()
+      + (others.contains(.mmap) ? shared : []) + [answer(allow)]
+  }
 }
 
 /// What becomes of a trapped call.

@@ -13,22 +13,26 @@ struct DescriptorTable {
     /// They never wait.
     case plain
     case random
-    /// The program's stdout (0) or stderr (1).
+    /// The program's stdout (0) or stderr (1), or the assertions of a real server (2).
     case output(Int, copy: Descriptor)
     /// They may wait; our copy of the descriptor tells whether they would.
     case stream(Descriptor)
     case simulated(any SimulatedFile)
+    /// A file or directory on the disk of a real server.
+    case data(DataFile, copy: Descriptor)
 
-    /// What our copy of a real file is, given the inodes of stdout and stderr.
-    init(_ copy: Descriptor, outputs: [ino_t]) {
+    /// What our copy of a real file is, given the inodes of the outputs.
+    init(_ copy: Descriptor, outputs: [Inode], disk: NodeDisk?) {
       let status: stat = copy.status
+      if let stream = outputs.firstIndex(of: status.inode) {
+        self = .output(stream, copy: copy)
+        return
+      }
       // The devices 1:8 and 1:9 are /dev/random and /dev/urandom.
       self =
         switch status.st_mode & S_IFMT {
-        case S_IFREG, S_IFDIR, S_IFBLK: .plain
+        case S_IFREG, S_IFDIR, S_IFBLK: disk?[status].map { .data($0, copy: copy) } ?? .plain
         case S_IFCHR: [0x108, 0x109].contains(status.st_rdev) ? .random : .plain
-        case S_IFIFO:
-          outputs.firstIndex(of: status.st_ino).map { .output($0, copy: copy) } ?? .stream(copy)
         default: .stream(copy)
         }
     }
@@ -37,6 +41,8 @@ struct DescriptorTable {
   /// In the order of their numbers, which is the order in which they become ready within one instant.
   var simulated: SortedMap<Int32, any SimulatedFile> = SortedMap()
   var cache: [Int32: File] = [:]
+  /// The entries of open directories that a real server has yet to read.
+  var listings: [Int32: ArraySlice<[UInt8]>] = [:]
 
   /// The table of a child of `fork`.
   var inherited: DescriptorTable { DescriptorTable(simulated: simulated) }
@@ -44,7 +50,9 @@ struct DescriptorTable {
   subscript(number: Int32) -> File? { cache[number] ?? simulated[number].map(File.simulated) }
 
   /// Drops our copy before the process closes a descriptor; it would keep a pipe open.
-  mutating func close(_ number: Int32) { (cache[number], simulated[number]) = (nil, nil) }
+  mutating func close(_ number: Int32) {
+    (cache[number], simulated[number], listings[number]) = (nil, nil, nil)
+  }
 
   /// The same for the simulated files that a condition names, and for the whole cache.
   mutating func close(where isClosed: (Int32) -> Bool) {

@@ -3,7 +3,17 @@ import OrreryPlatform
 
 /// An open file whose behaviour the supervisor decides; only the thread of its program touches it.
 protocol SimulatedFile: AnyObject, Sendable {
+  /// What `poll` says about it.
+  var events: Int32 { get }
+}
+
+/// One that is at most readable.
+protocol ReadableFile: SimulatedFile {
   var placeholder: Placeholder { get }
+}
+
+extension ReadableFile {
+  var events: Int32 { placeholder.isReadable ? POLLIN : 0 }
 }
 
 /// Our copy of the eventfd that a program holds for a simulated file.
@@ -36,7 +46,7 @@ final class Placeholder {
 }
 
 /// A timerfd.
-final class TimerFile: SimulatedFile, @unchecked Sendable {
+final class TimerFile: ReadableFile, @unchecked Sendable {
   let placeholder: Placeholder
   var timer: IntervalTimer
 
@@ -46,7 +56,7 @@ final class TimerFile: SimulatedFile, @unchecked Sendable {
 }
 
 /// A signalfd.
-final class SignalFile: SimulatedFile, @unchecked Sendable {
+final class SignalFile: ReadableFile, @unchecked Sendable {
   let placeholder: Placeholder
   var mask: UInt64
 

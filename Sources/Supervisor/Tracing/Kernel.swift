@@ -10,12 +10,15 @@ enum Kernel: Int {
   case tkill = 200
   case setAffinity = 203
   case getAffinity = 204
+  case listDirectory = 217
+  case epollWait = 232
   case tgkill = 234
   case queueToThread = 297
   case getProcessor = 309
   case readMemory = 310
   case writeMemory = 311
   case openProcess = 434
+  case openBeneath = 437
   case copyDescriptor = 438
 
   /// Makes the call; returns its result or a negated errno.

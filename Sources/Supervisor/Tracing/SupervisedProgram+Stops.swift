@@ -91,7 +91,8 @@ extension SupervisedProgram {
   private func trap(_ thread: TracedThread) -> Treatment? {
     thread.transferRegisters(.getRegisters)
     thread.restart = nil
-    guard let kind = SystemCall(rawValue: thread.registers.call) else {
+    let ofHost: SystemCall? = host == nil ? nil : HostCall(rawValue: thread.registers.call)?.kind
+    guard let kind = ofHost ?? SystemCall(rawValue: thread.registers.call) else {
       return SystemCall.refusals[thread.registers.call].map { refuse($0.name, with: $0.code) }
         ?? SystemCall.fixedAnswers[thread.registers.call].map(Treatment.failure) ?? .execute
     }

@@ -32,7 +32,10 @@ final class SupervisedProgram: ExternalProgram {
   let group: pid_t
   let hasFilter: Bool = !HandOver.isPrepared
   let watchdog: Watchdog
-  let outputInodes: [ino_t]
+  let outputInodes: [Inode]
+  /// The node of a real server, which owns this program.
+  unowned let host: Host?
+  private(set) lazy var view: FileView = FileView(of: group)
   private let limits: ProgramLimits
   private let randomness: Randomness
   private let switching: Ratio
@@ -40,12 +43,17 @@ final class SupervisedProgram: ExternalProgram {
   private var current: TracedThread?
   private var isDead: Bool = false
 
-  init(_ launch: Launch, seed: UInt64, switching: UInt64) throws(ProgramFailure) {
-    (limits, randomness) = (launch.limits, Randomness(seed: seed))
+  init(
+    _ launch: Launch, seed: UInt64, switching: UInt64, on host: Host? = nil
+  ) throws(ProgramFailure) {
+    (limits, randomness, self.host) = (launch.limits, Randomness(seed: seed), host)
     self.switching = Ratio(switching, in: 1_000_000)
     streams = try Streams(limits: limits)
-    outputInodes = streams.outputs.map(\.status.st_ino)
-    group = try streams.connect(to: launch, group: 0, filter: hasFilter ? SystemCall.filter : [])
+    outputInodes = streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
+    let filter: [UInt] = host == nil ? SystemCall.filter : SystemCall.filterOfServers
+    group = try streams.connect(
+      to: launch, group: 0, filter: hasFilter ? filter : [],
+      confine: host.map { host in { host.sandbox.confining(host, texts: $0, work: $1) } })
     watchdog = Watchdog(group: group, limits: limits)
     processCount =
       TracedProcess.leastVirtualIdentifier + pid_t(draw(.processIdentifier).below(1_000_000))
@@ -152,6 +160,8 @@ final class SupervisedProgram: ExternalProgram {
       OrreryPlatform.kill(-group, SIGKILL)
       while nextStop() != nil {}
     }
+    // Sockets close in an order of our choice, not in that in which their owners are released.
+    for process in processes { process.files.close { _ in true } }
     (threads, processes, current) = ([], [], nil)
   }
 }

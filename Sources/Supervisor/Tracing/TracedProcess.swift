@@ -62,8 +62,10 @@ final class TracedProcess {
     return Descriptor(owning: copy)
   }
 
-  /// What a descriptor stands for, given the inodes of stdout and stderr; nil if it is not open.
-  func file(_ number: Int32, outputs: [ino_t]) throws(ProgramFailure) -> DescriptorTable.File? {
+  /// What a descriptor stands for, given the inodes of the outputs; nil if it is not open.
+  func file(
+    _ number: Int32, outputs: [Inode], disk: NodeDisk?
+  ) throws(ProgramFailure) -> DescriptorTable.File? {
     if let known = files[number] { return known }
     let copy: Descriptor
     do throws(ProgramFailure) {
@@ -74,7 +76,7 @@ final class TracedProcess {
       }
       throw .lostControl(call: call, code: code)
     }
-    files.cache[number] = DescriptorTable.File(copy, outputs: outputs)
+    files.cache[number] = DescriptorTable.File(copy, outputs: outputs, disk: disk)
     return files[number]
   }
 }

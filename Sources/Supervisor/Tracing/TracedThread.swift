@@ -30,6 +30,8 @@ final class TracedThread {
     var lockOwner: pid_t?
     /// Our reading end of the named pipe that it waits to open.
     var standIn: Descriptor?
+    /// The fsync for which it waits.
+    var sync: Host.Sync?
   }
 
   /// What is left to do when the kernel has executed a call.

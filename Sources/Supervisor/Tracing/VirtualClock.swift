@@ -17,7 +17,7 @@ struct VirtualClock {
   }
 
   /// What the wall clock shows when a run starts: 2026-01-01T00:00:00Z.
-  private static let epoch: Int64 = 1_767_225_600_000_000_000
+  static let epoch: Int64 = 1_767_225_600_000_000_000
   /// What the monotonic clock shows then; some runtimes take zero for "unset".
   private static let uptime: Int64 = 1_000_000_000_000
   private static let callCost: Int64 = 200

@@ -13,9 +13,10 @@ extension System {
       return [WorkloadReference(name: "", clients: nil, options: options)]
     }
     return workloads.map { name in
-      let plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
+      var plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
+      if self.name == Scenario.serversProtocol { plain = plain.setting("command", to: Self.command) }
       let clients = form(example: plain, in: clusters) { roles, value in
-        document(roles: roles, clients: value, options: nil)
+        document(roles: roles, clients: value, options: leastOptions)
       }
       // A system may refuse a workload's defaults before it reads its options.
       let changed = (clients?.keys ?? []).filter { plain[[$0.name]] == nil }.flatMap { key in
@@ -28,6 +29,15 @@ extension System {
       }
       return WorkloadReference(name: name, clients: clients.map(withClientCount), options: options)
     }
+  }
+
+  private static var command: JSON5Value { .list([.text("./start.sh")]) }
+
+  /// Real servers cannot do without options, and read them before the clients.
+  private var leastOptions: JSON5Value? {
+    guard name == Scenario.serversProtocol else { return nil }
+    let program: JSON5Value = .object(of: [("command", Self.command)])
+    return .object(of: [("programs", .object(of: [(roles[0].name, program)]))])
   }
 
   /// The scenario fills in `count` before a workload's decoder sees the section.

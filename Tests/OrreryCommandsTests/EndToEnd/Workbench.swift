@@ -72,6 +72,14 @@ final class Workbench {
     return result
   }
 
+  /// Runs a shell command for at most two minutes, without the signal mask of the test's thread.
+  func shell(_ command: String) throws -> Result {
+    try start(
+      "--default-signal timeout -s KILL 120 sh -c", by: URL(fileURLWithPath: "/usr/bin/env"),
+      followedBy: [command]
+    ).result()
+  }
+
   /// Starts a command line.
   func start(
     _ line: String, input: String = "", by program: URL = program,

@@ -155,6 +155,10 @@ struct FuzzCommand {
     if context.options.wantsJSON { try stories.tell() }
     text.write()
     if !context.options.wantsJSON { try stories.tell() }
+    for group in review.result.groups.prefix(5) {
+      guard let file = files.first(where: { $0.scenario.name == group.scenario }) else { continue }
+      try? ServerFiles(context: context, file: file).keep(seed: group.example.seed, hasFailed: true)
+    }
     text.writeNextStep()
   }
 

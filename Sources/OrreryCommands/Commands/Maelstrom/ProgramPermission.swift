@@ -2,6 +2,7 @@ import Exploration
 import OrreryPlatform
 import Simulation
 import Supervisor
+import Synchronization
 import Terminal
 
 /// Which external programs this command may start: only those that its command line names.
@@ -9,10 +10,18 @@ enum ProgramPermission {
   /// Tells the children of a command which process they must not outlive.
   private static let parentVariable: String = "ORRERY_PARENT"
 
-  /// The options that give another process, or a later command, the same permissions.
-  static var options: [String] { AllowedCommands.all.flatMap { ["--allow", text(of: $0)] } }
+  /// Whether `--allow-scenario` is given.
+  static let trustsNamedScenarios: Atomic<Bool> = Atomic(false)
 
-  static func allows(_ command: [String]) -> Bool { AllowedCommands.all.contains(command) }
+  /// The options that give another process, or a later command, the same permissions.
+  static var options: [String] {
+    trustsNamedScenarios.load(ordering: .relaxed)
+      ? ["--\(FlagName.allowScenario.rawValue)"] : AllowedCommands.all.flatMap { ["--allow", text(of: $0)] }
+  }
+
+  static func allows(_ programs: ExternalPrograms) -> Bool {
+    programs.commands.allSatisfy(AllowedCommands.all.contains)
+  }
 
   /// Allows the commands of `--allow`.
   static func grant(_ texts: [String]) throws(CommandFailure) {
@@ -30,16 +39,31 @@ enum ProgramPermission {
     AllowedCommands.add(command)
   }
 
-  /// Refuses a scenario whose program is not allowed, or not there.
+  /// Refuses a scenario whose programs are not allowed, or not there.
   static func require(for file: ScenarioFile) throws(CommandFailure) {
-    guard let command = file.experiment.programs?.command else { return }
-    guard allows(command) else {
-      throw CommandFailure(
-        "\(Program.name): \(file.path) starts a program, which a file may not do by itself\n"
-          + "  the program is not sandboxed; if you trust it, add\n"
-          + "  --allow \(ShellWord(text(of: command)))\n", code: .usage)
+    guard let programs = file.experiment.programs else { return }
+    if trustsNamedScenarios.load(ordering: .relaxed) {
+      for command in programs.commands { grant(command: command) }
     }
-    try requireProgram(command[0])
+    let missing: [String] = programs.commands.filter { !AllowedCommands.all.contains($0) }
+      .map { "  --allow \(ShellWord(text(of: $0)))\n" }
+    guard missing.isEmpty else {
+      let isOne: Bool = programs.folder == nil
+      throw CommandFailure(
+        "\(Program.name): \(file.path) starts \(isOne ? "a program" : "programs"), which a file may not do by itself\n"
+          + (isOne
+            ? "  the program is not sandboxed; if you trust it, add\n"
+            : "  they can read your files; if you trust them, add --allow-scenario, or\n")
+          + missing.joined(), code: .usage)
+    }
+    guard let folder = programs.folder else { return try requireProgram(programs.commands[0][0]) }
+    for word in programs.commands.map({ $0[0] }) where !word.contains("$") {
+      let isOwn: Bool = word.contains("/") && !word.hasPrefix("/") && folder != "."
+      try requireProgram(isOwn ? "\(folder)/\(word.trimmingPrefix("./"))".replacing("//", with: "/") : word)
+    }
+    guard let obstacle = HostPlan.obstacle else { return }
+    let lines: [String] = TextLayout.wrap("real servers cannot run here: \(obstacle)", width: 72)
+    throw CommandFailure("\(Program.name): \(lines.joined(separator: "\n  "))\n", code: .inconclusive)
   }
 
   static func requireProgram(_ word: String) throws(CommandFailure) {

@@ -1,5 +1,6 @@
 import Checking
 import Determinism
+import Exploration
 import Histories
 
 /// Adya's direct serialization graph with range reads, from the commit order that the server reports.
@@ -57,9 +58,7 @@ struct SerializationGraph {
       shortestCycle(through: start) { edges[$0].map(\.target).filter { blocked[$0] } }
     }
     guard let cycle = cycles.first else {
-      let isExercised = edges.contains { !$0.isEmpty }
-      return Assessment(
-        isExercised ? .valid : .unknown(advice: "no committed transaction depends on another"))
+      return edges.contains { !$0.isEmpty } ? Assessment(.valid) : .unexercised
     }
     let links = zip(cycle, cycle.dropFirst() + [cycle[0]]).compactMap { source, target in
       let parallel = edges[source].filter { $0.target == target }

@@ -3,7 +3,7 @@ import Testing
 
 /// What a finding tells the author of a node, and the ways into its run.
 @Suite(.enabled(if: Workbench.canSupervise)) struct ProgramDiagnosisTests {
-  private let echo = "-w echo --node-count 1 --time-limit 1 --seed 1"
+  private let echo = "-w echo --node-count 1 --time-limit 1 --rate 20 --seed 1"
 
   private func detail(of result: Workbench.Result) throws -> String {
     try #require(try result.value("finding.detail", as: String.self), "\(result.output)")
@@ -91,12 +91,10 @@ import Testing
     let process = try #require(try bench.read(replay.output).firstMatch(of: /gdb -p (\d+)/)?.1)
     #expect(try !bench.read(replay.output).contains("echo_ok"))
     let commands = ["handle SIGSTOP nostop noprint nopass", "break write", "continue", "detach"]
-    let gdb = try bench.start(
-      "-nx -batch -p \(process)", by: URL(fileURLWithPath: "/usr/bin/gdb"),
-      environment: ["DEBUGINFOD_URLS": ""], followedBy: commands.flatMap { ["-ex", $0] }
-    ).result()
+    let options = commands.map { "-ex '\($0)'" }.joined(separator: " ")
+    let gdb = try bench.shell("DEBUGINFOD_URLS= gdb -nx -batch -p \(process) \(options)")
     #expect(gdb.output.contains(/Breakpoint 1[.\d]*, .*write/), "\(gdb.output)\(gdb.errors)")
-    kill(pid_t(process) ?? .max, SIGCONT)
+    kill(try #require(pid_t(process)), SIGCONT)
     try replay.wait { try bench.read(replay.output).contains("echo_ok") }
   }
 }

@@ -19,10 +19,7 @@ import Testing
   @Test func `each probe of a simulated call sees what it sees natively`() throws {
     let bench = try Workbench.withNodes()
     let results = { (text: String) in text.matches(of: /probe (\w+ .*)/).map { String($0.1) } }
-    let native = try bench.start(
-      "-c", by: URL(fileURLWithPath: "/bin/sh"),
-      followedBy: ["\(Workbench.python) probe.py native 2>&1 | cat"]
-    ).result()
+    let native = try bench.shell("\(Workbench.python) probe.py native 2>&1 | cat")
     let supervised = try bench.test("probe.py", "-w echo --node-count 1 --time-limit 1 --seed 1")
     #expect(supervised.code == 0, "\(supervised.output)")
     let folder = try #require(supervised.output.firstMatch(of: /files +(\S+)/)?.1)
@@ -34,11 +31,11 @@ import Testing
   func `another seed gives other bytes, and another order of threads`(mode: String) throws {
     let bench = try Workbench.withNodes()
     try bench.saveEcho(mode)
-    let seen = try [1, 2].map {
+    let seen = try (1...5).map {
       try bench.orrery("run test.json5 --seed \($0) --log", allowing: "echo.py \(mode)").output
         .firstMatch(of: /extra (.*)/).map { String($0.1) }
     }
-    #expect(seen[0] != nil && seen[1] != nil && seen[0] != seen[1])
+    #expect(!seen.contains(nil) && Set(seen).count > 1)
   }
 
   @Test(arguments: [

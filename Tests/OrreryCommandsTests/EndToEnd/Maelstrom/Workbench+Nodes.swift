@@ -11,7 +11,7 @@ extension Workbench {
   /// A workbench with the nodes in its folder.
   static func withNodes() throws -> Workbench {
     let bench = try Workbench()
-    for name in ["echo.py", "store.py", "no_ptrace.py", "probe.py"] {
+    for name in ["echo.py", "store.py", "no_ptrace.py", "probe.py", "sockets.py", "hosted.py"] {
       try FileManager.default.copyItem(
         at: repository.appending(path: "Tests/Nodes/\(name)"),
         to: bench.folder.appending(path: name))

@@ -1,0 +1,41 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+
+/// A segment on its way between two nodes.
+struct Frame: WireMessage, CustomReflectable {
+  let segment: Segment
+  /// The session's digest when it was sent.
+  let context: UInt64
+
+  /// With the headers of Ethernet, IP and TCP for each packet of 1,500 bytes.
+  var wireSize: Int { segment.payload.count + 66 * (1 + segment.payload.count / 1_448) }
+
+  func visitFields(_ visitor: inout some FieldVisitor) {
+    visitor.visit(case: segment.kind.rawValue)
+    visitor.visit(UInt64(segment.source.port) << 16 | UInt64(segment.destination.port))
+    visitor.visit(segment.sequence)
+    visitor.visit(segment.acknowledged)
+    visitor.visit(Digest(of: segment.payload).value)
+    visitor.visit(context)
+  }
+
+  /// The other fields of a segment follow from these, and from its link.
+  var customMirror: Mirror { Mirror(self, children: ["context": context]) }
+
+  var description: String {
+    let names: [String] = ["SYN", "SYN-ACK", "ACK", "FIN", "RST", "probe", "UDP", "port unreachable"]
+    let ports: String = "\(segment.source.port) > \(segment.destination.port)"
+    guard !segment.payload.isEmpty else { return "\(names[Int(segment.kind.rawValue)]) \(ports)" }
+    let start: [UInt8] = segment.payload.prefix(48).map { (32..<127).contains($0) ? $0 : 46 }
+    return "\(segment.kind == .datagram ? "UDP" : "TCP") \(ports), \(segment.payload.count) bytes: "
+      + String(decoding: start, as: UTF8.self)
+  }
+}
+
+extension Segment {
+  var recipient: NodeID {
+    guard let place = destination.node else { preconditionFailure("only nodes have a route") }
+    return NodeID(place)
+  }
+}

@@ -1,0 +1,205 @@
+import Determinism
+import Histories
+import ProtocolKit
+import Simulation
+import Supervisor
+import Text
+
+/// A client: it gives its driver the operations of the workload, one at a time, and ends the run.
+///
+/// Without a final phase it works on after the faults have healed, which shows what they have lost. With
+/// one it rests during the quiet phase, and then repeats its final reads until they succeed.
+extension ServerMachine {
+  private static let pollInterval: Nanoseconds = .milliseconds(100)
+
+  private var options: ServerOptions { session.options }
+  private var worker: Int { node.id.denseIndex - options.cluster.serverCount }
+
+  func beginClient(with effects: inout Effects<Frame>) {
+    guard options.workload != nil else { return }
+    planOperation(with: &effects)
+    effects.setTimer(Timer.end, after: options.end - effects.now)
+  }
+
+  private func planOperation(with effects: inout Effects<Frame>) {
+    guard node.client.finalStart == nil else { return planFinal(with: &effects) }
+    guard let interval = options.workload?.interval else { return }
+    let mean: Nanoseconds = interval * Int64(options.cluster.clients.count)
+    effects.setTimer(Timer.operation, after: effects.choose().between(.zero, mean * 2))
+  }
+
+  private func planFinal(with effects: inout Effects<Frame>) {
+    guard let start = node.client.finalStart,
+      let (request, delay) = session.workload?.finalRequest(of: worker, after: node.client.finalCount),
+      node.client.finalCount == 0 || effects.now + delay < start + WorkloadOptions.finalTime
+    else { return node.client.isDone = true }
+    node.client.finalCount += 1
+    node.client.planned = request
+    effects.setTimer(Timer.operation, after: delay)
+  }
+
+  func beginOperation(with effects: inout Effects<Frame>) {
+    guard node.client.open == nil, !node.client.isDone, let workload = options.workload else { return }
+    let rests: Bool = workload.workload.hasFinalPhase && session.hasHealed
+    guard node.client.planned != nil || !rests else { return }
+    guard node.client.planned != nil || node.state == .ready else {
+      return planOperation(with: &effects)
+    }
+    guard
+      let request = node.client.planned.take()
+        ?? session.workload?.request(of: worker, by: effects.choose())
+    else { return }
+    let process = ProcessID(Int64(worker + node.client.generation * options.cluster.clients.count))
+    let operation: OperationID = effects.invoke(
+      Invocation(process: process, function: request.function, key: request.key, input: request.input))
+    session.operations += 1
+    node.client.open = (operation, request, session.hasHealed)
+  }
+
+  /// Reads the driver's replies and gives it the open request; true if it has new input.
+  func attend(to replies: [JSON], with effects: inout Effects<Frame>) -> Bool {
+    guard let workload = options.workload else {
+      if node.client.isDone { endIfFinished(with: &effects) }
+      return false
+    }
+    for reply in replies where node.client.isWaiting { accept(reply, with: &effects) }
+    guard node.state == .ready else {
+      if node.client.isWaiting { giveUp(isDefinite: false, with: &effects) }
+      if case .starting(let since) = node.state {
+        effects.setTimer(Timer.timeout, after: Nanoseconds(since - time(effects)) + workload.timeout)
+      }
+      return false
+    }
+    guard !node.client.isWaiting, let request = node.client.open?.request,
+      effects.now >= node.client.retryTime
+    else { return false }
+    switch request.course {
+    case .local(let completion):
+      complete(as: completion, with: &effects)
+      return false
+    case .message(let body):
+      session.send(body, to: node)
+      node.client.isWaiting = true
+      effects.setTimer(Timer.timeout, after: workload.timeout)
+      return true
+    }
+  }
+
+  private func accept(_ reply: JSON, with effects: inout Effects<Frame>) {
+    guard let request = node.client.open?.request, case .message(let body) = request.course else {
+      preconditionFailure("a driver is only given an open request")
+    }
+    session.counts[.driverWorks] += 1
+    node.client.isWaiting = false
+    guard reply["type"]?.string != "error" else {
+      let code: ErrorCode? = reply["code"]?.integer.flatMap(ErrorCode.init)
+      // The server has answered, although the operation had no effect.
+      let isAnswer: Bool = (20...30).contains(code?.rawValue ?? 0)
+      if isAnswer, node.client.open?.isAfterHeal == true { session.hasServed = true }
+      if code == .keyDoesNotExist, request.function == "read", options.workload?.workload == .register {
+        return complete(as: .ok(.none), with: &effects)
+      }
+      node.client.lastError = reply.line.clipped(to: 200)
+      return giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
+    }
+    let type: String = body["type"]?.string ?? ""
+    do throws(MalformedReply) {
+      _ = try reply.field("type", as: "\(type)_ok") { $0.string == "\(type)_ok" ? () : nil }
+      switch try session.workload?.interpret(reply, to: request, of: worker) {
+      case .result(let value): complete(as: .ok(value), with: &effects)
+      case .next(let next): node.client.open?.request = next
+      case nil: preconditionFailure("a driver has a workload")
+      }
+    } catch {
+      let detail: String = "answered \(body.line.clipped(to: 200)) with \(reply.line.clipped(to: 200))"
+      guard let (anomaly, why) = error.anomaly else {
+        let kind: String = "answered \(type) without \(error.expectation)"
+        return session.fail(.driverWorks, kind, at: node, detail: detail)
+      }
+      session.failure = Rule("log", why, because: why).broken(anomaly, detail: "\(node.id) \(detail): \(why)")
+    }
+  }
+
+  /// A driver that does not answer is replaced, as Jepsen replaces a client.
+  func timeOut(with effects: inout Effects<Frame>) {
+    guard node.client.isWaiting || node.state.isStarting else { return }
+    effects.note("the driver of \(node.id) times out, and starts again")
+    node.client.lastError = "a timeout"
+    node.stop(as: .due(at: 0))
+  }
+
+  private func giveUp(isDefinite: Bool, with effects: inout Effects<Frame>) {
+    node.client.isWaiting = false
+    let isReadOnly: Bool = node.client.open?.request.isReadOnly == true
+    guard isReadOnly, node.client.finalStart != nil, options.workload?.workload != .kafka else {
+      return complete(as: isDefinite || isReadOnly ? .fail : .info, with: &effects)
+    }
+    node.client.retryTime = effects.now + Self.pollInterval
+  }
+
+  private func complete(as completion: Completion, with effects: inout Effects<Frame>) {
+    guard let (operation, request, isAfterHeal) = node.client.open.take() else {
+      preconditionFailure("only an open operation ends")
+    }
+    effects.cancelTimer(Timer.timeout)
+    effects.complete(operation, as: completion)
+    if case .ok = completion {
+      session.successes += 1
+      if isAfterHeal, case .message = request.course { session.hasServed = true }
+    }
+    if completion == .info {
+      node.client.generation += 1
+      session.workload?.retire(worker)
+    }
+    planOperation(with: &effects)
+  }
+
+  /// Called from the end of the quiet phase on, until all clients are done and all servers ready.
+  func approachEnd(with effects: inout Effects<Frame>) {
+    effects.setTimer(Timer.end, after: Self.pollInterval)
+    guard session.hasHealed, let workload = options.workload else { return }
+    if node.client.open == nil, node.client.finalStart == nil, workload.workload.hasFinalPhase {
+      node.client.finalStart = effects.now
+      planFinal(with: &effects)
+    } else if !workload.workload.hasFinalPhase, session.hasServed || workload.interval == nil {
+      node.client.isDone = node.client.open == nil
+    }
+    guard effects.now - options.end >= options.patience else { return endIfFinished(with: &effects) }
+    let limit: String = "\(DurationText.format(options.patience)) after the quiet phase (ready_within)"
+    if let late = lateServer {
+      session.fail(.recovers, "was not ready again", at: late, detail: "\(late.lack) until \(limit)")
+    } else if !session.hasServed, session.waiver == nil, workload.interval != nil {
+      let last: String = node.client.lastError.map { ", and last saw \($0)" } ?? ""
+      let detail: String = "had no operation succeed from the heal until \(limit)\(last)"
+      session.fail(.servesAgain, "was never served again", at: node, detail: detail)
+    } else {
+      if workload.workload.hasFinalPhase, let other = unfinishedClient {
+        let doubt: Caveats.Claim.Kind = .undecided("the final read of \(other.id) never succeeded")
+        session.doubts.append(Caveats.Claim(ServerRule.servesAgain.rule.slug, kind: doubt))
+      }
+      end(with: &effects)
+    }
+  }
+
+  private var unfinishedClient: HostedNode? {
+    session.nodes.first { $0.isClient && !$0.isGone && !$0.client.isDone }
+  }
+
+  private var lateServer: HostedNode? {
+    session.nodes.first {
+      !$0.isClient && !$0.isGone && $0.state != .ready && $0.damage == nil && session.waiver == nil
+    }
+  }
+
+  private func endIfFinished(with effects: inout Effects<Frame>) {
+    guard unfinishedClient == nil, options.workload == nil || lateServer == nil else { return }
+    end(with: &effects)
+  }
+
+  private func end(with effects: inout Effects<Frame>) {
+    guard session.failure == nil else { return }
+    if session.hasServed { session.counts[.servesAgain] += 1 }
+    session.hasEnded = true
+    effects.endRun()
+  }
+}

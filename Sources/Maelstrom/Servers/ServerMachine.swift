@@ -1,0 +1,118 @@
+import Determinism
+import Histories
+import ProtocolKit
+import Simulation
+import Supervisor
+
+/// The machine of a node with a real program: it connects the node's kernel to the world's links and disk.
+///
+/// The journal holds no data. A record stands for a write and a sync for an fsync, so that the world's latency,
+/// stalls and aimed faults apply to them.
+struct ServerMachine: StateMachine {
+  typealias Rules = ServerRules
+
+  enum Timer: UInt64 {
+    /// The world begins, or a fault has changed the node.
+    case alert
+    case wakeUp, failure
+    /// Those of a client: its next operation, the timeout of its driver, and the end of the run.
+    case operation, timeout, end
+  }
+
+  let session: ServerSession
+  private let id: NodeID
+  /// The fsyncs under way, each with its record.
+  private var syncs: [(position: JournalPosition, number: Int)] = []
+  private var wake: Int64?
+  private var hasBegun: Bool = false
+
+  init(id: NodeID, configuration: ServerSession, recovery: Recovery) {
+    (self.id, session) = (id, configuration)
+  }
+
+  var node: HostedNode { session.nodes[id.denseIndex] }
+
+  var isLeading: Bool { session.leaders.values.contains(id) && node.state == .ready }
+
+  func name(of timer: Timer) -> String {
+    ["alert", "wake-up", "failure", "operation", "timeout", "end"][Int(timer.rawValue)]
+  }
+
+  func start(_ effects: inout Effects<Frame>) {
+    if session.lead == nil, session.failure == nil {
+      node.wallOffset = (effects.wallClock - effects.now).count
+    }
+    // Every node has told its wall clock before the cluster starts.
+    effects.setTimer(Timer.alert, after: Nanoseconds(1))
+  }
+
+  /// The time of the node's programs.
+  func time(_ effects: Effects<Frame>) -> Int64 { (session.lead ?? 0) + effects.now.nanoseconds }
+
+  mutating func receive(_ frame: Frame, from sender: NodeID, _ effects: inout Effects<Frame>) {
+    node.host.receive(frame.segment, at: time(effects))
+    run(with: &effects)
+  }
+
+  mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Frame>) {
+    effects.compactJournal(through: position)
+    guard let last = syncs.last(where: { $0.position <= position }) else { return }
+    syncs.removeAll { $0.position <= position }
+    node.host.finishSyncs(through: last.number)
+    run(with: &effects)
+  }
+
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Frame>) throws(InvariantViolation)
+  {
+    session.boot()
+    if let failure = session.failure { throw failure }
+    switch timer {
+    case .alert:
+      if !hasBegun, node.isClient { beginClient(with: &effects) }
+      hasBegun = true
+    case .wakeUp: wake = nil
+    case .operation: beginOperation(with: &effects)
+    case .timeout: timeOut(with: &effects)
+    case .end: approachEnd(with: &effects)
+    case .failure: preconditionFailure("the timer is set with its reason")
+    }
+    run(with: &effects)
+  }
+
+  /// Lets the node do what it can at this instant.
+  private mutating func run(with effects: inout Effects<Frame>) {
+    while session.failure == nil, !session.hasEnded {
+      let (now, wall) = (time(effects), (session.lead ?? 0) + effects.wallClock.nanoseconds)
+      let activity: ServerSession.Activity = session.run(node, at: now, wallClock: wall)
+      carryOut(activity, at: now, with: &effects)
+      guard node.isClient, attend(to: activity.replies, with: &effects) else { break }
+    }
+    if session.failure != nil { effects.setTimer(Timer.failure, after: .zero) }
+  }
+
+  private mutating func carryOut(
+    _ activity: ServerSession.Activity, at now: Int64, with effects: inout Effects<Frame>
+  ) {
+    let step: HostStep = activity.step
+    for line in activity.lines where effects.isNarrated && !line.allSatisfy(\.isWhitespace) {
+      effects.note(Sentence("\(id) logs: \(line.clipped(to: Packet.mostShown))", about: [.logLine]))
+    }
+    if let end = step.program.failure { effects.note("\(id) \(end)") }
+    for segment in step.segments {
+      effects.send(Frame(segment: segment, context: session.digest.value), to: segment.recipient)
+    }
+    if step.hasWritten || step.sync != nil { effects.append(UInt64(0)) }
+    if let number = step.sync {
+      syncs.append((effects.journalEnd, number))
+      effects.syncJournal()
+    }
+    if !node.marks.isEmpty {
+      (session.marks, node.marks) = (session.marks + node.marks, [])
+      effects.mark("of a program")
+    }
+    guard wake != activity.wake else { return }
+    wake = activity.wake
+    guard let wake else { return effects.cancelTimer(Timer.wakeUp) }
+    effects.setTimer(Timer.wakeUp, after: Nanoseconds(wake - now))
+  }
+}

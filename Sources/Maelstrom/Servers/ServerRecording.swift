@@ -1,0 +1,50 @@
+import ProtocolKit
+import Supervisor
+import Synchronization
+
+/// What a run of real servers leaves behind if it is asked to: logs, directories and traffic.
+package final class ServerRecording: @unchecked Sendable {
+  private static let request: Mutex<ServerRecording?> = Mutex(nil)
+
+  /// Their directories last as long as they do.
+  var hosts: [any ServerHost] = []
+  /// The time of the programs' clocks at which the world began.
+  var lead: Int64 = 0
+  private var lines: [(node: NodeID, time: Int64, text: String)] = []
+  private var capture: PacketCapture?
+
+  /// Records the first run of real servers that some work makes.
+  package init(capturing: Bool, during work: () -> Void) {
+    capture = capturing ? PacketCapture() : nil
+    Self.request.withLock { $0 = self }
+    work()
+    _ = Self.takeRequest()
+  }
+
+  static func takeRequest() -> ServerRecording? { request.withLock { $0.take() } }
+
+  func add(_ line: String, of node: NodeID, at time: Int64) { lines.append((node, time, line)) }
+
+  func add(_ segment: Segment, at time: Int64) { capture?.add(segment, at: time) }
+
+  /// All that the nodes sent to each other, as a pcap file.
+  package var traffic: [UInt8] { capture?.bytes ?? [] }
+
+  /// The names of the nodes.
+  package var nodes: [String] { hosts.indices.map { NodeNaming.numbered.name(of: NodeID($0)) } }
+
+  /// The log of the node at a place, with the seconds of the run before each line.
+  package func log(of place: Int) -> String {
+    lines.filter { $0.node.denseIndex == place }.map { _, time, text in
+      let micro: UInt64 = (time - lead).magnitude / 1_000
+      let fraction: Substring = "\(1_000_000 + micro % 1_000_000)".dropFirst()
+      return "\(time < lead ? "-" : "")\(micro / 1_000_000).\(fraction) \(text)\n"
+    }.joined()
+  }
+
+  /// The history that its test program has written.
+  package func history(of place: Int) -> [UInt8]? { hosts[place].history }
+
+  /// Copies its directory as the run has left it; false if that fails.
+  package func copyFiles(of place: Int, to path: String) -> Bool { hosts[place].export(to: path) }
+}

@@ -1,0 +1,84 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// A TCP or UDP socket as an open file.
+///
+/// The program holds an unconnected Unix socket for it, so that a call which we do not trap reaches nothing.
+final class SocketFile: SimulatedFile, @unchecked Sendable {
+  let socket: Socket
+  let stack: NetworkStack
+  var isBlocking: Bool
+
+  init(_ socket: Socket, in stack: NetworkStack, isBlocking: Bool) {
+    (self.socket, self.stack, self.isBlocking) = (socket, stack, isBlocking)
+  }
+
+  deinit { stack.close(socket) }
+
+  var events: Int32 { socket.events }
+}
+
+/// An epoll instance of a real server: we watch the sockets, and the kernel watches all other files.
+final class EpollFile: SimulatedFile, @unchecked Sendable {
+  /// `epoll_event`, which has no padding on x86-64.
+  struct Event: BitwiseCopyable {
+    var mask: UInt32
+    var data: (UInt32, UInt32)
+  }
+
+  struct Interest: Sendable {
+    /// An interest ends with the last descriptor of its file.
+    weak var file: (any SimulatedFile)?
+    var event: Event
+    /// The `changes` of the socket when it was last reported.
+    var seen: Int?
+    var isArmed: Bool = true
+  }
+
+  private static let oneShot: UInt32 = 1 << 30
+  private static let edgeTriggered: UInt32 = 1 << 31
+
+  let copy: Descriptor
+  var interests: SortedMap<Int32, Interest> = SortedMap()
+  /// Reports begin behind this descriptor, so that a small buffer starves none.
+  private var lastReported: Int32 = -1
+
+  init(_ copy: Descriptor) {
+    self.copy = copy
+  }
+
+  var events: Int32 {
+    interests.values.contains { pending($0) != 0 } ? POLLIN : copy.ready(for: POLLIN)
+  }
+
+  private func pending(_ interest: Interest) -> UInt32 {
+    guard interest.isArmed, let file = interest.file else { return 0 }
+    if interest.event.mask & Self.edgeTriggered != 0, let seen = interest.seen,
+      seen == (file as? SocketFile)?.socket.changes
+    {
+      return 0
+    }
+    return UInt32(file.events) & (interest.event.mask | UInt32(POLLERR | POLLHUP))
+  }
+
+  /// What `epoll_wait` returns now.
+  func take(atMost limit: Int) -> [Event] {
+    let ready: [Int32] = interests.filter { pending($0.value) != 0 }.map(\.key)
+    let ordered: [Int32] = ready.filter { $0 > lastReported } + ready.filter { $0 <= lastReported }
+    // The kernel's come first: they are few, such as the pipe that wakes an event loop.
+    var found = [Event](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
+      let address = Int(bitPattern: buffer.baseAddress)
+      count = max(0, Kernel.epollWait(Int(copy.number), address, min(limit, 64), 0))
+    }
+    for number in ordered.prefix(limit - found.count) {
+      var interest: Interest = interests[existing: number]
+      found.append(Event(mask: pending(interest), data: interest.event.data))
+      interest.seen = (interest.file as? SocketFile)?.socket.changes
+      interest.isArmed = interest.event.mask & Self.oneShot == 0
+      (interests[number], lastReported) = (interest, number)
+    }
+    return found
+  }
+}
+#endif

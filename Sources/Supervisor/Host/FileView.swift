@@ -1,0 +1,72 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The file system as the processes of a real server see it, in their mount namespace.
+final class FileView {
+  private let root: Descriptor?
+  /// The inode numbers that it has given to files outside the node's directory, in the order of sight.
+  private var numbers: [Inode: Int] = [:]
+
+  init(of process: pid_t) {
+    root = Descriptor.open("/proc/\(process)/root", flags: Self.pathOnly)
+  }
+
+  private static let pathOnly: Int32 = 0x20_0000
+
+  func number(of inode: Inode) -> Int {
+    if let known = numbers[inode] { return known }
+    numbers[inode] = 1_000_000 + numbers.count
+    return 1_000_000 + numbers.count - 1
+  }
+
+  /// A path made absolute, from a directory's descriptor or else the working directory.
+  func whole(_ path: String, in folder: Int32 = AT_FDCWD, for thread: TracedThread) -> String {
+    guard !path.hasPrefix("/") else { return path }
+    let link: String = "/proc/\(thread.identifier)/" + (folder == AT_FDCWD ? "cwd" : "fd/\(folder)")
+    return (FileTree.link(at: link) ?? "") + (path.isEmpty ? "" : "/\(path)")
+  }
+
+  /// The absolute path in an argument of a call, which may follow the descriptor of its directory.
+  func path(at place: Int, besideFolder: Bool = false, for thread: TracedThread) -> String? {
+    let folder: Int32 = besideFolder ? thread.registers.integer(place - 1) : AT_FDCWD
+    return thread.string(at: thread.registers[place]).map { whole($0, in: folder, for: thread) }
+  }
+
+  /// A descriptor that only names the file at a path.
+  func open(_ path: String) -> Descriptor? {
+    let resolveInRoot: Int = 0x10
+    let how: [Int] = [Int(Self.pathOnly | O_CLOEXEC), 0, resolveInRoot]
+    let number: Int = path.withCString { path in
+      how.withUnsafeBytes { how in
+        var result: Int
+        // A rename anywhere on the machine can make the walk over ".." fail.
+        repeat {
+          result = Kernel.openBeneath(
+            Int(root?.number ?? -1), Int(bitPattern: path), Int(bitPattern: how.baseAddress), 24)
+        } while result == -Int(EAGAIN)
+        return result
+      }
+    }
+    return number < 0 ? nil : Descriptor(owning: Int32(number))
+  }
+
+  /// A path relative to the node's directory, with all links but its last part resolved; nil if it is outside.
+  func name(of path: String) -> String? {
+    var parts: [Substring] = path.split(separator: "/")
+    guard let last = parts.popLast(), last != ".", last != "..",
+      let parent = open("/" + parts.joined(separator: "/")),
+      let resolved = FileTree.link(at: "/proc/self/fd/\(parent.number)")
+    else { return nil }
+    return Self.belowNode("\(resolved)/\(last)")
+  }
+
+  func name(ofDescriptor number: Int, in thread: pid_t) -> String? {
+    FileTree.link(at: "/proc/\(thread)/fd/\(number)").flatMap(Self.belowNode)
+  }
+
+  private static func belowNode(_ path: String) -> String? {
+    let prefix: String = NodePaths.directory + "/"
+    return path.utf8.starts(with: prefix.utf8) ? String(path.utf8.dropFirst(prefix.utf8.count)) : nil
+  }
+}
+#endif

@@ -1,0 +1,132 @@
+import OrreryPlatform
+
+/// The paths that every real server sees.
+package enum NodePaths {
+  /// Its working directory and home, on the simulated disk.
+  package static let directory: String = "/node"
+  /// The folder of the scenario, read-only.
+  package static let scenario: String = "/scenario"
+  /// Where assertions go, one JSON object on each line.
+  package static let assertions: String = "/orrery/out/assertions.jsonl"
+  /// Where a test program may write a history.
+  package static let history: String = "/orrery/out/history"
+}
+
+/// How the nodes of a run are made.
+package struct HostPlan: Hashable, Sendable {
+  /// The host names of all nodes, in order.
+  package var names: [String] = []
+  /// The folder that they see as `/scenario`.
+  package var folder: String = "."
+  package var limits: ProgramLimits = ProgramLimits()
+  /// What the files of a node may take, in MiB.
+  package var diskSize: Int = 1_024
+  /// Whether any fsync makes all earlier changes of names durable, as on ext4.
+  package var commitsNamesWithData: Bool = true
+  /// The probability of a thread switch at a system call, in parts per million.
+  package var switching: UInt64 = 100_000
+
+  package init() {}
+}
+
+/// A program for a node.
+package struct ServerCommand: Hashable, Sendable {
+  /// The command as the scenario writes it, which is what `--allow` names.
+  package let written: [String]
+  /// The same with its variables replaced.
+  package let words: [String]
+  /// Variables as `NAME=value`.
+  package let environment: [String]
+  /// Whether stdout carries replies; otherwise it is a log like stderr.
+  package let replies: Bool
+
+  package init(written: [String], words: [String], environment: [String], replies: Bool) {
+    (self.written, self.words) = (written, words)
+    (self.environment, self.replies) = (environment, replies)
+  }
+}
+
+/// What a node did at one instant.
+package struct HostStep: Sendable {
+  /// What its program did; the time to wake includes the timers of TCP.
+  package var program: ProgramStep = ProgramStep()
+  package var segments: [Segment] = []
+  package var hasWritten: Bool = false
+  /// The number of the last sync that began, if any did.
+  package var sync: Int?
+}
+
+/// The machine of a real server: a kernel with sockets and a disk, and at most one supervised program.
+package protocol ServerHost: AnyObject {
+  /// The real path of its directory.
+  var directory: String { get }
+  /// What a test program has written to `NodePaths.history`.
+  var history: [UInt8]? { get }
+  /// Whether a call has failed because the files had reached their limit.
+  var hasExceededCapacity: Bool { get }
+  /// A file that a program can change through a shared mapping, which a power loss cannot undo.
+  var mappedFile: String? { get }
+
+  /// Replaces its files by copies of some paths, as synced; a directory with an empty name gives its entries.
+  func install(_ files: [(source: String, name: String)]) -> Bool
+  /// Copies its files into a directory.
+  func export(to path: String) -> Bool
+  func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
+  /// Kills the program; the kernel closes its connections.
+  func stop()
+  func feed(_ line: String)
+  func receive(_ segment: Segment, at now: Int64)
+  /// Ends the syncs up to a number.
+  func finishSyncs(through number: Int)
+  func run(at now: Int64, wallClock: Int64) -> HostStep
+  func isListening(on port: UInt16) -> Bool
+
+  /// Kills the program and the kernel, and undoes unsynced changes; returns a clause for each.
+  func losePower(seed: UInt64, tears: Bool) -> (items: [String], isTorn: Bool)
+  func setDisk(isFull: Bool, failureDropsPages: Bool?)
+  /// How many calls a fault has failed with ENOSPC, and with EIO, so far.
+  var diskErrors: (full: Int, failed: Int) { get }
+  func flipBit(at place: UInt64) -> String?
+}
+
+extension HostPlan {
+  /// Makes the nodes, each with a user's name; their files are removed with the last of them.
+  package func makeHosts(users: [String], seed: UInt64) throws(ProgramFailure) -> [any ServerHost] {
+    #if os(Linux) && arch(x86_64)
+    let sandbox = try Sandbox(nodes: names, folder: Launch.absolute(folder))
+    return names.indices.map { Host($0, of: self, user: users[$0], in: sandbox, seed: seed) }
+    #else
+    throw .notStarted(call: "ptrace", code: ENOSYS)
+    #endif
+  }
+
+  package var hasFolder: Bool { access("\(folder)/.", F_OK) == 0 }
+
+  /// Whether a word of a command is the relative path of a file in the folder.
+  ///
+  /// One without a dot or a slash is not: `serve` may be a subcommand although a file has that name.
+  package func hasFile(_ word: String) -> Bool {
+    word.contains(where: "./".contains) && !word.hasPrefix("/") && ![".", "./"].contains(word)
+      && !word.hasPrefix("..") && access("\(folder)/\(word)", F_OK) == 0
+  }
+
+  /// Why real servers cannot run on this machine, as a clause; nil if they can.
+  package static let obstacle: String? = Supervision.obstacle ?? obstacleToNamespaces()
+
+  private static func obstacleToNamespaces() -> String? {
+    #if os(Linux) && arch(x86_64)
+    var plan = HostPlan()
+    plan.names = ["n1"]
+    do throws(ProgramFailure) {
+      let host = try plan.makeHosts(users: ["orrery"], seed: 0)[0] as? Host
+      let words: [String] = ["/bin/sh", "-c", ":"]
+      try host?.launch(ServerCommand(written: words, words: words, environment: [], replies: false), seed: 0)
+    } catch {
+      return "a node \(error); it needs Linux 5.12 and unprivileged user namespaces: in Docker, add "
+        + "--security-opt seccomp=unconfined --security-opt apparmor=unconfined; on Ubuntu, run "
+        + "sysctl kernel.apparmor_restrict_unprivileged_userns=0"
+    }
+    #endif
+    return nil
+  }
+}

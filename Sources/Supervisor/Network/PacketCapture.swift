@@ -1,0 +1,60 @@
+/// Segments as a pcap file of raw IPv4 packets, with times in nanoseconds.
+package struct PacketCapture: Sendable {
+  /// The seconds of the wall clock at which every run starts.
+  private static let epoch: Int64 = 1_767_225_600
+  private static let windowShift: UInt8 = 7
+
+  package private(set) var bytes: [UInt8] = []
+
+  package init() {
+    // The magic number, version 2.4, two unused words, the largest packet and LINKTYPE_RAW.
+    bytes = [0xa1b2_3c4d, 0x0002_0004, 0, 0, 65_535, 101].flatMap { Self.field($0, size: 4) }
+  }
+
+  package mutating func add(_ segment: Segment, at time: Int64) {
+    let packet: [UInt8] = Self.packet(of: segment)
+    let (seconds, rest) = time.quotientAndRemainder(dividingBy: 1_000_000_000)
+    let header: [Int] = [Int(Self.epoch + seconds), Int(rest), packet.count, packet.count]
+    bytes += header.flatMap { Self.field($0, size: 4) } + packet
+  }
+
+  private static func field(_ value: Int, size: Int) -> [UInt8] {
+    (0..<size).reversed().map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
+  }
+
+  private static func packet(of segment: Segment) -> [UInt8] {
+    let ports: [UInt8] = [segment.source, segment.destination].flatMap { field(Int($0.port), size: 2) }
+    let (number, body): (UInt8, [UInt8]) =
+      switch segment.kind {
+      case .datagram: (17, ports + field((8 + segment.payload.count) << 16, size: 4) + segment.payload)
+      case .unreachable:
+        (1, checksummed([3, 3, 0, 0, 0, 0, 0, 0] + packet(of: segment.answered(with: .datagram)), at: 2))
+      default: (6, ports + tcpFields(of: segment) + segment.payload)
+      }
+    var header: [UInt8] = [0x45, 0] + field(20 + body.count, size: 2)
+    header += [0, 0, 0x40, 0, 64, number, 0, 0]
+    header += [segment.source, segment.destination].flatMap { field(Int($0.address), size: 4) }
+    return checksummed(header, at: 10) + body
+  }
+
+  /// The header behind the ports; its checksum is zero, as in a capture with checksum offloading.
+  private static func tcpFields(of segment: Segment) -> [UInt8] {
+    let isOpening: Bool = segment.kind == .syn || segment.kind == .synAck
+    let flags: [UInt8] = [0x02, 0x12, segment.payload.isEmpty ? 0x10 : 0x18, 0x11, 0x14, 0x10]
+    // The SYN takes the first sequence number, and a probe repeats the last one.
+    let first: Int = Int(segment.connection) + 1
+    var fields: [UInt8] = field(
+      first + segment.sequence - (isOpening || segment.kind == .probe ? 1 : 0), size: 4)
+    fields += field(segment.kind == .syn ? 0 : first + segment.acknowledged, size: 4)
+    fields += [isOpening ? 0x60 : 0x50, flags[Int(segment.kind.rawValue)]]
+    fields += field(isOpening ? 65_535 : segment.window >> windowShift, size: 2) + [0, 0, 0, 0]
+    return fields + (isOpening ? [1, 3, 3, windowShift] : [])
+  }
+
+  private static func checksummed(_ bytes: [UInt8], at place: Int) -> [UInt8] {
+    let sum: Int = bytes.enumerated().reduce(0) { $0 + Int($1.element) << ($1.offset % 2 == 0 ? 8 : 0) }
+    var result: [UInt8] = bytes
+    result[place..<place + 2] = field(~((sum - 1) % 0xffff + 1), size: 2)[...]
+    return result
+  }
+}

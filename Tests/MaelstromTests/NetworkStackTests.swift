@@ -1,0 +1,78 @@
+#if os(Linux) && arch(x86_64)
+  import Determinism
+  import Testing
+
+  @testable import Supervisor
+
+  @Suite struct NetworkStackTests {
+    /// Two stacks on a link that loses, duplicates and reorders a share of the segments.
+    private struct Link {
+      let stacks = (0..<2).map { NetworkStack(node: $0, among: 2, seed: UInt64($0)) }
+      let randomness: Randomness
+      let trouble: UInt64
+      var flying: [(time: Int64, segment: Segment)] = []
+      var (now, count): (Int64, UInt64) = (0, 0)
+
+      /// Goes to the next arrival or timer; false if there is none.
+      mutating func step() -> Bool {
+        for segment in stacks.flatMap({ $0.takeSegments() }) {
+          count += 1
+          let draw = randomness.draw(.message, 0, count)
+          let copies = draw.happens(.percent(trouble)) ? draw.purpose(1).below(2) * 2 : 1
+          flying += (0..<copies).map { (now + 1 + Int64(draw.purpose(2 + $0).below(5_000_000)), segment) }
+        }
+        guard let next = (flying.map(\.time) + stacks.compactMap(\.deadline)).min() else { return false }
+        now = max(now, next)
+        for stack in stacks { stack.now = now }
+        for (time, segment) in flying where time <= now {
+          stacks[segment.destination.node ?? 0].deliver(segment)
+        }
+        flying.removeAll { [now] in $0.time <= now }
+        return true
+      }
+
+      func connect() -> (listener: Socket, client: Socket) {
+        let (listener, client) = (Socket(isStream: true), Socket(isStream: true))
+        #expect(stacks[0].bind(listener, to: Endpoint(address: 0, port: 80)) == 0)
+        #expect(stacks[0].listen(listener, backlog: 1) == 0)
+        #expect(stacks[1].connect(client, to: Endpoint(address: stacks[0].address, port: 80)) == 0)
+        return (listener, client)
+      }
+    }
+
+    @Test(arguments: UInt64(0)..<12)
+    func `loss, duplicates and a slow reader only delay a stream`(seed: UInt64) throws {
+      var link = Link(randomness: Randomness(seed: seed), trouble: 20)
+      let (listener, client) = link.connect()
+      let pattern = (0..<251).map { UInt8($0) }
+      let data = Array(repeatElement(pattern, count: 10_000).joined())
+      let sender = try #require(client.connection)
+      var (written, received) = (0, [UInt8]())
+      repeat {
+        if sender.state == .established, !sender.isWriteShut {
+          let part = data[written...].prefix(sender.room)
+          sender.write(Array(part), wantsMore: false)
+          written += part.count
+          if written == data.count { sender.shutDown(reading: false, writing: true) }
+        }
+        if let reader = listener.waiting.first, link.now > 5_000_000_000 {
+          received += reader.incoming.bytes(atMost: .max)
+          reader.consume(reader.incoming.count)
+        }
+      } while link.step()
+      #expect(received.count == data.count && received.elementsEqual(data))
+      #expect(listener.waiting.map(\.hasFin) == [true] && sender.error == 0)
+    }
+
+    @Test func `a connection to nobody times out after 127 seconds, as on Linux`() {
+      let (stack, socket) = (NetworkStack(node: 0, among: 2, seed: 0), Socket(isStream: true))
+      _ = stack.connect(socket, to: Endpoint(address: Endpoint.address(ofNode: 1), port: 80))
+      var sent = stack.takeSegments().count
+      while let deadline = stack.deadline {
+        stack.now = deadline
+        sent += stack.takeSegments().count
+      }
+      #expect(sent == 7 && stack.now == 127_000_000_000 && socket.takeError() == 110)
+    }
+  }
+#endif
