@@ -115,7 +115,8 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
     const char *step = plan->sandbox ? confine(plan->sandbox) : 0;
     if (!step) step = prepare(plan);
     if (!step && plan->filter) step = submit(plan->filter, plan->filter_length, parent);
-    if (!step) execve(plan->path, plan->words, plan->environment), step = "execve";
+    if (!step) syscall(/* execveat */ 322, AT_FDCWD, plan->path, plan->words, plan->environment, 0, ORRERY_FIRST_EXEC);
+    if (!step) step = "execve";
     *failure = (struct failure){step, errno};
     _exit(127);
   }

@@ -14,7 +14,7 @@ extension System {
     System(
       Scenario.maelstromProtocol, of: Cluster.self,
       summary: "Your program in any language, as a Maelstrom node on virtual time.",
-      workloads: WorkloadOptions.Name.allCases.map(\.rawValue), judges: Judge.maelstrom
+      workloads: WorkloadOptions.Name.ofMaelstrom.map(\.rawValue), judges: Judge.maelstrom
     ) { (scenario, _) throws(ScenarioError) in try scenario.maelstromSetup() }
   }
 }

@@ -19,10 +19,16 @@ struct WorkloadOptions: ValidatedConfiguration {
     case kafka
     case listAppend = "txn-list-append"
     case readWriteRegister = "txn-rw-register"
+    /// Those that only the drivers of real servers have.
+    case durableSet = "set"
+    case watch, queue, bank, lock
+
+    static let ofMaelstrom: [Name] = allCases.prefix { $0 != .durableSet }
 
     /// Whether clients read once more after the cluster has recovered.
     var hasFinalPhase: Bool {
-      [.broadcast, .growOnlySet, .growOnlyCounter, .counter, .kafka].contains(self)
+      [.broadcast, .growOnlySet, .growOnlyCounter, .counter, .kafka, .durableSet, .watch, .queue]
+        .contains(self)
     }
 
     var isTransactional: Bool { self == .listAppend || self == .readWriteRegister }
@@ -45,10 +51,16 @@ struct WorkloadOptions: ValidatedConfiguration {
   var keyCount: Int = 10
   var maxTransactionLength: Int = 4
   var maxWritesPerKey: Int = 16
+  /// How long a client works while it holds the lock, at most.
+  var work: Nanoseconds = .milliseconds(500)
+  /// Whether the resource behind the lock refuses a stale fencing token.
+  var isFenced: Bool = false
 
   init(of scenario: Scenario) throws(ScenarioError) {
     var section = try scenario.clients.peek()
-    workload = try section.required("workload").choice(of: "workload")
+    let value: StrictValue = try section.required("workload")
+    _ = try value.choice(of: "workload", among: Name.ofMaelstrom.map(\.rawValue))
+    workload = try value.choice(of: "workload")
     timeout = .seconds(workload == .register ? 1 : 5)
     var options = self
     try scenario.clients.object { (section) throws(ScenarioError) in
@@ -90,6 +102,11 @@ struct WorkloadOptions: ValidatedConfiguration {
     case .kafka: KafkaWorkload(self)
     case .listAppend: TransactionWorkload(writing: "append", options: self)
     case .readWriteRegister: TransactionWorkload(writing: "w", options: self)
+    case .durableSet: SetWorkload.durable
+    case .watch: SetWorkload.watched
+    case .queue: QueueWorkload()
+    case .bank: BankWorkload()
+    case .lock: LockWorkload(self)
     }
   }
 
@@ -103,6 +120,7 @@ struct WorkloadOptions: ValidatedConfiguration {
       },
     ]
     if workload.hasFinalPhase { options.append(Self.span("recovery", \.recovery)) }
+    if workload == .lock { options += [Self.span("work", \.work), .flag("fencing", \.isFenced)] }
     if workload == .broadcast { options.append(.choice("topology", \.topology)) }
     if workload.isTransactional || workload == .kafka {
       options.append(.integer("key_count", \.keyCount, in: 1...10_000))

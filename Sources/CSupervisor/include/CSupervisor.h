@@ -1,6 +1,9 @@
 // What Swift cannot express: a variadic system call, and the code between vfork and exec.
 #pragma once
 
+/// The sixth argument of the `execveat` that starts a supervised program; its filter lets that call pass.
+#define ORRERY_FIRST_EXEC 0x4f525259
+
 /// Whether this build can supervise programs: only for Linux on x86-64.
 extern const int orrery_can_supervise;
 

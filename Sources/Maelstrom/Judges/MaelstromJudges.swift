@@ -42,7 +42,11 @@ extension WorkloadOptions {
     switch workload {
     case .echo: HistoryJudge(.echo, by: "echo").amending(Self.demandAnswers)
     case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
-    case .broadcast, .growOnlySet:
+    case .watch: .watch
+    case .queue: HistoryJudge(.queue, by: "total-queue", needsWholeRun: true)
+    case .bank: HistoryJudge(.bank, by: "bank?total=0&negative-balances=allowed")
+    case .lock: HistoryJudge(.lock, by: "monotonic")
+    case .broadcast, .growOnlySet, .durableSet:
       HistoryJudge(.set, by: "set-full", needsWholeRun: true, of: History.worstFinalReadLast)
     case .growOnlyCounter, .counter: Self.counter
     case .register:

@@ -2,7 +2,7 @@ import SystemKit
 
 /// The words that a command line can use.
 package enum MaelstromNames {
-  package static var workloads: [String] { WorkloadOptions.Name.allCases.map(\.rawValue) }
+  package static var workloads: [String] { WorkloadOptions.Name.ofMaelstrom.map(\.rawValue) }
   package static var topologies: [String] { Topology.allCases.map(\.rawValue) }
 
   /// The keys of `clients` that a workload has.

@@ -99,6 +99,7 @@ extension ServerMachine {
       if code == .keyDoesNotExist, request.function == "read", options.workload?.workload == .register {
         return complete(as: .ok(.none), with: &effects)
       }
+      if effects.isNarrated, !isAnswer { effects.note("\(node.id) gets \(reply.line.clipped(to: 200))") }
       node.client.lastError = reply.line.clipped(to: 200)
       return giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
     }
@@ -130,6 +131,10 @@ extension ServerMachine {
 
   private func giveUp(isDefinite: Bool, with effects: inout Effects<Frame>) {
     node.client.isWaiting = false
+    // The counter behind a lock has been written, whatever becomes of the release.
+    if options.workload?.workload == .lock, let result = node.client.open?.request.pendingResult {
+      return complete(as: .ok(result), with: &effects)
+    }
     let isReadOnly: Bool = node.client.open?.request.isReadOnly == true
     guard isReadOnly, node.client.finalStart != nil, options.workload?.workload != .kafka else {
       return complete(as: isDefinite || isReadOnly ? .fail : .info, with: &effects)

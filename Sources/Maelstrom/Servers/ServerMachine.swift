@@ -90,12 +90,24 @@ struct ServerMachine: StateMachine {
     if session.failure != nil { effects.setTimer(Timer.failure, after: .zero) }
   }
 
+  /// A structured log line begins with its level and message, and loses its time and caller.
+  private static func readable(_ line: String) -> String {
+    guard line.hasPrefix("{"), let fields = (try? JSON(parsing: line))?.members,
+      let message = fields.first(where: { ["msg", "message"].contains($0.key) })?.value.string
+    else { return line.clipped(to: Packet.mostShown) }
+    let known: [String] = ["msg", "message", "level", "ts", "time", "timestamp", "caller"]
+    let level: String? = fields.first { $0.key == "level" }?.value.string
+    let rest: [String] = fields.filter { !known.contains($0.key) }
+      .map { "\($0.key)=\($0.value.string ?? $0.value.line)" }
+    return ([level, message].compactMap(\.self) + rest).joined(separator: " ").clipped(to: Packet.mostShown)
+  }
+
   private mutating func carryOut(
     _ activity: ServerSession.Activity, at now: Int64, with effects: inout Effects<Frame>
   ) {
     let step: HostStep = activity.step
     for line in activity.lines where effects.isNarrated && !line.allSatisfy(\.isWhitespace) {
-      effects.note(Sentence("\(id) logs: \(line.clipped(to: Packet.mostShown))", about: [.logLine]))
+      effects.note(Sentence("\(id) logs: \(Self.readable(line))", about: [.logLine]))
     }
     if let end = step.program.failure { effects.note("\(id) \(end)") }
     for segment in step.segments {

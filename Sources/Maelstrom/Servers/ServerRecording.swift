@@ -6,6 +6,9 @@ import Synchronization
 package final class ServerRecording: @unchecked Sendable {
   private static let request: Mutex<ServerRecording?> = Mutex(nil)
 
+  /// At least so many of the last log lines are kept.
+  private static let keptLines: Int = 500_000
+
   /// Their directories last as long as they do.
   var hosts: [any ServerHost] = []
   /// The time of the programs' clocks at which the world began.
@@ -13,17 +16,23 @@ package final class ServerRecording: @unchecked Sendable {
   private var lines: [(node: NodeID, time: Int64, text: String)] = []
   private var capture: PacketCapture?
 
-  /// Records the first run of real servers that some work makes.
-  package init(capturing: Bool, during work: () -> Void) {
+  package init(capturing: Bool) {
     capture = capturing ? PacketCapture() : nil
+  }
+
+  /// Records the first run of real servers that some work makes.
+  package func observing<Result>(_ work: () -> Result) -> Result {
     Self.request.withLock { $0 = self }
-    work()
-    _ = Self.takeRequest()
+    defer { _ = Self.takeRequest() }
+    return work()
   }
 
   static func takeRequest() -> ServerRecording? { request.withLock { $0.take() } }
 
-  func add(_ line: String, of node: NodeID, at time: Int64) { lines.append((node, time, line)) }
+  func add(_ line: String, of node: NodeID, at time: Int64) {
+    lines.append((node, time, line))
+    if lines.count == 2 * Self.keptLines { lines.removeFirst(Self.keptLines) }
+  }
 
   func add(_ segment: Segment, at time: Int64) { capture?.add(segment, at: time) }
 

@@ -66,6 +66,7 @@ extension ServerSession {
     let fields: [(key: String, value: JSON)] = [
       ("node_id", name(node.id)), ("node_ids", .list(options.servers.map(name))),
       ("server", name(options.server(of: node.id))),
+      ("workload", .text(options.workload?.workload.rawValue ?? "")),
     ]
     send(.body("init", with: fields), to: node)
   }

@@ -36,14 +36,23 @@ struct SetWorkload: Workload {
     function: "broadcast", elementField: "message", readField: "messages")
   static let growOnly: SetWorkload = SetWorkload(
     function: "add", elementField: "element", readField: "value")
+  /// A read costs as much as the set is large, so drivers read seldom.
+  static let durable: SetWorkload = SetWorkload(
+    function: "add", elementField: "element", readField: "value", adds: .percent(90))
+  static let watched: SetWorkload = SetWorkload(
+    function: "add", elementField: "element", readField: "value", adds: .percent(90),
+    keepsRepeats: true)
 
   let function: String
   let elementField: String
   let readField: String
+  var adds: Ratio = .percent(50)
+  /// Whether a read is a sequence, in which an element may come twice.
+  var keepsRepeats: Bool = false
   var next: Int64 = 0
 
   mutating func request(of worker: Int, by draw: Draw) -> Request {
-    guard draw.happens(.percent(50)) else { return .read }
+    guard draw.happens(adds) else { return .read }
     defer { next += 1 }
     return Request(
       function: function, input: .integer(next),
@@ -58,11 +67,11 @@ struct SetWorkload: Workload {
     _ reply: JSON, to request: Request, of worker: Int
   ) throws(MalformedReply) -> Interpretation {
     guard request.isReadOnly else { return .result(.none) }
+    let elements: [Value] = try reply.field(readField, as: "a list", read: \.elements).map(\.value)
+    guard !keepsRepeats else { return .result(.list(elements)) }
     // Maelstrom takes the list as a set, so an element may be in it twice.
     var distinct = Numbering<Value>()
-    for element in try reply.field(readField, as: "a list", read: \.elements) {
-      _ = distinct.number(of: element.value)
-    }
+    for element in elements { _ = distinct.number(of: element) }
     return .result(.list(Array(distinct.elements)))
   }
 }
@@ -98,7 +107,7 @@ struct CounterWorkload: Workload {
 }
 
 extension Request {
-  fileprivate static var read: Request {
+  static var read: Request {
     Request(function: "read", course: .message(.body("read")), isReadOnly: true)
   }
 }

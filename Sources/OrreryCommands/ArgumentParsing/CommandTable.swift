@@ -50,10 +50,10 @@ extension CommandSpecification {
     example: "\(Program.name) list protocols raft")
 
   static let new = CommandSpecification(
-    "new", summary: "Create a starter package for your own system",
+    "new", summary: "Create a package for your own system, or a real cluster",
     positionals: [
-      PositionalSpecification("WHAT", kind: .choice(["system"]), help: "What to create."),
-      PositionalSpecification("NAME", help: "The name of the package and its directory."),
+      PositionalSpecification("WHAT", kind: .choice(["system", "cluster"]), help: "What to create."),
+      PositionalSpecification("NAME", help: "The name of the package, or a server such as etcd."),
     ],
     options: [
       .value(

@@ -34,7 +34,8 @@ struct ReplayCommand {
   private func replay(_ reference: RunReference) throws(CommandFailure) -> ExitCode {
     let wantsLog = try context.wantsLog()
     let file = try context.product.scenario(reference.scenario)
-    try files(of: file).prepare()
+    var files: ServerFiles = files(of: file)
+    try files.prepare()
     let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
     // A capsule bears the name of its origin, but is another run.
@@ -48,7 +49,7 @@ struct ReplayCommand {
       let outcome = Outcome(trapIn: file.scenario.name, seed: seed, death: death)
       return show(outcome, story: nil, partner: nil)
     }
-    let record = file.experiment.run(seed: seed, recording: wantsLog ? .events : .digests)
+    let record = files.observing { file.experiment.run(seed: seed, recording: wantsLog ? .events : .digests) }
     if wantsLog { EventLog(context).write(record) }
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {
@@ -69,7 +70,7 @@ struct ReplayCommand {
     if let position = recorded?.firstDivergence(from: digests) {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
-    return try show(record.outcome, file: file, hasGolden: recorded != nil)
+    return try show(record.outcome, files: files, hasGolden: recorded != nil)
   }
 
   private func files(of file: ScenarioFile) -> ServerFiles {
@@ -155,14 +156,15 @@ struct ReplayCommand {
   }
 
   private func show(
-    _ outcome: Outcome, file: ScenarioFile, hasGolden: Bool
+    _ outcome: Outcome, files: ServerFiles, hasGolden: Bool
   ) throws(CommandFailure) -> ExitCode {
+    let file: ScenarioFile = files.file
     let partner = hasGolden ? "another process and the golden run agree" : "another process agrees"
     let telling = StoryTelling(context)
     var story = telling.comesLast(for: file) ? nil : try telling.story(of: outcome, in: file)
     let code = show(outcome, story: story, partner: partner)
     if telling.comesLast(for: file) { story = try telling.tell(outcome, in: file) }
-    try files(of: file).keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
+    try files.keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
     if story != nil, !context.arguments.has(.log) {
       context.hint("\n  events   \(CommandText.replay(file.reference, seed: outcome.seed)) --log")
     }

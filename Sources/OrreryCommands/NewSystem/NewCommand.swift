@@ -6,17 +6,14 @@ struct NewCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let name = context.arguments.words[1]
+    guard context.arguments.words[0] == "system" else { return try writeCluster(name) }
     guard name.wholeMatch(of: /[a-z][a-z0-9-]*/) != nil, name != "orrery" else {
       throw CommandFailure(
         "\(Program.name) new: a package cannot be called \"\(name)\"\n"
           + "  small letters, digits and hyphens, such as my-queue; not orrery, which it depends on\n",
         code: .usage)
     }
-    guard !FileManager.default.fileExists(atPath: name) else {
-      throw CommandFailure(
-        "\(Program.name) new: \(name) is there already\n  choose another name, or remove it\n",
-        code: .usage)
-    }
+    try requireAbsence(of: name)
     let template = SystemTemplate(name: name, dependency: try dependency())
     for file in template.files { try write(file, below: name) }
     context.print("wrote \(name)/: a primary-backup store with a known bug, to start from")
@@ -26,6 +23,36 @@ struct NewCommand {
       Next: cd \(name) && swift test
             .build/debug/\(name) fuzz swarm --runs 200
             .build/debug/\(name) fuzz answers-before-sync --max-failures 1
+      """)
+    return .clean
+  }
+
+  private func requireAbsence(of name: String) throws(CommandFailure) {
+    guard FileManager.default.fileExists(atPath: name) else { return }
+    throw CommandFailure(
+      "\(Program.name) new: \(name) is there already\n  choose another name, or remove it\n",
+      code: .usage)
+  }
+
+  /// `orrery new cluster NAME`: the folder of `examples/servers` with that name.
+  private func writeCluster(_ name: String) throws(CommandFailure) -> ExitCode {
+    guard let files = ClusterTemplate.all.first(where: { $0.name == name })?.files else {
+      let names: String = ClusterTemplate.all.map(\.name).joined(separator: ", ")
+      throw CommandFailure(
+        "\(Program.name) new: there is no cluster \"\(name)\"\n  one of \(names)\n", code: .usage)
+    }
+    try requireAbsence(of: name)
+    for file in files {
+      try write(file, below: name)
+      if file.text.hasPrefix("#!") { chmod("\(name)/\(file.path)", 0o755) }
+    }
+    context.print("wrote \(name)/: start scripts, a driver and scenarios")
+    let first: String = files.map(\.path).last { $0.hasSuffix(".json5") } ?? ""
+    context.hint(
+      """
+
+      Next: install what \(name)/README.md lists, then
+            \(Program.name) fuzz \(name)/\(first) --allow-scenario --for 5m
       """)
     return .clean
   }

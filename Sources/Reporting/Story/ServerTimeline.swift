@@ -7,7 +7,7 @@ import Simulation
 ///
 /// Every segment follows from another, so causes lead nowhere; what a server seldom logs tells more.
 struct ServerTimeline {
-  private static let mostLogEvents: Int = 10
+  private static let mostLogEvents: Int = 7
   private static let mostDestructions: Int = 4
   /// How long before the first operation, or before a violation without any, the story begins.
   private static let lead: Nanoseconds = .milliseconds(500)
@@ -31,33 +31,32 @@ struct ServerTimeline {
     let destroyed: [Int] = (asked.isEmpty ? Array(0...last) : window).filter { place in
       events[place].sentences.contains { $0.subjects.contains(.destruction) }
     }
-    let shown: ArraySlice<Int> =
-      asked.isEmpty
-      ? destroyed.suffix(Self.mostDestructions) : destroyed.prefix(Self.mostDestructions)
+    let shown: ArraySlice<Int> = destroyed.suffix(Self.mostDestructions)
     places = Set(roots + shown + Self.telling(window, in: events)).sorted()
   }
 
-  /// The first event with each kind of log line: alarming kinds first, then rare ones, then early ones.
+  /// The last event with each kind of log line: alarming kinds first, then rare ones, then late ones.
   private static func telling(_ window: [Int], in events: ChunkedLog<TraceEvent>) -> [Int] {
     var counts: [String: Int] = [:]
     for line in events.lazy.flatMap(\.logLines) {
       counts[Highlights.template(of: line), default: 0] += 1
     }
     var (seen, ranked): (Set<String>, [(rank: Int, count: Int, place: Int)]) = ([], [])
-    for place in window {
-      guard let line = events[place].logLines.max(by: { weight(of: $0) < weight(of: $1) }),
+    for place in window.reversed() {
+      guard let line = events[place].tellingLogLine,
         case let template = Highlights.template(of: line), seen.insert(template).inserted
       else { continue }
-      ranked.append((-weight(of: line), counts[template] ?? 0, place))
+      ranked.append((-weight(of: line), counts[template] ?? 0, -place))
     }
-    return ranked.sorted(by: <).prefix(mostLogEvents).map(\.place)
+    return ranked.sorted(by: <).prefix(mostLogEvents).map { -$0.place }
   }
 
   /// How likely a line is to matter, by the words that servers use for trouble and for a change of role.
   static func weight(of line: String) -> Int {
     let text: String = line.lowercased()
     let kinds: [[String]] = [
-      ["leader", "primary", "master", "elect", "restart", "recover", "warn"],
+      ["warn", "error", "fail"],
+      ["leader", "primary", "master", "elect", "promot", "recover", "expire"],
       ["panic", "fatal", "corrupt", "truncat", "exception", "assert"],
     ]
     return (kinds.lastIndex { $0.contains { text.contains($0) } } ?? -1) + 1
@@ -68,9 +67,13 @@ extension TraceEvent {
   /// What the programs of its node logged.
   var logLines: [String] { sentences.filter { $0.subjects.contains(.logLine) }.map(\.text) }
 
-  /// The two of those lines that a story shows.
-  var tellingLogLines: [String] {
-    let ranked = logLines.enumerated().map { (-ServerTimeline.weight(of: $1), $0, $1) }
-    return ranked.sorted(by: <).prefix(2).map(\.2)
+  /// The one of those lines that a story shows.
+  var tellingLogLine: String? {
+    logLines.reversed().max { ServerTimeline.weight(of: $0) < ServerTimeline.weight(of: $1) }
+  }
+
+  /// Whether nothing else is told about it.
+  var isMereLog: Bool {
+    !logLines.isEmpty && !details.contains { if case .learns = $0 { true } else { false } }
   }
 }

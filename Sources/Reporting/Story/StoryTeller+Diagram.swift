@@ -34,6 +34,7 @@ extension StoryTeller {
   private var eventRows: [Diagram.Row] {
     slice.places.map { events[$0] }.filter {
       !$0.kind.isOfWorld && isDrawn($0.node, sender: $0.sender)
+        && (!$0.isMereLog || $0.id.place == slice.places.last)
     }
     .map(row)
   }

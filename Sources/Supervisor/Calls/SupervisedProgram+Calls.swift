@@ -34,6 +34,7 @@ extension SupervisedProgram {
     case .pause, .sigsuspend, .sigtimedwait: awaitSignal(call.kind, in: thread)
     case .wait4, .waitid: awaitChild(call.kind, in: thread)
     case .ofHost, .ofHostAtOnce: handleHostCall(of: thread)
+    case .execve, .execveat: .execute
     case .exit: exit(thread)
     case .yield: .answer(0)
     case .getpid: .answer(Int(thread.process.virtualIdentifier))

@@ -49,6 +49,7 @@ extension SupervisedProgram {
       guard number >= 0 else { return number }
       guard let copy = try? process.copy(of: Int32(number)) else { return -Int(EMFILE) }
       process.files.simulated[Int32(number)] = make(Placeholder(copy))
+      process.files.hasReadableFiles = true
       return number
     }
   }

@@ -173,7 +173,7 @@ extension SupervisedProgram {
 
   /// A signalfd is ready for the thread that asks, by that thread's pending signals.
   func refreshSignalFiles(for thread: TracedThread) {
-    guard thread.process.hasHadSignal else { return }
+    guard thread.process.hasHadSignal, thread.process.files.hasReadableFiles else { return }
     for case let file as SignalFile in thread.process.files.simulated.values {
       if thread.pendingSignals & file.mask != 0 {
         file.placeholder.raise()

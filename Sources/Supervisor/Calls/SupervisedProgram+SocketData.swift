@@ -168,11 +168,10 @@ extension SupervisedProgram {
   func changeInterest(for thread: TracedThread) -> Treatment? {
     let (arguments, files) = (thread.registers, thread.process.files.simulated)
     let (operation, number) = (arguments.integer(1), arguments.integer(2))
-    guard let epoll = files[arguments.integer(0)] as? EpollFile, let file = files[number],
-      file is SocketFile || file is EpollFile
+    guard let epoll = files[arguments.integer(0)] as? EpollFile, let source = files[number].flatMap(EpollFile.Source.init)
     else { return nil }
-    guard file !== epoll, (1...3).contains(operation) else { return .failure(EINVAL) }
-    let isKnown: Bool = epoll.interests[number]?.file === file
+    guard source.object !== epoll, (1...3).contains(operation) else { return .failure(EINVAL) }
+    let isKnown: Bool = epoll.interests[number]?.source.object === source.object
     guard isKnown != (operation == 1) else { return .failure(isKnown ? EEXIST : ENOENT) }
     guard operation != 2 else {
       epoll.interests[number] = nil
@@ -181,7 +180,7 @@ extension SupervisedProgram {
     guard let event = thread.read(1, of: EpollFile.Event.self, at: arguments[3])?.first else {
       return .failure(EFAULT)
     }
-    epoll.interests[number] = EpollFile.Interest(file: file, event: event)
+    epoll.interests[number] = EpollFile.Interest(source: source, event: event)
     hasChanged = true
     return .answer(0)
   }

@@ -15,7 +15,8 @@ extension SupervisedProgram {
   /// A `timespec` that is out of range makes the call fail.
   func span(at address: Int, unit: Int64 = 1, in thread: TracedThread) -> Int64? {
     guard address != 0 else { return nil }
-    let fields = thread.read(2, of: Int64.self, at: address) ?? [0, 0]
+    var fields: InlineArray<2, Int64> = [0, 0]
+    thread.read(into: &fields, at: address)
     if unit == 1, fields[0] < 0 || !(0..<Self.second).contains(fields[1]) {
       thread.call?.isMalformed = true
     }

@@ -123,6 +123,7 @@ extension SupervisedProgram {
   /// Lets the timers of a process expire that are due; returns the next deadline, or `Int64.max`.
   func ringTimers(of process: TracedProcess) -> Int64 {
     var earliest: Int64 = .max
+    guard process.files.hasReadableFiles || !process.timers.isEmpty else { return earliest }
     for case let file as TimerFile in process.files.simulated.values
     where !file.placeholder.isReadable {
       guard let deadline = file.timer.deadline, deadline <= clock.now else {

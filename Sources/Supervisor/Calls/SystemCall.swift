@@ -1,4 +1,5 @@
 #if os(Linux) && arch(x86_64)
+import CSupervisor
 import OrreryPlatform
 
 /// The system calls that the supervisor traps, by their numbers on x86-64.
@@ -19,7 +20,7 @@ enum SystemCall: Int, CaseIterable {
   case getpgrp = 111, getpgid = 121, getsid = 124, gettid = 186
   case getPriority = 140, setPriority = 141, setParameters = 142, getParameters = 143
   case setScheduler = 144, getScheduler = 145, prlimit = 302
-  case setAttributes = 314, getAttributes = 315
+  case setAttributes = 314, getAttributes = 315, execve = 59, execveat = 322
   /// Any `HostCall`, by whether it is immediate.
   case ofHost = -100, ofHostAtOnce = -101
 
@@ -36,7 +37,7 @@ enum SystemCall: Int, CaseIterable {
   /// So trapping one more such call changes no run.
   var isImmediate: Bool {
     switch self {
-    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid, .ofHostAtOnce:
+    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid, .execve, .execveat, .ofHostAtOnce:
       true
     default: placeOfIdentifier != nil
     }
@@ -95,7 +96,10 @@ enum SystemCall: Int, CaseIterable {
     let shared: [UInt] = [
       skipIf(HostCall.mmap.rawValue), answer(allow), load(40), skipUnlessShared, answer(trace),
     ]
-    return architecture + [load(0)] + actions.flatMap { [skipUnless($0), answer($1)] }
+    // The exec that starts a program comes before its tracer is ready, and is marked in a spare argument.
+    let start: [UInt] = [load(56), skipUnless(Int(ORRERY_FIRST_EXEC)), answer(allow), load(0)]
+    let isStart: [UInt] = [load(0), UInt(0x15 | start.count << 24) | UInt(execveat.rawValue) << 32]
+    return architecture + isStart + start + actions.flatMap { [skipUnless($0), answer($1)] }
       + (others.contains(.mmap) ? shared : []) + [answer(allow)]
   }
 }

@@ -40,14 +40,16 @@ struct DescriptorTable {
 
   /// In the order of their numbers, which is the order in which they become ready within one instant.
   var simulated: SortedMap<Int32, any SimulatedFile> = SortedMap()
+  /// Whether a timerfd or signalfd has ever been among them; looking for those is costly.
+  var hasReadableFiles: Bool = false
   var cache: [Int32: File] = [:]
   /// The entries of open directories that a real server has yet to read.
   var listings: [Int32: ArraySlice<[UInt8]>] = [:]
 
   /// The table of a child of `fork`.
-  var inherited: DescriptorTable { DescriptorTable(simulated: simulated) }
+  var inherited: DescriptorTable { DescriptorTable(simulated: simulated, hasReadableFiles: hasReadableFiles) }
 
-  subscript(number: Int32) -> File? { cache[number] ?? simulated[number].map(File.simulated) }
+  subscript(number: Int32) -> File? { simulated[number].map(File.simulated) ?? cache[number] }
 
   /// Drops our copy before the process closes a descriptor; it would keep a pipe open.
   mutating func close(_ number: Int32) {

@@ -27,9 +27,40 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     var data: (UInt32, UInt32)
   }
 
+  /// What is watched; neither keeps a file open, so an interest ends with the file's last descriptor.
+  enum Source: @unchecked Sendable {
+    case socket(Socket)
+    case epoll(Nested)
+
+    /// Nil for a file that the kernel can watch.
+    init?(_ file: any SimulatedFile) {
+      if let file = file as? SocketFile {
+        self = .socket(file.socket)
+      } else if let file = file as? EpollFile {
+        self = .epoll(Nested(file))
+      } else {
+        return nil
+      }
+    }
+
+    var object: AnyObject? {
+      switch self {
+      case .socket(let socket): socket
+      case .epoll(let nested): nested.file
+      }
+    }
+  }
+
+  final class Nested {
+    weak var file: EpollFile?
+
+    init(_ file: EpollFile) {
+      self.file = file
+    }
+  }
+
   struct Interest: Sendable {
-    /// An interest ends with the last descriptor of its file.
-    weak var file: (any SimulatedFile)?
+    let source: Source
     var event: Event
     /// The `changes` of the socket when it was last reported.
     var seen: Int?
@@ -53,18 +84,20 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
   }
 
   private func pending(_ interest: Interest) -> UInt32 {
-    guard interest.isArmed, let file = interest.file else { return 0 }
-    if interest.event.mask & Self.edgeTriggered != 0, let seen = interest.seen,
-      seen == (file as? SocketFile)?.socket.changes
-    {
-      return 0
+    guard interest.isArmed else { return 0 }
+    let wanted: UInt32 = interest.event.mask | UInt32(POLLERR | POLLHUP)
+    switch interest.source {
+    case .epoll(let nested): return UInt32(nested.file?.events ?? 0) & wanted
+    case .socket(let socket):
+      let isSeen: Bool = wanted & Self.edgeTriggered != 0 && interest.seen == socket.changes
+      return socket.isClosed || isSeen ? 0 : UInt32(socket.events) & wanted
     }
-    return UInt32(file.events) & (interest.event.mask | UInt32(POLLERR | POLLHUP))
   }
 
   /// What `epoll_wait` returns now.
   func take(atMost limit: Int) -> [Event] {
-    let ready: [Int32] = interests.filter { pending($0.value) != 0 }.map(\.key)
+    let ready: [Int32] = interests.values.indices.filter { pending(interests.values[$0]) != 0 }
+      .map { interests.keys[$0] }
     let ordered: [Int32] = ready.filter { $0 > lastReported } + ready.filter { $0 <= lastReported }
     // The kernel's come first: they are few, such as the pipe that wakes an event loop.
     var found = [Event](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
@@ -74,7 +107,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     for number in ordered.prefix(limit - found.count) {
       var interest: Interest = interests[existing: number]
       found.append(Event(mask: pending(interest), data: interest.event.data))
-      interest.seen = (interest.file as? SocketFile)?.socket.changes
+      if case .socket(let socket) = interest.source { interest.seen = socket.changes }
       interest.isArmed = interest.event.mask & Self.oneShot == 0
       (interests[number], lastReported) = (interest, number)
     }

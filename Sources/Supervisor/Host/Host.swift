@@ -157,8 +157,8 @@ final class Host: ServerHost {
     let before: Int = stack.changes
     step.segments = stack.takeSegments()
     if stack.changes != before { wakeProgram() }
-    let wakes: [Int64?] = [program == nil ? nil : programWake, stack.deadline]
-    step.program.wake = wakes.compactMap(\.self).min().map { max($0, now) }
+    let wake: Int64 = min(program == nil ? .max : programWake ?? .max, stack.deadline ?? .max)
+    step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
     return step
   }

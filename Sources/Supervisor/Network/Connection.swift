@@ -67,7 +67,8 @@ final class Connection {
   /// When `transmit` has something to do without further input.
   var deadline: Int64? {
     guard state != .closed else { return nil }
-    return [retry?.deadline ?? idleDeadline, ackDeadline].compactMap(\.self).min()
+    let other: Int64? = retry?.deadline ?? idleDeadline
+    return ackDeadline.map { min($0, other ?? .max) } ?? other
   }
 
   /// When an orphan gives up waiting for the peer's FIN, or the next keep-alive probe is due.

@@ -28,7 +28,7 @@ final class NetworkStack {
     lastPort = Self.ephemeralPorts.lowerBound + UInt16(draw().below(20_000))
   }
 
-  var deadline: Int64? { connections.compactMap(\.deadline).min() }
+  var deadline: Int64? { connections.lazy.compactMap { $0.deadline }.min() }
   var bufferedBytes: Int { connections.reduce(0) { $0 + $1.incoming.count + $1.outgoing.count } }
 
   /// Differs whenever a waiting thread may have something to see.
@@ -130,6 +130,7 @@ final class NetworkStack {
 
   func close(_ socket: Socket) {
     retiredChanges += socket.changes
+    socket.isClosed = true
     sockets.removeAll { $0 === socket }
     stopListening(socket)
     socket.connection?.close(at: now)
@@ -158,7 +159,7 @@ final class NetworkStack {
       }
       return 1 + Int(draw.purpose(1).below(UInt64(count - 1)))
     }
-    emit(segments)
+    if !segments.isEmpty { emit(segments) }
   }
 
   private func emit(_ segments: [Segment]) {

@@ -5,10 +5,15 @@ import OrreryPlatform
 struct SocketOptions {
   /// By level and name, each as 32-bit words.
   private var values: [Int64: [Int32]] = [:]
+  /// Nil if it is off; every step asks for it.
+  private(set) var keepAlive: (idle: Int64, interval: Int64, count: Int64)?
 
   subscript(level: Int32, name: Int32) -> [Int32]? {
     get { values[Int64(level) << 32 | Int64(name)] ?? Self.standard(level: level, name: name) }
-    set { values[Int64(level) << 32 | Int64(name)] = newValue }
+    set {
+      values[Int64(level) << 32 | Int64(name)] = newValue
+      keepAlive = storedKeepAlive
+    }
   }
 
   private static func standard(level: Int32, name: Int32) -> [Int32]? {
@@ -40,7 +45,7 @@ struct SocketOptions {
     return span > 0 ? span : nil
   }
 
-  var keepAlive: (idle: Int64, interval: Int64, count: Int64)? {
+  private var storedKeepAlive: (idle: Int64, interval: Int64, count: Int64)? {
     guard number(SOL_SOCKET, SO_KEEPALIVE) != 0 else { return nil }
     let span = { (name: Int32) -> Int64 in max(1, number(Self.tcp, name)) * 1_000_000_000 }
     return (span(TCP_KEEPIDLE), span(TCP_KEEPINTVL), number(Self.tcp, TCP_KEEPCNT))
@@ -64,6 +69,7 @@ final class Socket {
   /// Its port is zero until it is bound.
   var local: Endpoint = Endpoint(address: 0, port: 0)
   var connection: Connection?
+  var isClosed: Bool = false
   /// Whether `connect` has yet to report how the handshake ended.
   var isConnecting: Bool = false
   /// How many connections may wait for `accept`; nil unless it listens.

@@ -7,14 +7,23 @@ extension SupervisedProgram {
   /// `__WALL`: threads too.
   private static var allChildren: Int32 { 0x4000_0000 }
 
-  /// The next stop or death of any thread of the program; nil if none is left.
-  func nextStop() -> (identifier: pid_t, status: Int32)? {
+  /// The next stop or death of one thread, or else of any of the program; nil if none is left.
+  func nextStop(of one: pid_t? = nil) -> (identifier: pid_t, status: Int32)? {
     var status: Int32 = 0
     while true {
-      let identifier = waitpid(-group, &status, Self.allChildren)
+      let identifier = waitpid(one ?? -group, &status, Self.allChildren)
       if identifier > 0 { return (identifier, status) }
       guard errno == EINTR else { return nil }
     }
+  }
+
+  /// Whether it is safe to wait for a running thread alone, which spares the kernel a look at all tracees.
+  ///
+  /// The end of a process's first thread, and an exec, are reported only once the other threads are reaped.
+  private func isAwaitedAlone(_ thread: TracedThread) -> Bool {
+    guard thread.process.hasFilter, !thread.hasCalledExec else { return false }
+    return thread.identifier != thread.process.identifier
+      || !threads.contains { $0.process === thread.process && $0 !== thread }
   }
 
   /// Takes over the child that has just called exec.
@@ -46,7 +55,7 @@ extension SupervisedProgram {
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
     watchdog.beginTurn(of: thread.identifier, in: thread.process.identifier)
     thread.proceed()
-    while let (identifier, status) = nextStop() {
+    while let (identifier, status) = nextStop(of: isAwaitedAlone(thread) ? thread.identifier : nil) {
       guard Self.isStop(status) else {
         bury(identifier, status: status)
         guard identifier == thread.identifier else { continue }
@@ -84,7 +93,7 @@ extension SupervisedProgram {
       return
     }
     thread.process.publishedTime = (now, offset)
-    thread.write([ProgramImage.fastReadings, now, offset], at: address)
+    thread.write(one: (ProgramImage.fastReadings, now, offset), at: address)
   }
 
   /// Looks at a trapped call; returns its treatment if the thread goes on at once.
@@ -96,6 +105,7 @@ extension SupervisedProgram {
       return SystemCall.refusals[thread.registers.call].map { refuse($0.name, with: $0.code) }
         ?? SystemCall.fixedAnswers[thread.registers.call].map(Treatment.failure) ?? .execute
     }
+    if kind == .execve || kind == .execveat { thread.hasCalledExec = true }
     let call = TracedThread.Call(kind: kind)
     thread.call = call
     guard kind.isImmediate || kind == .futex && takesLock(thread) else {

@@ -42,6 +42,8 @@ final class SupervisedProgram: ExternalProgram {
   private var drawCounts: [UInt64] = [0, 0, 0]
   private var current: TracedThread?
   private var isDead: Bool = false
+  /// Measuring memory costs as much as a trapped call, so a long life is only sampled.
+  private var stepCount: Int = 0
 
   init(
     _ launch: Launch, seed: UInt64, switching: UInt64, on host: Host? = nil
@@ -82,7 +84,9 @@ final class SupervisedProgram: ExternalProgram {
     }
     let wake = TimeStampTrap.sharing(runThreads)
     watchdog.pause(endingStretch: clock.takeRest())
-    if failure == nil, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
+    stepCount += 1
+    let isMeasured: Bool = stepCount <= 64 || stepCount.isMultiple(of: 32)
+    if failure == nil, isMeasured, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
     if failure != nil || watchdog.verdict != nil { kill() }
     var step = streams.takeStep(at: clock.now, failure: watchdog.verdict ?? failure)
     if step.failure == nil { step.wake = wake }
@@ -123,14 +127,14 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   private func nextThread() -> TracedThread? {
-    let count = threads.count(where: \.isRunnable)
+    let count = threads.count { $0.isRunnable }
     guard count > 1 else {
-      current = threads.first(where: \.isRunnable)
+      current = threads.first { $0.isRunnable }
       return current
     }
     let draw = draw(.schedule)
     if let current, current.isRunnable, !draw.happens(switching) { return current }
-    current = draw.purpose(1).element(of: threads.filter(\.isRunnable))
+    current = draw.purpose(1).element(of: threads.filter { $0.isRunnable })
     return current
   }
 

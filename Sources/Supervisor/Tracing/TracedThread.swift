@@ -53,6 +53,7 @@ final class TracedThread {
   var isRunnable: Bool = true
   /// Whether a signal was sent to it or its process since it last ran.
   var mayHaveSignal: Bool = false
+  var hasCalledExec: Bool = false
   var sequel: Sequel?
   /// The registers with which the kernel restarts a call that was just answered with EINTR.
   var restart: Registers?
@@ -160,6 +161,15 @@ final class TracedThread {
   @discardableResult
   func write<Value: BitwiseCopyable>(_ values: [Value], at address: Int) -> Bool {
     values.withUnsafeBytes { transfer($0, at: address, by: .writeMemory) }
+  }
+
+  /// The same two for one value, without an array.
+  func write(one value: some BitwiseCopyable, at address: Int) {
+    _ = withUnsafeBytes(of: value) { transfer($0, at: address, by: .writeMemory) }
+  }
+
+  func read(into value: inout some BitwiseCopyable, at address: Int) {
+    _ = withUnsafeMutableBytes(of: &value) { transfer(UnsafeRawBufferPointer($0), at: address, by: .readMemory) }
   }
 
   /// Writes to memory that the process may only execute, in words of eight bytes padded with traps.

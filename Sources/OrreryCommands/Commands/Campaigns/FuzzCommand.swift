@@ -157,7 +157,7 @@ struct FuzzCommand {
     if !context.options.wantsJSON { try stories.tell() }
     for group in review.result.groups.prefix(5) {
       guard let file = files.first(where: { $0.scenario.name == group.scenario }) else { continue }
-      try? ServerFiles(context: context, file: file).keep(seed: group.example.seed, hasFailed: true)
+      try? ServerFiles(context: context, file: file).keepFinding(of: group.example.seed)
     }
     text.writeNextStep()
   }

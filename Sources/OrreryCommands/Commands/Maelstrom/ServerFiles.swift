@@ -7,8 +7,6 @@ import Simulation
 import Terminal
 
 /// Keeps what a run of real servers leaves: the logs and directories of its nodes, and its traffic.
-///
-/// The run is repeated for that, so that the runs of a campaign pay nothing for it.
 struct ServerFiles {
   private static let root: String = ".orrery/runs"
 
@@ -17,6 +15,7 @@ struct ServerFiles {
   /// The options `--keep` and `--pcap`, where the command has them.
   var keepsAlways: Bool = false
   var capture: String?
+  var recording: ServerRecording?
 
   /// Refuses the options that need real servers, and a capture that cannot be written.
   func prepare() throws(CommandFailure) {
@@ -29,28 +28,40 @@ struct ServerFiles {
     if let path = capture { try OutputFile.prepare(path) }
   }
 
-  /// Writes the files of a failing run, and what the options ask for.
+  /// Makes a run, and notes what it leaves if it is one of real servers.
+  mutating func observing(_ run: () -> RunRecord) -> RunRecord {
+    guard file.experiment.programs?.folder != nil else { return run() }
+    let recording = ServerRecording(capturing: capture != nil)
+    self.recording = recording
+    return recording.observing(run)
+  }
+
+  /// Repeats a failing run of a campaign, whose workers keep nothing, and keeps its files.
+  func keepFinding(of seed: UInt64) throws(CommandFailure) {
+    guard file.experiment.programs?.folder != nil, !Interrupt.isRequested else { return }
+    var files: ServerFiles = self
+    files.recording = try file.limits.watch(
+      "the files of \(RunReference(scenario: file.reference, seed: seed))"
+    ) { [file] () -> Result<ServerRecording, CommandFailure> in
+      let recording = ServerRecording(capturing: false)
+      _ = recording.observing { file.experiment.run(seed: seed) }
+      return .success(recording)
+    }
+    try files.keep(seed: seed, hasFailed: true)
+  }
+
+  /// Writes the files of the observed run if it has failed, and what the options ask for.
   func keep(seed: UInt64, hasFailed: Bool) throws(CommandFailure) {
-    let (keeps, capture) = (hasFailed || keepsAlways, capture)
-    guard file.experiment.programs?.folder != nil, keeps || capture != nil, !Interrupt.isRequested
-    else { return }
+    guard let recording else { return }
+    let keeps: Bool = hasFailed || keepsAlways
     let name: String = String(file.scenario.name.prefix { $0 != "?" }).replacing("/", with: "-")
     let folder: String = "\(Self.root)/\(name)@\(SeedText.format(seed))"
-    try file.limits.watch("the files of \(RunReference(scenario: file.reference, seed: seed))") {
-      [file] in
-      Result { () throws(CommandFailure) in
-        let recording = ServerRecording(capturing: capture != nil) {
-          _ = file.experiment.run(seed: seed)
-        }
-        if let capture { try OutputFile.write(bytes: recording.traffic, to: capture) }
-        guard keeps else { return }
-        do throws(CommandFailure) {
-          try Self.write(recording, into: folder)
-        } catch {
-          // The verdict stands even in a folder that cannot be written.
-          StandardError.write(error.text)
-        }
-      }
+    if let capture { try OutputFile.write(bytes: recording.traffic, to: capture) }
+    do throws(CommandFailure) {
+      if keeps { try Self.write(recording, into: folder) }
+    } catch {
+      // The verdict stands even in a folder that cannot be written.
+      StandardError.write(error.text)
     }
     if let capture { context.hint("\n  traffic  \(capture)") }
     if keeps, ScenarioFile.isFolder(folder) { context.hint("\n  logs     \(folder)/") }

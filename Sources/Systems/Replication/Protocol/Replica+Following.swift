@@ -25,11 +25,13 @@ extension Replica {
     let fetch = Fetch(
       id: requests.next(), epoch: epoch, history: log.history, end: log.end, committed: committed)
     fetching = (fetch.id, effects.now)
+    fetchTimeout.begin(attempt: fetch.id.number, at: effects.now)
     gate.promise(.fetch(fetch), to: source, &effects)
   }
 
   /// Does what a shipment says, unless a later leader is known.
   mutating func receive(_ shipment: Shipment, _ effects: inout Effects<Message>) {
+    fetchTimeout.hear(attempt: shipment.id.number, at: effects.now)
     guard let asked = fetching, shipment.id == asked.id, shipment.epoch >= epoch else { return }
     (epoch, fetching) = (shipment.epoch, nil)
     switch shipment.content {
@@ -131,7 +133,7 @@ extension Replica {
   mutating func tick(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.tick, after: configuration.heartbeat)
     serveFollowers(isDue: true, &effects)
-    if let asked = fetching, effects.now - asked.askedAt > configuration.heartbeat * 3 {
+    if let asked = fetching, effects.now - asked.askedAt > fetchTimeout.span {
       fetch(&effects)
     }
     answerReaders(&effects)

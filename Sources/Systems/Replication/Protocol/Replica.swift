@@ -49,6 +49,8 @@ struct Replica: StateMachine {
   var candidacy: Candidacy?
   /// How long a candidate waits to hear how far the others are.
   var pollTimeout: AdaptiveTimeout
+  /// How long a follower waits before it repeats a fetch, which voids the answer to the earlier one.
+  var fetchTimeout: AdaptiveTimeout
   /// The last writes that it refused for good: a duplicate of one must not take effect after an election.
   var refusals: [(client: NodeID, request: RequestID)] = []
   /// Who fetches from it.
@@ -85,6 +87,7 @@ struct Replica: StateMachine {
     (incarnation, release) = (recovery.incarnation, recovery.version)
     requests = RequestCounter(incarnation: incarnation)
     pollTimeout = AdaptiveTimeout(atLeast: configuration.heartbeat)
+    fetchTimeout = AdaptiveTimeout(atLeast: configuration.heartbeat * 3)
     var replay = LogReplay(after: configuration.beginning)
     try recovery.replay { record, _ in replay.take(record, in: recovery.version) }
     (log, isRewriteTorn) = (replay.log, replay.isWithinRewrite)

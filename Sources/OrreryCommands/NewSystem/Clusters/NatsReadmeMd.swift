@@ -1,0 +1,24 @@
+// Written by scripts/embed-example.
+
+extension ClusterTemplate {
+  static let natsReadmeMd: SystemTemplate.File = SystemTemplate.File(
+    path: "README.md",
+    text: #"""
+      # NATS JetStream under Orrery
+
+      Install it on Debian:
+
+      ```sh
+      apt-get install nats-server
+      pip install nats-py
+      ```
+
+      Run a scenario with `orrery fuzz SCENARIO.json5 --allow-scenario --for 5m`.
+
+      | scenario | shows | cured by |
+      |---|---|---|
+      | `power-loss` | acknowledged messages lost when all servers lose power | `sync_interval: always`, from NATS 2.10 on |
+      | `swarm` | kills, pauses and partitions |  |
+
+      """#)
+}

@@ -1,0 +1,14 @@
+// Written by scripts/embed-example.
+
+extension ClusterTemplate {
+  static let natsStartNatsSh: SystemTemplate.File = SystemTemplate.File(
+    path: "start-nats.sh",
+    text: #"""
+      #!/bin/sh
+      set -eu
+      routes=$(echo "$ORRERY_NODES_NATS" | sed 's#[^,]*#nats://&:6222#g')
+      exec nats-server --name "$ORRERY_NODE" --jetstream --store_dir data \
+        --cluster_name main --cluster "nats://$ORRERY_ADDRESS:6222" --routes "$routes"
+
+      """#)
+}

@@ -1,0 +1,20 @@
+// Written by scripts/embed-example.
+
+extension ClusterTemplate {
+  static let postgresSetupSh: SystemTemplate.File = SystemTemplate.File(
+    path: "setup.sh",
+    text: #"""
+      #!/bin/sh
+      # Makes the primary's data directory, with the tables of all workloads.
+      set -eu
+      PATH="$PATH:$(pg_config --bindir 2>/dev/null || echo /usr/lib/postgresql/*/bin)"
+      initdb --auth trust --no-sync --wal-segsize 1 data
+      printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
+      postgres --single -D data postgres <<END
+      CREATE TABLE elements (element int);
+      CREATE TABLE lists (key int PRIMARY KEY, list int[]);
+      CREATE TABLE accounts AS SELECT generate_series(0, 4) AS id, 0 AS balance;
+      END
+
+      """#)
+}

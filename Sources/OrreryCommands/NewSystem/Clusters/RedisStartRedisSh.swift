@@ -1,0 +1,21 @@
+// Written by scripts/embed-example.
+
+extension ClusterTemplate {
+  static let redisStartRedisSh: SystemTemplate.File = SystemTemplate.File(
+    path: "start-redis.sh",
+    text: #"""
+      #!/bin/sh
+      # The first node begins as the primary. Sentinel rewrites the configuration, so it is made only once.
+      set -eu
+      primary=${ORRERY_NODES_REDIS%%,*}
+      if ! test -s redis.conf; then
+        echo 'protected-mode no' >redis.conf
+        test "$ORRERY_NODE" = "$primary" || echo "replicaof $primary 6379" >>redis.conf
+        sync
+      fi
+      exec "$(command -v redis-server || command -v valkey-server)" redis.conf --save '' --appendonly yes \
+        --appendfsync "${APPENDFSYNC:-everysec}" --repl-diskless-sync-delay 0 \
+        --min-replicas-to-write "${MIN_REPLICAS:-0}" --min-replicas-max-lag 2
+
+      """#)
+}
