@@ -44,7 +44,7 @@ unpack_packages() {
   command -v apt-get >/dev/null || return 0
   mkdir -p "$scratch/packages"
   (
-    cd "$scratch/packages"
+    cd "$scratch/packages" || exit
     apt-get download -qq "$@" 2>/dev/null || { apt-get update -qq && apt-get download -qq "$@"; }
     for package in *.deb; do dpkg -x "$package" root; done
   )

@@ -28,7 +28,8 @@ package struct Launch: Sendable {
   var server: (environment: [String], replies: Bool)?
 
   /// Runs some work with the sandbox for a program that has these words and variables.
-  typealias Confinement = (_ texts: [String], _ work: (UnsafePointer<orrery_sandbox>) -> pid_t) -> pid_t
+  typealias Confinement = (_ texts: [String], _ work: (UnsafePointer<orrery_sandbox>) -> pid_t) ->
+    pid_t
 
   /// Creates a launch.
   package init(command: [String], directory: String, limits: ProgramLimits) {
@@ -79,7 +80,9 @@ package struct Launch: Sendable {
     streams: [Int32], group: pid_t, filter: [UInt]?, confine: Confinement? = nil
   ) throws(ProgramFailure) -> pid_t {
     let texts: (words: [String], environment: [String]) = (words, environment)
-    let (words, environment) = (texts.words.map { strdup($0) }, texts.environment.map { strdup($0) })
+    let (words, environment) = (
+      texts.words.map { strdup($0) }, texts.environment.map { strdup($0) }
+    )
     defer { for text in words + environment { free(text) } }
     var step: UnsafePointer<CChar>?
     let start = { (sandbox: UnsafePointer<orrery_sandbox>?) -> pid_t in

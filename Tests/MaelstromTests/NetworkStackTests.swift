@@ -19,9 +19,13 @@
           count += 1
           let draw = randomness.draw(.message, 0, count)
           let copies = draw.happens(.percent(trouble)) ? draw.purpose(1).below(2) * 2 : 1
-          flying += (0..<copies).map { (now + 1 + Int64(draw.purpose(2 + $0).below(5_000_000)), segment) }
+          flying += (0..<copies).map {
+            (now + 1 + Int64(draw.purpose(2 + $0).below(5_000_000)), segment)
+          }
         }
-        guard let next = (flying.map(\.time) + stacks.compactMap(\.deadline)).min() else { return false }
+        guard let next = (flying.map(\.time) + stacks.compactMap(\.deadline)).min() else {
+          return false
+        }
         now = max(now, next)
         for stack in stacks { stack.now = now }
         for (time, segment) in flying where time <= now {

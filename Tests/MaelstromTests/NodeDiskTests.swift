@@ -48,14 +48,19 @@
         }
       }
 
-      private func change(_ file: DataFile, through copy: Descriptor, number: Int, by draw: Draw, step: UInt8) {
+      private func change(
+        _ file: DataFile, through copy: Descriptor, number: Int, by draw: Draw, step: UInt8
+      ) {
         let start = Int(draw.purpose(3).below(9_000))
-        let range = draw.below(8) == 3 ? 0..<0 : start..<start + 1 + Int(draw.purpose(4).below(5_000))
+        let range =
+          draw.below(8) == 3 ? 0..<0 : start..<start + 1 + Int(draw.purpose(4).below(5_000))
         let size = range.isEmpty ? start : max(file.size, range.upperBound)
         #expect(disk.prepare(file, toWrite: range, size: size, through: copy))
         if range.isEmpty { ftruncate(copy.number, size) }
         // A write may reach the disk up to any page.
-        for end in range.isEmpty ? [0] : range.filter({ $0 > start && $0 % 4_096 == 0 }) + [range.upperBound] {
+        for end in range.isEmpty
+          ? [0] : range.filter({ $0 > start && $0 % 4_096 == 0 }) + [range.upperBound]
+        {
           copy.put(Array(repeating: step, count: max(0, end - start)), at: start)
           contents[number].append(copy.bytes(at: 0, count: copy.status.st_size))
         }
@@ -65,7 +70,11 @@
       var found: [String: [UInt8]] {
         Dictionary(
           uniqueKeysWithValues: FileTree.entries(of: disk.root).map { path, status in
-            (path, Descriptor.open("\(disk.root)/\(path)", flags: O_RDONLY)?.bytes(at: 0, count: status.st_size) ?? [])
+            (
+              path,
+              Descriptor.open("\(disk.root)/\(path)", flags: O_RDONLY)?.bytes(
+                at: 0, count: status.st_size) ?? []
+            )
           })
       }
     }
@@ -75,13 +84,17 @@
       var (losses, torn) = (0, 0)
       for seed in UInt64(0)..<60 {
         let (model, randomness) = (try Model(), Randomness(seed: seed))
-        for step in UInt8(1)...25 { try model.act(randomness.draw(.nodeChoice, UInt64(step)), step: step) }
+        for step in UInt8(1)...25 {
+          try model.act(randomness.draw(.nodeChoice, UInt64(step)), step: step)
+        }
         let loss = model.disk.losePower(by: randomness.draw(.powerLoss), tears: tears)
         (losses, torn) = (losses + min(1, loss.items.count), torn + (loss.isTorn ? 1 : 0))
         let found = model.found
         let isLegal = model.names.contains { names in
           Set(names.keys) == Set(found.keys)
-            && names.allSatisfy { Self.isLegal(found[$0] ?? [], among: model.contents[$1], tears: tears) }
+            && names.allSatisfy {
+              Self.isLegal(found[$0] ?? [], among: model.contents[$1], tears: tears)
+            }
         }
         #expect(isLegal, "seed \(seed)")
         #expect(model.disk.used == found.values.map(\.count).reduce(0, +))
@@ -105,10 +118,13 @@
       let copy = try #require(Descriptor.open("\(model.disk.root)/f", flags: O_RDWR | O_CREAT))
       model.disk.noteMade("f")
       let file = try #require(model.disk[copy.status])
-      #expect(model.disk.prepare(file, toWrite: 0..<2, size: 2, through: copy) && copy.put([1, 2], at: 0))
+      #expect(
+        model.disk.prepare(file, toWrite: 0..<2, size: 2, through: copy) && copy.put([1, 2], at: 0))
       for failure in [drops, nil] {
         model.disk.failureDropsPages = failure
-        #expect(model.disk.sync(file, isDirectory: false, through: model.disk.sequence) == (failure == nil ? 0 : EIO))
+        #expect(
+          model.disk.sync(file, isDirectory: false, through: model.disk.sequence)
+            == (failure == nil ? 0 : EIO))
       }
       _ = model.disk.losePower(by: Randomness(seed: 0).draw(.powerLoss), tears: false)
       #expect(model.found["f"] == (drops ? [0, 0] : [1, 2]))

@@ -11,7 +11,7 @@ struct Assertions: Sendable {
 
   var claims: [Caveats.Claim] { known.map { Caveats.Claim($0, kind: $1) } }
 
-  /// Takes in a line; returns the mark that it reaches, if any. Other lines than assertions are ignored.
+  /// Takes in a line; returns the mark that it reaches, if it is an assertion that does.
   mutating func add(_ line: String, of node: NodeID) throws(InvariantViolation) -> String? {
     guard let assertion = (try? JSON(parsing: line))?["antithesis_assert"],
       let name = (assertion["message"] ?? assertion["id"])?.string?.clipped(to: 200),
@@ -38,7 +38,8 @@ struct Assertions: Sendable {
     let file: String? = assertion["location"]?["file"]?.string
     let line: String = assertion["location"]?["begin_line"]?.integer.map { ":\($0)" } ?? ""
     let place: String = file.map { " in \($0.clipped(to: 200))\(line)" } ?? ""
-    let details: JSON? = assertion["details"]?.members?.isEmpty == false ? assertion["details"] : nil
+    let details: JSON? =
+      assertion["details"]?.members?.isEmpty == false ? assertion["details"] : nil
     let isAlways: Bool = assertion["assert_type"]?.string == "always"
     return InvariantViolation(
       property: name, kind: isAlways ? "an assertion is false" : "unreachable code is reached",

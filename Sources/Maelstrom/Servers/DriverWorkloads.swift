@@ -31,7 +31,8 @@ struct QueueWorkload: Workload {
     case "dequeue": return .result(try reply.field("element", as: "a value") { $0.value })
     case "drain":
       isDrained = true
-      return .result(.list(try reply.field("elements", as: "a list", read: \.elements).map(\.value)))
+      return .result(
+        .list(try reply.field("elements", as: "a list", read: \.elements).map(\.value)))
     default: return .result(.none)
     }
   }
@@ -46,7 +47,8 @@ struct BankWorkload: Workload {
     let from: UInt64 = draw.purpose(1).below(Self.accounts)
     let to: UInt64 = (from + 1 + draw.purpose(2).below(Self.accounts - 1)) % Self.accounts
     let fields: [(key: String, value: JSON)] = [
-      ("from", .integer(from)), ("to", .integer(to)), ("amount", .integer(1 + draw.purpose(3).below(5))),
+      ("from", .integer(from)), ("to", .integer(to)),
+      ("amount", .integer(1 + draw.purpose(3).below(5))),
     ]
     return Request(
       function: "transfer", input: JSON.object(fields).value,
@@ -83,7 +85,8 @@ struct LockWorkload: Workload {
 
   /// Until it writes the counter, any error leaves that as it was.
   private func step(_ body: JSON, result: Value? = nil) -> Request {
-    Request(function: "inc", course: .message(body), isReadOnly: result == nil, pendingResult: result)
+    Request(
+      function: "inc", course: .message(body), isReadOnly: result == nil, pendingResult: result)
   }
 
   mutating func request(of worker: Int, by draw: Draw) -> Request {
@@ -97,7 +100,9 @@ struct LockWorkload: Workload {
     switch reply["type"]?.string {
     case "acquire_ok":
       holders[worker].seen = counter
-      if isFenced { holders[worker].token = try reply.field("token", as: "an integer", read: \.integer) }
+      if isFenced {
+        holders[worker].token = try reply.field("token", as: "an integer", read: \.integer)
+      }
       highestToken = max(highestToken, holders[worker].token)
       return .next(step(.body("work", with: [("ms", .integer(holders[worker].work))])))
     case "work_ok":
@@ -116,7 +121,8 @@ extension System.Judge {
     "watch", summary: "every watcher sees each acknowledged element once, and all in one order")
   static let queue: Self = Self("total-queue", summary: "every acknowledged element comes out")
   static let bank: Self = Self("bank", summary: "the balances of every read add up to zero")
-  static let lock: Self = Self("no-lost-update", summary: "no two holders of the lock write one value")
+  static let lock: Self = Self(
+    "no-lost-update", summary: "no two holders of the lock write one value")
 
   /// The properties of the workloads that Maelstrom lacks.
   static let ofDrivers: [Self] = [.watch, .queue, .bank, .lock]

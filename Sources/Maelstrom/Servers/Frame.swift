@@ -24,7 +24,9 @@ struct Frame: WireMessage, CustomReflectable {
   var customMirror: Mirror { Mirror(self, children: ["context": context]) }
 
   var description: String {
-    let names: [String] = ["SYN", "SYN-ACK", "ACK", "FIN", "RST", "probe", "UDP", "port unreachable"]
+    let names: [String] = [
+      "SYN", "SYN-ACK", "ACK", "FIN", "RST", "probe", "UDP", "port unreachable",
+    ]
     let ports: String = "\(segment.source.port) > \(segment.destination.port)"
     guard !segment.payload.isEmpty else { return "\(names[Int(segment.kind.rawValue)]) \(ports)" }
     let start: [UInt8] = segment.payload.prefix(48).map { (32..<127).contains($0) ? $0 : 46 }

@@ -30,7 +30,8 @@ extension ServerMachine {
 
   private func planFinal(with effects: inout Effects<Frame>) {
     guard let start = node.client.finalStart,
-      let (request, delay) = session.workload?.finalRequest(of: worker, after: node.client.finalCount),
+      let (request, delay) = session.workload?.finalRequest(
+        of: worker, after: node.client.finalCount),
       node.client.finalCount == 0 || effects.now + delay < start + WorkloadOptions.finalTime
     else { return node.client.isDone = true }
     node.client.finalCount += 1
@@ -39,7 +40,9 @@ extension ServerMachine {
   }
 
   func beginOperation(with effects: inout Effects<Frame>) {
-    guard node.client.open == nil, !node.client.isDone, let workload = options.workload else { return }
+    guard node.client.open == nil, !node.client.isDone, let workload = options.workload else {
+      return
+    }
     let rests: Bool = workload.workload.hasFinalPhase && session.hasHealed
     guard node.client.planned != nil || !rests else { return }
     guard node.client.planned != nil || node.state == .ready else {
@@ -51,7 +54,8 @@ extension ServerMachine {
     else { return }
     let process = ProcessID(Int64(worker + node.client.generation * options.cluster.clients.count))
     let operation: OperationID = effects.invoke(
-      Invocation(process: process, function: request.function, key: request.key, input: request.input))
+      Invocation(
+        process: process, function: request.function, key: request.key, input: request.input))
     session.operations += 1
     node.client.open = (operation, request, session.hasHealed)
   }
@@ -66,7 +70,8 @@ extension ServerMachine {
     guard node.state == .ready else {
       if node.client.isWaiting { giveUp(isDefinite: false, with: &effects) }
       if case .starting(let since) = node.state {
-        effects.setTimer(Timer.timeout, after: Nanoseconds(since - time(effects)) + workload.timeout)
+        effects.setTimer(
+          Timer.timeout, after: Nanoseconds(since - time(effects)) + workload.timeout)
       }
       return false
     }
@@ -96,10 +101,14 @@ extension ServerMachine {
       // The server has answered, although the operation had no effect.
       let isAnswer: Bool = (20...30).contains(code?.rawValue ?? 0)
       if isAnswer, node.client.open?.isAfterHeal == true { session.hasServed = true }
-      if code == .keyDoesNotExist, request.function == "read", options.workload?.workload == .register {
+      if code == .keyDoesNotExist, request.function == "read",
+        options.workload?.workload == .register
+      {
         return complete(as: .ok(.none), with: &effects)
       }
-      if effects.isNarrated, !isAnswer { effects.note("\(node.id) gets \(reply.line.clipped(to: 200))") }
+      if effects.isNarrated, !isAnswer {
+        effects.note("\(node.id) gets \(reply.line.clipped(to: 200))")
+      }
       node.client.lastError = reply.line.clipped(to: 200)
       return giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
     }
@@ -112,12 +121,14 @@ extension ServerMachine {
       case nil: preconditionFailure("a driver has a workload")
       }
     } catch {
-      let detail: String = "answered \(body.line.clipped(to: 200)) with \(reply.line.clipped(to: 200))"
+      let detail: String =
+        "answered \(body.line.clipped(to: 200)) with \(reply.line.clipped(to: 200))"
       guard let (anomaly, why) = error.anomaly else {
         let kind: String = "answered \(type) without \(error.expectation)"
         return session.fail(.driverWorks, kind, at: node, detail: detail)
       }
-      session.failure = Rule("log", why, because: why).broken(anomaly, detail: "\(node.id) \(detail): \(why)")
+      session.failure = Rule("log", why, because: why).broken(
+        anomaly, detail: "\(node.id) \(detail): \(why)")
     }
   }
 
@@ -169,10 +180,14 @@ extension ServerMachine {
     } else if !workload.workload.hasFinalPhase, session.hasServed || workload.interval == nil {
       node.client.isDone = node.client.open == nil
     }
-    guard effects.now - options.end >= options.patience else { return endIfFinished(with: &effects) }
-    let limit: String = "\(DurationText.format(options.patience)) after the quiet phase (ready_within)"
+    guard effects.now - options.end >= options.patience else {
+      return endIfFinished(with: &effects)
+    }
+    let limit: String =
+      "\(DurationText.format(options.patience)) after the quiet phase (ready_within)"
     if let late = lateServer {
-      session.fail(.recovers, "was not ready again", at: late, detail: "\(late.lack) until \(limit)")
+      session.fail(
+        .recovers, "was not ready again", at: late, detail: "\(late.lack) until \(limit)")
     } else if !session.hasServed, session.waiver == nil, workload.interval != nil {
       let last: String = node.client.lastError.map { ", and last saw \($0)" } ?? ""
       let detail: String = "had no operation succeed from the heal until \(limit)\(last)"

@@ -62,7 +62,8 @@ struct ServerMachine: StateMachine {
     run(with: &effects)
   }
 
-  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Frame>) throws(InvariantViolation)
+  mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Frame>)
+    throws(InvariantViolation)
   {
     session.boot()
     if let failure = session.failure { throw failure }
@@ -99,7 +100,8 @@ struct ServerMachine: StateMachine {
     let level: String? = fields.first { $0.key == "level" }?.value.string
     let rest: [String] = fields.filter { !known.contains($0.key) }
       .map { "\($0.key)=\($0.value.string ?? $0.value.line)" }
-    return ([level, message].compactMap(\.self) + rest).joined(separator: " ").clipped(to: Packet.mostShown)
+    return ([level, message].compactMap(\.self) + rest).joined(separator: " ").clipped(
+      to: Packet.mostShown)
   }
 
   private mutating func carryOut(

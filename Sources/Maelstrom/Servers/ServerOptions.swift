@@ -77,7 +77,8 @@ struct ServerOptions: Sendable {
     plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
     let spin: Nanoseconds? = try section.optional("spin_limit")?.duration()
     plan.limits.spin = spin.map { max($0, .milliseconds(100)).count } ?? plan.limits.spin
-    let names: String? = try section.optional("names")?.choice(of: "model", among: ["ext4", "strict"])
+    let names: String? = try section.optional("names")?.choice(
+      of: "model", among: ["ext4", "strict"])
     plan.commitsNamesWithData = names != "strict"
     if let share = try section.optional("thread_switching")?.share() {
       plan.switching = UInt64(UInt128(share.numerator) * 1_000_000 / UInt128(share.denominator))
@@ -110,8 +111,10 @@ struct ServerOptions: Sendable {
     } else if let named = Checkers.named(name) {
       checker = { (history) throws(SpecificationError) in try named.check(history) }
     } else {
-      let hint: String? = Suggestion.hint(for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
-      throw value.failure("unknown model or checker \"\(name)\"", hint: hint ?? "such as cas-register")
+      let hint: String? = Suggestion.hint(
+        for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
+      throw value.failure(
+        "unknown model or checker \"\(name)\"", hint: hint ?? "such as cas-register")
     }
   }
 

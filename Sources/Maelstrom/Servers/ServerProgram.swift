@@ -87,20 +87,25 @@ extension StrictValue {
   /// A string that can be handed to a program.
   fileprivate func text(mayBeEmpty: Bool = false) throws(ScenarioError) -> String {
     let text: String = try string()
-    guard !text.utf8.contains(0) else { throw failure("\(label) must not contain a null character") }
+    guard !text.utf8.contains(0) else {
+      throw failure("\(label) must not contain a null character")
+    }
     guard mayBeEmpty || !text.isEmpty else { throw failure("\(label) must not be empty") }
     return text
   }
 
   fileprivate func command() throws(ScenarioError) -> [String] {
-    let words: [String] = try list { (word) throws(ScenarioError) in try word.text(mayBeEmpty: true) }
+    let words: [String] = try list { (word) throws(ScenarioError) in try word.text(mayBeEmpty: true)
+    }
     guard words.first?.isEmpty ?? true else { return words }
     throw failure("\(label) must name a program", hint: #"such as ["./start.sh", "an-argument"]"#)
   }
 
   fileprivate func userName() throws(ScenarioError) -> String {
     let name: String = try text()
-    guard name.isIdentifier(besides: "-") else { throw failure("user must be a name, such as postgres") }
+    guard name.isIdentifier(besides: "-") else {
+      throw failure("user must be a name, such as postgres")
+    }
     return name
   }
 

@@ -12,7 +12,8 @@ enum ServerRule: Int, RuleName {
     case .starts:
       Rule(
         "cluster-starts", "every server and driver is ready within ready_within, before any fault",
-        because: "Nothing can be tested before. The usual cause is the command or its configuration.")
+        because:
+          "Nothing can be tested before. The usual cause is the command or its configuration.")
     case .keepsRunning:
       Rule(
         "server-keeps-running", "a server runs until it is killed",
@@ -58,7 +59,8 @@ struct ServerRules: Invariants {
   var caveats: Caveats {
     var caveats = Caveats()
     let options: ServerOptions = session.options
-    var absent: [ServerRule] = options.workload == nil ? [.servesAgain, .driverWorks] : [.testPasses]
+    var absent: [ServerRule] =
+      options.workload == nil ? [.servesAgain, .driverWorks] : [.testPasses]
     if options.checker == nil { absent.append(.history) }
     caveats.absent = absent.map(\.rule.slug)
     if let setting = session.waiver {

@@ -36,7 +36,8 @@ extension ServerSession {
       let next: Int? = agenda.indices.min { agenda[$0].time < agenda[$1].time }
       guard let next, agenda[next].time <= options.patience.count else {
         let limit: String = DurationText.format(options.patience)
-        fail(.starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)")
+        fail(
+          .starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)")
         break
       }
       let (time, node, what) = agenda.remove(at: next)
@@ -58,7 +59,8 @@ extension ServerSession {
 
   private func mayBoot(_ node: HostedNode) -> Bool {
     let earlier: [NodeID] =
-      node.isClient ? options.cluster.servers : node.program.after.map(options.cluster.nodes(of:)) ?? []
+      node.isClient
+      ? options.cluster.servers : node.program.after.map(options.cluster.nodes(of:)) ?? []
     return earlier.allSatisfy { nodes[$0.denseIndex].state == .ready }
   }
 
@@ -91,12 +93,14 @@ extension ServerSession {
     guard node.host.install(own) else {
       let missing: String = Sentence.list(node.program.files.filter { !plan.hasFile("./" + $0) })
       let what: String = missing.isEmpty ? "its files" : missing
-      return fail(.starts, "lacks a file", at: node, detail: "cannot read \(what) in \(plan.folder)")
+      return fail(
+        .starts, "lacks a file", at: node, detail: "cannot read \(what) in \(plan.folder)")
     }
     guard let setup = node.program.setup else { return }
     let command: ServerCommand = node.program.expand(setup, with: options.variables(of: node.id))
     let prepared: Preparation = Preparation.cached(
-      Preparation.Recipe(plan: plan, node: node.id.denseIndex, program: node.program, command: command),
+      Preparation.Recipe(
+        plan: plan, node: node.id.denseIndex, program: node.program, command: command),
       files: own)
     if let complaint = prepared.complaint {
       node.log = prepared.log

@@ -49,13 +49,16 @@ extension ServerSession {
   }
 
   private func start(_ node: HostedNode, at now: Int64) {
-    (node.lives, node.state, node.hasLoggedReadiness) = (node.lives + 1, .starting(since: now), false)
+    (node.lives, node.state, node.hasLoggedReadiness) = (
+      node.lives + 1, .starting(since: now), false
+    )
     (node.errorsAtStart, node.log) = (node.diskErrorCount, StandardErrorLog())
     let isDriver: Bool = node.isClient && workload != nil
     let written: [String] = (node.release > 1 ? node.program.upgrade : nil) ?? node.program.command
     let command: ServerCommand = node.program.expand(
       written, with: options.variables(of: node.id), replies: isDriver)
-    let seed: UInt64 = randomness.draw(.nodeChoice, 1 << 32 | UInt64(node.id.index), node.lives).bits
+    let seed: UInt64 = randomness.draw(.nodeChoice, 1 << 32 | UInt64(node.id.index), node.lives)
+      .bits
     do throws(ProgramFailure) {
       try node.host.start(command, seed: seed)
     } catch {
@@ -116,7 +119,9 @@ extension ServerSession {
       let detail: String = limit.detail.replacing(Remarks.doubt, with: "this may be Orrery's fault")
       return fail(.withinLimits, limit.kind, at: node, detail: detail)
     }
-    let (wasReady, again) = (node.state == .ready, HostedNode.State.due(at: now + Self.restartDelay))
+    let (wasReady, again) = (
+      node.state == .ready, HostedNode.State.due(at: now + Self.restartDelay)
+    )
     if node.isClient, workload == nil { return judge(endOfTest: end, of: node, kind: kind) }
     if lead == nil, !node.program.restarts {
       let hint: String = end == .exited(code: 0) ? " (a program must stay in the foreground)" : ""
@@ -158,12 +163,15 @@ extension ServerSession {
         failure =
           failure
           ?? ServerRule.history.broken(
-            anomaly?.name ?? "the history is invalid", detail: "in the history of \(node.id), \(text)")
+            anomaly?.name ?? "the history is invalid",
+            detail: "in the history of \(node.id), \(text)")
       }
     } catch {
       doubt = "the history of \(node.id) cannot be judged: \(error)"
     }
-    if let doubt { doubts.append(Caveats.Claim(ServerRule.history.rule.slug, kind: .undecided(doubt))) }
+    if let doubt {
+      doubts.append(Caveats.Claim(ServerRule.history.rule.slug, kind: .undecided(doubt)))
+    }
   }
 }
 

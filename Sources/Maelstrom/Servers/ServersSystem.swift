@@ -13,7 +13,8 @@ extension System {
     System(
       Scenario.serversProtocol, of: ServerMachine.self,
       summary: "Unmodified servers and their clients, on a simulated network and disk.",
-      workloads: WorkloadOptions.Name.allCases.map(\.rawValue), judges: Judge.maelstrom + Judge.ofDrivers
+      workloads: WorkloadOptions.Name.allCases.map(\.rawValue),
+      judges: Judge.maelstrom + Judge.ofDrivers
     ) { (scenario, _) throws(ScenarioError) in try scenario.serversSetup() }
   }
 }
@@ -42,10 +43,12 @@ extension Scenario {
 
   private func refuseFaults(beyond options: ServerOptions) throws(ScenarioError) {
     let place: StrictValue = system.protocolValue
-    let kinds: [FaultKind] = profile.entries.map(\.parameters.kind) + script.entries.map(\.fault.kind)
+    let kinds: [FaultKind] =
+      profile.entries.map(\.parameters.kind) + script.entries.map(\.fault.kind)
     let impossible: [FaultKind] = [.twins, .latentSectorError, .misdirectedWrite]
     if let kind = kinds.first(where: { impossible.contains($0) }) {
-      throw place.failure("the fault \(kind.rawValue) cannot happen to a real server", hint: "remove it")
+      throw place.failure(
+        "the fault \(kind.rawValue) cannot happen to a real server", hint: "remove it")
     }
     if kinds.contains(.rollingUpgrade), options.programs.allSatisfy({ $0.upgrade == nil }) {
       throw place.failure(

@@ -140,6 +140,7 @@ extension JSON {
     let zeros: Int = digits.reversed().prefix { $0 == "0" }.count
     guard let exponent = parts.count > 1 ? Int32(parts[1]) : 0 else { return decimal }
     guard !digits.isEmpty else { return "0e0" }
-    return "\(decimal.prefix { $0 == "-" })\(digits.dropLast(zeros))e\(Int(exponent) - fraction + zeros)"
+    return
+      "\(decimal.prefix { $0 == "-" })\(digits.dropLast(zeros))e\(Int(exponent) - fraction + zeros)"
   }
 }

@@ -52,7 +52,8 @@ extension CommandSpecification {
   static let new = CommandSpecification(
     "new", summary: "Create a package for your own system, or a real cluster",
     positionals: [
-      PositionalSpecification("WHAT", kind: .choice(["system", "cluster"]), help: "What to create."),
+      PositionalSpecification(
+        "WHAT", kind: .choice(["system", "cluster"]), help: "What to create."),
       PositionalSpecification("NAME", help: "The name of the package, or a server such as etcd."),
     ],
     options: [

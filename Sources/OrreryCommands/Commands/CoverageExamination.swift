@@ -29,7 +29,8 @@ struct CoverageExamination {
       }
     }
     let known = product.families.flatMap(\.protocols).filter { name in
-      ![Scenario.maelstromProtocol, Scenario.serversProtocol].contains(name) && scenarios.contains { $0.name == name }
+      ![Scenario.maelstromProtocol, Scenario.serversProtocol].contains(name)
+        && scenarios.contains { $0.name == name }
     }
     if let stranger = names.first(where: { !known.contains($0) }) ?? (known.isEmpty ? "any" : nil) {
       let hint = Suggestion.hint(for: stranger, among: known) ?? product.whereabouts

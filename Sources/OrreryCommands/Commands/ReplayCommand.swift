@@ -49,7 +49,9 @@ struct ReplayCommand {
       let outcome = Outcome(trapIn: file.scenario.name, seed: seed, death: death)
       return show(outcome, story: nil, partner: nil)
     }
-    let record = files.observing { file.experiment.run(seed: seed, recording: wantsLog ? .events : .digests) }
+    let record = files.observing {
+      file.experiment.run(seed: seed, recording: wantsLog ? .events : .digests)
+    }
     if wantsLog { EventLog(context).write(record) }
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {

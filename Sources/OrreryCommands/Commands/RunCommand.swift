@@ -21,7 +21,9 @@ struct RunCommand {
     }
     var files = ServerFiles(context: context, file: file, keepsAlways: context.arguments.has(.keep))
     try files.prepare()
-    let record = files.observing { file.experiment.run(seed: seed, recording: wantsLog ? .events : .none) }
+    let record = files.observing {
+      file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
+    }
     ScenarioFile.reportHiddenField(in: record)
     var outcome = file.experiment.verifyingReplay(of: record.outcome)
     // A story is told from a rerun, which must be the same run.

@@ -136,7 +136,8 @@ extension StoryTeller {
     let told: [String] = event.details.compactMap { detail in
       switch detail {
       case .told(let sentence) where sentence.subjects.contains(.logLine):
-        return event.tellingLogLine == sentence.text ? TextLayout.truncated(sentence.text, to: 170) : nil
+        return event.tellingLogLine == sentence.text
+          ? TextLayout.truncated(sentence.text, to: 170) : nil
       case .told(let sentence):
         return slice.relevance.isOutshone(sentence, in: event) ? nil : sentence.text
       case .stops(let node, let mark): return "\(node) pauses right after \(mark)"

@@ -10,7 +10,9 @@ public struct Deployment: Sendable {
   /// The external programs behind the machines, if there are any; such a world cannot be copied.
   package let programs: ExternalPrograms?
   let makeMachines:
-    @Sendable (_ nodeCount: Int, _ isNarrated: Bool, _ seed: UInt64) -> (any AnyMachines, (any Hosts)?)
+    @Sendable (_ nodeCount: Int, _ isNarrated: Bool, _ seed: UInt64) -> (
+      any AnyMachines, (any Hosts)?
+    )
 
   /// Creates the deployment of machines of one type.
   public init<Machine: StateMachine>(

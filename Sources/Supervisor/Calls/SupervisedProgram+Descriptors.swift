@@ -15,7 +15,9 @@ extension SupervisedProgram {
       let onlyMarks: Bool = arguments[2] & 4 != 0
       process.files.close { !onlyMarks && first <= $0 && $0 <= last }
     case .shutdown:
-      if let file = socketFile(arguments.integer(0), of: thread) { return shutDown(file, for: thread) }
+      if let file = socketFile(arguments.integer(0), of: thread) {
+        return shutDown(file, for: thread)
+      }
     default: if let treatment = changeInterest(for: thread) { return treatment }
     }
     hasChanged = true
@@ -81,7 +83,9 @@ extension SupervisedProgram {
     let (address, flags) = (arguments[first], arguments.integer(first + 1))
     guard let path = thread.string(at: address) else { return .execute }
     // Below these two, a path means something else to us than to the program; no named pipe lies there.
-    if path.hasPrefix("/proc/"), host == nil { return open(path, belowProcAt: address, for: thread) }
+    if path.hasPrefix("/proc/"), host == nil {
+      return open(path, belowProcAt: address, for: thread)
+    }
     guard !path.hasPrefix("/dev/") || path.hasPrefix("/dev/shm/"), !path.hasPrefix("/proc/") else {
       return .execute
     }

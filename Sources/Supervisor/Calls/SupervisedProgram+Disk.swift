@@ -22,7 +22,9 @@ extension SupervisedProgram {
     else { return .failure(ENOSPC) }
     guard flags & O_DSYNC != 0 else { return .execute }
     // It counts as a sync of the whole file, which can hide a bug but not invent one.
-    guard let (bytes, _) = bytes(of: call, in: thread, atMost: count) else { return .failure(EFAULT) }
+    guard let (bytes, _) = bytes(of: call, in: thread, atMost: count) else {
+      return .failure(EFAULT)
+    }
     copy.put(bytes, at: start)
     if offset == nil { lseek(copy.number, end, SEEK_SET) }
     thread.call?.progress = count
@@ -37,7 +39,8 @@ extension SupervisedProgram {
     guard call != .pwritev2 || thread.registers[5] == 0 else { return .failure(EOPNOTSUPP) }
     let offset: Int? = call == .pwritev2 && thread.registers[3] == -1 ? nil : thread.registers[3]
     return write(
-      call == .pwrite ? .write : .writev, to: file, through: copy, at: offset, for: thread, on: host)
+      call == .pwrite ? .write : .writev, to: file, through: copy, at: offset, for: thread, on: host
+    )
   }
 
   func sync(_ call: HostCall, for thread: TracedThread, on host: Host) -> Treatment {
@@ -75,7 +78,9 @@ extension SupervisedProgram {
     else { return .execute }
     var size: Int = arguments[1]
     if call == .fallocate {
-      guard arguments.integer(1) == 0 else { return .failure(arguments.integer(1) == 1 ? 0 : EOPNOTSUPP) }
+      guard arguments.integer(1) == 0 else {
+        return .failure(arguments.integer(1) == 1 ? 0 : EOPNOTSUPP)
+      }
       guard arguments[2] >= 0, arguments[3] > 0 else { return .failure(EINVAL) }
       size = max(file.size, min(arguments[2], 1 << 50) + min(arguments[3], 1 << 50))
     }
@@ -106,7 +111,8 @@ extension SupervisedProgram {
       let path = view.path(at: place, besideFolder: place > 0, for: thread)
     else { return arguments.isEmpty ? .execute : .rewrite(arguments: arguments) }
     if let existing = view.open(path) {
-      if flags & (O_TRUNC | O_EXCL) == O_TRUNC, let file = host.disk[existing.status], file.size > 0 {
+      if flags & (O_TRUNC | O_EXCL) == O_TRUNC, let file = host.disk[existing.status], file.size > 0
+      {
         _ = host.disk.prepare(file, toWrite: 0..<0, size: 0, through: existing)
       }
       return .rewrite(arguments: arguments)
@@ -152,7 +158,9 @@ extension SupervisedProgram {
   func rename(_ call: HostCall, for thread: TracedThread, on host: Host) -> Treatment {
     let hasFolder: Bool = call != .rename
     // Of the flags, only RENAME_NOREPLACE is known.
-    guard call != .renameat2 || thread.registers.integer(4) & ~1 == 0 else { return .failure(EINVAL) }
+    guard call != .renameat2 || thread.registers.integer(4) & ~1 == 0 else {
+      return .failure(EINVAL)
+    }
     guard let old = name(at: hasFolder ? 1 : 0, besideFolder: hasFolder, for: thread),
       let new = name(at: hasFolder ? 3 : 1, besideFolder: hasFolder, for: thread), old != new
     else { return .execute }

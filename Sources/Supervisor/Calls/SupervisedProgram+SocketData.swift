@@ -50,12 +50,15 @@ extension SupervisedProgram {
   }
 
   /// Writes what a receiving call returns besides data; a stream names no sender.
-  private func name(_ sender: Endpoint?, isCut: Bool, after call: SystemCall, in thread: TracedThread)
-  {
+  private func name(
+    _ sender: Endpoint?, isCut: Bool, after call: SystemCall, in thread: TracedThread
+  ) {
     let arguments: Registers = thread.registers
     var (address, length): (Int, Int) = (arguments[4], arguments[5])
     if call == .recvmsg {
-      (address, length) = (thread.read(1, of: Int.self, at: arguments[1])?[0] ?? 0, arguments[1] + 8)
+      (address, length) = (
+        thread.read(1, of: Int.self, at: arguments[1])?[0] ?? 0, arguments[1] + 8
+      )
       thread.write([0, 0, isCut ? Int32(MSG_TRUNC) : 0], at: arguments[1] + 40)
     }
     guard call == .recvmsg || call == .recvfrom, address != 0 else { return }
@@ -168,7 +171,8 @@ extension SupervisedProgram {
   func changeInterest(for thread: TracedThread) -> Treatment? {
     let (arguments, files) = (thread.registers, thread.process.files.simulated)
     let (operation, number) = (arguments.integer(1), arguments.integer(2))
-    guard let epoll = files[arguments.integer(0)] as? EpollFile, let source = files[number].flatMap(EpollFile.Source.init)
+    guard let epoll = files[arguments.integer(0)] as? EpollFile,
+      let source = files[number].flatMap(EpollFile.Source.init)
     else { return nil }
     guard source.object !== epoll, (1...3).contains(operation) else { return .failure(EINVAL) }
     let isKnown: Bool = epoll.interests[number]?.source.object === source.object

@@ -46,7 +46,8 @@ extension SupervisedProgram {
     case .listen: return .failure(host.stack.listen(socket, backlog: Int(arguments.integer(1))))
     case .connect: return connect(file, for: thread)
     case .accept, .accept4:
-      return accept(on: file, flags: call == .accept ? 0 : arguments.integer(3), for: thread, on: host)
+      return accept(
+        on: file, flags: call == .accept ? 0 : arguments.integer(3), for: thread, on: host)
     case .getsockname, .getpeername:
       let isConnected: Bool = socket.connection?.state == .established
       let peer: Endpoint? = isConnected ? socket.connection?.remote : socket.peer
@@ -111,7 +112,9 @@ extension SupervisedProgram {
     return .failure(error == 0 ? ECONNABORTED : error)
   }
 
-  /// Holds a blocking call; nil once its timeout has passed. One with a timeout is never restarted.
+  /// Holds a blocking call; nil once its timeout has passed.
+  ///
+  /// One with a timeout is never restarted.
   func wait(on file: SocketFile, atMost option: Int32, in thread: TracedThread) -> Treatment? {
     let timeout: Int64? = file.socket.options.timeout(option)
     guard !hasExpired(timeout, for: thread) else { return nil }

@@ -15,7 +15,8 @@ extension SupervisedProgram {
         return result
       }
       let path = { () -> String in
-        let text: String = call == .fstat ? "" : thread.string(at: arguments[call == .fstatat ? 1 : 0]) ?? ""
+        let text: String =
+          call == .fstat ? "" : thread.string(at: arguments[call == .fstatat ? 1 : 0]) ?? ""
         let hasFolder: Bool = call == .fstat || call == .fstatat
         return view.whole(text, in: hasFolder ? arguments.integer(0) : AT_FDCWD, for: thread)
       }
@@ -36,7 +37,9 @@ extension SupervisedProgram {
       changed = timespec(tv_sec: Int(time / 1_000_000_000), tv_nsec: Int(time % 1_000_000_000))
     }
     (status.st_atim, status.st_mtim, status.st_ctim) = (changed, changed, changed)
-    (status.st_dev, status.st_ino) = (file == nil ? 1 : 2, ino_t(file?.number ?? view.number(of: real.inode)))
+    (status.st_dev, status.st_ino) = (
+      file == nil ? 1 : 2, ino_t(file?.number ?? view.number(of: real.inode))
+    )
     (status.st_uid, status.st_gid) = isOfRun ? (host.user, host.user) : (0, 0)
     if real.isDirectory { status.st_size = blockSize }
     // A file that has lost a name may be linked aside.

@@ -37,7 +37,8 @@ enum SystemCall: Int, CaseIterable {
   /// So trapping one more such call changes no run.
   var isImmediate: Bool {
     switch self {
-    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid, .execve, .execveat, .ofHostAtOnce:
+    case .open, .openat, .dup, .fcntl, .flock, .getpgrp, .getpgid, .getsid, .gettid, .execve,
+      .execveat, .ofHostAtOnce:
       true
     default: placeOfIdentifier != nil
     }
@@ -87,7 +88,9 @@ enum SystemCall: Int, CaseIterable {
     let skipIf = { (value: Int) in UInt(0x15 | 1 << 16) | UInt(value) << 32 }
     let answer = { (action: Int) in UInt(0x06) | UInt(action) << 32 }
     let numbers: [Int] = allCases.map(\.rawValue).filter { $0 >= 0 } + refusals.keys
-    let traced: [(Int, Int)] = (numbers + others.filter { $0 != .mmap }.map(\.rawValue)).map { ($0, trace) }
+    let traced: [(Int, Int)] = (numbers + others.filter { $0 != .mmap }.map(\.rawValue)).map {
+      ($0, trace)
+    }
     let actions: [(Int, Int)] = traced + fixedAnswers.map { ($0, fail | Int($1)) }
     // Programs for another architecture number their calls differently.
     let architecture = [load(4), skipIf(0xc000_003e), answer(killProcess)]

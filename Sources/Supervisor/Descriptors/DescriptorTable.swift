@@ -9,7 +9,7 @@ import OrreryPlatform
 /// entries of all other files are a cache of what the kernel says.
 struct DescriptorTable {
   /// How reads and writes of a descriptor are treated.
-  enum File {
+  enum File: @unchecked Sendable {
     /// They never wait.
     case plain
     case random
@@ -42,12 +42,14 @@ struct DescriptorTable {
   var simulated: SortedMap<Int32, any SimulatedFile> = SortedMap()
   /// Whether a timerfd or signalfd has ever been among them; looking for those is costly.
   var hasReadableFiles: Bool = false
-  var cache: [Int32: File] = [:]
+  var cache: SortedMap<Int32, File> = SortedMap()
   /// The entries of open directories that a real server has yet to read.
   var listings: [Int32: ArraySlice<[UInt8]>] = [:]
 
   /// The table of a child of `fork`.
-  var inherited: DescriptorTable { DescriptorTable(simulated: simulated, hasReadableFiles: hasReadableFiles) }
+  var inherited: DescriptorTable {
+    DescriptorTable(simulated: simulated, hasReadableFiles: hasReadableFiles)
+  }
 
   subscript(number: Int32) -> File? { simulated[number].map(File.simulated) ?? cache[number] }
 
@@ -58,7 +60,7 @@ struct DescriptorTable {
 
   /// The same for the simulated files that a condition names, and for the whole cache.
   mutating func close(where isClosed: (Int32) -> Bool) {
-    cache = [:]
+    cache = SortedMap()
     for number in simulated.keys where isClosed(number) { simulated[number] = nil }
   }
 

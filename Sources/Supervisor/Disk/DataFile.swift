@@ -56,7 +56,9 @@ final class DataFile {
   var oldestChange: Stamp? { changes.first?.stamp }
 
   /// Keeps what a write to a range, or a new size, is about to destroy; returns the bytes that this takes.
-  func prepare(toWrite range: Range<Int>, size newSize: Int, through copy: Descriptor, at stamp: Stamp)
+  func prepare(
+    toWrite range: Range<Int>, size newSize: Int, through copy: Descriptor, at stamp: Stamp
+  )
     -> Int
   {
     handle = handle ?? copy.reopened()
@@ -86,7 +88,8 @@ final class DataFile {
         for undone in changes.reversed() {
           let part: Range<Int> = undone.range.clamped(to: page..<page + bytes.count)
           guard !part.isEmpty else { continue }
-          bytes[(part.lowerBound - page)..<(part.upperBound - page)] = Self.old(part, of: undone)[...]
+          bytes[(part.lowerBound - page)..<(part.upperBound - page)] =
+            Self.old(part, of: undone)[...]
         }
         dropped[page] = bytes
       }
@@ -101,7 +104,8 @@ final class DataFile {
     let kept: Int = survival == .nothing ? 0 : Int(draw.below(UInt64(changes.count + 1)))
     for (place, change) in changes.enumerated().dropFirst(kept).reversed() {
       let pages: [Int] = Self.units(of: change.range, size: Self.page)
-      let cut: Int? = place == kept && survival != .nothing ? draw.purpose(1).element(of: pages) : nil
+      let cut: Int? =
+        place == kept && survival != .nothing ? draw.purpose(1).element(of: pages) : nil
       let start: Int = max(cut ?? 0, change.range.lowerBound)
       size = start > change.range.lowerBound ? max(change.size, start) : change.size
       undo(change, in: start..<change.range.upperBound, through: handle)
@@ -140,7 +144,8 @@ final class DataFile {
 
   /// Where the pages or sectors begin that a range touches.
   private static func units(of range: Range<Int>, size: Int) -> [Int] {
-    range.isEmpty ? [] : Array(stride(from: range.lowerBound / size * size, to: range.upperBound, by: size))
+    range.isEmpty
+      ? [] : Array(stride(from: range.lowerBound / size * size, to: range.upperBound, by: size))
   }
 
   /// What a part of its range held before a change; zeros where there was nothing.

@@ -30,11 +30,12 @@ extension Descriptor {
     pwrite(number, bytes, bytes.count, offset) == bytes.count
   }
 
-  /// The bytes in a range; a long one leaves out its holes. This moves the offset.
+  /// The bytes in a range; a long one leaves out its holes, and moves the offset.
   func extents(in range: Range<Int>) -> [(offset: Int, bytes: [UInt8])] {
     let (seekData, seekHole): (Int32, Int32) = (3, 4)
     guard range.count > 1 << 16 else {
-      return range.isEmpty ? [] : [(range.lowerBound, bytes(at: range.lowerBound, count: range.count))]
+      return range.isEmpty
+        ? [] : [(range.lowerBound, bytes(at: range.lowerBound, count: range.count))]
     }
     var (found, next): ([(offset: Int, bytes: [UInt8])], Int) = ([], range.lowerBound)
     while case let start = lseek(number, next, seekData), range.contains(start) {
@@ -48,7 +49,8 @@ extension Descriptor {
 /// Trees of real files.
 enum FileTree {
   /// The paths below a directory, relative to it, sorted, each directory before its entries.
-  static func entries(of root: String, below folder: String = "") -> [(path: String, status: stat)] {
+  static func entries(of root: String, below folder: String = "") -> [(path: String, status: stat)]
+  {
     let names: [String] =
       (try? FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)")) ?? []
     return names.sorted().flatMap { name -> [(path: String, status: stat)] in
@@ -84,7 +86,8 @@ enum FileTree {
   static func link(at path: String) -> String? {
     withUnsafeTemporaryAllocation(of: CChar.self, capacity: 4_096) { buffer in
       let count: Int = buffer.baseAddress.map { readlink(path, $0, buffer.count) } ?? -1
-      return count < 0 ? nil : String(decoding: UnsafeRawBufferPointer(buffer)[..<count], as: UTF8.self)
+      return count < 0
+        ? nil : String(decoding: UnsafeRawBufferPointer(buffer)[..<count], as: UTF8.self)
     }
   }
 

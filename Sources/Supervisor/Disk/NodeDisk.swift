@@ -182,10 +182,12 @@ final class NodeDisk {
       tears ? .sectors : draw.happens(.percent(50)) ? .nothing : .prefix
     var (items, isTorn): ([String], Bool) = ([], false)
     for file in dirty {
-      let (lost, torn) = file.losePower(sparing: survival, by: draw.purpose(2 + UInt64(file.number)))
+      let (lost, torn) = file.losePower(
+        sparing: survival, by: draw.purpose(2 + UInt64(file.number)))
       isTorn = isTorn || torn
       guard lost > 0 else { continue }
-      items.append("\(lost) unsynced write\(lost == 1 ? "" : "s") to \(file.name)\(torn ? " (torn)" : "")")
+      items.append(
+        "\(lost) unsynced write\(lost == 1 ? "" : "s") to \(file.name)\(torn ? " (torn)" : "")")
     }
     let kept: Int = survival == .nothing ? 0 : Int(draw.purpose(1).below(UInt64(journal.count + 1)))
     commitNames(through: kept == 0 ? 0 : journal[kept - 1].stamp.sequence)
@@ -217,11 +219,14 @@ final class NodeDisk {
   func flipBit(at place: UInt64) -> String? {
     var sectors: [(path: String, offset: Int, count: Int)] = []
     for (path, status) in FileTree.entries(of: root) where status.isRegular {
-      let extents = Descriptor.open("\(root)/\(path)", flags: O_RDONLY)?.extents(in: 0..<status.st_size)
+      let extents = Descriptor.open("\(root)/\(path)", flags: O_RDONLY)?.extents(
+        in: 0..<status.st_size)
       for (offset, bytes) in extents ?? [] {
         for start in stride(from: 0, to: bytes.count, by: 512) {
           let sector: ArraySlice<UInt8> = bytes[start...].prefix(512)
-          if sector.contains(where: { $0 != 0 }) { sectors.append((path, offset + start, sector.count)) }
+          if sector.contains(where: { $0 != 0 }) {
+            sectors.append((path, offset + start, sector.count))
+          }
         }
       }
     }
@@ -229,7 +234,9 @@ final class NodeDisk {
     let (rest, index) = place.quotientAndRemainder(dividingBy: UInt64(sectors.count))
     let (path, start, count) = sectors[Int(index)]
     let offset: Int = start + Int(rest / 8 % UInt64(count))
-    guard let file = Descriptor.open("\(root)/\(path)", flags: O_RDONLY)?.reopened() else { return nil }
+    guard let file = Descriptor.open("\(root)/\(path)", flags: O_RDONLY)?.reopened() else {
+      return nil
+    }
     file.put(file.bytes(at: offset, count: 1).map { $0 ^ 1 << UInt8(rest % 8) }, at: offset)
     return path
   }

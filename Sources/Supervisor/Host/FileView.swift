@@ -66,7 +66,8 @@ final class FileView {
 
   private static func belowNode(_ path: String) -> String? {
     let prefix: String = NodePaths.directory + "/"
-    return path.utf8.starts(with: prefix.utf8) ? String(path.utf8.dropFirst(prefix.utf8.count)) : nil
+    return path.utf8.starts(with: prefix.utf8)
+      ? String(path.utf8.dropFirst(prefix.utf8.count)) : nil
   }
 }
 #endif

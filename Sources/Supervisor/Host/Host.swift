@@ -75,7 +75,9 @@ final class Host: ServerHost {
     }
     let isCopied: Bool = files.allSatisfy { FileTree.copy($0, to: "\(old.root)/\($1)") }
     disk = Self.disk(at: old.root, beside: annex, of: plan)
-    (disk.errors, disk.isFull, disk.failureDropsPages) = (old.errors, old.isFull, old.failureDropsPages)
+    (disk.errors, disk.isFull, disk.failureDropsPages) = (
+      old.errors, old.isFull, old.failureDropsPages
+    )
     return isCopied
   }
 
@@ -96,7 +98,8 @@ final class Host: ServerHost {
       "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
     ]
     let home: String? = getenv("HOME").map { String(cString: $0) + "/.local" }
-    let packages: [String] = home.flatMap { access($0 + "/lib", F_OK) == 0 ? ["PYTHONUSERBASE=\($0)"] : nil } ?? []
+    let packages: [String] =
+      home.flatMap { access($0 + "/lib", F_OK) == 0 ? ["PYTHONUSERBASE=\($0)"] : nil } ?? []
     launch.server = (own + packages + command.environment, command.replies)
     program = try SupervisedProgram(launch, seed: seed, switching: plan.switching, on: self)
     programWake = 0

@@ -50,7 +50,9 @@ final class Sandbox {
     for (path, target) in Self.links { symlink("/orrery/proc/self/\(target)", "\(root)/\(path)") }
     mirrorSoftware()
     shared += Self.devices.map { ("/dev/\($0)", "/dev/\($0)", orrery_read_only) }
-    shared += [("/proc", "/orrery/proc", orrery_read_only), (folder, NodePaths.scenario, orrery_read_only)]
+    shared += [
+      ("/proc", "/orrery/proc", orrery_read_only), (folder, NodePaths.scenario, orrery_read_only),
+    ]
     shared += ["/tmp", "/run", "/dev/shm"].map { ("tmpfs", $0, orrery_temporary) }
   }
 
@@ -111,7 +113,9 @@ final class Sandbox {
     _ host: Host, texts: [String], work: (UnsafePointer<orrery_sandbox>) -> Result
   ) -> Result {
     var mounts: [Mount] = shared
-    mounts += writeSettings(of: host).map { ("\(host.annex)/\($0)", "/etc/\($0)", orrery_read_only) }
+    mounts += writeSettings(of: host).map {
+      ("\(host.annex)/\($0)", "/etc/\($0)", orrery_read_only)
+    }
     mounts += Self.temporaryFolders(namedIn: texts).map { ($0, $0, orrery_read_only) }
     mounts += [(host.disk.root, NodePaths.directory, orrery_writable)]
     mounts += [("\(host.annex)/out", "/orrery/out", orrery_writable)]

@@ -120,9 +120,11 @@ extension HostPlan {
     do throws(ProgramFailure) {
       let host = try plan.makeHosts(users: ["orrery"], seed: 0)[0] as? Host
       let words: [String] = ["/bin/sh", "-c", ":"]
-      try host?.launch(ServerCommand(written: words, words: words, environment: [], replies: false), seed: 0)
+      try host?.launch(
+        ServerCommand(written: words, words: words, environment: [], replies: false), seed: 0)
     } catch {
-      return "a node \(error); it needs Linux 5.12 and unprivileged user namespaces: in Docker, add "
+      return
+        "a node \(error); it needs Linux 5.12 and unprivileged user namespaces: in Docker, add "
         + "--security-opt seccomp=unconfined --security-opt apparmor=unconfined; on Ubuntu, run "
         + "sysctl kernel.apparmor_restrict_unprivileged_userns=0"
     }

@@ -129,7 +129,9 @@ final class Connection {
     takeAcknowledgement(of: segment, at: now)
     if segment.kind != .data { ackDeadline = 0 }
     guard segment.kind == .fin || !segment.payload.isEmpty else { return }
-    guard !isOrphan || segment.payload.isEmpty || segment.sequence < received else { return abort() }
+    guard !isOrphan || segment.payload.isEmpty || segment.sequence < received else {
+      return abort()
+    }
     let isInOrder: Bool = segment.sequence == received && early.isEmpty
     let isUrgent: Bool = !isInOrder || isLocal || segment.payload.count > 2_896
     ackDeadline = min(ackDeadline ?? .max, isUrgent ? 0 : now + Self.ackDelay)

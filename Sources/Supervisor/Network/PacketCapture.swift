@@ -23,12 +23,19 @@ package struct PacketCapture: Sendable {
   }
 
   private static func packet(of segment: Segment) -> [UInt8] {
-    let ports: [UInt8] = [segment.source, segment.destination].flatMap { field(Int($0.port), size: 2) }
+    let ports: [UInt8] = [segment.source, segment.destination].flatMap {
+      field(Int($0.port), size: 2)
+    }
     let (number, body): (UInt8, [UInt8]) =
       switch segment.kind {
-      case .datagram: (17, ports + field((8 + segment.payload.count) << 16, size: 4) + segment.payload)
+      case .datagram:
+        (17, ports + field((8 + segment.payload.count) << 16, size: 4) + segment.payload)
       case .unreachable:
-        (1, checksummed([3, 3, 0, 0, 0, 0, 0, 0] + packet(of: segment.answered(with: .datagram)), at: 2))
+        (
+          1,
+          checksummed(
+            [3, 3, 0, 0, 0, 0, 0, 0] + packet(of: segment.answered(with: .datagram)), at: 2)
+        )
       default: (6, ports + tcpFields(of: segment) + segment.payload)
       }
     var header: [UInt8] = [0x45, 0] + field(20 + body.count, size: 2)
@@ -52,7 +59,9 @@ package struct PacketCapture: Sendable {
   }
 
   private static func checksummed(_ bytes: [UInt8], at place: Int) -> [UInt8] {
-    let sum: Int = bytes.enumerated().reduce(0) { $0 + Int($1.element) << ($1.offset % 2 == 0 ? 8 : 0) }
+    let sum: Int = bytes.enumerated().reduce(0) {
+      $0 + Int($1.element) << ($1.offset % 2 == 0 ? 8 : 0)
+    }
     var result: [UInt8] = bytes
     result[place..<place + 2] = field(~((sum - 1) % 0xffff + 1), size: 2)[...]
     return result

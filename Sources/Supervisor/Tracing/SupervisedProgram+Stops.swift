@@ -55,7 +55,8 @@ extension SupervisedProgram {
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
     watchdog.beginTurn(of: thread.identifier, in: thread.process.identifier)
     thread.proceed()
-    while let (identifier, status) = nextStop(of: isAwaitedAlone(thread) ? thread.identifier : nil) {
+    while let (identifier, status) = nextStop(of: isAwaitedAlone(thread) ? thread.identifier : nil)
+    {
       guard Self.isStop(status) else {
         bury(identifier, status: status)
         guard identifier == thread.identifier else { continue }

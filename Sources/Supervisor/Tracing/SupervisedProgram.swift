@@ -13,11 +13,11 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   /// Every thread that has not ended, in the order of creation.
-  var threads: [TracedThread] = []
+  @exclusivity(unchecked) var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
-  var processes: [TracedProcess] = []
+  @exclusivity(unchecked) var processes: [TracedProcess] = []
   var streams: Streams
-  var clock: VirtualClock = VirtualClock()
+  @exclusivity(unchecked) var clock: VirtualClock = VirtualClock()
   var failure: ProgramFailure?
   /// Whether threads that wait for a `change` have to look again.
   var hasChanged: Bool = false

@@ -45,18 +45,18 @@ final class TracedThread {
   /// What `gettid` returns.
   let virtualIdentifier: pid_t
   let process: TracedProcess
-  var registers: Registers = Registers()
+  @exclusivity(unchecked) var registers: Registers = Registers()
   /// The call that it is about to make; nil at any other stop.
-  var call: Call?
+  @exclusivity(unchecked) var call: Call?
   /// Why it was held last; a thread that is runnable again may still be in a futex's queue.
   var wait: Wait = .nothing
   var isRunnable: Bool = true
   /// Whether a signal was sent to it or its process since it last ran.
   var mayHaveSignal: Bool = false
   var hasCalledExec: Bool = false
-  var sequel: Sequel?
+  @exclusivity(unchecked) var sequel: Sequel?
   /// The registers with which the kernel restarts a call that was just answered with EINTR.
-  var restart: Registers?
+  @exclusivity(unchecked) var restart: Registers?
 
   /// The first thread of a process has the ID of the process.
   init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {
@@ -169,7 +169,9 @@ final class TracedThread {
   }
 
   func read(into value: inout some BitwiseCopyable, at address: Int) {
-    _ = withUnsafeMutableBytes(of: &value) { transfer(UnsafeRawBufferPointer($0), at: address, by: .readMemory) }
+    _ = withUnsafeMutableBytes(of: &value) {
+      transfer(UnsafeRawBufferPointer($0), at: address, by: .readMemory)
+    }
   }
 
   /// Writes to memory that the process may only execute, in words of eight bytes padded with traps.

@@ -14,7 +14,9 @@ extension System {
     }
     return workloads.map { name in
       var plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
-      if self.name == Scenario.serversProtocol { plain = plain.setting("command", to: Self.command) }
+      if self.name == Scenario.serversProtocol {
+        plain = plain.setting("command", to: Self.command)
+      }
       let clients = form(example: plain, in: clusters) { roles, value in
         document(roles: roles, clients: value, options: leastOptions)
       }

@@ -16,7 +16,8 @@ enum ProgramPermission {
   /// The options that give another process, or a later command, the same permissions.
   static var options: [String] {
     trustsNamedScenarios.load(ordering: .relaxed)
-      ? ["--\(FlagName.allowScenario.rawValue)"] : AllowedCommands.all.flatMap { ["--allow", text(of: $0)] }
+      ? ["--\(FlagName.allowScenario.rawValue)"]
+      : AllowedCommands.all.flatMap { ["--allow", text(of: $0)] }
   }
 
   static func allows(_ programs: ExternalPrograms) -> Bool {
@@ -59,11 +60,13 @@ enum ProgramPermission {
     guard let folder = programs.folder else { return try requireProgram(programs.commands[0][0]) }
     for word in programs.commands.map({ $0[0] }) where !word.contains("$") {
       let isOwn: Bool = word.contains("/") && !word.hasPrefix("/") && folder != "."
-      try requireProgram(isOwn ? "\(folder)/\(word.trimmingPrefix("./"))".replacing("//", with: "/") : word)
+      try requireProgram(
+        isOwn ? "\(folder)/\(word.trimmingPrefix("./"))".replacing("//", with: "/") : word)
     }
     guard let obstacle = HostPlan.obstacle else { return }
     let lines: [String] = TextLayout.wrap("real servers cannot run here: \(obstacle)", width: 72)
-    throw CommandFailure("\(Program.name): \(lines.joined(separator: "\n  "))\n", code: .inconclusive)
+    throw CommandFailure(
+      "\(Program.name): \(lines.joined(separator: "\n  "))\n", code: .inconclusive)
   }
 
   static func requireProgram(_ word: String) throws(CommandFailure) {

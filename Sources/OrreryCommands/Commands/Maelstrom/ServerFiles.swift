@@ -67,7 +67,9 @@ struct ServerFiles {
     if keeps, ScenarioFile.isFolder(folder) { context.hint("\n  logs     \(folder)/") }
   }
 
-  private static func write(_ recording: ServerRecording, into folder: String) throws(CommandFailure) {
+  private static func write(_ recording: ServerRecording, into folder: String)
+    throws(CommandFailure)
+  {
     try? FileManager.default.removeItem(atPath: folder)
     for (place, node) in recording.nodes.enumerated() {
       try OutputFile.write(recording.log(of: place), to: "\(folder)/\(node).log")
@@ -75,7 +77,8 @@ struct ServerFiles {
         try OutputFile.write(bytes: history, to: "\(folder)/\(node).history")
       }
       guard recording.copyFiles(of: place, to: "\(folder)/\(node)") else {
-        throw CommandFailure("\(Program.name): cannot write \(folder)/\(node)\n", code: .outputFailure)
+        throw CommandFailure(
+          "\(Program.name): cannot write \(folder)/\(node)\n", code: .outputFailure)
       }
     }
   }

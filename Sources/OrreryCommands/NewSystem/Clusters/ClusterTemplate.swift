@@ -12,6 +12,13 @@ enum ClusterTemplate {
     ),
     ("nats", [natsReadmeMd, natsDriverPy, natsPowerLossJson5, natsStartNatsSh, natsSwarmJson5]),
     (
+      "pipeline",
+      [
+        pipelineReadmeMd, pipelineApplicationPy, pipelineConsumerPy, pipelineDualWritesJson5,
+        pipelineFailoverJson5, pipelineSetupSh, pipelineStartPostgresSh, pipelineSwarmJson5,
+      ]
+    ),
+    (
       "postgres",
       [
         postgresReadmeMd, postgresDriverPy, postgresIsolationJson5, postgresPromotionJson5,

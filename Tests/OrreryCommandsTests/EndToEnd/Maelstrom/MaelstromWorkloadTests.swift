@@ -47,7 +47,8 @@ import Testing
 
   @Test func `the consistency model decides, and so does the service`() throws {
     let bench = try Workbench.withNodes()
-    let flags = "-w txn-rw-register \(small.replacing("--rate 50", with: "--rate 200")) --consistency-models read-uncommitted,read-committed"
+    let flags =
+      "-w txn-rw-register \(small.replacing("--rate 50", with: "--rate 200")) --consistency-models read-uncommitted,read-committed"
     #expect(try bench.test("store.py txn-rw-register memory", flags).code == 0)
     #expect(try bench.test("store.py txn-rw-register memory", flags + ",serializable").code == 1)
     #expect(try bench.test("store.py lin-kv seq-kv", "-w lin-kv \(small)").code == 1)
@@ -108,7 +109,9 @@ import Testing
 
     try bench.saveEcho("wall_clock")
     let offsets = try ["", "&clocks.offset=1h"].map {
-      try bench.orrery("run test.json5?system.options.start_spread=0s\($0) --log", allowing: "echo.py wall_clock").output
+      try bench.orrery(
+        "run test.json5?system.options.start_spread=0s\($0) --log", allowing: "echo.py wall_clock"
+      ).output
         .firstMatch(of: /wall (\S+)/).map { String($0.1) }
     }
     #expect(offsets[0] == "1767224600.0" && offsets[1] != nil && offsets[1] != offsets[0])

@@ -4,10 +4,19 @@ import Testing
 /// The verdicts about real servers, and the ways into a finding.
 @Suite(.enabled(if: Workbench.canHost)) struct ServerFindingTests {
   @Test(arguments: [
-    ("exits 1", "sleeps 3", "", "server-keeps-running", "exited with code 3; its log ends with [last words]"),
+    (
+      "exits 1", "sleeps 3", "", "server-keeps-running",
+      "exited with code 3; its log ends with [last words]"
+    ),
     ("exits 0", "sleeps 3", "ready: { port: 1 }", "cluster-starts", "exited with code 3"),
-    ("idle", "sleeps 3", "ready: { port: 1 }", "cluster-starts", "did not listen on port 1 within 30s"),
-    ("idle", "sleeps 3", #"setup: ["false"]"#, "cluster-starts", "ran its setup, which exited with code 1"),
+    (
+      "idle", "sleeps 3", "ready: { port: 1 }", "cluster-starts",
+      "did not listen on port 1 within 30s"
+    ),
+    (
+      "idle", "sleeps 3", #"setup: ["false"]"#, "cluster-starts",
+      "ran its setup, which exited with code 1"
+    ),
     ("idle", "sleeps 3", #"files: ["absent"]"#, "cluster-starts", "cannot read absent"),
     ("fills", "sleeps 3", "", "server-keeps-running", "after its files had reached disk_mib"),
     ("idle", "exits 1", "", "test-passes", "n2 exited with code 3"),
@@ -19,12 +28,17 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.hosting(server, client: client, role: role, options: "disk_mib: 4")
     let result = try bench.host()
-    #expect(try result.code == 1 && result.value("finding.property") == property, "\(result.output)")
-    #expect(try result.value("finding.detail", as: String.self)?.contains(detail) == true, "\(result.output)")
+    #expect(
+      try result.code == 1 && result.value("finding.property") == property, "\(result.output)")
+    #expect(
+      try result.value("finding.detail", as: String.self)?.contains(detail) == true,
+      "\(result.output)")
   }
 
   @Test(arguments: [("records 1", 0), ("records 2", 1), ("sleeps 1", 2), ("idle", 2)])
-  func `a test program passes only if it ends with a valid history`(client: String, code: Int32) throws {
+  func `a test program passes only if it ends with a valid history`(client: String, code: Int32)
+    throws
+  {
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", client: client, clients: #"checker: "register""#)
     let result = try bench.host()
@@ -57,20 +71,29 @@ import Testing
     try bench.hosting("idle", role: #"setup: ["true"]"#)
     let refused = try bench.orrery("run s.json5", allowing: "hosted.py idle")
     #expect(refused.code == 64 && refused.errors.contains("--allow true\n"), "\(refused.errors)")
-    #expect(!refused.errors.contains("hosted.py idle") && refused.errors.contains("--allow-scenario"))
+    #expect(
+      !refused.errors.contains("hosted.py idle") && refused.errors.contains("--allow-scenario"))
   }
 
   @Test func `the tutorial's bug is found, told, shrunk and mended`() throws {
     let bench = try Workbench.withNodes()
     let example = Workbench.repository.appending(path: "examples/servers/tutorial").path
     try #require(try bench.shell("cp -r \(example) tutorial").code == 0)
-    for _ in 0..<2 { try bench.edit("tutorial/power-loss.json5", #"["python3""#, #"["\#(Workbench.python)""#) }
+    for _ in 0..<2 {
+      try bench.edit("tutorial/power-loss.json5", #"["python3""#, #"["\#(Workbench.python)""#)
+    }
     let found = try bench.orrery("run tutorial/power-loss.json5 --allow-scenario")
-    #expect(found.code == 1 && found.output.contains(/unsynced\s+write|creation\s+of\s+wal/), "\(found.output)")
+    #expect(
+      found.code == 1 && found.output.contains(/unsynced\s+write|creation\s+of\s+wal/),
+      "\(found.output)")
     #expect(found.output.contains(/n1 logs: recovered/))
-    #expect(try bench.read(".orrery/runs/tutorial-power-loss@0x1/n1.log").contains("recovered 0 records"))
-    let shrunk = try bench.orrery("shrink tutorial/power-loss.json5@1 --allow-scenario --for 5s -o kept/c.json5")
-    #expect(try bench.orrery("replay kept/c.json5 --allow-scenario --no-story").code == 1, "\(shrunk.errors)")
+    #expect(
+      try bench.read(".orrery/runs/tutorial-power-loss@0x1/n1.log").contains("recovered 0 records"))
+    let shrunk = try bench.orrery(
+      "shrink tutorial/power-loss.json5@1 --allow-scenario --for 5s -o kept/c.json5")
+    #expect(
+      try bench.orrery("replay kept/c.json5 --allow-scenario --no-story").code == 1,
+      "\(shrunk.errors)")
     try bench.edit("tutorial/power-loss.json5", #""server.py""#, #""server.py", "--fsync""#)
     #expect(try bench.orrery("run tutorial/power-loss.json5 --allow-scenario").code == 0)
   }

@@ -7,7 +7,9 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.hosting("idle")
     try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""sockets.py""#)
-    let native = try bench.shell("\(Workbench.python) sockets.py").lines.map { String($0.dropFirst(6)) }
+    let native = try bench.shell("\(Workbench.python) sockets.py").lines.map {
+      String($0.dropFirst(6))
+    }
     #expect(native.last == "count 21")
     #expect(try bench.host().code == 0)
     #expect(try bench.logged("probe", by: "n2") == native)
@@ -17,8 +19,11 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", client: "escapes")
     let listening = "unshare -rn \(Workbench.python) hosted.py listens"
-    #expect(try bench.shell("\(listening) \(Workbench.python) hosted.py escapes").lines.last == "reached 5")
-    let hosted = try bench.shell("\(listening) \(Workbench.program.path) run s.json5 --allow-scenario --keep")
+    #expect(
+      try bench.shell("\(listening) \(Workbench.python) hosted.py escapes").lines.last
+        == "reached 5")
+    let hosted = try bench.shell(
+      "\(listening) \(Workbench.program.path) run s.json5 --allow-scenario --keep")
     #expect(hosted.lines.last == "reached 0", "\(hosted.output)\(hosted.errors)")
     #expect(try bench.logged("tried", by: "n2") == ["True"])
   }
@@ -29,7 +34,8 @@ import Testing
     (#"do: "power-loss", node: "n1", for: "1s""#, 1, "ECONNRESET 3 connected"),
     (#"do: "partition", group: ["n1"], for: "8s""#, 1, "ETIMEDOUT 5 timeout"),
   ])
-  func `a connection ends as the fault has it`(fault: String, keepsAlive: Int, seen: String) throws {
+  func `a connection ends as the fault has it`(fault: String, keepsAlive: Int, seen: String) throws
+  {
     let bench = try Workbench.withNodes()
     try bench.hosting(
       "holds", client: "watches \(keepsAlive)", role: "ready: { port: 7000 }",
@@ -39,9 +45,11 @@ import Testing
   }
 
   @Test(arguments: [("crash", 0, true), ("power-loss", 1, true), ("power-loss", 0, false)])
-  func `only a power loss takes what was not synced`(fault: String, syncs: Int, isKept: Bool) throws {
+  func `only a power loss takes what was not synced`(fault: String, syncs: Int, isKept: Bool) throws
+  {
     let bench = try Workbench.withNodes()
-    try bench.hosting("writes \(syncs)", script: #"{ at: "2050ms", for: "10ms", do: "\#(fault)", node: "n1" }"#)
+    try bench.hosting(
+      "writes \(syncs)", script: #"{ at: "2050ms", for: "10ms", do: "\#(fault)", node: "n1" }"#)
     try #require(try bench.host().code == 0)
     #expect(try (bench.logged("found", by: "n1") == ["0", "21"]) == isKept)
   }
@@ -49,7 +57,8 @@ import Testing
   @Test(arguments: ["full-disk", "fsync-error"])
   func `a server that stops at a disk error starts again`(fault: String) throws {
     let bench = try Workbench.withNodes()
-    try bench.hosting("writes 1", script: #"{ at: "1s", for: "500ms", do: "\#(fault)", node: "n1" }"#)
+    try bench.hosting(
+      "writes 1", script: #"{ at: "1s", for: "500ms", do: "\#(fault)", node: "n1" }"#)
     #expect(try bench.host().code == 0)
     #expect(try bench.logged("found", by: "n1").count == 2)
   }
@@ -57,7 +66,8 @@ import Testing
   @Test func `a server may refuse a flipped bit, and nothing is promised then`() throws {
     let bench = try Workbench.withNodes()
     try bench.write("data", to: "data")
-    let script = #"{ at: "1s", for: "1s", do: "bit-rot", node: "n1" }, { at: "1s", for: "1s", do: "crash", node: "n1" }"#
+    let script =
+      #"{ at: "1s", for: "1s", do: "bit-rot", node: "n1" }, { at: "1s", for: "1s", do: "crash", node: "n1" }"#
     try bench.hosting("checks_file", role: #"files: ["data"]"#, script: script)
     let result = try bench.host()
     #expect(result.code == 0 && result.output.contains("waived by bit-rot"), "\(result.output)")
@@ -66,7 +76,9 @@ import Testing
   @Test func `a power loss under a writable shared mapping is not promised`() throws {
     let bench = try Workbench.withNodes()
     try bench.hosting("maps", script: #"{ at: "1s", for: "1s", do: "power-loss", node: "n1" }"#)
-    #expect(try bench.host().output.contains("waived by a power loss under a writable shared mapping of mapped"))
+    #expect(
+      try bench.host().output.contains(
+        "waived by a power loss under a writable shared mapping of mapped"))
   }
 
   @Test func `a node sees the same from another folder and as another user`() throws {

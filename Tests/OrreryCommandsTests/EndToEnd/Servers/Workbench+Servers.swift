@@ -24,7 +24,9 @@ extension Workbench {
   }
 
   /// Runs seed 1 of that scenario, and keeps its logs.
-  func host() throws -> Result { try orrery("run s.json5 --allow-scenario --keep --no-story --json") }
+  func host() throws -> Result {
+    try orrery("run s.json5 --allow-scenario --keep --no-story --json")
+  }
 
   /// The rest of each line of a node's log that begins with a word.
   func logged(_ word: String, by node: String, in folder: String = ".") throws -> [String] {

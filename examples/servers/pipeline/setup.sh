@@ -1,0 +1,9 @@
+#!/bin/sh
+set -eu
+PATH="$PATH:$(pg_config --bindir 2>/dev/null || echo /usr/lib/postgresql/*/bin)"
+initdb --auth trust --no-sync --wal-segsize 1 --username postgres data
+printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
+postgres --single -D data -c wal_level=logical postgres <<END
+CREATE TABLE items (item int);
+SELECT pg_create_logical_replication_slot('cache', 'test_decoding');
+END
