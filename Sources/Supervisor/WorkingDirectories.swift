@@ -41,7 +41,7 @@ package final class WorkingDirectories {
   }
 
   deinit {
-    try? FileManager.default.removeItem(atPath: root)
+    Self.remove(root)
     Self.own.withLock { [root] in $0.removeAll { $0 == root } }
   }
 
@@ -53,8 +53,20 @@ package final class WorkingDirectories {
 
   /// Removes the directories of runs that were given up, here or in a killed process; call before exit.
   package static func removeAll() {
-    for path in own.withLock({ $0 }) { try? FileManager.default.removeItem(atPath: path) }
+    for path in own.withLock({ $0 }) { remove(path) }
     removeAbandoned()
+  }
+
+  /// Removes a tree, even where a program has made its directories read-only.
+  static func remove(_ path: String) {
+    var status = stat()
+    guard (try? FileManager.default.removeItem(atPath: path)) == nil, lstat(path, &status) == 0,
+      status.st_mode & S_IFMT == S_IFDIR, chmod(path, 0o700) == 0
+    else { return }
+    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+      remove("\(path)/\(name)")
+    }
+    rmdir(path)
   }
 
   private static func removeAbandoned() {
@@ -65,7 +77,7 @@ package final class WorkingDirectories {
       guard flock(lock.number, LOCK_EX | LOCK_NB) == 0, lock.status.st_uid == getuid() else {
         continue
       }
-      withExtendedLifetime(lock) { try? FileManager.default.removeItem(atPath: path) }
+      withExtendedLifetime(lock) { remove(path) }
     }
   }
 }

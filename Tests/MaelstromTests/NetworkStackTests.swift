@@ -11,7 +11,8 @@
       let randomness: Randomness
       let trouble: UInt64
       var flying: [(time: Int64, segment: Segment)] = []
-      var (now, count): (Int64, UInt64) = (0, 0)
+      var now: Int64 = 0
+      var count: UInt64 = 0
 
       /// Goes to the next arrival or timer; false if there is none.
       mutating func step() -> Bool {
@@ -66,6 +67,42 @@
       } while link.step()
       #expect(received.count == data.count && received.elementsEqual(data))
       #expect(listener.waiting.map(\.hasFin) == [true] && sender.error == 0)
+    }
+
+    @Test func `late duplicates do not open a connection again`() throws {
+      let link = Link(randomness: Randomness(seed: 0), trouble: 0)
+      let (listener, client) = link.connect()
+      var sent: [Segment] = []
+      let exchange = {
+        for _ in 0..<3 {
+          for segment in link.stacks[1].takeSegments() + link.stacks[0].takeSegments() {
+            link.stacks[segment.destination.node ?? 0].deliver(segment)
+            if segment.destination.port == 80 { sent.append(segment) }
+          }
+        }
+      }
+      exchange()
+      try #require(client.connection).write([1], wantsMore: false)
+      exchange()
+      listener.waiting.removeFirst().abort()
+      exchange()
+      for segment in sent { link.stacks[0].deliver(segment) }
+      #expect(sent.contains { !$0.payload.isEmpty } && listener.waiting.isEmpty)
+    }
+
+    @Test func `a reply arrives although its sender aborts and the reset overtakes it`() throws {
+      var link = Link(randomness: Randomness(seed: 0), trouble: 0)
+      let (listener, client) = link.connect()
+      while link.step() {}
+      let server = Socket(isStream: true)
+      server.connection = listener.waiting.removeFirst()
+      client.connection?.write([1], wantsMore: false)
+      while link.step() {}
+      server.connection?.write([2], wantsMore: false)
+      link.stacks[0].close(server)
+      for segment in link.stacks[0].takeSegments().reversed() { link.stacks[1].deliver(segment) }
+      while link.step() {}
+      #expect(client.connection?.incoming.bytes(atMost: 9) == [2] && client.takeError() == 104)
     }
 
     @Test func `a connection to nobody times out after 127 seconds, as on Linux`() {

@@ -175,7 +175,11 @@ def wait_all():
     a, b = pair()
     a.send(b"ab")
     threading.Timer(0.05, a.send, [b"cd"]).start()
-    return b.recv(4, socket.MSG_WAITALL)
+    seen = [b.recv(4, socket.MSG_WAITALL)]
+    threading.Thread(target=a.sendall, args=[bytes(3 << 20) + b"end"]).start()
+    seen.append(len(b.recv(3 << 20, socket.MSG_WAITALL)))
+    b.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 0, 300_000))
+    return seen + [b.recv(10, socket.MSG_WAITALL)]
 
 
 @probe
@@ -197,7 +201,8 @@ def epoll_interests():
     epoll.register(b, select.EPOLLIN)
     epoll.register(reading, select.EPOLLIN)
     outer.register(epoll, select.EPOLLIN)
-    seen = [attempt(epoll.register, b), attempt(epoll.modify, a, 1), len(outer.poll(0))]
+    seen = [attempt(epoll.register, b), attempt(epoll.modify, a, 1), attempt(epoll.register, outer),
+            len(outer.poll(0))]
     a.send(b"x")
     os.write(writing, b"x")
     seen += [events(epoll), len(outer.poll(0)), len(epoll.poll(0))]
@@ -248,7 +253,20 @@ def unix_sockets():
         server.bind(f"{folder}/s")
         server.listen()
         threading.Timer(0.05, lambda: (sock.connect(f"{folder}/s"), sock.send(b"x"))).start()
-        return server.accept()[0].recv(1)
+        peer = server.accept()[0]
+        return [peer.recv(1), peer.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED) == os.getpid()]
+
+
+@probe
+def files():
+    with open("script", "w") as file:
+        file.write("#!/bin/sh\nexit 3\n")
+    os.chmod("script", 0o755)
+    os.utime("script", (5, 5))
+    os.link("script", "link")
+    seen = [os.system("./script"), os.stat("link").st_mtime, os.stat("link").st_nlink]
+    os.remove("link")
+    return seen + [os.stat("script").st_nlink]
 
 
 for function in probes:

@@ -288,18 +288,3 @@ extension CampaignResult {
     owedEvidence.removeAll { !part.owedEvidence.contains($0) }
   }
 }
-
-extension FixedWidthInteger {
-  /// The sum of two counts, or the largest number if that is too large.
-  func saturatingSum(with other: Self) -> Self {
-    let (sum, overflows) = addingReportingOverflow(other)
-    return overflows ? .max : sum
-  }
-}
-
-extension Nanoseconds {
-  /// The same for spans: a long campaign simulates more than the 292 years that fit.
-  fileprivate func saturatingSum(with other: Nanoseconds) -> Nanoseconds {
-    Nanoseconds(count.saturatingSum(with: other.count))
-  }
-}

@@ -76,8 +76,11 @@ struct ClientState {
   var generation: Int = 0
   var messageID: Int64 = 0
   var open: (operation: OperationID, request: Request, isAfterHeal: Bool)?
-  /// Whether the driver has the open request.
+  /// Whether a driver has the open request, and which life of it.
   var isWaiting: Bool = false
+  var life: UInt64 = 0
+  /// How long its first driver took to answer `init`; later ones get twice that, besides the timeout.
+  var startTime: Int64 = 0
   /// When its final operations began, and how many there have been.
   var finalStart: LocalTime?
   var finalCount: Int = 0

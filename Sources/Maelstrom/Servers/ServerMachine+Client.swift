@@ -63,16 +63,17 @@ extension ServerMachine {
   /// Reads the driver's replies and gives it the open request; true if it has new input.
   func attend(to replies: [JSON], with effects: inout Effects<Frame>) -> Bool {
     guard let workload = options.workload else {
-      if node.client.isDone { endIfFinished(with: &effects) }
+      if node.client.isDone { endTests(with: &effects) }
       return false
     }
     for reply in replies where node.client.isWaiting { accept(reply, with: &effects) }
+    if node.client.isWaiting, node.state != .ready || node.lives != node.client.life {
+      giveUp(isDefinite: false, with: &effects)
+    }
     guard node.state == .ready else {
-      if node.client.isWaiting { giveUp(isDefinite: false, with: &effects) }
-      if case .starting(let since) = node.state {
-        effects.setTimer(
-          Timer.timeout, after: Nanoseconds(since - time(effects)) + workload.timeout)
-      }
+      guard case .starting(let since) = node.state else { return false }
+      let deadline: Int64 = since + 2 * node.client.startTime + workload.timeout.count
+      effects.setTimer(Timer.timeout, after: Nanoseconds(deadline - time(effects)))
       return false
     }
     guard !node.client.isWaiting, let request = node.client.open?.request,
@@ -84,7 +85,7 @@ extension ServerMachine {
       return false
     case .message(let body):
       session.send(body, to: node)
-      node.client.isWaiting = true
+      (node.client.isWaiting, node.client.life) = (true, node.lives)
       effects.setTimer(Timer.timeout, after: workload.timeout)
       return true
     }
@@ -212,7 +213,19 @@ extension ServerMachine {
   }
 
   private func endIfFinished(with effects: inout Effects<Frame>) {
-    guard unfinishedClient == nil, options.workload == nil || lateServer == nil else { return }
+    if unfinishedClient == nil, lateServer == nil { end(with: &effects) }
+  }
+
+  /// The run ends with its last test program, whether or not the servers have had time to recover.
+  private func endTests(with effects: inout Effects<Frame>) {
+    guard unfinishedClient == nil else { return }
+    if let late = lateServer,
+      effects.now - LocalTime(nanoseconds: options.chaos.count) >= options.patience
+    {
+      let limit: String = DurationText.format(options.patience)
+      let detail: String = "\(late.lack) until \(limit) after the heal (ready_within)"
+      session.fail(.recovers, "was not ready again", at: late, detail: detail)
+    }
     end(with: &effects)
   }
 

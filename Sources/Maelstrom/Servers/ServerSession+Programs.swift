@@ -25,6 +25,7 @@ extension ServerSession {
     var activity = Activity(step: node.host.run(at: now, wallClock: wallClock))
     let step: ProgramStep = activity.step.program
     activity.lines = step.errors.map(\.text)
+    if case .starting(let since) = node.state, lead == nil { node.client.startTime = now - since }
     for line in step.output { read(line, of: node, into: &activity) }
     for line in activity.lines { log(line, of: node, at: now) }
     for line in step.assertions {

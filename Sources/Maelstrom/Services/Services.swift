@@ -34,7 +34,10 @@ struct Services: StateMachine {
       .adding("in_reply_to", value: request["msg_id"] ?? .null)
     if name == .sequential, let (writes, current) = sequential.staleness {
       effects.note(
-        "seq-kv answers from a stale state, \(writes) \(writes == 1 ? "write" : "writes") behind; the latest value is \(current?.line.clipped(to: 80) ?? "absent")"
+        """
+        seq-kv answers from a stale state, \(writes) \(writes == 1 ? "write" : "writes") behind; \
+        the latest value is \(current?.line.clipped(to: 80) ?? "absent")
+        """
       )
     }
     session.send(Packet(from: name.rawValue, to: packet.source, body: reply), with: &effects)

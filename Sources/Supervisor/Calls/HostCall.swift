@@ -10,7 +10,7 @@ enum HostCall: Int, CaseIterable {
   case fsync = 74, fdatasync = 75, sync = 162, syncfs = 306, syncRange = 277, mmap = 9
   case creat = 85, mkdir = 83, mkdirat = 258, rmdir = 84, unlink = 87, unlinkat = 263
   case rename = 82, renameat = 264, renameat2 = 316, link = 86, linkat = 265
-  case symlink = 88, symlinkat = 266, openat2 = 437, ioSetup = 206
+  case symlink = 88, symlinkat = 266, openat2 = 437, ioSetup = 206, utimensat = 280
   case stat = 4, fstat = 5, lstat = 6, fstatat = 262, statx = 332, statfs = 137, fstatfs = 138
   case getdents = 217, readlink = 89, readlinkat = 267, uname = 63, getgroups = 115
 
@@ -54,6 +54,7 @@ extension SupervisedProgram {
     case .rename, .renameat, .renameat2: rename(call, for: thread, on: host)
     case .stat, .fstat, .lstat, .fstatat, .statx: describeFile(call, for: thread, on: host)
     case .statfs, .fstatfs: describeFileSystem(for: thread, on: host)
+    case .utimensat: setTimes(for: thread, on: host)
     case .getdents: listDirectory(for: thread)
     case .readlink, .readlinkat: readLink(call, for: thread)
     case .uname: describeKernel(for: thread, on: host)

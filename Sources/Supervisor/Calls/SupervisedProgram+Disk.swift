@@ -107,6 +107,7 @@ extension SupervisedProgram {
     let (direct, temporary): (Int32, Int32) = (0x4000, 0x40_0000)
     guard flags & temporary == 0 else { return .failure(EOPNOTSUPP) }
     let arguments: [Int: Int] = flags & direct == 0 ? [:] : [place + 1: Int(flags & ~direct)]
+    if flags & O_CREAT != 0, let refusal = refuseName(at: place, for: thread) { return refusal }
     guard flags & (O_CREAT | O_TRUNC) != 0,
       let path = view.path(at: place, besideFolder: place > 0, for: thread)
     else { return arguments.isEmpty ? .execute : .rewrite(arguments: arguments) }
@@ -125,6 +126,12 @@ extension SupervisedProgram {
     }
   }
 
+  /// The journal of names could not follow a new name that is not text.
+  private func refuseName(at place: Int, for thread: TracedThread) -> Treatment? {
+    guard thread.string(at: thread.registers[place]) == nil else { return nil }
+    return refuse("a file name that is not UTF-8", with: EILSEQ)
+  }
+
   /// The path below the node's directory that an argument names; nil for one outside of it.
   private func name(at place: Int, besideFolder: Bool, for thread: TracedThread) -> String? {
     view.path(at: place, besideFolder: besideFolder, for: thread).flatMap(view.name)
@@ -133,6 +140,7 @@ extension SupervisedProgram {
   func makeName(_ call: HostCall, for thread: TracedThread, on host: Host) -> Treatment {
     let places: [HostCall: Int] = [.mkdir: 0, .symlinkat: 2, .linkat: 3]
     let hasFolder: Bool = [.mkdirat, .linkat, .symlinkat].contains(call)
+    if let refusal = refuseName(at: places[call] ?? 1, for: thread) { return refusal }
     guard let name = name(at: places[call] ?? 1, besideFolder: hasFolder, for: thread) else {
       return .execute
     }
@@ -161,6 +169,7 @@ extension SupervisedProgram {
     guard call != .renameat2 || thread.registers.integer(4) & ~1 == 0 else {
       return .failure(EINVAL)
     }
+    if let refusal = refuseName(at: hasFolder ? 3 : 1, for: thread) { return refusal }
     guard let old = name(at: hasFolder ? 1 : 0, besideFolder: hasFolder, for: thread),
       let new = name(at: hasFolder ? 3 : 1, besideFolder: hasFolder, for: thread), old != new
     else { return .execute }

@@ -13,22 +13,31 @@ extension SupervisedProgram {
     guard flags & (MSG_OOB | MSG_ERRQUEUE) == 0 else { return .failure(EAGAIN) }
     let room: Int = vectors.reduce(0) { min($0 + min($1.length, 1 << 30), 1 << 30) }
     let mayWait: Bool = file.isBlocking && flags & MSG_DONTWAIT == 0
-    let least: Int = mayWait && flags & MSG_WAITALL != 0 ? min(room, Connection.capacity / 2) : 1
-    let isAtEnd: Bool = socket.events & Socket.peerHasClosed != 0
-    if let datagram = socket.datagrams.first {
-      if flags & MSG_PEEK == 0 { socket.datagrams.removeFirst() }
-      name(datagram.source, isCut: datagram.payload.count > room, after: call, in: thread)
-      guard scatter(datagram.payload, over: vectors, in: thread) else { return .failure(EFAULT) }
-      return .answer(min(datagram.payload.count, flags & MSG_TRUNC == 0 ? room : .max))
+    if !socket.datagrams.isEmpty {
+      return receive(datagramAt: socket, into: vectors, by: call, for: thread)
     }
-    if let connection = socket.connection, connection.incoming.count >= (isAtEnd ? 1 : least) {
-      let bytes: [UInt8] = connection.incoming.bytes(atMost: room)
-      guard scatter(bytes, over: vectors, in: thread) else { return .failure(EFAULT) }
-      if flags & MSG_PEEK == 0 { connection.consume(bytes.count) }
+    let isAtEnd: Bool = socket.events & Socket.peerHasClosed != 0
+    var done: Int = thread.call?.progress ?? 0
+    while let connection = socket.connection, !connection.incoming.isEmpty, done < room {
+      let bytes: [UInt8] = connection.incoming.bytes(atMost: room - done)
+      guard scatter(bytes, over: vectors, from: done, in: thread) else { return .failure(EFAULT) }
+      done += bytes.count
+      guard flags & MSG_PEEK == 0 else { break }
+      connection.consume(bytes.count)
       if connection.isLocal { hasChanged = true }
       file.stack.push(connection)
+    }
+    guard done == 0 else {
+      thread.call?.progress = done
+      let wantsMore: Bool =
+        mayWait && flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL && done < room
+      if wantsMore, socket.events & Socket.peerHasClosed == 0,
+        case .hold(let wait) = wait(on: file, atMost: SO_RCVTIMEO, in: thread)
+      {
+        return .hold(wait)
+      }
       name(nil, isCut: false, after: call, in: thread)
-      return .answer(bytes.count)
+      return .answer(done)
     }
     guard socket.connection?.hasFin != true else { return .answer(0) }
     if case let error = socket.takeError(), error != 0 { return .failure(error) }
@@ -38,14 +47,30 @@ extension SupervisedProgram {
     return wait(on: file, atMost: SO_RCVTIMEO, in: thread) ?? .failure(EAGAIN)
   }
 
+  private func receive(
+    datagramAt socket: Socket, into vectors: [(address: Int, length: Int)], by call: SystemCall,
+    for thread: TracedThread
+  ) -> Treatment {
+    let (datagram, flags) = (socket.datagrams[0], messageFlags(of: call, in: thread))
+    let room: Int = vectors.reduce(0) { $0 + min($1.length, 1 << 30) }
+    if flags & MSG_PEEK == 0 { socket.datagrams.removeFirst() }
+    name(datagram.source, isCut: datagram.payload.count > room, after: call, in: thread)
+    guard scatter(datagram.payload, over: vectors, from: 0, in: thread) else {
+      return .failure(EFAULT)
+    }
+    return .answer(min(datagram.payload.count, flags & MSG_TRUNC == 0 ? room : .max))
+  }
+
   private func scatter(
-    _ bytes: [UInt8], over vectors: [(address: Int, length: Int)], in thread: TracedThread
+    _ bytes: [UInt8], over vectors: [(address: Int, length: Int)], from start: Int,
+    in thread: TracedThread
   ) -> Bool {
     clock.emptyPolls = 0
-    var rest: ArraySlice<UInt8> = bytes[...]
+    var (rest, toSkip): (ArraySlice<UInt8>, Int) = (bytes[...], start)
     return vectors.allSatisfy { address, length in
-      defer { rest = rest.dropFirst(length) }
-      return thread.write(Array(rest.prefix(length)), at: address)
+      let skipped: Int = min(toSkip, length)
+      defer { (rest, toSkip) = (rest.dropFirst(length - skipped), toSkip - skipped) }
+      return thread.write(Array(rest.prefix(length - skipped)), at: address + skipped)
     }
   }
 
@@ -175,6 +200,7 @@ extension SupervisedProgram {
       let source = files[number].flatMap(EpollFile.Source.init)
     else { return nil }
     guard source.object !== epoll, (1...3).contains(operation) else { return .failure(EINVAL) }
+    guard (source.object as? EpollFile)?.watches(epoll) != true else { return .failure(ELOOP) }
     let isKnown: Bool = epoll.interests[number]?.source.object === source.object
     guard isKnown != (operation == 1) else { return .failure(isKnown ? EEXIST : ENOENT) }
     guard operation != 2 else {

@@ -43,9 +43,28 @@ extension SupervisedProgram {
     (status.st_uid, status.st_gid) = isOfRun ? (host.user, host.user) : (0, 0)
     if real.isDirectory { status.st_size = blockSize }
     // A file that has lost a name may be linked aside.
-    status.st_nlink = real.isDirectory || file != nil ? 1 : min(real.st_nlink, 1)
+    let aside: UInt = file.map { UInt(host.disk.linksAside(of: $0)) } ?? 0
+    status.st_nlink =
+      real.isDirectory
+      ? 1 : file == nil ? min(real.st_nlink, 1) : real.st_nlink - min(aside, real.st_nlink)
     (status.st_blksize, status.st_blocks) = (blockSize, (status.st_size + 511) / 512)
     return status
+  }
+
+  /// `utimensat` on a file of the node sets the time that `stat` shows.
+  func setTimes(for thread: TracedThread, on host: Host) -> Treatment {
+    let (arguments, (now, omitted)) = (thread.registers, (Int64(1) << 30 - 1, Int64(1) << 30 - 2))
+    let target: Descriptor? =
+      arguments[1] == 0
+      ? try? thread.process.copy(of: arguments.integer(0))
+      : view.path(at: 1, besideFolder: true, for: thread).flatMap { view.open($0) }
+    let times: [Int64] = thread.read(4, of: Int64.self, at: arguments[2]) ?? [0, 0, 0, now]
+    guard let file = target.flatMap({ host.disk[$0.status] }), times[3] != omitted else {
+      return .execute
+    }
+    let given: Int64 = min(max(0, times[2]), 1 << 32) * 1_000_000_000 + min(max(0, times[3]), now)
+    file.modified = times[3] == now ? host.disk.time.wall : given - VirtualClock.epoch
+    return .execute
   }
 
   /// Every file system looks like the node's: ext4, with the size of its limit.

@@ -83,6 +83,13 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     interests.values.contains { pending($0) != 0 } ? POLLIN : copy.ready(for: POLLIN)
   }
 
+  /// Whether another instance is among its interests, or among theirs.
+  func watches(_ other: EpollFile) -> Bool {
+    interests.values.compactMap { $0.source.object as? EpollFile }.contains {
+      $0 === other || $0.watches(other)
+    }
+  }
+
   private func pending(_ interest: Interest) -> UInt32 {
     guard interest.isArmed else { return 0 }
     let wanted: UInt32 = interest.event.mask | UInt32(POLLERR | POLLHUP)

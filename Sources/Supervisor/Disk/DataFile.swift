@@ -42,10 +42,13 @@ final class DataFile {
   var modified: Int64
   /// Whether a program can write to it through a shared mapping, which no log shows.
   var isMapped: Bool = false
+  /// The sequence of its creation, and of the last change of its size alone that a power loss has spared.
+  var creation: Int = 0
+  private(set) var lastTruncation: Int?
   private var changes: [Change] = []
   /// What the disk holds of the pages that a failed sync marked as clean.
   private var dropped: SortedMap<Int, [UInt8]> = SortedMap()
-  /// Open only while there is something to undo.
+  /// Open only while there is something to undo, and only for reading, or the file could not be executed.
   private var handle: Descriptor?
 
   init(number: Int, name: String, size: Int, modified: Int64) {
@@ -61,7 +64,7 @@ final class DataFile {
   )
     -> Int
   {
-    handle = handle ?? copy.reopened()
+    handle = handle ?? copy.reopened(as: O_RDONLY)
     guard let handle else { return 0 }
     let doomed: Range<Int> = newSize < size ? newSize..<size : range.clamped(to: 0..<size)
     let old: [(offset: Int, bytes: [UInt8])] = handle.extents(in: doomed)
@@ -100,7 +103,8 @@ final class DataFile {
   /// Undoes what a power loss does not spare; returns how many changes that hit, and whether any was torn.
   func losePower(sparing survival: Survival, by draw: Draw) -> (lost: Int, isTorn: Bool) {
     defer { (changes, dropped, handle) = ([], SortedMap(), nil) }
-    guard let handle, !isMapped else { return (0, false) }
+    lastTruncation = nil
+    guard let handle = handle?.reopened(), !isMapped else { return (0, false) }
     let kept: Int = survival == .nothing ? 0 : Int(draw.below(UInt64(changes.count + 1)))
     for (place, change) in changes.enumerated().dropFirst(kept).reversed() {
       let pages: [Int] = Self.units(of: change.range, size: Self.page)
@@ -110,6 +114,7 @@ final class DataFile {
       size = start > change.range.lowerBound ? max(change.size, start) : change.size
       undo(change, in: start..<change.range.upperBound, through: handle)
     }
+    lastTruncation = changes[..<kept].last { $0.range.isEmpty }?.stamp.sequence
     let torn: Int = survival == .sectors ? tear(changes[..<kept], through: handle, by: draw) : 0
     for (page, bytes) in dropped where page < size {
       handle.put(Array(bytes.prefix(size - page)), at: page)

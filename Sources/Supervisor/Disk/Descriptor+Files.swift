@@ -9,14 +9,14 @@ extension Descriptor {
     return number < 0 ? nil : Descriptor(owning: number)
   }
 
-  /// The same file for reading and writing, with an offset of its own, whatever its mode.
-  func reopened() -> Descriptor? {
+  /// The same file for reading, or for writing too, with an offset of its own, whatever its mode.
+  func reopened(as access: Int32 = O_RDWR) -> Descriptor? {
     let path: String = "/proc/self/fd/\(number)"
-    if let opened = Self.open(path, flags: O_RDWR) { return opened }
+    if let opened = Self.open(path, flags: access) { return opened }
     let mode: mode_t = status.st_mode
     chmod(path, mode | 0o600)
     defer { chmod(path, mode) }
-    return Self.open(path, flags: O_RDWR)
+    return Self.open(path, flags: access)
   }
 
   func bytes(at offset: Int, count: Int) -> [UInt8] {
@@ -80,7 +80,7 @@ enum FileTree {
     }
   }
 
-  static func remove(_ path: String) { try? FileManager.default.removeItem(atPath: path) }
+  static func remove(_ path: String) { WorkingDirectories.remove(path) }
 
   /// Where a symbolic link points.
   static func link(at path: String) -> String? {

@@ -17,6 +17,8 @@ final class NodeDisk {
   /// Linux writes dirty pages back after this long (`dirty_expire_centisecs`), or when there are too many.
   private static let writeBackAge: Int64 = 30_000_000_000
   private static let mostUndoBytes: Int = 256 << 20
+  /// Each costs us a descriptor.
+  private static let mostDirtyFiles: Int = 4_096
 
   let root: String
   /// The bytes that all files may take.
@@ -49,8 +51,16 @@ final class NodeDisk {
 
   subscript(status: stat) -> DataFile? { files[status.inode] }
 
-  /// The first file that a program can change through a shared mapping.
-  var mappedFile: String? { files.values.filter(\.isMapped).map(\.name).min() }
+  /// The names of the files that a program may have changed through a shared mapping.
+  var mappedFiles: [String] { files.values.filter(\.isMapped).map(\.name).sorted() }
+
+  /// When `writeBack` has something to do.
+  var writeBackTime: Int64? {
+    let oldest: Int64? = dirty.lazy.compactMap { $0.oldestChange?.time }.min()
+    return (journal.first.map { min($0.stamp.time, oldest ?? .max) } ?? oldest).map {
+      $0 + Self.writeBackAge
+    }
+  }
 
   /// Makes the table agree with the directory.
   private func survey() {
@@ -96,10 +106,25 @@ final class NodeDisk {
   {
     guard size <= file.size || hasRoom(for: size - file.size) else { return false }
     if files[copy.status.inode] === file { used += size - file.size }
-    if !dirty.contains(where: { $0 === file }) { dirty.append(file) }
+    if !file.isDirty {
+      dirty.append(file)
+      undoBytes += Self.mostUndoBytes / Self.mostDirtyFiles
+    }
     file.modified = time.wall
     undoBytes += file.prepare(toWrite: range, size: size, through: copy, at: stamp())
     return true
+  }
+
+  /// How many of the real links of a file are ours.
+  func linksAside(of file: DataFile?) -> Int {
+    journal.count {
+      if case .removed(_, _?, _, let other) = $0.change { other === file } else { false }
+    }
+  }
+
+  private func touchFolder(of path: String) {
+    let folder: Substring = path.lastIndex(of: "/").map { path[..<$0] } ?? "."
+    status(of: String(folder)).flatMap { files[$0.inode] }?.modified = time.wall
   }
 
   /// Call after a name was made.
@@ -108,6 +133,8 @@ final class NodeDisk {
     // A real inode number may have belonged to a file that is gone.
     if status.isDirectory || status.st_nlink == 1 { files[status.inode] = makeFile(path) }
     journal.append((.made(path), stamp()))
+    if files[status.inode]?.creation == 0 { files[status.inode]?.creation = sequence }
+    touchFolder(of: path)
   }
 
   /// Call before a name is removed or replaced, and the result afterwards with whether that happened.
@@ -116,13 +143,12 @@ final class NodeDisk {
     let (file, stamp) = (files[status.inode], stamp())
     var kept: String? = "\(aside)/\(stamp.sequence)"
     if status.isDirectory || link("\(root)/\(path)", kept ?? "") != 0 { kept = nil }
-    let others: Int = journal.count {
-      if case .removed(_, _, _, let other) = $0.change { other === file } else { false }
-    }
+    let others: Int = linksAside(of: file)
     return { [self] hasHappened in
       let change: NameChange = .removed(path, aside: kept, mode: status.st_mode, file: file)
       guard hasHappened else { return Self.forget(change) }
       journal.append((change, stamp))
+      touchFolder(of: path)
       guard status.isDirectory || Int(status.st_nlink) - others == 1 else { return }
       used -= files.removeValue(forKey: status.inode)?.size ?? 0
     }
@@ -131,6 +157,7 @@ final class NodeDisk {
   /// Call after a rename; one that replaced a name shares its stamp with that, and so is atomic.
   func noteRenamed(_ old: String, to new: String, isReplacing: Bool) {
     status(of: new).flatMap { files[$0.inode] }?.name = new
+    for path in [old, new] { touchFolder(of: path) }
     journal.append((.renamed(old, to: new), (isReplacing ? journal.last?.stamp : nil) ?? stamp()))
   }
 
@@ -144,11 +171,8 @@ final class NodeDisk {
       return EIO
     }
     for file in synced { file.sync(through: sequence) }
-    let creation: Int? = journal.last {
-      if case .made(let path) = $0.change { path == file?.name } else { false }
-    }?.stamp.sequence
     let commitsAll: Bool = commitsNamesWithData || isDirectory || file == nil
-    commitNames(through: commitsAll ? sequence : min(creation ?? 0, sequence))
+    commitNames(through: commitsAll ? sequence : min(file?.creation ?? 0, sequence))
     return 0
   }
 
@@ -165,7 +189,7 @@ final class NodeDisk {
   /// Lets the kernel write back what is old, or everything if there is too much.
   func writeBack() {
     let isOld = { [time, undoBytes] (stamp: DataFile.Stamp) -> Bool in
-      time.now - stamp.time > Self.writeBackAge || undoBytes > Self.mostUndoBytes
+      time.now - stamp.time >= Self.writeBackAge || undoBytes > Self.mostUndoBytes
     }
     for file in dirty where file.oldestChange.map(isOld) == true { file.sync(through: sequence) }
     if let last = journal.prefix(while: { isOld($0.stamp) }).last {
@@ -191,6 +215,8 @@ final class NodeDisk {
     }
     let kept: Int = survival == .nothing ? 0 : Int(draw.purpose(1).below(UInt64(journal.count + 1)))
     commitNames(through: kept == 0 ? 0 : journal[kept - 1].stamp.sequence)
+    // On ext4 a truncation stands in the same journal, behind the earlier changes of names.
+    if commitsNamesWithData { commitNames(through: dirty.compactMap(\.lastTruncation).max() ?? 0) }
     items += journal.reversed().map { undo($0.change) }.reversed()
     (journal, dirty, undoBytes) = ([], [], 0)
     survey()

@@ -54,12 +54,20 @@ final class Host: ServerHost {
   var user: uid_t { userName == "root" ? 0 : 1_000 }
   var directory: String { disk.root }
   var hasExceededCapacity: Bool { disk.hasExceededCapacity }
-  var mappedFile: String? { disk.mappedFile }
+  var mappedFile: String? { disk.mappedFiles.first(where: isMapped) }
   var diskErrors: (full: Int, failed: Int) { disk.errors }
 
   var history: [UInt8]? {
     let file: Descriptor? = Descriptor.open("\(annex)/out/history", flags: O_RDONLY | O_NONBLOCK)
     return file.map { $0.bytes(at: 0, count: min($0.status.st_size, 1 << 30)) }
+  }
+
+  private func isMapped(_ name: String) -> Bool {
+    program?.processes.contains { process in
+      !process.hasEnded
+        && ProcessFile("maps", of: process.identifier).sharesForWriting(
+          "\(NodePaths.directory)/\(name)")
+    } ?? false
   }
 
   var assertionsInode: Inode? {
@@ -130,6 +138,7 @@ final class Host: ServerHost {
   }
 
   func beginSync(of file: DataFile?, isDirectory: Bool) -> Sync {
+    if let file, file.isMapped { file.isMapped = isMapped(file.name) }
     syncCount += 1
     syncs.append(
       Sync(number: syncCount) { [disk, sequence = disk.sequence] in
@@ -149,8 +158,8 @@ final class Host: ServerHost {
   func run(at now: Int64, wallClock: Int64) -> HostStep {
     var (step, syncsBefore) = (HostStep(), syncCount)
     (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
+    disk.writeBack()
     if let program, programWake ?? .max <= now {
-      disk.writeBack()
       step.program = program.run(at: now, wallClock: wallClock)
       programWake = step.program.wake
       if stack.bufferedBytes > NetworkStack.mostBuffered { step.program.failure = .exceedsBuffers }
@@ -160,7 +169,9 @@ final class Host: ServerHost {
     let before: Int = stack.changes
     step.segments = stack.takeSegments()
     if stack.changes != before { wakeProgram() }
-    let wake: Int64 = min(program == nil ? .max : programWake ?? .max, stack.deadline ?? .max)
+    let wake: Int64 = min(
+      program == nil ? .max : programWake ?? .max, stack.deadline ?? .max,
+      disk.writeBackTime ?? .max)
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
     return step

@@ -34,6 +34,11 @@ final class Sandbox {
 
   /// Prepares the root for nodes with some names, which see a folder as `/scenario`.
   init(nodes names: [String], folder: String) throws(ProgramFailure) {
+    // Each unsynced file costs us a descriptor.
+    var limit = rlimit()
+    getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
+    limit.rlim_cur = limit.rlim_max
+    setrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
     directories = try WorkingDirectories()
     (root, self.names) = (directories.directory(of: "root"), names)
     var status = stat()

@@ -19,6 +19,8 @@ final class Connection {
   let local: Endpoint
   let remote: Endpoint
   let token: UInt32
+  /// The token of the passive end; zero until the active one has heard it.
+  var acceptance: UInt32 = 0
   var options: SocketOptions
   private(set) var state: State
   /// What `SO_ERROR` or the next call reports.
@@ -48,6 +50,7 @@ final class Connection {
   private var ackDeadline: Int64?
   private var lastHeard: Int64
   private var keepAliveCount: Int64 = 0
+  private var lastProbe: Int64 = 0
   private var owesReset: Bool = false
   private var wasFull: Bool = false
 
@@ -74,7 +77,9 @@ final class Connection {
   /// When an orphan gives up waiting for the peer's FIN, or the next keep-alive probe is due.
   private var idleDeadline: Int64? {
     guard !isOrphan else { return lastHeard + 60 * Self.second }
-    return options.keepAlive.map { lastHeard + $0.idle + keepAliveCount * $0.interval }
+    return options.keepAlive.map {
+      keepAliveCount == 0 ? lastHeard + $0.idle : lastProbe + $0.interval
+    }
   }
 
   /// Takes as many bytes as fit.
@@ -118,11 +123,13 @@ final class Connection {
     (lastHeard, keepAliveCount) = (now, 0)
     switch (segment.kind, state) {
     case (.reset, .synSent): return end(with: ECONNREFUSED)
+    // One that has overtaken data is challenged, as RFC 5961 asks.
+    case (.reset, _) where segment.sequence > received: return ackDeadline = 0
     case (.reset, _): return end(with: !hasFin ? ECONNRESET : isWriteShut ? 0 : EPIPE)
     case (.syn, .synReceived): return retry = nil
     case (.syn, _): return
     case (_, .synSent), (_, .synReceived):
-      (state, retry) = (.established, nil)
+      (state, retry, acceptance) = (.established, nil, segment.acceptance)
       changes += 1
     default: break
     }
@@ -209,7 +216,7 @@ final class Connection {
   private func expire(at now: Int64) -> Bool {
     guard state != .closed, retry?.deadline ?? idleDeadline ?? .max <= now else { return false }
     guard let (_, count, since) = retry else {
-      keepAliveCount += 1
+      (keepAliveCount, lastProbe) = (keepAliveCount + 1, now)
       if isOrphan || keepAliveCount > options.keepAlive?.count ?? 0 {
         abort()
         error = ETIMEDOUT
@@ -233,7 +240,8 @@ final class Connection {
     let window: Int = max(0, Self.capacity - incoming.count)
     (ackDeadline, ownLimit) = (nil, received + window)
     return Segment(
-      kind: kind, source: local, destination: remote, connection: token, sequence: sent,
+      kind: kind, source: local, destination: remote, connection: token, acceptance: acceptance,
+      sequence: sent,
       acknowledged: received, window: window)
   }
 }

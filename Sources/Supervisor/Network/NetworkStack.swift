@@ -133,6 +133,8 @@ final class NetworkStack {
     socket.isClosed = true
     sockets.removeAll { $0 === socket }
     stopListening(socket)
+    // What was written has left already, even if the close aborts the connection.
+    socket.connection.map(transmit)
     socket.connection?.close(at: now)
     socket.connection.map(push)
   }
@@ -190,6 +192,7 @@ final class NetworkStack {
     let known: Connection? = connections.first {
       $0.local == segment.destination && $0.remote == segment.source
         && $0.token == segment.connection && $0.state != .closed
+        && ($0.acceptance == segment.acceptance || segment.kind == .syn || $0.state == .synSent)
     }
     guard let connection = known else { return open(by: segment) }
     let wasOpening: Bool = connection.state == .synReceived
@@ -212,6 +215,7 @@ final class NetworkStack {
     let connection = Connection(
       .synReceived, from: segment.destination, to: segment.source, token: segment.connection,
       options: listener.options, at: now)
+    connection.acceptance = UInt32(truncatingIfNeeded: draw().bits) | 1
     connections.append(connection)
     return connection
   }

@@ -43,8 +43,9 @@ package struct Segment: Sendable {
   package let kind: Kind
   package let source: Endpoint
   package let destination: Endpoint
-  /// Tells connections between the same endpoints apart, as the initial sequence number does.
-  package var connection: UInt32 = 0
+  /// The initial sequence numbers of the two ends, which tell connections between the same endpoints apart.
+  var connection: UInt32 = 0
+  var acceptance: UInt32 = 0
   /// Places in the two streams, from zero; a FIN takes one.
   package var sequence: Int = 0
   package var acknowledged: Int = 0
@@ -56,7 +57,7 @@ package struct Segment: Sendable {
   func answered(with kind: Kind) -> Segment {
     Segment(
       kind: kind, source: destination, destination: source, connection: connection,
-      sequence: acknowledged)
+      acceptance: acceptance, sequence: acknowledged)
   }
 }
 

@@ -28,12 +28,20 @@ struct ProcessFile {
     return (fields[3] + " " + fields[4], offset)
   }
 
-  /// The fields of the line of `maps` that covers an address, and the address's offset in its file.
-  func mapping(of address: Int) -> (fields: [Substring], offset: Int)? {
+  /// Whether a file is mapped shared and writable, if this is `maps`.
+  func sharesForWriting(_ path: String) -> Bool {
+    mappings.contains { $0.count == 6 && $0[1] == "rw-s" && $0[5].drop { $0 == " " } == path }
+  }
+
+  private var mappings: [[Substring]] {
     var all = ""
     while case let part = text(from: all.utf8.count), !part.isEmpty { all += part }
-    for fields in all.split(separator: "\n").map({ $0.split(separator: " ", maxSplits: 5) })
-    where fields.count > 4 {
+    return all.split(separator: "\n").map { $0.split(separator: " ", maxSplits: 5) }
+  }
+
+  /// The fields of the line of `maps` that covers an address, and the address's offset in its file.
+  func mapping(of address: Int) -> (fields: [Substring], offset: Int)? {
+    for fields in mappings where fields.count > 4 {
       let numbers = (fields[0].split(separator: "-") + [fields[2]]).compactMap {
         Int($0, radix: 16)
       }

@@ -17,7 +17,7 @@ extension ClusterTemplate {
 
       | scenario | shows | cured by |
       |---|---|---|
-      | `power-loss` | acknowledged messages lost when all servers lose power | `sync_interval: always`, from NATS 2.10 on |
+      | `power-loss` | messages lost when all servers lose power | `sync_interval: always`, from NATS 2.10 on |
       | `swarm` | kills, pauses and partitions |  |
 
       """#)

@@ -17,7 +17,7 @@ extension ClusterTemplate {
       | scenario | shows | cured by |
       |---|---|---|
       | `dual-writes` | the cache and the database diverge | change data capture, as in `swarm` |
-      | `failover` | the cache keeps a commit that a failover loses | `synchronized_standby_slots`, from PostgreSQL 17 on |
+      | `failover` | the cache keeps a commit that a failover loses | `synchronized_standby_slots` (PostgreSQL 17) |
       | `swarm` | the cache converges while its consumer crashes |  |
 
       """#)

@@ -47,8 +47,8 @@ import Testing
 
   @Test func `the consistency model decides, and so does the service`() throws {
     let bench = try Workbench.withNodes()
-    let flags =
-      "-w txn-rw-register \(small.replacing("--rate 50", with: "--rate 200")) --consistency-models read-uncommitted,read-committed"
+    let busy = small.replacing("--rate 50", with: "--rate 200")
+    let flags = "-w txn-rw-register \(busy) --consistency-models read-uncommitted,read-committed"
     #expect(try bench.test("store.py txn-rw-register memory", flags).code == 0)
     #expect(try bench.test("store.py txn-rw-register memory", flags + ",serializable").code == 1)
     #expect(try bench.test("store.py lin-kv seq-kv", "-w lin-kv \(small)").code == 1)

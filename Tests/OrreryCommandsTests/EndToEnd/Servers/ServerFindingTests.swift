@@ -66,6 +66,36 @@ import Testing
     #expect(try bench.logged("said", by: "n1") == ["n1 n1:1", "store n1:1", "store n1:1"])
   }
 
+  @Test func `a driver that hangs is replaced, however fast it starts`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.write(
+      #"""
+      while read -r line; do
+        case $line in *'"init"'*) type=init ;; *) type=generate; test -e hung || { : >hung; read -r line; } ;; esac
+        id=${line##*:}
+        echo "{\"body\":{\"type\":\"${type}_ok\",\"id\":${id%??},\"in_reply_to\":${id%??}}}"
+      done
+      """#, to: "driver.sh")
+    try bench.hosting("idle", clients: #"workload: "unique-ids", count: 1, rate: 2"#)
+    try bench.edit(
+      "s.json5", #""\#(Workbench.python)", "hosted.py", "sleeps", "3""#, #""sh", "driver.sh""#)
+    let result = try bench.host()
+    #expect(try result.code == 0 && result.value("operations.info") == 1, "\(result.output)")
+  }
+
+  @Test func `a new cluster is the example of its name`() throws {
+    let bench = try Workbench()
+    let examples = Workbench.repository.appending(path: "examples/servers").path
+    for name in try FileManager.default.contentsOfDirectory(atPath: examples) {
+      #expect(try bench.orrery("new cluster \(name)").code == 0)
+      #expect(
+        try bench.shell("diff -r \(name) \(examples)/\(name)").output == "",
+        "run scripts/embed-example")
+    }
+    #expect(try bench.shell("test -x etcd/start-etcd.sh").code == 0)
+    #expect(try bench.orrery("new cluster mongodb").code == 64)
+  }
+
   @Test func `no command starts unless it is allowed`() throws {
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", role: #"setup: ["true"]"#)

@@ -10,7 +10,7 @@ import Testing
     let native = try bench.shell("\(Workbench.python) sockets.py").lines.map {
       String($0.dropFirst(6))
     }
-    #expect(native.last == "count 21")
+    #expect(native.last == "count 22")
     #expect(try bench.host().code == 0)
     #expect(try bench.logged("probe", by: "n2") == native)
   }
@@ -33,6 +33,7 @@ import Testing
     (#"do: "power-loss", node: "n1", for: "1s""#, 0, "silence 8 connected"),
     (#"do: "power-loss", node: "n1", for: "1s""#, 1, "ECONNRESET 3 connected"),
     (#"do: "partition", group: ["n1"], for: "8s""#, 1, "ETIMEDOUT 5 timeout"),
+    (#"do: "pause", node: "n2", for: "6s""#, 1, "silence 8 connected"),
   ])
   func `a connection ends as the fault has it`(fault: String, keepsAlive: Int, seen: String) throws
   {
