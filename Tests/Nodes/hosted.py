@@ -80,6 +80,7 @@ def maps():
 
 
 def fills():
+    time.sleep(1)
     with open("big", "wb") as file:
         while True:
             file.write(bytes(1 << 20))

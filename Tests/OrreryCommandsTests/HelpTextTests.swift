@@ -24,45 +24,53 @@ struct HelpTextTests {
     }
   }
 
+  private static let replayPage = """
+    orrery replay: Replay a run and verify that it is deterministic
+
+    USAGE
+      orrery replay RUN... [--log] [--record] [--expect-digest HEX] [--debug EVENT]
+             [--keep] [--pcap FILE] [--no-story] [--no-diagram] [--width N]
+
+    ARGUMENTS
+      RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
+
+    OPTIONS
+      --log                Print every event of the run.
+      --record             Save this run in traces/ as the golden trace.
+      --expect-digest HEX  Fail with exit code 3 on any other digest.
+      --debug EVENT        Stop an external program before this event, for gdb or
+                           delve.
+      --keep               Keep the logs and files of real servers, even if the run
+                           passes.
+      --pcap FILE          Write the traffic of real servers, for Wireshark.
+      --no-story           Omit the story of a violation.
+      --no-diagram         Omit the space-time diagram.
+      --width N            Format the story for N columns.
+
+    GLOBAL OPTIONS
+      -q, --quiet                    Print results only, without progress or hints.
+          --json                     Print results as JSON, one document or one
+                                     record per line.
+          --plain                    Print tab-separated records, one per line.
+          --color auto|always|never  Colour the output (default: auto, only on a
+                                     terminal).
+          --ascii                    Draw with ASCII characters only.
+      -C, --directory DIR            Change to this directory first.
+          --scenarios DIR            Look up scenario names in this directory.
+          --allow COMMAND            Let a scenario start exactly this command; may
+                                     be repeated.
+          --allow-scenario           Let the scenarios that you name start all their
+                                     commands.
+      -h, --help                     Show help for a verb, or an overview.
+          --version                  Print the version.
+
+    EXAMPLE
+      orrery replay raft/swarm@0x2a
+
+    """
+
   @Test func `a verb's page shows usage, arguments, options and an example`() {
-    #expect(
-      HelpText().page(about: .replay) == """
-        orrery replay: Replay a run and verify that it is deterministic
-
-        USAGE
-          orrery replay RUN... [--log] [--record] [--expect-digest HEX] [--no-story]
-                 [--no-diagram] [--width N]
-
-        ARGUMENTS
-          RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
-
-        OPTIONS
-          --log                Print every event of the run.
-          --record             Save this run in traces/ as the golden trace.
-          --expect-digest HEX  Fail with exit code 3 on any other digest.
-          --no-story           Omit the story of a violation.
-          --no-diagram         Omit the space-time diagram.
-          --width N            Format the story for N columns.
-
-        GLOBAL OPTIONS
-          -q, --quiet                    Print results only, without progress or hints.
-              --json                     Print results as JSON, one document or one
-                                         record per line.
-              --plain                    Print tab-separated records, one per line.
-              --color auto|always|never  Colour the output (default: auto, only on a
-                                         terminal).
-              --ascii                    Draw with ASCII characters only.
-          -C, --directory DIR            Change to this directory first.
-              --scenarios DIR            Look up scenario names in this directory.
-              --allow COMMAND            Let a scenario start exactly this command; may
-                                         be repeated.
-          -h, --help                     Show help for a verb, or an overview.
-              --version                  Print the version.
-
-        EXAMPLE
-          orrery replay raft/swarm@0x2a
-
-        """)
+    #expect(HelpText().page(about: .replay) == Self.replayPage)
   }
 
   @Test func `every example in the table is a command line that parses`() throws {

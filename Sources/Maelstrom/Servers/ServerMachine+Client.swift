@@ -98,20 +98,7 @@ extension ServerMachine {
     session.counts[.driverWorks] += 1
     node.client.isWaiting = false
     guard reply["type"]?.string != "error" else {
-      let code: ErrorCode? = reply["code"]?.integer.flatMap(ErrorCode.init)
-      // The server has answered, although the operation had no effect.
-      let isAnswer: Bool = (20...30).contains(code?.rawValue ?? 0)
-      if isAnswer, node.client.open?.isAfterHeal == true { session.hasServed = true }
-      if code == .keyDoesNotExist, request.function == "read",
-        options.workload?.workload == .register
-      {
-        return complete(as: .ok(.none), with: &effects)
-      }
-      if effects.isNarrated, !isAnswer {
-        effects.note("\(node.id) gets \(reply.line.clipped(to: 200))")
-      }
-      node.client.lastError = reply.line.clipped(to: 200)
-      return giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
+      return accept(error: reply, to: request, with: &effects)
     }
     let type: String = body["type"]?.string ?? ""
     do throws(MalformedReply) {
@@ -131,6 +118,23 @@ extension ServerMachine {
       session.failure = Rule("log", why, because: why).broken(
         anomaly, detail: "\(node.id) \(detail): \(why)")
     }
+  }
+
+  private func accept(error reply: JSON, to request: Request, with effects: inout Effects<Frame>) {
+    let code: ErrorCode? = reply["code"]?.integer.flatMap(ErrorCode.init)
+    // The server has answered, although the operation had no effect.
+    let isAnswer: Bool = (20...30).contains(code?.rawValue ?? 0)
+    if isAnswer, node.client.open?.isAfterHeal == true { session.hasServed = true }
+    if code == .keyDoesNotExist, request.function == "read",
+      options.workload?.workload == .register
+    {
+      return complete(as: .ok(.none), with: &effects)
+    }
+    if effects.isNarrated, !isAnswer {
+      effects.note("\(node.id) gets \(reply.line.clipped(to: 200))")
+    }
+    node.client.lastError = reply.line.clipped(to: 200)
+    giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
   }
 
   /// A driver that does not answer is replaced, as Jepsen replaces a client.

@@ -49,9 +49,8 @@ struct ReplayCommand {
       let outcome = Outcome(trapIn: file.scenario.name, seed: seed, death: death)
       return show(outcome, story: nil, partner: nil)
     }
-    let record = files.observing {
-      file.experiment.run(seed: seed, recording: wantsLog ? .events : .digests)
-    }
+    let level: RecordingLevel = wantsLog ? .events : .digests
+    let record = files.observing { file.experiment.run(seed: seed, recording: level) }
     if wantsLog { EventLog(context).write(record) }
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {
@@ -64,9 +63,7 @@ struct ReplayCommand {
       return .clean
     }
     // A user who names a digest wants this very run, whatever the reason for another one.
-    if let expected = context.arguments[.expectDigest],
-      expected != record.outcome.digest.value
-    {
+    if let expected = context.arguments[.expectDigest], expected != record.outcome.digest.value {
       return tell(record.outcome, expected: Digest(resuming: expected))
     }
     if let position = recorded?.firstDivergence(from: digests) {

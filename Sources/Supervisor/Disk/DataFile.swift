@@ -26,7 +26,7 @@ final class DataFile {
     case nothing
     /// The changes up to one that the seed chooses, which may be cut at a page.
     case prefix
-    /// The same, and each sector only as some earlier change left it.
+    /// Whole changes up to one, and each sector only as some earlier change left it.
     case sectors
   }
 
@@ -109,7 +109,7 @@ final class DataFile {
     for (place, change) in changes.enumerated().dropFirst(kept).reversed() {
       let pages: [Int] = Self.units(of: change.range, size: Self.page)
       let cut: Int? =
-        place == kept && survival != .nothing ? draw.purpose(1).element(of: pages) : nil
+        place == kept && survival == .prefix ? draw.purpose(1).element(of: pages) : nil
       let start: Int = max(cut ?? 0, change.range.lowerBound)
       size = start > change.range.lowerBound ? max(change.size, start) : change.size
       undo(change, in: start..<change.range.upperBound, through: handle)

@@ -1,3 +1,4 @@
+import Consensus
 import Determinism
 import ProtocolKit
 

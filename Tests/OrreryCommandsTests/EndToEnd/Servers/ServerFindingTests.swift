@@ -50,7 +50,7 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", client: "asserts 1 \(condition)")
     let result = try bench.orrery("fuzz s.json5 --allow-scenario --runs 2 --seed 1")
-    #expect(result.code == code && result.output.contains("it adds up"), "\(result.output)")
+    #expect(result.code == code && result.output.contains("5 held"), "\(result.output)")
     #expect(result.output.contains("NOT REACHED: it retries") == (condition == 0))
   }
 

@@ -30,8 +30,10 @@ extension Workbench {
 
   /// The rest of each line of a node's log that begins with a word.
   func logged(_ word: String, by node: String, in folder: String = ".") throws -> [String] {
-    try read("\(folder)/.orrery/runs/s@0x1/\(node).log").split(separator: "\n")
-      .map { $0.split(separator: " ", maxSplits: 2) }.filter { $0.count == 3 && $0[1] == word }
-      .map { String($0[2]) }
+    let log = try read("\(folder)/.orrery/runs/s@0x1/\(node).log")
+    return log.split(separator: "\n").compactMap { line -> String? in
+      let parts: [Substring] = line.split(separator: " ", maxSplits: 2)
+      return parts.count == 3 && parts[1] == word ? String(parts[2]) : nil
+    }
   }
 }
