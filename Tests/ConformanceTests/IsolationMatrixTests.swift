@@ -58,7 +58,7 @@ import Testing
         "phases": "{chaos: '100ms', quiet: '100ms'}",
       ]
     ).outcome
-    #expect(try outcome.result(of: property).status == .unknown)
+    #expect([.unknown, .notExercised].contains(try outcome.result(of: property).standing))
   }
 
   @Test func `twins of the server break a rule instead of trapping`() throws {

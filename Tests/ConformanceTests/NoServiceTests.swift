@@ -23,7 +23,7 @@ import Text
       let workload = try #require(scenario.clients.values(of: "workload").first).string()
       return "\(try scenario.system.protocolValue.string()) \(workload)"
     }
-    let all = OrreryCatalog.systems.filter { $0.name != "maelstrom" }
+    let all = OrreryCatalog.systems.filter { !["maelstrom", "programs"].contains($0.name) }
       .flatMap { system in system.workloads.map { "\(system.name) \($0)" } }
     // A schedule has no think time: it is a list of statements.
     #expect(Set(all).subtracting(covered) == ["transactions schedule"])

@@ -64,7 +64,8 @@ import Testing
       let name = try ScenarioSetting.split(reference).scenario
       return try OrreryCatalog.systems.system(of: Repository.scenario("\(name).json5")).name
     }
-    #expect(OrreryCatalog.systems.map(\.name).filter { !audited.contains($0) } == ["maelstrom"])
+    let others = OrreryCatalog.systems.map(\.name).filter { !audited.contains($0) }
+    #expect(others == ["maelstrom", "programs"])
   }
 }
 

@@ -3,7 +3,7 @@ import Testing
 
 /// What a finding tells the author of a node, and the ways into its run.
 @Suite(.enabled(if: Workbench.canSupervise)) struct ProgramDiagnosisTests {
-  private let echo = "-w echo --node-count 1 --time-limit 1 --rate 20 --seed 1"
+  private let echo = "-w echo --node-count 1 --time-limit 5 --rate 20 --seed 1"
 
   private func detail(of result: Workbench.Result) throws -> String {
     try #require(try result.value("finding.detail", as: String.self), "\(result.output)")
