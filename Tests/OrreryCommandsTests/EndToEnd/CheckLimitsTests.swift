@@ -36,12 +36,14 @@ import Testing
 
   @Test func `memory is kept, whatever takes it`() throws {
     let result = try workbench.orrery(
-      "check hard.edn --model counter --checker sequential --memory 32MiB --timeout 60s",
+      "check hard.edn --model counter --checker sequential --memory 16MiB --timeout 60s",
       by: Workbench.debugProgram)
     #expect(result.code == 2, "\(result.output)")
     let words = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-    #expect(words.contains("32 MiB of memory were not enough"), "\(result.output)")
-    #expect(words.contains("or allow more memory"), "\(result.output)")
+    #expect(words.contains("16 MiB of memory were not enough"), "\(result.output)")
+    // The debug program alone is about that large, so the limit may be met before the history is read.
+    #expect(
+      words.contains("or allow more memory") || words.contains("while reading"), "\(result.output)")
   }
 
   @Test func `an interrupt is answered with what is known`() throws {

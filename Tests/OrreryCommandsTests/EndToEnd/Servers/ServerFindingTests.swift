@@ -121,6 +121,7 @@ import Testing
       try bench.read(".orrery/runs/tutorial-power-loss@0x1/n1.log").contains("recovered 0 records"))
     let shrunk = try bench.orrery(
       "shrink tutorial/power-loss.json5@1 --allow-scenario --for 20s")
+    try #require(try bench.shell("mkdir kept").code == 0)
     try bench.write(shrunk.output, to: "kept/c.json5")
     #expect(
       try bench.orrery("replay kept/c.json5 --allow-scenario --no-story").code == 1,
