@@ -26,6 +26,11 @@ struct ProgramOptions: ValidatedConfiguration {
     mode == .realTime ? "the scenario asks for real time" : Supervision.obstacle
   }
 
+  /// `switching` as the supervisor takes it.
+  var switchingPerMillion: UInt64 {
+    UInt64(UInt128(switching.numerator) * 1_000_000 / UInt128(switching.denominator))
+  }
+
   var complaint: ConfigurationComplaint? {
     guard command.first?.isEmpty ?? true || command.contains(where: { $0.utf8.contains(0) }) else {
       return nil
@@ -54,6 +59,11 @@ struct ProgramOptions: ValidatedConfiguration {
     .integer("output_mib", \.limits.output, in: 1...1 << 12),
     .duration("spin_limit", \.spinLimit, atLeast: .milliseconds(100)),
   ]
+
+  /// Those that real servers have too.
+  static let ofSupervisor: [ConfigurationOption<ProgramOptions>] = all.filter {
+    !["command", "mode", "start_spread"].contains($0.name)
+  }
 }
 
 extension StrictValue {

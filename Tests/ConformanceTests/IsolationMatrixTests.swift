@@ -49,8 +49,8 @@ import Testing
     }
   }
 
-  @Test(arguments: [("mixed", "serializable"), ("bank", "no-read-skew")])
-  func `reads alone establish nothing`(workload: String, property: String) throws {
+  @Test(arguments: [("mixed", "serializable", true), ("bank", "no-read-skew", false)])
+  func `reads alone establish nothing`(workload: String, property: String, isIdle: Bool) throws {
     let outcome = try Repository.run(
       "transactions/steady",
       with: [
@@ -58,7 +58,7 @@ import Testing
         "phases": "{chaos: '100ms', quiet: '100ms'}",
       ]
     ).outcome
-    #expect([.unknown, .notExercised].contains(try outcome.result(of: property).standing))
+    #expect(try outcome.result(of: property).standing == (isIdle ? .notExercised : .unknown))
   }
 
   @Test func `twins of the server break a rule instead of trapping`() throws {

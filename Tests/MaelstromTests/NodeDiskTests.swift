@@ -102,6 +102,28 @@
       #expect(losses > 30 && (torn > 10) == tears)
     }
 
+    @Test func `on ext4 a later name never survives without a truncation`() throws {
+      var survivals = 0
+      for seed in UInt64(0)..<40 {
+        let model = try Model()
+        let (disk, flags) = (model.disk, O_RDWR | O_CREAT)
+        let copy = try #require(Descriptor.open("\(disk.root)/f", flags: flags))
+        disk.noteMade("f")
+        let file = try #require(disk[copy.status])
+        #expect(disk.prepare(file, toWrite: 0..<1, size: 1, through: copy) && copy.put([1], at: 0))
+        #expect(disk.sync(file, isDirectory: false, through: disk.sequence) == 0)
+        #expect(disk.prepare(file, toWrite: 0..<0, size: 0, through: copy))
+        ftruncate(copy.number, 0)
+        _ = Descriptor.open("\(disk.root)/done", flags: flags)
+        disk.noteMade("done")
+        _ = disk.losePower(by: Randomness(seed: seed).draw(.powerLoss), tears: false)
+        guard model.found["done"] != nil else { continue }
+        survivals += 1
+        #expect(model.found["f"] == [], "seed \(seed)")
+      }
+      #expect(survivals > 3)
+    }
+
     private static func isLegal(_ bytes: [UInt8], among states: [[UInt8]], tears: Bool) -> Bool {
       guard tears else { return states.contains(bytes) }
       let padded = states.map { $0 + repeatElement(0, count: max(0, bytes.count - $0.count)) }

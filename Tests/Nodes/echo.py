@@ -109,7 +109,7 @@ def threads():
 
     def work(number):
         start.wait()
-        for _ in range(5):
+        for _ in range(25):
             order.append(number)
             time.sleep(0)
 
@@ -118,7 +118,7 @@ def threads():
         worker.start()
     for worker in workers:
         worker.join()
-    assert len(order) == 20 and not threading.Event().wait(0.5)
+    assert len(order) == 100 and not threading.Event().wait(0.5)
     return order
 
 

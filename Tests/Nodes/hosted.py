@@ -72,11 +72,16 @@ def checks_file():
     idle()
 
 
-def maps():
+def maps(syncs=None):
+    """With an argument it ends the mapping, and syncs the file if that is 1."""
     with open("mapped", "w+b") as file:
         file.truncate(4096)
         with mmap.mmap(file.fileno(), 4096):
-            idle()
+            if syncs is None:
+                idle()
+        if syncs == "1":
+            os.fsync(file.fileno())
+        idle()
 
 
 def fills():
@@ -147,6 +152,15 @@ def asserts(always, sometimes):
         for kind, message, condition in (("always", "it adds up", always), ("sometimes", "it retries", sometimes)):
             assertion = {"hit": True, "must_hit": True, "assert_type": kind, "message": message,
                          "condition": condition == "1", "details": {"sum": 7}}
+            print(json.dumps({"antithesis_assert": assertion}), file=file)
+
+
+def floods(last):
+    """Makes one assertion more than are kept, and that with a condition of its own."""
+    with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as file:
+        for number in range(10_001):
+            assertion = {"hit": True, "assert_type": "always", "message": f"{number:05}",
+                         "condition": number < 10_000 or last == "1"}
             print(json.dumps({"antithesis_assert": assertion}), file=file)
 
 

@@ -4,7 +4,6 @@ enum Laws {
   static let systemImports: [String: Set<String>] = [
     "OrreryPlatform": ["Darwin", "Foundation", "FoundationEssentials", "Glibc"],
     "Terminal": ["Synchronization"], "Supervisor": ["Synchronization"],
-    "Maelstrom": ["Synchronization"],
     "OrreryCommands": ["Dispatch", "Synchronization"], "OrreryTesting": ["Testing"],
   ]
 

@@ -19,11 +19,13 @@ struct Figures: Sendable {
     }
   }
 
+  var successRate: Metric { Metric("successful operations", hits: successes, of: operations) }
+
   var metrics: [Metric] {
     [
       Metric(Self.allMessages, total: clientCount + serverCount, per: operations),
       Metric(Self.serverMessages, total: serverCount, per: operations),
-      Metric("successful operations", hits: successes, of: operations),
+      successRate,
     ]
   }
 }

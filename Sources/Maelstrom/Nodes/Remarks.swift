@@ -8,9 +8,15 @@ struct Remarks: Sendable {
     case unendedLine, strayReply, replyToSetUpClient
   }
 
+  /// What follows the mention of refused calls.
+  private let doubt: String
   private var mistakes: SortedMap<Mistake, String> = SortedMap()
   /// The nodes that made each call which the supervisor refused.
   private var refusals: SortedMap<String, [NodeID]> = SortedMap()
+
+  init(doubt: String = Remarks.doubt) {
+    self.doubt = doubt
+  }
 
   mutating func note(_ mistake: Mistake, _ text: @autoclosure () -> String) {
     if mistakes[mistake] == nil { mistakes[mistake] = text() }
@@ -34,11 +40,13 @@ struct Remarks: Sendable {
       "\(call) (\(nodes.count == 1 ? "\(nodes[0])" : "\(nodes.count) nodes"))"
     }
     return mistakes.values + [
-      "The supervisor refused \(Sentence.list(calls)), which it does not simulate; \(Self.doubt)"
+      "The supervisor refused \(Sentence.list(calls)), which it does not simulate; \(doubt)"
     ]
   }
 
   /// What follows the mention of something that is not simulated.
   static let doubt: String =
-    "this verdict may be Orrery's fault, and --real-time runs the nodes without the supervisor"
+    "\(serverDoubt), and --real-time runs the nodes without the supervisor"
+  /// Real servers have no real-time mode.
+  static let serverDoubt: String = "this verdict may be Orrery's fault"
 }

@@ -45,11 +45,9 @@ final class Session: @unchecked Sendable {
       directory: directories.directory(of: NodeNaming.maelstrom.name(of: node)),
       limits: options.limits)
     if pin == nil, options.realTimeReason == nil { pin = ProcessorPin() }
-    let switching = UInt128(options.switching.numerator) * 1_000_000
     programs[node.denseIndex] =
       options.realTimeReason == nil
-      ? try launch.supervised(
-        seed: seed, switching: UInt64(switching / UInt128(options.switching.denominator)))
+      ? try launch.supervised(seed: seed, switching: options.switchingPerMillion)
       : try launch.unsupervised(by: clock)
   }
 

@@ -16,6 +16,7 @@ struct Frame: WireMessage, CustomReflectable {
     visitor.visit(UInt64(segment.source.port) << 16 | UInt64(segment.destination.port))
     visitor.visit(segment.sequence)
     visitor.visit(segment.acknowledged)
+    visitor.visit(segment.window)
     visitor.visit(Digest(of: segment.payload).value)
     visitor.visit(context)
   }

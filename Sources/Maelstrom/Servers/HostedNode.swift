@@ -47,8 +47,6 @@ final class HostedNode {
 
   var diskErrorCount: Int { host.diskErrors.full + host.diskErrors.failed }
 
-  var isOverQuota: Bool { host.hasExceededCapacity }
-
   /// Whether a server that runs has done what `ready` asks.
   var meetsReadiness: Bool {
     program.readyPort.map(host.isListening) ?? true

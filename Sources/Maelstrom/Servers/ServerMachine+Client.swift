@@ -56,7 +56,7 @@ extension ServerMachine {
     let operation: OperationID = effects.invoke(
       Invocation(
         process: process, function: request.function, key: request.key, input: request.input))
-    session.operations += 1
+    session.figures.operations += 1
     node.client.open = (operation, request, session.hasHealed)
   }
 
@@ -165,7 +165,7 @@ extension ServerMachine {
     effects.cancelTimer(Timer.timeout)
     effects.complete(operation, as: completion)
     if case .ok = completion {
-      session.successes += 1
+      session.figures.successes += 1
       if isAfterHeal, case .message = request.course { session.hasServed = true }
     }
     if completion == .info {
@@ -230,12 +230,21 @@ extension ServerMachine {
       let detail: String = "\(late.lack) until \(limit) after the heal (ready_within)"
       session.fail(.recovers, "was not ready again", at: late, detail: detail)
     }
+    // The recovery of others says nothing about one that has not had its time.
+    if lateServer != nil { session.counts[.recovers] = 0 }
     end(with: &effects)
   }
 
   private func end(with effects: inout Effects<Frame>) {
     guard session.failure == nil else { return }
     if session.hasServed { session.counts[.servesAgain] += 1 }
+    // Without a drain, what is still in the queue would count as lost.
+    if options.workload?.workload == .queue, session.workload?.finalRequest(of: 0, after: 1) != nil
+    {
+      session.historyWaiver = session.historyWaiver ?? "a queue that was never drained"
+      let doubt: Caveats.Claim.Kind = .undecided("no drain succeeded")
+      session.doubts.append(Caveats.Claim(ServerRule.servesAgain.rule.slug, kind: doubt))
+    }
     session.hasEnded = true
     effects.endRun()
   }

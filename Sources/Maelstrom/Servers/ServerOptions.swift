@@ -31,7 +31,6 @@ struct ServerOptions: Sendable {
     (cluster, chaos) = (scenario.cluster, scenario.world.chaos)
     end = LocalTime(nanoseconds: (chaos + scenario.world.quiet).count)
     plan.names = (0..<cluster.nodeCount).map { NodeNaming.numbered.name(of: NodeID($0)) }
-    plan.limits.spin = Nanoseconds.seconds(10).count
     for role in scenario.system.roles
     where !role.name.isIdentifier(besides: "-") || (plan.names + ["all"]).contains(role.name) {
       throw role.value.failure(
@@ -72,17 +71,14 @@ struct ServerOptions: Sendable {
       return programs
     }
     patience = try section.optional("ready_within")?.duration() ?? patience
-    plan.limits.memory = try section.optional("memory_mib")?.integer(in: 1...1 << 20) ?? 1_024
-    plan.limits.output = try section.optional("output_mib")?.integer(in: 1...1 << 12) ?? 64
     plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
-    let spin: Nanoseconds? = try section.optional("spin_limit")?.duration()
-    plan.limits.spin = spin.map { max($0, .milliseconds(100)).count } ?? plan.limits.spin
     let names: String? = try section.optional("names")?.choice(
       of: "model", among: ["ext4", "strict"])
     plan.commitsNamesWithData = names != "strict"
-    if let share = try section.optional("thread_switching")?.share() {
-      plan.switching = UInt64(UInt128(share.numerator) * 1_000_000 / UInt128(share.denominator))
-    }
+    var shared = ProgramOptions(command: programs[0].command)
+    shared.limits.spin = Nanoseconds.seconds(10).count
+    try section.read(ProgramOptions.ofSupervisor, into: &shared)
+    (plan.limits, plan.switching) = (shared.limits, shared.switchingPerMillion)
   }
 
   private mutating func read(clients section: inout StrictObject, roles: [String])

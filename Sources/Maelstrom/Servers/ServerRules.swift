@@ -73,12 +73,8 @@ struct ServerRules: Invariants {
       let reason: String = "the clients had not finished when the run ended; lengthen phases.quiet"
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
     }
-    caveats.remarks = session.remarks
-    if options.workload != nil {
-      caveats.metrics = [
-        Metric("successful operations", hits: session.successes, of: session.operations)
-      ]
-    }
+    caveats.remarks = session.remarks.sentences
+    if options.workload != nil { caveats.metrics = [session.figures.successRate] }
     return caveats
   }
 

@@ -2,7 +2,6 @@ import Determinism
 import ProtocolKit
 import Simulation
 import Supervisor
-import Synchronization
 import Text
 
 /// The start of the cluster, which happens before the world's time zero.
@@ -84,13 +83,10 @@ extension ServerSession {
     return sequels
   }
 
-  /// Gives a node the files of its role, and what its set-up command makes of them.
+  /// Gives a node the files of its role, and what its setup command makes of them.
   func installFiles(of node: HostedNode) {
     let plan: HostPlan = options.plan
-    let own: [(source: String, name: String)] = node.program.files.map {
-      ("\(plan.folder)/\($0)", String($0.split(separator: "/").last ?? ""))
-    }
-    guard node.host.install(own) else {
+    guard node.host.install(plan.copies(of: node.program.files)) else {
       let missing: String = Sentence.list(node.program.files.filter { !plan.hasFile("./" + $0) })
       let what: String = missing.isEmpty ? "its files" : missing
       return fail(
@@ -98,72 +94,16 @@ extension ServerSession {
     }
     guard let setup = node.program.setup else { return }
     let command: ServerCommand = node.program.expand(setup, with: options.variables(of: node.id))
-    let prepared: Preparation = Preparation.cached(
-      Preparation.Recipe(
-        plan: plan, node: node.id.denseIndex, program: node.program, command: command),
-      files: own)
+    let prepared: SetupResult = SetupResult.cached(
+      SetupResult.Recipe(
+        plan: plan, node: node.id.denseIndex, user: node.program.user, files: node.program.files,
+        command: command))
+    for call in prepared.refusedCalls { remarks.noteRefusal(of: call, to: node.id) }
     if let complaint = prepared.complaint {
-      node.log = prepared.log
+      for line in prepared.lastLines { node.log.add(line) }
       fail(.starts, "failed its setup", at: node, detail: "ran its setup, which \(complaint)")
     } else if prepared.host.map({ node.host.install([($0.directory, "")]) }) != true {
       fail(.starts, "lacks a file", at: node, detail: "cannot copy the result of its setup")
     }
-  }
-}
-
-/// The result of a set-up command, which this process keeps for all of its runs.
-///
-/// The command runs supervised, alone and with one seed, so its result is the same in every process.
-private final class Preparation: @unchecked Sendable {
-  struct Recipe: Equatable {
-    let plan: HostPlan
-    let node: Int
-    let program: ServerProgram
-    let command: ServerCommand
-  }
-
-  private static let all: Mutex<[Preparation]> = Mutex([])
-  private static let timeLimit: Int64 = 600_000_000_000
-
-  private let recipe: Recipe
-  private(set) var host: (any ServerHost)?
-  private(set) var log: StandardErrorLog = StandardErrorLog()
-  /// What went wrong, as the rest of a sentence about the command.
-  private(set) var complaint: String?
-
-  static func cached(_ recipe: Recipe, files: [(source: String, name: String)]) -> Preparation {
-    all.withLock { all in
-      if let known = all.first(where: { $0.recipe == recipe }) { return known }
-      // Shrinking makes ever new clusters.
-      all = all.suffix(31) + [Preparation(recipe, files: files)]
-      return all[all.count - 1]
-    }
-  }
-
-  private init(_ recipe: Recipe, files: [(source: String, name: String)]) {
-    self.recipe = recipe
-    do throws(ProgramFailure) {
-      let users: [String] = recipe.plan.names.map { _ in recipe.program.user }
-      let host: any ServerHost = try recipe.plan.makeHosts(users: users, seed: 0)[recipe.node]
-      self.host = host
-      _ = host.install(files)
-      try host.start(recipe.command, seed: UInt64(recipe.node))
-      defer { host.stop() }
-      try run(host)
-    } catch {
-      complaint = error == .exited(code: 0) ? nil : error.description
-    }
-  }
-
-  private func run(_ host: any ServerHost) throws(ProgramFailure) {
-    var next: Int64? = 0
-    while let now = next, now <= Self.timeLimit {
-      let step: HostStep = host.run(at: now, wallClock: now - Self.timeLimit)
-      for line in step.program.errors { log.add(line.text) }
-      if let end = step.program.failure { throw end }
-      step.sync.map(host.finishSyncs)
-      next = step.sync == nil ? step.program.wake : now
-    }
-    complaint = "did not end within 10 minutes; no other node runs meanwhile"
   }
 }

@@ -35,14 +35,14 @@ extension ServerSession {
         failure = failure ?? error
       }
     }
-    for call in step.refusedCalls { refusals[call] = refusals[call] ?? node.id }
+    for call in step.refusedCalls { remarks.noteRefusal(of: call, to: node.id) }
     for segment in activity.step.segments { recording?.add(segment, at: now) }
     if case .starting = node.state, !node.isClient, step.failure == nil, node.meetsReadiness {
       node.state = .ready
       counts[node.lives > 1 ? .recovers : .starts] += 1
     }
     counts[.withinLimits] += 1
-    counts[.keepsRunning] += 1
+    if !node.isClient, !node.program.restarts { counts[.keepsRunning] += 1 }
     if let end = step.failure { judge(end, of: node, at: now, place: step.spinningPlace) }
     activity.wake = step.wake
     if case .due(let time) = node.state { activity.wake = min(time, step.wake ?? .max) }
@@ -102,7 +102,7 @@ extension ServerSession {
   private func log(_ line: String, of node: HostedNode, at now: Int64) {
     node.log.add(line)
     digest.absorb(line)
-    recording?.add(line, of: node.id, at: now)
+    recording?.add(line, of: node.id.denseIndex, at: now)
     let program: ServerProgram = node.program
     if program.readyLine.map(line.has) == true { node.hasLoggedReadiness = true }
     if program.leaderLine.map(line.has) == true { leaders[options.role(of: node.id)] = node.id }
@@ -117,13 +117,13 @@ extension ServerSession {
     case .killed: kind = "died of a signal"
     default:
       let limit = Misbehaviour(end, limits: options.plan.limits, place: place)
-      let detail: String = limit.detail.replacing(Remarks.doubt, with: "this may be Orrery's fault")
+      let detail: String = limit.detail.replacing(Remarks.doubt, with: Remarks.serverDoubt)
       return fail(.withinLimits, limit.kind, at: node, detail: detail)
     }
     let (wasReady, again) = (
       node.state == .ready, HostedNode.State.due(at: now + Self.restartDelay)
     )
-    if node.isClient, workload == nil { return judge(endOfTest: end, of: node, kind: kind) }
+    if node.isClient, workload == nil { return judge(endOfTest: end, of: node) }
     if lead == nil, !node.program.restarts {
       let hint: String = end == .exited(code: 0) ? " (a program must stay in the foreground)" : ""
       fail(.starts, "\(kind) before any fault", at: node, detail: "\(end)\(hint)")
@@ -136,7 +136,8 @@ extension ServerSession {
     } else if node.program.restarts || node.diskErrorCount > node.errorsAtStart {
       node.state = again
     } else {
-      let quota: String = node.isOverQuota ? ", after its files had reached disk_mib" : ""
+      let quota: String =
+        node.host.hasExceededCapacity ? ", after its files had reached disk_mib" : ""
       let isRecovery: Bool = node.lives > 1 && !wasReady
       fail(
         isRecovery ? .recovers : .keepsRunning, isRecovery ? "\(kind) at its restart" : kind,
@@ -144,7 +145,7 @@ extension ServerSession {
     }
   }
 
-  private func judge(endOfTest end: ProgramFailure, of node: HostedNode, kind: String) {
+  private func judge(endOfTest end: ProgramFailure, of node: HostedNode) {
     (node.state, node.client.isDone) = (.finished, true)
     counts[.testPasses] += 1
     guard end == .exited(code: 0) else {

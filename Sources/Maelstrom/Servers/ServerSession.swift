@@ -16,16 +16,15 @@ final class ServerSession: @unchecked Sendable {
   var lead: Int64?
   /// The first violation; it is thrown in an event of its own, so that the last log lines are recorded.
   var failure: InvariantViolation?
-  /// Of all log lines and all traffic before the world began; every segment carries it into the run's digest.
+  /// Of all log lines, and of the traffic before time zero; every segment carries it into the run's digest.
   var digest: Digest = Digest()
   var workload: (any Workload)?
   var counts: RuleCounts<ServerRule> = RuleCounts()
   var assertions: Assertions = Assertions()
   var doubts: [Caveats.Claim] = []
-  var operations: Int = 0
-  var successes: Int = 0
+  var figures: Figures = Figures()
   var hasHealed: Bool = false
-  /// Whether an operation has succeeded that began after the heal.
+  /// Whether a server has answered an operation that began after the heal.
   var hasServed: Bool = false
   var hasEnded: Bool = false
   /// What has kept a server from recovering without being its fault.
@@ -33,7 +32,7 @@ final class ServerSession: @unchecked Sendable {
   var historyWaiver: String?
   /// The node of each role that logged its `leader` line last.
   var leaders: SortedMap<Int, NodeID> = SortedMap()
-  var refusals: SortedMap<String, NodeID> = SortedMap()
+  var remarks: Remarks = Remarks(doubt: Remarks.serverDoubt)
   var marks: [String] = []
   var pin: ProcessorPin?
 
@@ -51,20 +50,13 @@ final class ServerSession: @unchecked Sendable {
       }
       recording?.hosts = hosts
     } catch {
-      failure = ServerRule.starts.broken("a node could not be made", detail: "a node \(error)")
+      failure = ServerRule.starts.broken(
+        "a node could not be made", detail: "a node \(error); none of your programs has run")
     }
   }
 
   deinit {
     for node in nodes { node.host.stop() }
-  }
-
-  var remarks: [String] {
-    guard !refusals.isEmpty else { return [] }
-    let calls: String = Sentence.list(refusals.map { "\($0) (\($1))" })
-    return [
-      "The supervisor refused \(calls), which it does not simulate; this verdict may be Orrery's fault"
-    ]
   }
 
   /// Records a violation by a node, with the end of its log.

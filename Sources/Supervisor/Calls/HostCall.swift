@@ -45,7 +45,8 @@ extension SupervisedProgram {
     case .truncate, .ftruncate, .fallocate: resize(call, for: thread, on: host)
     case .fsync, .fdatasync, .sync, .syncfs: sync(call, for: thread, on: host)
     // It makes nothing durable.
-    case .syncRange, .getgroups: .answer(0)
+    case .syncRange: .answer(0)
+    case .getgroups: .answer(0)
     case .mmap: map(for: thread)
     case .creat: open(at: 0, flags: O_CREAT | O_WRONLY | O_TRUNC, for: thread, on: host)
     case .mkdir, .mkdirat, .link, .linkat, .symlink, .symlinkat:

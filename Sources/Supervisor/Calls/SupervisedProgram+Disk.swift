@@ -116,7 +116,7 @@ extension SupervisedProgram {
       {
         _ = host.disk.prepare(file, toWrite: 0..<0, size: 0, through: existing)
       }
-      return .rewrite(arguments: arguments)
+      return arguments.isEmpty ? .execute : .rewrite(arguments: arguments)
     }
     guard flags & O_CREAT != 0, view.name(of: path) != nil else { return .execute }
     guard host.disk.hasRoom(for: 0) else { return .failure(ENOSPC) }

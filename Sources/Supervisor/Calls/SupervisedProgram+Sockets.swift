@@ -73,15 +73,16 @@ extension SupervisedProgram {
         return result
       }
     }
-    hasChanged = true
     if call == .connect, isForeignSocket(at: thread.registers[1], for: thread) {
       return .failure(ECONNREFUSED)
     }
     guard call == .accept || call == .accept4,
       case .stream(let copy) = file(thread.registers.integer(0), of: thread),
       copy.ready(for: POLLIN) == 0, copy.isBlocking
-    else { return .execute }
-    hasChanged = false
+    else {
+      hasChanged = true
+      return .execute
+    }
     return isInterrupted(thread) ? .interrupt() : .hold(.change)
   }
 

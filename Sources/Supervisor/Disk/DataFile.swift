@@ -42,9 +42,8 @@ final class DataFile {
   var modified: Int64
   /// Whether a program can write to it through a shared mapping, which no log shows.
   var isMapped: Bool = false
-  /// The sequence of its creation, and of the last change of its size alone that a power loss has spared.
+  /// The sequence of its creation.
   var creation: Int = 0
-  private(set) var lastTruncation: Int?
   private var changes: [Change] = []
   /// What the disk holds of the pages that a failed sync marked as clean.
   private var dropped: SortedMap<Int, [UInt8]> = SortedMap()
@@ -100,12 +99,25 @@ final class DataFile {
     sync(through: sequence)
   }
 
+  private func sparedCount(_ survival: Survival, by draw: Draw) -> Int {
+    survival == .nothing ? 0 : Int(draw.below(UInt64(changes.count + 1)))
+  }
+
+  /// The sequence of the last change of its size alone that a power loss spares.
+  func lastTruncation(sparing survival: Survival, by draw: Draw) -> Int? {
+    changes.prefix(sparedCount(survival, by: draw)).last { $0.range.isEmpty }?.stamp.sequence
+  }
+
   /// Undoes what a power loss does not spare; returns how many changes that hit, and whether any was torn.
-  func losePower(sparing survival: Survival, by draw: Draw) -> (lost: Int, isTorn: Bool) {
+  ///
+  /// A truncation before the sequence `committed` is always spared.
+  func losePower(sparing survival: Survival, committed: Int, by draw: Draw)
+    -> (lost: Int, isTorn: Bool)
+  {
     defer { (changes, dropped, handle) = ([], SortedMap(), nil) }
-    lastTruncation = nil
     guard let handle = handle?.reopened(), !isMapped else { return (0, false) }
-    let kept: Int = survival == .nothing ? 0 : Int(draw.below(UInt64(changes.count + 1)))
+    let durable: Int? = changes.lastIndex { $0.range.isEmpty && $0.stamp.sequence < committed }
+    let kept: Int = max(sparedCount(survival, by: draw), (durable ?? -1) + 1)
     for (place, change) in changes.enumerated().dropFirst(kept).reversed() {
       let pages: [Int] = Self.units(of: change.range, size: Self.page)
       let cut: Int? =
@@ -114,7 +126,6 @@ final class DataFile {
       size = start > change.range.lowerBound ? max(change.size, start) : change.size
       undo(change, in: start..<change.range.upperBound, through: handle)
     }
-    lastTruncation = changes[..<kept].last { $0.range.isEmpty }?.stamp.sequence
     let torn: Int = survival == .sectors ? tear(changes[..<kept], through: handle, by: draw) : 0
     for (page, bytes) in dropped where page < size {
       handle.put(Array(bytes.prefix(size - page)), at: page)

@@ -39,6 +39,8 @@ final class NodeDisk {
   private var files: [Inode: DataFile] = [:]
   private var dirty: [DataFile] = []
   private var journal: [(change: NameChange, stamp: DataFile.Stamp)] = []
+  /// The sequence of the last change of names that is durable.
+  private var committed: Int = 0
   private var fileCount: Int = 0
   private var undoBytes: Int = 0
 
@@ -51,8 +53,8 @@ final class NodeDisk {
 
   subscript(status: stat) -> DataFile? { files[status.inode] }
 
-  /// The names of the files that a program may have changed through a shared mapping.
-  var mappedFiles: [String] { files.values.filter(\.isMapped).map(\.name).sorted() }
+  /// The files that may have unsynced changes from a shared mapping.
+  var mappedFiles: [DataFile] { files.values.filter(\.isMapped).sorted { $0.number < $1.number } }
 
   /// When `writeBack` has something to do.
   var writeBackTime: Int64? {
@@ -179,6 +181,7 @@ final class NodeDisk {
   private func commitNames(through sequence: Int) {
     let count: Int = journal.prefix { $0.stamp.sequence <= sequence }.count
     for (change, _) in journal.prefix(count) { Self.forget(change) }
+    if count > 0 { committed = journal[count - 1].stamp.sequence }
     journal.removeFirst(count)
   }
 
@@ -204,19 +207,22 @@ final class NodeDisk {
     writeBack()
     let survival: DataFile.Survival =
       tears ? .sectors : draw.happens(.percent(50)) ? .nothing : .prefix
+    let own = { (file: DataFile) -> Draw in draw.purpose(2 + UInt64(file.number)) }
+    let kept: Int = survival == .nothing ? 0 : Int(draw.purpose(1).below(UInt64(journal.count + 1)))
+    commitNames(through: kept == 0 ? 0 : journal[kept - 1].stamp.sequence)
+    // On ext4 truncations stand in the same journal: neither kind survives without the earlier ones of the other.
+    for file in dirty where commitsNamesWithData {
+      commitNames(through: file.lastTruncation(sparing: survival, by: own(file)) ?? 0)
+    }
     var (items, isTorn): ([String], Bool) = ([], false)
     for file in dirty {
       let (lost, torn) = file.losePower(
-        sparing: survival, by: draw.purpose(2 + UInt64(file.number)))
+        sparing: survival, committed: commitsNamesWithData ? committed : 0, by: own(file))
       isTorn = isTorn || torn
       guard lost > 0 else { continue }
       items.append(
         "\(lost) unsynced write\(lost == 1 ? "" : "s") to \(file.name)\(torn ? " (torn)" : "")")
     }
-    let kept: Int = survival == .nothing ? 0 : Int(draw.purpose(1).below(UInt64(journal.count + 1)))
-    commitNames(through: kept == 0 ? 0 : journal[kept - 1].stamp.sequence)
-    // On ext4 a truncation stands in the same journal, behind the earlier changes of names.
-    if commitsNamesWithData { commitNames(through: dirty.compactMap(\.lastTruncation).max() ?? 0) }
     items += journal.reversed().map { undo($0.change) }.reversed()
     (journal, dirty, undoBytes) = ([], [], 0)
     survey()
@@ -229,7 +235,7 @@ final class NodeDisk {
       if let status = status(of: path), status.isDirectory || status.st_nlink == 1 {
         files[status.inode] = nil
       }
-      FileTree.remove("\(root)/\(path)")
+      WorkingDirectories.remove("\(root)/\(path)")
       return "the creation of \(path)"
     case .renamed(let old, let new):
       rename("\(root)/\(new)", "\(root)/\(old)")

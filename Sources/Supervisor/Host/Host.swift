@@ -54,7 +54,7 @@ final class Host: ServerHost {
   var user: uid_t { userName == "root" ? 0 : 1_000 }
   var directory: String { disk.root }
   var hasExceededCapacity: Bool { disk.hasExceededCapacity }
-  var mappedFile: String? { disk.mappedFiles.first(where: isMapped) }
+  var mappedFile: String? { disk.mappedFiles.first?.name }
   var diskErrors: (full: Int, failed: Int) { disk.errors }
 
   var history: [UInt8]? {
@@ -78,7 +78,7 @@ final class Host: ServerHost {
     precondition(program == nil, "files are installed while nothing runs")
     let old: NodeDisk = disk
     for folder in [old.root, "\(annex)/aside"] {
-      FileTree.remove(folder)
+      WorkingDirectories.remove(folder)
       mkdir(folder, 0o700)
     }
     let isCopied: Bool = files.allSatisfy { FileTree.copy($0, to: "\(old.root)/\($1)") }
@@ -138,7 +138,9 @@ final class Host: ServerHost {
   }
 
   func beginSync(of file: DataFile?, isDirectory: Bool) -> Sync {
-    if let file, file.isMapped { file.isMapped = isMapped(file.name) }
+    for file in file.map({ [$0] }) ?? disk.mappedFiles where file.isMapped {
+      file.isMapped = isMapped(file.name)
+    }
     syncCount += 1
     syncs.append(
       Sync(number: syncCount) { [disk, sequence = disk.sequence] in

@@ -58,13 +58,14 @@ package struct HostStep: Sendable {
 
 /// The machine of a real server: a kernel with sockets and a disk, and at most one supervised program.
 package protocol ServerHost: AnyObject {
+  var name: String { get }
   /// The real path of its directory.
   var directory: String { get }
   /// What a test program has written to `NodePaths.history`.
   var history: [UInt8]? { get }
   /// Whether a call has failed because the files had reached their limit.
   var hasExceededCapacity: Bool { get }
-  /// A file that a program can change through a shared mapping, which a power loss cannot undo.
+  /// A file that may have unsynced changes from a shared mapping, which a power loss cannot undo.
   var mappedFile: String? { get }
 
   /// Replaces its files by copies of some paths, as synced; a directory with an empty name gives its entries.
@@ -98,6 +99,11 @@ extension HostPlan {
     #else
     throw .notStarted(call: "ptrace", code: ENOSYS)
     #endif
+  }
+
+  /// What `ServerHost.install` takes for some paths in the folder.
+  package func copies(of paths: [String]) -> [(source: String, name: String)] {
+    paths.map { ("\(folder)/\($0)", String($0.split(separator: "/").last ?? "")) }
   }
 
   package var hasFolder: Bool { access("\(folder)/.", F_OK) == 0 }

@@ -13,11 +13,11 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   /// Every thread that has not ended, in the order of creation.
-  @exclusivity(unchecked) var threads: [TracedThread] = []
+  var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
-  @exclusivity(unchecked) var processes: [TracedProcess] = []
+  var processes: [TracedProcess] = []
   var streams: Streams
-  @exclusivity(unchecked) var clock: VirtualClock = VirtualClock()
+  var clock: VirtualClock = VirtualClock()
   var failure: ProgramFailure?
   /// Whether threads that wait for a `change` have to look again.
   var hasChanged: Bool = false
@@ -42,8 +42,6 @@ final class SupervisedProgram: ExternalProgram {
   private var drawCounts: [UInt64] = [0, 0, 0]
   private var current: TracedThread?
   private var isDead: Bool = false
-  /// Measuring memory costs as much as a trapped call, so a long life is only sampled.
-  private var stepCount: Int = 0
 
   init(
     _ launch: Launch, seed: UInt64, switching: UInt64, on host: Host? = nil
@@ -84,9 +82,7 @@ final class SupervisedProgram: ExternalProgram {
     }
     let wake = TimeStampTrap.sharing(runThreads)
     watchdog.pause(endingStretch: clock.takeRest())
-    stepCount += 1
-    let isMeasured: Bool = stepCount <= 64 || stepCount.isMultiple(of: 32)
-    if failure == nil, isMeasured, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
+    if failure == nil, residentBytes > limits.memory << 20 { failure = .exceedsMemory }
     if failure != nil || watchdog.verdict != nil { kill() }
     var step = streams.takeStep(at: clock.now, failure: watchdog.verdict ?? failure)
     if step.failure == nil { step.wake = wake }

@@ -45,18 +45,18 @@ final class TracedThread {
   /// What `gettid` returns.
   let virtualIdentifier: pid_t
   let process: TracedProcess
-  @exclusivity(unchecked) var registers: Registers = Registers()
+  var registers: Registers = Registers()
   /// The call that it is about to make; nil at any other stop.
-  @exclusivity(unchecked) var call: Call?
+  var call: Call?
   /// Why it was held last; a thread that is runnable again may still be in a futex's queue.
   var wait: Wait = .nothing
   var isRunnable: Bool = true
   /// Whether a signal was sent to it or its process since it last ran.
   var mayHaveSignal: Bool = false
   var hasCalledExec: Bool = false
-  @exclusivity(unchecked) var sequel: Sequel?
+  var sequel: Sequel?
   /// The registers with which the kernel restarts a call that was just answered with EINTR.
-  @exclusivity(unchecked) var restart: Registers?
+  var restart: Registers?
 
   /// The first thread of a process has the ID of the process.
   init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {

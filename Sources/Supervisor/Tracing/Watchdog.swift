@@ -121,7 +121,7 @@ final class Watchdog: Sendable {
   private func verdict(
     on thread: pid_t, after suspicion: Suspicion, processorTime: Int64
   ) -> ProgramFailure? {
-    // The supervisor applies the same limit between events; this ends growth within one.
+    // The supervisor applies the same limit after each event; this ends growth within one.
     if MemoryGauge(of: thread).resident.anonymous > limits.memory << 20 {
       return .exceedsMemory
     }

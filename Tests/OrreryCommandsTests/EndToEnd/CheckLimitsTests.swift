@@ -41,9 +41,7 @@ import Testing
     #expect(result.code == 2, "\(result.output)")
     let words = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     #expect(words.contains("16 MiB of memory were not enough"), "\(result.output)")
-    // The debug program alone is about that large, so the limit may be met before the history is read.
-    #expect(
-      words.contains("or allow more memory") || words.contains("while reading"), "\(result.output)")
+    #expect(words.contains("or allow more memory"), "\(result.output)")
   }
 
   @Test func `an interrupt is answered with what is known`() throws {

@@ -158,7 +158,11 @@ struct CheckLayout: Sendable {
   /// What can be said about a history that was not judged to the end.
   private func unfinished(_ known: CheckJob.Knowledge, after stop: Stop?) -> Assessment {
     let start = "\(stop?.reason ?? "nothing was found") while \(known.step) the history"
-    guard let file = known.file else { return Assessment(.unknown(advice: start)) }
+    guard let file = known.file else {
+      let resource: String = stop?.lacking == .memory ? "memory" : "time"
+      return Assessment(
+        .unknown(advice: "\(start); check a shorter history, or allow more \(resource)"))
+    }
     let limit = Limit(of: file.history, lacking: stop?.lacking ?? .time)
     return Assessment(.unknown(advice: "\(start); \(limit.advice)"))
   }

@@ -4,6 +4,7 @@ import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation
+import Supervisor
 import Terminal
 
 /// Keeps what a run of real servers leaves: the logs and directories of its nodes, and its traffic.

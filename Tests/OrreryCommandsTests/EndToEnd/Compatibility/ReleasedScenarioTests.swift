@@ -61,7 +61,7 @@ import Testing
   @Test func `a run of a legacy file shrinks to a capsule in the current spelling`() throws {
     let workbench = try Release.dc912e9.workbench()
     let shrunk = try workbench.orrery(
-      "shrink fencing/defects/lock-no-fencing@0x5ff9e986f851b873 --for 3s --jobs 1")
+      "shrink fencing/defects/lock-no-fencing@0x5ff9e986f851b873 --for 300ms --jobs 1")
     try workbench.write(shrunk.output, to: "a.capsule")
     let replay = try workbench.orrery("replay a.capsule --json")
     #expect(try replay.record()["state"] as? String == "STILL FAILING", "\(shrunk.errors)")

@@ -72,8 +72,8 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.saveEcho("exits")
     let why = try bench.orrery("why test.json5@1 --futures 5 --plain", allowing: "echo.py exits")
-    let failures = why.lines.compactMap { Int($0.split(separator: "\t")[1]) }
-    #expect(why.code == 0 && failures.last == 5, "\(why.output)\(why.errors)")
+    #expect(
+      why.code == 0 && why.lines.last?.contains("\t5\t") == true, "\(why.output)\(why.errors)")
   }
 
   @Test func `merged results replay with the permission of their campaign`() throws {

@@ -31,11 +31,11 @@ import Testing
   func `another seed gives other bytes, and another order of threads`(mode: String) throws {
     let bench = try Workbench.withNodes()
     try bench.saveEcho(mode)
-    let seen = try (1...5).map {
+    let seen = try [1, 2].map {
       try bench.orrery("run test.json5 --seed \($0) --log", allowing: "echo.py \(mode)").output
         .firstMatch(of: /extra (.*)/).map { String($0.1) }
     }
-    #expect(!seen.contains(nil) && Set(seen).count > 1)
+    #expect(seen[0] != nil && seen[1] != nil && seen[0] != seen[1])
   }
 
   @Test(arguments: [

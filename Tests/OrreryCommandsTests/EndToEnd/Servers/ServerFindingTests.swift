@@ -54,6 +54,21 @@ import Testing
     #expect(result.output.contains("NOT REACHED: it retries") == (condition == 0))
   }
 
+  @Test(arguments: [(0, 1), (1, 2)])
+  func `assertions beyond the limit are never a pass`(condition: Int, code: Int32) throws {
+    let bench = try Workbench.withNodes()
+    try bench.hosting("idle", client: "floods \(condition)")
+    #expect(try bench.host().code == code)
+  }
+
+  @Test(arguments: [false, true])
+  func `a role that restarts does not show that servers keep running`(restarts: Bool) throws {
+    let bench = try Workbench.withNodes()
+    try bench.hosting("idle", role: "restart: \(restarts)")
+    let result = try bench.orrery("run s.json5 --allow-scenario")
+    #expect(result.output.contains(/server-keeps-running +ok/) != restarts, "\(result.output)")
+  }
+
   @Test func `a role has its variables, its setup, its restarts and its upgrade`() throws {
     let bench = try Workbench.withNodes()
     let role = """
@@ -83,6 +98,29 @@ import Testing
     #expect(try result.code == 0 && result.value("operations.info") == 1, "\(result.output)")
   }
 
+  @Test func `a queue that cannot be drained has lost nothing`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.write(
+      #"""
+      import json, sys
+      held = []
+      for line in sys.stdin:
+          body = json.loads(line)["body"]
+          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+          if body["type"] == "enqueue":
+              held.append(body["element"])
+          elif body["type"] == "dequeue" and held:
+              reply["element"] = held.pop(0)
+          elif body["type"] != "init":
+              reply.update(type="error", code=20 if body["type"] == "dequeue" else 11)
+          print(json.dumps({"body": reply}))
+      """#, to: "driver.py")
+    try bench.hosting("idle", clients: #"workload: "queue", count: 1"#)
+    try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""driver.py""#)
+    let result = try bench.host()
+    #expect(result.code == 2 && result.output.contains("no drain succeeded"), "\(result.output)")
+  }
+
   @Test func `a new cluster is the example of its name`() throws {
     let bench = try Workbench()
     let examples = Workbench.repository.appending(path: "examples/servers").path
@@ -105,7 +143,17 @@ import Testing
       !refused.errors.contains("hosted.py idle") && refused.errors.contains("--allow-scenario"))
   }
 
-  @Test func `the tutorial's bug is found, told, shrunk and mended`() throws {
+  @Test func `a shrunk run finds the files of its scenario from another folder`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.hosting("exits 1")
+    try #require(try bench.shell("mkdir suite kept && mv s.json5 hosted.py suite").code == 0)
+    let shrunk = try bench.orrery("shrink suite/s.json5@1 --allow-scenario")
+    try bench.write(shrunk.output, to: "kept/c.json5")
+    let replay = try bench.orrery("replay kept/c.json5 --allow-scenario --no-story")
+    #expect(replay.code == 1 && replay.output.contains("STILL FAILING"), "\(shrunk.errors)")
+  }
+
+  @Test func `the tutorial's bug is found, told and mended`() throws {
     let bench = try Workbench.withNodes()
     let example = Workbench.repository.appending(path: "examples/servers/tutorial").path
     try #require(try bench.shell("cp -r \(example) tutorial").code == 0)
@@ -119,13 +167,6 @@ import Testing
     #expect(found.output.contains(/n1 logs: recovered/))
     #expect(
       try bench.read(".orrery/runs/tutorial-power-loss@0x1/n1.log").contains("recovered 0 records"))
-    let shrunk = try bench.orrery(
-      "shrink tutorial/power-loss.json5@1 --allow-scenario --for 20s")
-    try #require(try bench.shell("mkdir kept").code == 0)
-    try bench.write(shrunk.output, to: "kept/c.json5")
-    #expect(
-      try bench.orrery("replay kept/c.json5 --allow-scenario --no-story").code == 1,
-      "\(shrunk.errors)")
     try bench.edit("tutorial/power-loss.json5", #""server.py""#, #""server.py", "--fsync""#)
     #expect(try bench.orrery("run tutorial/power-loss.json5 --allow-scenario").code == 0)
   }

@@ -74,12 +74,14 @@ import Testing
     #expect(result.code == 0 && result.output.contains("waived by bit-rot"), "\(result.output)")
   }
 
-  @Test func `a power loss under a writable shared mapping is not promised`() throws {
+  @Test(arguments: [("maps", true), ("maps 0", true), ("maps 1", false)])
+  func `a power loss under a writable shared mapping is not promised`(mode: String, isWaived: Bool)
+    throws
+  {
     let bench = try Workbench.withNodes()
-    try bench.hosting("maps", script: #"{ at: "1s", for: "1s", do: "power-loss", node: "n1" }"#)
-    #expect(
-      try bench.host().output.contains(
-        "waived by a power loss under a writable shared mapping of mapped"))
+    try bench.hosting(mode, script: #"{ at: "1s", for: "1s", do: "power-loss", node: "n1" }"#)
+    let waiver = "waived by a power loss under a writable shared mapping of mapped"
+    #expect(try bench.host().output.contains(waiver) == isWaived)
   }
 
   @Test func `a node sees the same from another folder and as another user`() throws {

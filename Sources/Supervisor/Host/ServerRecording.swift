@@ -1,5 +1,3 @@
-import ProtocolKit
-import Supervisor
 import Synchronization
 
 /// What a run of real servers leaves behind if it is asked to: logs, directories and traffic.
@@ -10,10 +8,10 @@ package final class ServerRecording: @unchecked Sendable {
   private static let keptLines: Int = 500_000
 
   /// Their directories last as long as they do.
-  var hosts: [any ServerHost] = []
+  package var hosts: [any ServerHost] = []
   /// The time of the programs' clocks at which the world began.
-  var lead: Int64 = 0
-  private var lines: [(node: NodeID, time: Int64, text: String)] = []
+  package var lead: Int64 = 0
+  private var lines: [(place: Int, time: Int64, text: String)] = []
   private var capture: PacketCapture?
 
   package init(capturing: Bool) {
@@ -27,24 +25,24 @@ package final class ServerRecording: @unchecked Sendable {
     return work()
   }
 
-  static func takeRequest() -> ServerRecording? { request.withLock { $0.take() } }
+  package static func takeRequest() -> ServerRecording? { request.withLock { $0.take() } }
 
-  func add(_ line: String, of node: NodeID, at time: Int64) {
-    lines.append((node, time, line))
+  package func add(_ line: String, of place: Int, at time: Int64) {
+    lines.append((place, time, line))
     if lines.count == 2 * Self.keptLines { lines.removeFirst(Self.keptLines) }
   }
 
-  func add(_ segment: Segment, at time: Int64) { capture?.add(segment, at: time) }
+  package func add(_ segment: Segment, at time: Int64) { capture?.add(segment, at: time) }
 
   /// All that the nodes sent to each other, as a pcap file.
   package var traffic: [UInt8] { capture?.bytes ?? [] }
 
   /// The names of the nodes.
-  package var nodes: [String] { hosts.indices.map { NodeNaming.numbered.name(of: NodeID($0)) } }
+  package var nodes: [String] { hosts.map(\.name) }
 
   /// The log of the node at a place, with the seconds of the run before each line.
   package func log(of place: Int) -> String {
-    lines.filter { $0.node.denseIndex == place }.map { _, time, text in
+    lines.filter { $0.place == place }.map { _, time, text in
       let micro: UInt64 = (time - lead).magnitude / 1_000
       let fraction: Substring = "\(1_000_000 + micro % 1_000_000)".dropFirst()
       return "\(time < lead ? "-" : "")\(micro / 1_000_000).\(fraction) \(text)\n"

@@ -1,0 +1,107 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// An epoll instance of a real server: we watch the sockets, and the kernel watches all other files.
+final class EpollFile: SimulatedFile, @unchecked Sendable {
+  /// `epoll_event`, which has no padding on x86-64.
+  struct Event: BitwiseCopyable {
+    var mask: UInt32
+    var data: (UInt32, UInt32)
+  }
+
+  /// What is watched; neither keeps a file open, so an interest ends with the file's last descriptor.
+  enum Source: @unchecked Sendable {
+    case socket(Socket)
+    case epoll(Nested)
+
+    /// Nil for a file that the kernel can watch.
+    init?(_ file: any SimulatedFile) {
+      if let file = file as? SocketFile {
+        self = .socket(file.socket)
+      } else if let file = file as? EpollFile {
+        self = .epoll(Nested(file))
+      } else {
+        return nil
+      }
+    }
+
+    var object: AnyObject? {
+      switch self {
+      case .socket(let socket): socket
+      case .epoll(let nested): nested.file
+      }
+    }
+  }
+
+  final class Nested {
+    weak var file: EpollFile?
+
+    init(_ file: EpollFile) {
+      self.file = file
+    }
+  }
+
+  struct Interest: Sendable {
+    let source: Source
+    var event: Event
+    /// The `changes` of the socket when it was last reported.
+    var seen: Int?
+    var isArmed: Bool = true
+  }
+
+  private static let oneShot: UInt32 = 1 << 30
+  private static let edgeTriggered: UInt32 = 1 << 31
+
+  let copy: Descriptor
+  var interests: SortedMap<Int32, Interest> = SortedMap()
+  /// Reports begin behind this descriptor, so that a small buffer starves none.
+  private var lastReported: Int32 = -1
+
+  init(_ copy: Descriptor) {
+    self.copy = copy
+  }
+
+  var events: Int32 {
+    interests.values.contains { pending($0) != 0 } ? POLLIN : copy.ready(for: POLLIN)
+  }
+
+  /// Whether another instance is among its interests, or among theirs.
+  func watches(_ other: EpollFile) -> Bool {
+    interests.values.compactMap { $0.source.object as? EpollFile }.contains {
+      $0 === other || $0.watches(other)
+    }
+  }
+
+  private func pending(_ interest: Interest) -> UInt32 {
+    guard interest.isArmed else { return 0 }
+    let wanted: UInt32 = interest.event.mask | UInt32(POLLERR | POLLHUP)
+    switch interest.source {
+    case .epoll(let nested): return UInt32(nested.file?.events ?? 0) & wanted
+    case .socket(let socket):
+      let isSeen: Bool = wanted & Self.edgeTriggered != 0 && interest.seen == socket.changes
+      return socket.isClosed || isSeen ? 0 : UInt32(socket.events) & wanted
+    }
+  }
+
+  /// What `epoll_wait` returns now.
+  func take(atMost limit: Int) -> [Event] {
+    let ready: [Int32] = interests.values.indices.filter { pending(interests.values[$0]) != 0 }
+      .map { interests.keys[$0] }
+    let ordered: [Int32] = ready.filter { $0 > lastReported } + ready.filter { $0 <= lastReported }
+    // The kernel's come first: they are few, such as the pipe that wakes an event loop.
+    var found = [Event](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
+      let address = Int(bitPattern: buffer.baseAddress)
+      count = max(0, Kernel.epollWait(Int(copy.number), address, min(limit, 64), 0))
+    }
+    for number in ordered.prefix(limit - found.count) {
+      var interest: Interest = interests[existing: number]
+      found.append(Event(mask: pending(interest), data: interest.event.data))
+      if case .socket(let socket) = interest.source { interest.seen = socket.changes }
+      interest.isArmed = interest.event.mask & Self.oneShot == 0
+      (interests[number], lastReported) = (interest, number)
+    }
+    return found
+  }
+}
+#endif

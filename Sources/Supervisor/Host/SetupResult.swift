@@ -1,0 +1,66 @@
+import Synchronization
+
+/// The result of a setup command, which this process keeps for all of its runs.
+///
+/// The command runs supervised, alone and with one seed, so its result is the same in every process.
+package final class SetupResult: @unchecked Sendable {
+  package struct Recipe: Equatable {
+    let plan: HostPlan
+    let node: Int
+    let user: String
+    let files: [String]
+    let command: ServerCommand
+
+    package init(plan: HostPlan, node: Int, user: String, files: [String], command: ServerCommand) {
+      (self.plan, self.node, self.user) = (plan, node, user)
+      (self.files, self.command) = (files, command)
+    }
+  }
+
+  private static let all: Mutex<[SetupResult]> = Mutex([])
+  private static let timeLimit: Int64 = 600_000_000_000
+
+  private let recipe: Recipe
+  package private(set) var host: (any ServerHost)?
+  package private(set) var lastLines: [String] = []
+  package private(set) var refusedCalls: [String] = []
+  /// What went wrong, as the rest of a sentence about the command.
+  package private(set) var complaint: String?
+
+  package static func cached(_ recipe: Recipe) -> SetupResult {
+    all.withLock { all in
+      if let known = all.first(where: { $0.recipe == recipe }) { return known }
+      // Shrinking makes ever new clusters.
+      all = all.suffix(31) + [SetupResult(recipe)]
+      return all[all.count - 1]
+    }
+  }
+
+  private init(_ recipe: Recipe) {
+    self.recipe = recipe
+    do throws(ProgramFailure) {
+      let users: [String] = recipe.plan.names.map { _ in recipe.user }
+      let host: any ServerHost = try recipe.plan.makeHosts(users: users, seed: 0)[recipe.node]
+      self.host = host
+      _ = host.install(recipe.plan.copies(of: recipe.files))
+      try host.start(recipe.command, seed: UInt64(recipe.node))
+      defer { host.stop() }
+      try run(host)
+    } catch {
+      complaint = error == .exited(code: 0) ? nil : error.description
+    }
+  }
+
+  private func run(_ host: any ServerHost) throws(ProgramFailure) {
+    var next: Int64? = 0
+    while let now = next, now <= Self.timeLimit {
+      let step: HostStep = host.run(at: now, wallClock: now - Self.timeLimit)
+      lastLines = (lastLines + step.program.errors.map(\.text)).suffix(100)
+      refusedCalls += step.program.refusedCalls.filter { !refusedCalls.contains($0) }
+      if let end = step.program.failure { throw end }
+      step.sync.map(host.finishSyncs)
+      next = step.sync == nil ? step.program.wake : now
+    }
+    complaint = "did not end within 10 minutes; no other node runs meanwhile"
+  }
+}
