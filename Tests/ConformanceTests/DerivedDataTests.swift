@@ -37,12 +37,21 @@ import Testing
   }
 
   @Test func `a view that showed a lost write is reported, and converges`() throws {
-    let outcome = try Repository.run(
-      "derived-data/async-failover", with: ["disk.sync.mean": "200us"], seed: 35
-    ).outcome
+    let outcome = try Repository.run("derived-data/async-failover", seed: 72).outcome
     #expect(outcome.losses.contains { $0.contains("which a failover has lost") })
     #expect(try outcome.result(of: "view-committed-only").waiver == "acknowledge: \"async\"")
     #expect(try outcome.result(of: "view-converges").standing == .held)
+  }
+
+  @Test func `followers catch up over links that are slower than their first timeout`() throws {
+    let slow: KeyValuePairs = [
+      "disk.sync": "4ms", "network.links": "[{from: 'server', to: 'server', delay: '60ms'}]",
+      "system.options.database.lease": "400ms", "faults.power-loss.lasts": "['600ms', '900ms']",
+      "faults.script": "[]", "phases.chaos": "3s",
+    ]
+    let run = try Repository.run(
+      "derived-data/async-failover", with: slow, seed: 0x226a_4527_abf4_3510)
+    #expect(run.outcome.verdict == .valid, "\(String(describing: run.outcome.finding))")
   }
 
   @Test func `a stream that does not wait for standbys shows a commit that a failover loses`()
