@@ -41,6 +41,8 @@ struct ProcessWorkers: WorkerPool {
     var backtrace = Backtrace()
     /// When it last answered or was asked something, on the clock of `waited`.
     var lastSign: TimeInterval = 0
+    /// How many times the limit of one run it may take for an answer.
+    var allowance: Double = 1
   }
 
   private let limits: WorkLimits
@@ -97,6 +99,8 @@ struct ProcessWorkers: WorkerPool {
     guard let index = workers.firstIndex(where: { $0.number == worker }) else { return }
     if workers[index].openQuestions == 0 { workers[index].lastSign = waited }
     workers[index].openQuestions += 1
+    // An ablation is one answer for a hundred reruns or more.
+    workers[index].allowance = if case .ablation = question.matter { 10 } else { 1 }
     // Whether it still reads shows soon enough: its end is an event.
     _ = pool.process(worker)?.send(StableJSON.line(question))
   }
@@ -194,7 +198,7 @@ struct ProcessWorkers: WorkerPool {
     lookedAt = waited
     for worker in workers where worker.openQuestions > 0 {
       guard let process = pool.process(worker.number) else { continue }
-      if waited - worker.lastSign > limits.secondsOfRun {
+      if waited - worker.lastSign > limits.secondsOfRun * worker.allowance {
         process.signal(SIGXCPU)
       } else if WatchedWork.heldBytes(by: process.identifier) > limits.bytesOfRun {
         process.signal(SIGXFSZ)
