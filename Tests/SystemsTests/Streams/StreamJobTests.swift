@@ -41,6 +41,18 @@ struct StreamJobTests {
       try experiment(options).run(seed: 1, recording: .none).outcome.finding?.property == rule)
   }
 
+  @Test func `checkpoints that expire behind flowing output are overload, and no violation`() throws
+  {
+    let options = """
+      job: { operator: 'hopping', size: '100ms', slide: '5ms', max_out_of_orderness: '5s' },
+      runtime: { checkpoint_timeout: '60ms', parallelism: 1, buffer: 1, heartbeat_interval: '10ms' }
+      """
+    let outcome = try experiment(options).run(seed: 1, recording: .none).outcome
+    #expect(outcome.finding == nil)
+    let result = try #require(outcome.properties.first { $0.name == "streams-job-recovers" })
+    #expect(result.waiver?.hasPrefix("runtime.checkpoint_timeout") == true)
+  }
+
   @Test func `a job that catches up with more time leaves its liveness rule undecided`() throws {
     let options = "runtime: { parallelism: 1, records_per_poll: 1, poll_interval: '200ms' }"
     let outcome = try experiment(options).run(seed: 1, recording: .none).outcome

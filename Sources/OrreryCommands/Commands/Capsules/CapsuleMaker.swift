@@ -48,13 +48,7 @@ struct CapsuleMaker {
       // The smallest run so far stands.
       guard error.isCutOff else { throw error }
     }
-    let fresh = try WorkerTeam(of: 1, in: ProcessWorkers([file], interruption: .deferred))
-    guard try shrinker.isRepeated(by: fresh) else {
-      throw CommandFailure(
-        "\(Program.name): the shrunk run of \(run) differs in another process\n"
-          + "  \(CommandText.line(["doctor", "determinism", run.scenario])) shows where\n",
-        code: .nondeterminism)
-    }
+    try confirm(&shrinker, of: run, in: file)
     let capsule = Capsule(
       seed: shrinker.best.seed, property: finding.property, kind: finding.kind,
       digest: shrinker.outcome.digest.description, events: shrinker.outcome.events,
@@ -63,6 +57,25 @@ struct CapsuleMaker {
       draft: shrinker.best.draft, capsule: capsule, finding: finding,
       events: (whole.events, shrinker.outcome.events), attempts: shrinker.state.attempts,
       isMinimal: shrinker.isMinimal)
+  }
+
+  /// Repeats the smallest run in a new process; one that outlasts the grace period is kept, with a warning.
+  private func confirm(
+    _ shrinker: inout ScenarioShrinker, of run: RunReference, in file: ScenarioFile
+  ) throws(CommandFailure) {
+    do throws(CommandFailure) {
+      let fresh = try WorkerTeam(of: 1, in: ProcessWorkers([file], interruption: .deferred))
+      if try shrinker.isRepeated(by: fresh) { return }
+    } catch {
+      guard error.isCutOff else { throw error }
+      return StandardError.write(
+        "\(Program.name): no time was left to repeat the shrunk run; replay the capsule to check it\n"
+      )
+    }
+    throw CommandFailure(
+      "\(Program.name): the shrunk run of \(run) differs in another process\n"
+        + "  \(CommandText.line(["doctor", "determinism", run.scenario])) shows where\n",
+      code: .nondeterminism)
   }
 
   /// Searches until nothing more can go, time is up or somebody asks for an end; what was found stays.

@@ -35,12 +35,7 @@ extension StreamJob {
     }
 
     /// The fault or setting that has stopped the job for good, if one has.
-    public var stoppedBy: String? {
-      let isDead = { job.progress.dead.contains($0) }
-      let shared = job.configuration
-      if isDead(shared.coordinator) || shared.workers.allSatisfy(isDead) { return "death" }
-      return job.hasLostInput ? "retention" : nil
-    }
+    public var stoppedBy: String? { job.strandedBy ?? (job.hasLostInput ? "retention" : nil) }
 
     /// How many events its sources have read, replays included.
     public var eventsRead: Int { Int(job.progress.frontier.reduce(0, +)) + job.progress.replayed }

@@ -181,6 +181,7 @@ extension JobRules {
     try require(
       .restartHasCause, that: hasCause, otherwise: "a job was restarted without cause",
       detail: "the coordinator ends attempt \(attempt), and wrongly says that \(cause.words)")
+    noteRestart(for: cause, at: time)
     if case .rescale = cause { return }
     progress.fail(attempt, at: now)
   }

@@ -20,6 +20,10 @@ struct ProgressGhost: Sendable {
   /// Whether a slow clock has left the job too little of the quiet phase to drain.
   var isCutShort: Bool = false
   var dead: [NodeID] = []
+  /// The coordinator's last heartbeat before the latest record of a sink; not every host tells the true time.
+  var lastOutputAt: LocalTime?
+  /// How many attempts in a row since the heal have ended because a checkpoint expired behind flowing output.
+  var busyExpiries: Int = 0
 
   init(partitions: Int) { frontier = Array(repeating: 0, count: partitions) }
 
@@ -40,20 +44,26 @@ struct ProgressGhost: Sendable {
 extension JobRules {
   private var liveWorkers: Int { configuration.workers.count { !progress.dead.contains($0) } }
 
-  /// There is no standby coordinator.
-  private var isStranded: Bool {
-    progress.dead.contains(configuration.coordinator) || liveWorkers == 0
+  /// The fault or setting that keeps the job from ever finishing, if one does.
+  ///
+  /// There is no standby coordinator. A barrier that waits behind more output than a sink writes within the
+  /// timeout is overload, as in Flink: each attempt repeats that output. One that waits while nothing moves is a bug.
+  var strandedBy: String? {
+    if progress.dead.contains(configuration.coordinator) || liveWorkers == 0 { return "death" }
+    return progress.busyExpiries >= 2 && !control.durable.isFinal
+      ? "runtime.checkpoint_timeout, which expires while the sink is still writing" : nil
   }
 
   /// Why the end of the run owes no complete output.
   private var endWaiver: String? {
-    isStranded
-      ? "death" : progress.isCutShort ? "a clock that is behind by much of phases.quiet" : nil
+    strandedBy ?? (progress.isCutShort ? "a clock that is behind by much of phases.quiet" : nil)
   }
 
   var caveats: Caveats {
     var caveats = Caveats()
-    if isStranded { caveats.waive([StreamRule.jobRecovers, .watermarkAdvances], by: "death") }
+    if let strandedBy {
+      caveats.waive([StreamRule.jobRecovers, .watermarkAdvances], by: strandedBy)
+    }
     if let endWaiver {
       let ends: [StreamRule] = [.noLingering, .complete, .exactlyOnce, .equalsSequential]
       caveats.waive(ends, by: endWaiver)
@@ -99,6 +109,13 @@ extension JobRules {
     progress.failure = nil
   }
 
+  mutating func noteRestart(for cause: RestartCause, at time: LocalTime) {
+    guard case .checkpointExpired = cause, progress.heal != nil, let last = progress.lastOutputAt,
+      (time - last) * 2 < runtime.checkpointTimeout
+    else { return progress.busyExpiries = 0 }
+    progress.busyExpiries += 1
+  }
+
   mutating func observeHeal() { progress.heal = (now, inputs.map(\.count)) }
 
   /// The final watermark would hide a stall, so the watermarks are looked at just before it.
@@ -115,7 +132,7 @@ extension JobRules {
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
-    guard !isStranded, let healed = progress.heal?.at else { return }
+    guard strandedBy == nil, let healed = progress.heal?.at else { return }
     // The drain begins, and producers stop, by their own clocks.
     let grace = (now - healed) / 4
     let lastInput = inputs.compactMap(\.last?.at).max() ?? .start
