@@ -90,8 +90,10 @@ struct WorkloadOptions: ValidatedConfiguration {
     return operation * 2 + recovery + (workload == .kafka ? Self.finalTime : .zero)
   }
 
-  func makeWorkload(nodeCount: Int) -> any Workload {
+  func makeWorkload(nodeCount: Int, forDrivers: Bool = false) -> any Workload {
     switch workload {
+    case .register where forDrivers:
+      DriverRegisterWorkload(nodeCount: nodeCount, workerCount: count)
     case .echo: EchoWorkload()
     case .uniqueIDs: UniqueIDWorkload()
     case .broadcast: SetWorkload.broadcast

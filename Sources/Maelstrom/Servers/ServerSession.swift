@@ -38,7 +38,7 @@ final class ServerSession: @unchecked Sendable {
 
   init(_ options: ServerOptions, seed: UInt64) {
     (self.options, randomness) = (options, Randomness(seed: seed))
-    workload = options.workload?.makeWorkload(nodeCount: options.servers.count)
+    workload = options.workload?.makeWorkload(nodeCount: options.servers.count, forDrivers: true)
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
     let programs: [ServerProgram] = ids.map { options.programs[options.role(of: $0)] }
     do throws(ProgramFailure) {

@@ -3,39 +3,25 @@ import Histories
 
 /// `lin-kv`: groups of twice as many workers as nodes share a key, and half of a full group only reads.
 struct RegisterWorkload: Workload {
-  /// A group moves to a new key after so many unknown outcomes, each of which doubles the checker's work.
-  private static let mostUnknown: Int = 10
-
-  private let nodeCount: Int
   private let workerCount: Int
-  private var groups: [(key: Int64, unknown: Int)]
-  private var nextKey: Int64
+  private var keys: RegisterKeys
 
   init(nodeCount: Int, workerCount: Int) {
-    (self.nodeCount, self.workerCount) = (nodeCount, workerCount)
-    nextKey = Int64((workerCount + 2 * nodeCount - 1) / (2 * nodeCount))
-    groups = (0..<nextKey).map { ($0, 0) }
+    self.workerCount = workerCount
+    keys = RegisterKeys(nodeCount: nodeCount, workerCount: workerCount)
   }
 
   func request(of worker: Int, by draw: Draw) -> Request {
-    let (group, place) = worker.quotientAndRemainder(dividingBy: 2 * nodeCount)
-    let isFull = (group + 1) * 2 * nodeCount <= workerCount
-    let key = Value.integer(groups[group].key)
+    let (group, place) = worker.quotientAndRemainder(dividingBy: keys.groupSize)
+    let isFull = (group + 1) * keys.groupSize <= workerCount
     let (old, new) = (draw.purpose(1).below(5), draw.purpose(2).below(5))
-    let (function, fields): (String, [(key: String, value: JSON)]) =
-      if isFull ? place < nodeCount : draw.happens(.percent(50)) {
-        ("read", [])
-      } else if draw.purpose(3).below(3) == 0 {
-        ("write", [("value", .integer(new))])
-      } else {
-        ("cas", [("from", .integer(old)), ("to", .integer(new))])
-      }
-    let values = fields.map(\.value.value)
-    return Request(
-      function: function, key: key,
-      input: values.count == 2 ? .list(values) : values.first ?? .none,
-      course: .message(.body(function, with: [("key", .scalar(key))] + fields)),
-      isReadOnly: fields.isEmpty)
+    return if isFull ? 2 * place < keys.groupSize : draw.happens(.percent(50)) {
+      .register("read", of: keys[worker])
+    } else if draw.purpose(3).below(3) == 0 {
+      .register("write", of: keys[worker], with: [("value", .integer(new))])
+    } else {
+      .register("cas", of: keys[worker], with: [("from", .integer(old)), ("to", .integer(new))])
+    }
   }
 
   func interpret(
@@ -44,11 +30,45 @@ struct RegisterWorkload: Workload {
     .result(request.isReadOnly ? try reply.field("value", as: "a value") { $0.value } : .none)
   }
 
+  mutating func retire(_ worker: Int) { keys.retire(worker) }
+}
+
+/// The key of each group of workers.
+struct RegisterKeys: Sendable {
+  /// A group moves to a new key after so many unknown outcomes, each of which doubles the checker's work.
+  private static let mostUnknown: Int = 10
+
+  let groupSize: Int
+  private var groups: [(key: Int64, unknown: Int)]
+  private var nextKey: Int64
+
+  init(nodeCount: Int, workerCount: Int) {
+    groupSize = 2 * nodeCount
+    nextKey = Int64((workerCount + groupSize - 1) / groupSize)
+    groups = (0..<nextKey).map { ($0, 0) }
+  }
+
+  subscript(worker: Int) -> Value { .integer(groups[worker / groupSize].key) }
+
   mutating func retire(_ worker: Int) {
-    let group = worker / (2 * nodeCount)
+    let group: Int = worker / groupSize
     groups[group].unknown += 1
     guard groups[group].unknown == Self.mostUnknown else { return }
     groups[group] = (nextKey, 0)
     nextKey += 1
+  }
+}
+
+extension Request {
+  /// An operation on a register; without fields it is a read.
+  static func register(
+    _ function: String, of key: Value, with fields: [(key: String, value: JSON)] = []
+  ) -> Request {
+    let values: [Value] = fields.map(\.value.value)
+    return Request(
+      function: function, key: key,
+      input: values.count == 2 ? .list(values) : values.first ?? .none,
+      course: .message(.body(function, with: [("key", .scalar(key))] + fields)),
+      isReadOnly: fields.isEmpty)
   }
 }

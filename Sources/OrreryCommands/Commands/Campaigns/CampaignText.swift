@@ -110,7 +110,7 @@ struct CampaignText {
             ? ""
             : "; \(isExplained ? "not reached" : "NOT REACHED"): \(Self.list(result.missedGoals))"))
     }
-    labelled("coverage", text: behaviours)
+    if result.behaviours.count > 0 { labelled("coverage", text: behaviours) }
     writeGaps(isExplained: isExplained)
   }
 

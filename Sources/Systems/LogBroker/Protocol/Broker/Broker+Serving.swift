@@ -93,7 +93,7 @@ extension Broker {
     _ request: FetchRequest, from reader: NodeID, _ effects: inout Effects<Message>
   ) {
     guard let place = place(of: request.partition), serves(request, at: place),
-      isMeant(request, in: replicas[place].state.epoch)
+      isMeant(request, in: replicas[place].state.epoch), !showsReplacement(request, at: place)
     else { return turnAway(request, from: reader, &effects) }
     if effects.isNarrated, let note = note(ofDiverging: request, from: reader, at: place) {
       effects.note(note)
@@ -121,6 +121,18 @@ extension Broker {
   private func isMeant(_ request: FetchRequest, in current: LeaderEpoch) -> Bool {
     guard case .replica(_, let epoch) = request.reader else { return request.lastEpoch <= current }
     return epoch == current
+  }
+
+  /// Whether a consumer's position proves that this leader has been replaced.
+  ///
+  /// A consumer has seen only committed records, and a cleanly elected leader has all those of earlier epochs.
+  /// So one that it lacks was committed by a later leader, even if an earlier one wrote it.
+  private func showsReplacement(_ request: FetchRequest, at place: Int) -> Bool {
+    guard case .consumer = request.reader, configuration.electionWaiver == nil,
+      replicas[place].leadership != nil, !replicas[place].hasSeenUncleanElection,
+      let common = divergence(of: request, at: place)
+    else { return false }
+    return common.end >= replicas[place].log.start
   }
 
   /// Sends somebody elsewhere.

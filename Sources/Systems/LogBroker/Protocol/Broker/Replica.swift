@@ -6,7 +6,10 @@ struct Replica: Sendable {
   let partition: PartitionID
   var log: PartitionLog
   /// Who leads and who is in sync, as the controller said last.
-  var state: PartitionState
+  var state: PartitionState {
+    didSet { hasSeenUncleanElection = hasSeenUncleanElection || state.isUnclean }
+  }
+  private(set) var hasSeenUncleanElection: Bool = false
   /// The offset behind the last record that counts, for all that this broker knows.
   var highWatermark = Offset.zero
   /// The watermark as the journal has it.
