@@ -10,7 +10,7 @@ static int behaves(const char *path, const char *directory, const char *expected
   char *words[] = {"sh", "-c", "exit 7", 0}, *environment[] = {0};
   int streams[] = {0, 1, 2}, status = 0;
   const char *step;
-  int child = orrery_spawn(path, words, environment, directory, streams, 0, 0, 0, &step);
+  int child = orrery_spawn(path, words, environment, directory, streams, 0, 0, 0, 0, &step);
   int is_right = expected ? step && !strcmp(step, expected) && child == -ENOENT
                           : !step && waitpid(child, &status, 0) == child && WEXITSTATUS(status) == 7;
   if (!is_right) fprintf(stderr, "%s in %s: %d from %s\n", path, directory, child, step ? step : "no call");

@@ -4,7 +4,7 @@ extension ClusterTemplate {
   static let etcdDriverPy: SystemTemplate.File = SystemTemplate.File(
     path: "driver.py",
     text: #"""
-      """Performs lin-kv, txn-list-append, watch and lock through etcd's JSON gateway."""
+      """Performs lin-kv, txn-list-append, set, watch and lock through etcd's JSON gateway."""
       import base64
       import http.client
       import json
@@ -21,7 +21,7 @@ extension ClusterTemplate {
       SERIALIZABLE = os.environ.get("READS") == "serializable"
       connection = http.client.HTTPConnection(SERVER, 2379, timeout=2)
       watched: list[int] = []
-      lease = ""
+      lease = workload = ""
 
 
       def encode(value: Any) -> str:
@@ -103,6 +103,12 @@ extension ClusterTemplate {
           return {"code": UNAVAILABLE}
 
 
+      def read_set() -> Body:
+          """Each element is a key of its own; "~" is above all their digits."""
+          pairs = call("kv/range", {"key": encode(0), "range_end": base64.b64encode(b"~").decode()}).get("kvs", [])
+          return {"value": [decode(pair) for pair in pairs]}
+
+
       def acquire() -> Body:
           """The lock is a key with a lease; the revision of its creation is the fencing token."""
           global lease
@@ -117,7 +123,7 @@ extension ClusterTemplate {
       def perform(request: Body) -> Body:
           match request["type"]:
               case "read" if "key" not in request:
-                  return read_watched()
+                  return read_set() if workload == "set" else read_watched()
               case "read" | "write" | "cas":
                   return register(request)
               case "txn":
@@ -125,7 +131,8 @@ extension ClusterTemplate {
               case "acquire":
                   return acquire()
               case "add":
-                  call("kv/put", {"key": encode("watched"), "value": encode(request["element"])})
+                  key = request["element"] if workload == "set" else "watched"
+                  call("kv/put", {"key": encode(key), "value": encode(request["element"])})
               case "work":
                   time.sleep(request["ms"] / 1000)
               case "release":
@@ -134,8 +141,10 @@ extension ClusterTemplate {
 
 
       def answer(request: Body) -> Body:
+          global workload
           if request["type"] == "init":
-              if request["workload"] == "watch":
+              workload = request["workload"]
+              if workload == "watch":
                   threading.Thread(target=watch, daemon=True).start()
               return {"type": "init_ok"}
           # A request that was never sent has certainly failed; any other may still take effect.

@@ -20,7 +20,7 @@ extension ClusterTemplate {
       | `single-node` | 3.4.16 loses an acknowledged write | 3.4.21 |
       | `serializable-reads` | stale reads | `READS: "linearizable"` |
       | `lock` | lost updates when a holder pauses | `fencing: true` |
-      | `swarm` | registers, transactions, watches and locks under all faults |  |
+      | `swarm` | registers, sets, transactions, watches and locks under all faults |  |
 
       """#)
 }

@@ -7,7 +7,7 @@ extension ClusterTemplate {
       {
         orrery: 1,
         name: "etcd/swarm",
-        summary: "Registers, transactions, watches and fenced locks under all kinds of fault.",
+        summary: "Registers, sets, transactions, watches and fenced locks under all kinds of fault.",
         system: {
           protocol: "programs", roles: { etcd: 3 },
           options: {
@@ -25,6 +25,7 @@ extension ClusterTemplate {
           "system.options.programs.etcd.env.ETCD_SNAPSHOT_COUNT": ["100000", "20"],
           clients: [
             { workload: "lin-kv", count: 4, rate: 60, command: ["python3", "driver.py"] },
+            { workload: "set", count: 3, rate: 60, command: ["python3", "driver.py"] },
             { workload: "txn-list-append", count: 3, rate: 40, command: ["python3", "driver.py"] },
             { workload: "watch", count: 3, rate: 60, command: ["python3", "driver.py"] },
             { workload: "lock", count: 3, rate: 10, fencing: true, command: ["python3", "driver.py"] },
