@@ -9,7 +9,7 @@ import Testing
   private func requests(succeeding: Bool) throws -> [Request] {
     var workload = DriverRegisterWorkload(nodeCount: 1, workerCount: 1)
     var stored = JSON.integer(0)
-    return try (0..<400).map { ordinal in
+    return try (UInt64(0)..<400).map { ordinal in
       let request = workload.request(of: 0, by: Randomness(seed: 1).draw(.nodeChoice, 0, ordinal))
       guard succeeding, case .message(let body) = request.course else { return request }
       #expect(body["from"]?.integer ?? stored.integer == stored.integer)
