@@ -65,3 +65,12 @@ extension ScenarioFormat {
     try Scenario(document, in: SourceText("", file: "an example"), isLegacy: false)
   }
 }
+
+extension Scenario {
+  /// The same scenario with other options of its system, for probing; its document is not changed.
+  package func replacingOptions(with value: JSON5Value) -> Scenario {
+    var scenario: Scenario = self
+    scenario.system.options = StrictValue(value, label: "options", in: source)
+    return scenario
+  }
+}

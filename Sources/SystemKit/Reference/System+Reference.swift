@@ -2,14 +2,14 @@ import Scenarios
 import Text
 
 extension System {
+  private typealias Decoded = Result<Scenario, ScenarioError>
+
   /// Asks the system's own decoders for their keys, allowed values and defaults.
   package func reference() -> [WorkloadReference] {
     let clusters = sampleClusters()
     guard !workloads.isEmpty else {
       let none = JSON5Value.object(of: [("count", .integer(0))])
-      let options = form(example: nil, in: clusters) {
-        document(roles: $0, clients: none, options: $1)
-      }
+      let options = formOfOptions(example: nil, in: clusters.map { ($0, none) })
       return [WorkloadReference(name: "", clients: nil, options: options)]
     }
     return workloads.map { name in
@@ -17,18 +17,14 @@ extension System {
       if self.name == Scenario.serversProtocol {
         plain = plain.setting("command", to: Self.command)
       }
-      let clients = form(example: plain, in: clusters) { roles, value in
-        document(roles: roles, clients: value, options: leastOptions)
-      }
+      let clients = formOfClients(example: plain, in: clusters, options: leastOptions)
       // A system may refuse a workload's defaults before it reads its options.
       let changed = (clients?.keys ?? []).filter { plain[[$0.name]] == nil }.flatMap { key in
         guard case .choice(let names) = key.form else { return [JSON5Value]() }
         return names.map { plain.setting(key.name, to: .text($0)) }
       }
       let contexts = clusters.map { ($0, plain) } + changed.map { (clusters[0], $0) }
-      let options = form(example: nil, in: contexts) { context, value in
-        document(roles: context.0, clients: context.1, options: value)
-      }
+      let options = formOfOptions(example: nil, in: contexts)
       return WorkloadReference(name: name, clients: clients.map(withClientCount), options: options)
     }
   }
@@ -58,24 +54,39 @@ extension System {
     let options = scenario.system.options?.value
     return WorkloadReference(
       name: scenario.workloadName,
-      clients: form(example: clients, in: [roles]) {
-        document(roles: $0, clients: $1, options: options)
-      },
-      options: form(example: options, in: [roles]) {
-        document(roles: $0, clients: clients, options: $1)
-      })
+      clients: formOfClients(example: clients, in: [roles], options: options),
+      options: formOfOptions(example: options, in: [(roles, clients)]))
+  }
+
+  private func formOfClients(
+    example: JSON5Value, in clusters: [JSON5Value], options: JSON5Value?
+  ) -> ValueForm? {
+    form(example: example, in: clusters) { decode(roles: $0, clients: $1, options: options) }
+  }
+
+  /// Only the system reads its options, so the rest of each scenario is decoded once.
+  private func formOfOptions(
+    example: JSON5Value?, in contexts: [(roles: JSON5Value, clients: JSON5Value)]
+  ) -> ValueForm? {
+    var bases: [Decoded?] = contexts.map { _ in nil }
+    return form(example: example, in: Array(contexts.indices)) { place, value in
+      let (roles, clients) = contexts[place]
+      let base: Decoded = bases[place] ?? decode(roles: roles, clients: clients, options: nil)
+      bases[place] = base
+      return base.map { $0.replacingOptions(with: value) }
+    }
   }
 
   /// Probes one value, each time in the first context whose decoding gets as far as that value.
   private func form<Context>(
     example: JSON5Value?, in contexts: [Context],
-    document: @escaping (Context, JSON5Value) -> JSON5Value
+    scenario: @escaping (Context, JSON5Value) -> Decoded
   ) -> ValueForm? {
     var contexts = contexts
     return DecoderProbe(example: example) { value in
       var first: ScenarioError?
       for (place, context) in contexts.enumerated() {
-        guard let error = error(in: document(context, value)) else { return nil }
+        guard let error = error(in: scenario(context, value)) else { return nil }
         if DecoderProbe.isAnswer(error) {
           contexts.swapAt(0, place)
           return error
@@ -86,21 +97,21 @@ extension System {
     }.form()
   }
 
-  private func error(in document: JSON5Value) -> ScenarioError? {
+  private func error(in scenario: Decoded) -> ScenarioError? {
     do throws(ScenarioError) {
-      _ = try simulate(ScenarioFormat.scenario(of: document), [])
+      _ = try simulate(scenario.get(), [])
       return nil
     } catch {
       return error
     }
   }
 
-  private func document(roles: JSON5Value, clients: JSON5Value, options: JSON5Value?) -> JSON5Value
-  {
-    ScenarioFormat.document(
+  private func decode(roles: JSON5Value, clients: JSON5Value, options: JSON5Value?) -> Decoded {
+    let document: JSON5Value = ScenarioFormat.document(
       system: [("protocol", .text(name)), ("roles", roles)]
         + (options.map { [("options", $0)] } ?? []),
       clients: clients)
+    return Decoded { () throws(ScenarioError) in try ScenarioFormat.scenario(of: document) }
   }
 
   /// The required roles with each subset of the first seven optional ones, the empty subset first; then

@@ -6,10 +6,11 @@ extension StrictValue {
     in range: ClosedRange<Integer> = .min ... .max
   ) throws(ScenarioError) -> Integer {
     guard case .integer(let wide) = value.kind else {
+      let bounds = Int128(clamping: range.lowerBound)...Int128(clamping: range.upperBound)
       if case .decimal(let text) = value.kind {
         throw failure("\(label) must be a whole number, not \(text)")
+          .expecting(.value(.integer(bounds)))
       }
-      let bounds = Int128(clamping: range.lowerBound)...Int128(clamping: range.upperBound)
       throw mismatch("a whole number", form: .integer(bounds))
     }
     guard let number = Integer(exactly: wide), range.contains(number) else {

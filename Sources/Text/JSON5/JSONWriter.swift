@@ -8,15 +8,30 @@ package enum JSONWriter {
   }
 
   private static func written(_ value: JSON5Value, label: String, indent: String) -> String {
-    let line = indent + label + line(value)
-    guard line.utf8.count >= width, let (open, items, close) = parts(of: value) else { return line }
+    let start: String = indent + label
+    guard let (open, items, close) = parts(of: value) else {
+      return start + JSON5Writer.line(value)
+    }
+    if let line = line(value, below: width - start.utf8.count) { return start + line }
     let lines = items.map { written($0.value, label: $0.label, indent: indent + "  ") }
     return "\(indent)\(label)\(open)\n\(lines.joined(separator: ",\n"))\n\(indent)\(close)"
   }
 
-  private static func line(_ value: JSON5Value) -> String {
-    guard let (open, items, close) = parts(of: value) else { return JSON5Writer.line(value) }
-    return open + items.map { $0.label + line($0.value) }.joined(separator: ", ") + close
+  /// Gives up as soon as the line has so many bytes; a document would be written once for each level otherwise.
+  private static func line(_ value: JSON5Value, below limit: Int) -> String? {
+    guard limit > 0 else { return nil }
+    guard let (open, items, close) = parts(of: value) else {
+      let text: String = JSON5Writer.line(value)
+      return text.utf8.count < limit ? text : nil
+    }
+    var text: String = open
+    for (place, item) in items.enumerated() {
+      text += (place > 0 ? ", " : "") + item.label
+      guard let inner = line(item.value, below: limit - text.utf8.count) else { return nil }
+      text += inner
+    }
+    text += close
+    return text.utf8.count < limit ? text : nil
   }
 
   private static func parts(
