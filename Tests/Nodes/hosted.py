@@ -98,6 +98,8 @@ def looks():
     print("sees", os.getcwd(), __file__, os.getuid(), os.uname(), os.listdir(), os.statvfs("."), os.getgroups())
     print("sees", [tuple(os.stat(path)) for path in (".", "a", __file__, "/tmp", "/etc/hosts")], os.listdir("/proc"))
     print("sees", subprocess.check_output("id; echo $$; cat /proc/meminfo; ls -l", shell=True))
+    entries = [entry for folder in (".", "/scenario", "/etc") for entry in os.scandir(folder)]
+    print("sees", "inodes differ:", [entry.path for entry in entries if entry.inode() != os.lstat(entry).st_ino])
     print("sees", attempt(open, "/scenario/new", "w"), socket.gethostbyname("n1"))
 
 

@@ -86,7 +86,7 @@ extension SupervisedProgram {
     guard let copy = try? process.copy(of: number), copy.status.isDirectory else { return .execute }
     let isRewound: Bool = lseek(copy.number, 0, SEEK_CUR) == 0
     var records: ArraySlice<[UInt8]> =
-      (isRewound ? nil : process.files.listings[number]) ?? Self.records(of: copy)[...]
+      (isRewound ? nil : process.files.listings[number]) ?? self.records(of: copy)[...]
     var bytes: [UInt8] = []
     while let next = records.first, bytes.count + next.count <= Int(arguments.integer(2)) {
       bytes += records.removeFirst()
@@ -96,8 +96,8 @@ extension SupervisedProgram {
     return answer(bytes.count, writing: bytes, at: arguments[1], in: thread)
   }
 
-  /// Each `linux_dirent64`, sorted, with its place as its inode number and offset.
-  private static func records(of directory: Descriptor) -> [[UInt8]] {
+  /// Each `linux_dirent64`, sorted, with the inode number that `stat` shows and its place as its offset.
+  private func records(of directory: Descriptor) -> [[UInt8]] {
     var (found, buffer): ([[UInt8]], [UInt8]) = ([], Array(repeating: 0, count: 32_768))
     while true {
       let count: Int = buffer.withUnsafeMutableBytes {
@@ -113,8 +113,22 @@ extension SupervisedProgram {
         start += length
       }
     }
+    let status: stat = directory.status
+    let parent: Int = host?.disk[status]?.number ?? view.number(of: status.inode)
     return found.sorted { $0.dropFirst(3).lexicographicallyPrecedes($1.dropFirst(3)) }.enumerated()
-      .map { place, record in [place + 1, place + 1].withUnsafeBytes { Array($0) } + record }
+      .map { place, record in
+        let name: [UInt8] = record.dropFirst(3).prefix { $0 != 0 }
+        // Zero would mark the entry as deleted.
+        let number: Int = number(of: name, in: directory, numbered: parent) ?? 1
+        return [number, place + 1].withUnsafeBytes { Array($0) } + record
+      }
+  }
+
+  private func number(of name: [UInt8], in directory: Descriptor, numbered parent: Int) -> Int? {
+    var status = stat()
+    let path: [CChar] = name.map(CChar.init(bitPattern:)) + [0]
+    guard fstatat(directory.number, path, &status, AT_SYMLINK_NOFOLLOW) == 0 else { return nil }
+    return host?.disk[status]?.number ?? view.number(of: status.inode, named: name, in: parent)
   }
 
   /// The made-up `/proc/self` has links to the real one, but reading a link follows only one.

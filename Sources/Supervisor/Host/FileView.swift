@@ -1,11 +1,13 @@
 #if os(Linux) && arch(x86_64)
+import Determinism
 import OrreryPlatform
 
 /// The file system as the processes of a real server see it, in their mount namespace.
 final class FileView {
   private let root: Descriptor?
-  /// The inode numbers that it has given to files outside the node's directory, in the order of sight.
+  /// The inode numbers that it has given to files outside the node's directory.
   private var numbers: [Inode: Int] = [:]
+  private var nextNumber: Int = 1_000_000
 
   init(of process: pid_t) {
     root = Descriptor.open("/proc/\(process)/root", flags: Self.pathOnly)
@@ -13,10 +15,23 @@ final class FileView {
 
   private static let pathOnly: Int32 = 0x20_0000
 
+  /// Files are numbered in the order of sight.
   func number(of inode: Inode) -> Int {
     if let known = numbers[inode] { return known }
-    numbers[inode] = 1_000_000 + numbers.count
-    return 1_000_000 + numbers.count - 1
+    defer { nextNumber += 1 }
+    numbers[inode] = nextNumber
+    return nextNumber
+  }
+
+  /// A file that is first seen in a listing is numbered by its place, so that no sibling moves another's number.
+  func number(of inode: Inode, named name: [UInt8], in directory: Int) -> Int {
+    if let known = numbers[inode] { return known }
+    var digest = Digest()
+    for byte in name { digest.absorb(UInt64(directory), UInt64(byte)) }
+    // JavaScript keeps 53 bits.
+    let number: Int = 1 << 52 | Int(digest.value >> 12)
+    numbers[inode] = number
+    return number
   }
 
   /// A path made absolute, from a directory's descriptor or else the working directory.

@@ -96,5 +96,6 @@ import Testing
     let seen = try bench.logged("sees", by: "n2")
     #expect(try seen == bench.logged("sees", by: "n2", in: "far/away"))
     #expect(seen.last == "EROFS 10.0.0.1" && seen[0].contains("['a', 'b', 'c']"))
+    #expect(seen.contains("inodes differ: []"))
   }
 }
