@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 
 /// `orrery diff` and `orrery zoo` from outside.
@@ -26,6 +27,8 @@ import Testing
     #expect(record["found"] as? Int == 1)
     #expect(record["false_alarm"] == nil)
     #expect(try workbench.orrery("zoo rfat").code == 65)
+    let empty = try workbench.shell("mkdir none && \(Workbench.program.path) zoo --scenarios none")
+    #expect(empty.code == 65 && empty.errors.contains("no scenario with a known bug"))
     #expect(try workbench.orrery("zoo --family saga,rfat").errors.contains("below \"rfat\""))
   }
 }

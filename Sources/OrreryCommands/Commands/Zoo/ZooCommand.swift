@@ -76,6 +76,11 @@ struct ZooCommand {
         badInput: "\(Program.name) zoo: no known bug below \"\(family)\"\n  "
           + (Suggestion.hint(for: family, among: names) ?? "\(Program.name) list shows all") + "\n")
     }
+    guard !all.isEmpty else {
+      throw CommandFailure(
+        badInput: "\(Program.name) zoo: there is no scenario with a known bug\n"
+          + "  they are in folders named defects; --scenarios DIR says where to look\n")
+    }
     return all.filter { name in families.isEmpty || families.contains(where: name.hasPrefix) }
   }
 
