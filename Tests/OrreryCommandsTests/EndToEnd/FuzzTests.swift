@@ -59,6 +59,10 @@ import Testing
   @Test func `a campaign ends when nothing new is seen, and says so`() throws {
     let result = try workbench.orrery("fuzz raft/steady --seed 1 --until-quiet 300ms")
     #expect(result.errors.contains("stopped: nothing new for"))
+  }
+
+  @Test func `a campaign counts the behaviours of its runs`() throws {
+    let result = try workbench.orrery("fuzz raft/steady --seed 1 --runs 2")
     #expect(result.output.contains("distinct behaviours"))
   }
 

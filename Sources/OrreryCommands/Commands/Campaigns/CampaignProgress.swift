@@ -62,10 +62,11 @@ struct CampaignProgress {
 
   private func status(_ result: CampaignResult, now: Date) -> String {
     let seconds = max(0.001, now.timeIntervalSince(began))
-    let rate = Int(Double(result.runs - earlierRuns) / seconds)
+    let perSecond: Double = Double(result.runs - earlierRuns) / seconds
+    let rate: String = perSecond < 1 ? "\(Int(perSecond * 60))/min" : "\(Int(perSecond))/s"
     let target = extent.runLimit.map { " of \(TextLayout.grouped($0))" } ?? ""
     let rest = extent.deadline.map { "  \(Int(max(0, $0.timeIntervalSince(now)))) s left" } ?? ""
-    return "\(clock(now))  \(TextLayout.grouped(result.runs))\(target) runs (\(rate)/s)  "
+    return "\(clock(now))  \(TextLayout.grouped(result.runs))\(target) runs (\(rate))  "
       + "behaviours \(TextLayout.grouped(result.behaviours.count))  "
       + "findings \(result.groups.count)\(rest)"
   }

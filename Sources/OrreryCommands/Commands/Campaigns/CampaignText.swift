@@ -111,7 +111,7 @@ struct CampaignText {
             : "; \(isExplained ? "not reached" : "NOT REACHED"): \(Self.list(result.missedGoals))"))
     }
     // Maelstrom's nodes reach no marks, so their runs show no behaviours.
-    if result.behaviours.count > 0 || result.runs == 0 { labelled("coverage", text: behaviours) }
+    if result.behaviours.count > 0 { labelled("coverage", text: behaviours) }
     writeGaps(isExplained: isExplained)
   }
 
