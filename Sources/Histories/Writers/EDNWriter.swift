@@ -64,6 +64,8 @@ struct EDNWriter {
 
   /// A string in quotes; control characters are escaped.
   static func quoted(_ text: String) -> String {
+    let isPlain = { (byte: UInt8) in (0x20..<0x7F).contains(byte) && byte != 0x22 && byte != 0x5C }
+    if text.utf8.allSatisfy(isPlain) { return "\"" + text + "\"" }
     var result = "\""
     for scalar in text.unicodeScalars {
       switch scalar {

@@ -5,7 +5,9 @@ import ProtocolKit
 ///
 /// What they mean is unknown, so a story may show an event that has the same number by chance.
 struct Mentions: Sendable {
-  private static let identifiers: [String] = ["id", "in_reply_to", "InReplyTo", "ID"]
+  private static let identifiers: [[UInt8]] = ["id", "in_reply_to", "InReplyTo", "ID"].map {
+    Array($0.utf8)
+  }
   private static let mostNamed: Int = 8
 
   /// Which elements of a set workload have been in a message to the node.
@@ -16,13 +18,17 @@ struct Mentions: Sendable {
     let isInWord = { (byte: UInt8) in
       (48...57).contains(byte) || (97...122).contains(byte | 0x20) || byte == UInt8(ascii: "_")
     }
-    let words = text.utf8.split { !isInWord($0) }.map { Substring($0) }
-    return words.indices.compactMap { place in
-      let isPadded = words[max(0, place - 1)...place].contains { $0.count > 1 && $0.first == "0" }
-      guard let number = Int(words[place]), !isPadded else { return nil }
-      let isIdentifier = place > 0 && identifiers.contains(where: words[place - 1].hasSuffix)
-      return isIdentifier ? nil : number
+    let isPadded = { (word: ArraySlice<UInt8>) in word.count > 1 && word.first == 48 }
+    var (numbers, previous): ([Int], ArraySlice<UInt8>) = ([], [])
+    for word in Array(text.utf8).split(whereSeparator: { !isInWord($0) }) {
+      defer { previous = word }
+      guard word.allSatisfy({ (48...57).contains($0) }), !isPadded(word), !isPadded(previous),
+        !identifiers.contains(where: { previous.suffix($0.count).elementsEqual($0) }),
+        let number = Int(String(decoding: word, as: UTF8.self))
+      else { continue }
+      numbers.append(number)
     }
+    return numbers
   }
 
   /// The note that a message is the first to bring some elements to a node; nil if it brings none.

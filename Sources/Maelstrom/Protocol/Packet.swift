@@ -38,12 +38,16 @@ struct Packet: WireMessage {
   /// The type, the client or service that takes part, and the other fields.
   var description: String {
     let body = body
-    let parties = [("from", source), ("to", destination)].filter { !$1.hasPrefix("n") }
-    let head = [body["type"]?.string ?? "message"] + parties.map { "(\($0) \($1))" }
-    let fields = (body.members ?? []).filter { $0.key != "type" }
-      .map { "\($0.key) \($0.value.line.replacing("\"", with: "'"))" }
-    return (head + [fields.joined(separator: ", ")].filter { !$0.isEmpty }).joined(separator: " ")
-      .clipped(to: Self.mostShown)
+    var text: String = body["type"]?.string ?? "message"
+    if !source.hasPrefix("n") { text += " (from \(source))" }
+    if !destination.hasPrefix("n") { text += " (to \(destination))" }
+    var separator: String = " "
+    for (key, value) in body.members ?? [] where key != "type" {
+      let bytes: [UInt8] = value.line.utf8.map { $0 == UInt8(ascii: "\"") ? UInt8(ascii: "'") : $0 }
+      text += "\(separator)\(key) \(String(decoding: bytes, as: UTF8.self))"
+      separator = ", "
+    }
+    return text.clipped(to: Self.mostShown)
   }
 }
 
@@ -60,6 +64,7 @@ extension JSON {
 extension String {
   /// At most so many Unicode scalars, and a sign if there were more.
   func clipped(to count: Int) -> String {
+    guard utf8.count > count else { return self }
     let start = unicodeScalars.prefix(count)
     return start.endIndex == endIndex ? self : String(start) + "..."
   }

@@ -35,7 +35,8 @@ extension SupervisedProgram {
       return read(file, by: call, for: thread)
     case .simulated(let file as SignalFile) where call == .read || call == .readv:
       return read(file, by: call, for: thread)
-    case .stream(let copy) where call != .pread && (call != .read || arguments[2] > 0):
+    case .stream(let copy, let isSocket)
+    where call != .pread && (call != .read || arguments[2] > 0):
       guard copy.ready(for: POLLIN) == 0 else {
         // A writer may have room now.
         (hasChanged, clock.emptyPolls) = (true, 0)
@@ -44,7 +45,7 @@ extension SupervisedProgram {
       guard mayWait(call, on: copy, in: thread) else {
         return pollAgain(thread, timeout: 0) ?? .failure(EAGAIN)
       }
-      if hasExpired(copy.timeout(SO_RCVTIMEO), for: thread) { return .failure(EAGAIN) }
+      if isSocket, hasExpired(copy.timeout(SO_RCVTIMEO), for: thread) { return .failure(EAGAIN) }
       return isInterrupted(thread) ? .execute : .hold(.change)
     default: return .execute
     }
@@ -72,13 +73,13 @@ extension SupervisedProgram {
     case .data(let file, let copy) where call == .write || call == .writev:
       guard let host else { preconditionFailure("only a real server has a disk") }
       return write(call, to: file, through: copy, at: nil, for: thread, on: host)
-    case .stream(let copy):
+    case .stream(let copy, let isSocket):
       if host != nil, isForeignSocket(at: recipientAddress(of: call, in: thread), for: thread) {
         return .failure(ECONNREFUSED)
       }
       guard mayWait(call, on: copy, in: thread) else { break }
       guard copy.ready(for: POLLOUT) != 0 else { return awaitRoom(in: copy, for: thread) }
-      guard call != .sendmsg, !copy.keepsMessageBounds,
+      guard call != .sendmsg, !(isSocket && copy.keepsMessageBounds),
         let (bytes, _) = bytes(of: call, in: thread),
         bytes.count > Self.atomicWrite
       else { break }

@@ -98,7 +98,8 @@ extension SupervisedProgram {
   }
 
   private func word(at address: Int, in thread: TracedThread) -> Int32? {
-    thread.read(1, of: Int32.self, at: address)?.first
+    var word: Int32 = 0
+    return thread.read(into: &word, at: address) ? word : nil
   }
 
   private func enqueue(on address: Int, mask: UInt32) -> TracedThread.Wait {

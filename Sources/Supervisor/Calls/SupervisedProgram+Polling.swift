@@ -29,7 +29,7 @@ extension SupervisedProgram {
     case nil: POLLNVAL
     case .plain, .random, .data: wanted & (POLLIN | POLLOUT)
     case .output: wanted & POLLOUT
-    case .stream(let copy): copy.ready(for: wanted)
+    case .stream(let copy, _): copy.ready(for: wanted)
     case .simulated(let file): file.events & (wanted | POLLERR | POLLHUP)
     }
   }

@@ -77,7 +77,7 @@ extension SupervisedProgram {
       return .failure(ECONNREFUSED)
     }
     guard call == .accept || call == .accept4,
-      case .stream(let copy) = file(thread.registers.integer(0), of: thread),
+      case .stream(let copy, _) = file(thread.registers.integer(0), of: thread),
       copy.ready(for: POLLIN) == 0, copy.isBlocking
     else {
       hasChanged = true

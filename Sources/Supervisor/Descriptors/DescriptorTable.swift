@@ -16,7 +16,7 @@ struct DescriptorTable {
     /// The program's stdout (0) or stderr (1), or the assertions of a real server (2).
     case output(Int, copy: Descriptor)
     /// They may wait; our copy of the descriptor tells whether they would.
-    case stream(Descriptor)
+    case stream(Descriptor, isSocket: Bool)
     case simulated(any SimulatedFile)
     /// A file or directory on the disk of a real server.
     case data(DataFile, copy: Descriptor)
@@ -33,7 +33,7 @@ struct DescriptorTable {
         switch status.st_mode & S_IFMT {
         case S_IFREG, S_IFDIR, S_IFBLK: disk?[status].map { .data($0, copy: copy) } ?? .plain
         case S_IFCHR: [0x108, 0x109].contains(status.st_rdev) ? .random : .plain
-        default: .stream(copy)
+        default: .stream(copy, isSocket: status.st_mode & S_IFMT == S_IFSOCK)
         }
     }
   }

@@ -86,9 +86,11 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
 
   /// What `epoll_wait` returns now.
   func take(atMost limit: Int) -> [Event] {
-    let ready: [Int32] = interests.values.indices.filter { pending(interests.values[$0]) != 0 }
-      .map { interests.keys[$0] }
-    let ordered: [Int32] = ready.filter { $0 > lastReported } + ready.filter { $0 <= lastReported }
+    var ordered: [Int32] = []
+    for (number, interest) in interests where pending(interest) != 0 { ordered.append(number) }
+    if let start = ordered.firstIndex(where: { $0 > lastReported }), start > 0 {
+      ordered = Array(ordered[start...] + ordered[..<start])
+    }
     // The kernel's come first: they are few, such as the pipe that wakes an event loop.
     var found = [Event](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
       let address = Int(bitPattern: buffer.baseAddress)

@@ -168,8 +168,9 @@ final class TracedThread {
     _ = withUnsafeBytes(of: value) { transfer($0, at: address, by: .writeMemory) }
   }
 
-  func read(into value: inout some BitwiseCopyable, at address: Int) {
-    _ = withUnsafeMutableBytes(of: &value) {
+  @discardableResult
+  func read(into value: inout some BitwiseCopyable, at address: Int) -> Bool {
+    withUnsafeMutableBytes(of: &value) {
       transfer(UnsafeRawBufferPointer($0), at: address, by: .readMemory)
     }
   }

@@ -87,7 +87,9 @@ package enum JSON: Sendable {
     case .object(let members):
       text += "{"
       for (place, member) in members.enumerated() {
-        text += (place > 0 ? "," : "") + EDNWriter.quoted(member.key) + ":"
+        if place > 0 { text += "," }
+        text += EDNWriter.quoted(member.key)
+        text += ":"
         member.value.append(to: &text)
       }
       text += "}"
