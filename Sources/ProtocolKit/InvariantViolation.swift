@@ -11,6 +11,9 @@ public struct InvariantViolation: Error, Hashable, Sendable {
   /// How it was broken this time, with nodes, terms and values.
   public let detail: Sentence
 
+  /// Whether the run ended at something that Orrery cannot simulate, which leaves the rule undecided.
+  package var isBeyondSimulation: Bool = false
+
   /// Creates a violation.
   public init(property: String, kind: String, detail: Sentence) {
     self.property = property

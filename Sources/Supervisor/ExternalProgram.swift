@@ -74,6 +74,15 @@ package struct ProgramLimits: Hashable, Sendable {
 }
 
 extension ProgramFailure {
+  /// Whether the supervisor or this machine is at its limits, so that nothing is known about the program.
+  package var isBeyondSimulation: Bool {
+    switch self {
+    case .notStarted(let call, _): call != "execve"
+    case .lostControl, .blocks: true
+    default: false
+    }
+  }
+
   /// The end of a process, from the status that `waitpid` gives.
   init(waitStatus status: Int32) {
     switch ChildExit(waitStatus: status) {

@@ -48,6 +48,15 @@ extension Judgement {
     }
   }
 
+  /// Leaves the rule undecided under which the simulation gave up.
+  mutating func list(obstacle: InvariantViolation) {
+    results.removeAll { $0.name == obstacle.property }
+    let detail: String =
+      "Orrery could not simulate the run beyond event \(world.eventCount), \(world.now): \(obstacle.detail)"
+    results.insert(
+      Result(kind: .always, name: obstacle.property, status: .unknown, detail: detail), at: 0)
+  }
+
   /// Lists the judges that were not asked, each with the reason.
   mutating func list(unasked judges: [HistoryJudge]) {
     for judge in judges where !judge.isOptional {

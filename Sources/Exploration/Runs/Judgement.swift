@@ -15,6 +15,8 @@ struct Judgement {
   private let contract: FaultContract?
   /// Whether the run went on until its end, unless a rule broke.
   let isWhole: Bool
+  /// Whether it ended at something that cannot be simulated, and not because it had shown enough.
+  private let hasMetObstacle: Bool
   var results: [Outcome.PropertyResult] = []
   private var finding: Finding?
   /// What the finding rests on.
@@ -29,8 +31,11 @@ struct Judgement {
     judges: ScenarioJudges, contract: FaultContract?,
     scenario: String, seed: UInt64, isWhole: Bool = true
   ) {
+    let obstacle: InvariantViolation? = violation?.isBeyondSimulation == true ? violation : nil
+    let (violation, isWhole) = obstacle == nil ? (violation, isWhole) : (nil, false)
     self.world = world
     self.isWhole = isWhole
+    hasMetObstacle = obstacle != nil
     self.contract = contract
     self.scenario = scenario
     self.seed = seed
@@ -57,6 +62,7 @@ struct Judgement {
     }
     judgeForbidden(judges.forbidden)
     list(caveats.claims, besides: violation)
+    if let obstacle { list(obstacle: obstacle) }
     let declared: [String] = caveats.claims.filter { $0.kind == .goal }.map(\.name)
     judgeGoals(judges.goals + declared.filter { !judges.goals.contains($0) })
   }
@@ -77,7 +83,8 @@ struct Judgement {
       marks: world.marks.map { Outcome.NamedCount(name: $0.key, count: $0.value) },
       events: world.eventCount,
       virtualTime: world.now - .start,
-      stoppedEarlyOf: isWhole ? nil : world.configuration.endsAt - .start, finding: finding,
+      stoppedEarlyOf: isWhole || hasMetObstacle ? nil : world.configuration.endsAt - .start,
+      finding: finding,
       behaviours: world.trail.behaviours,
       losses: allowances.filter { $0.kind == .loss }.map(\.text),
       allowances: allowances.isEmpty ? nil : allowances,

@@ -68,11 +68,13 @@ struct Misbehaviour: Error {
   let kind: String
   /// What happened this time; it follows the node's name.
   let detail: String
+  var isBeyondSimulation: Bool = false
 }
 
 extension Misbehaviour {
   init(_ failure: ProgramFailure, limits: ProgramLimits, place: String? = nil) {
     let limited = { (kind: String, detail: String) in (NodeRule.withinLimits, kind, detail) }
+    isBeyondSimulation = failure.isBeyondSimulation
     let spin = DurationText.format(Nanoseconds(limits.spin))
     (rule, kind, detail) =
       switch failure {
@@ -85,9 +87,7 @@ extension Misbehaviour {
           "computed for more than \(spin) without waiting (spin_limit)\(place.map { ", in \($0)" } ?? "")"
         )
       case .blocks:
-        limited(
-          "blocks outside the simulation",
-          "\(failure) for more than \(spin) (spin_limit); \(Remarks.doubt)")
+        limited("blocks outside the simulation", "\(failure) for more than \(spin) (spin_limit)")
       case .floodsOutput:
         limited(
           "floods its output",
@@ -95,7 +95,7 @@ extension Misbehaviour {
             + "lines, in one second (output_mib)")
       case .exceedsMemory:
         limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
-      case .lostControl: limited("could not be supervised", "\(failure); \(Remarks.doubt)")
+      case .lostControl: limited("could not be supervised", failure.description)
       case .exceedsThreads: limited("has too many threads", failure.description)
       case .exceedsBuffers: limited("buffers too much", failure.description)
       }

@@ -45,8 +45,8 @@ struct Remarks: Sendable {
   }
 
   /// What follows the mention of something that is not simulated.
-  static let doubt: String =
-    "\(serverDoubt), and --real-time runs the nodes without the supervisor"
+  static let doubt: String = "\(serverDoubt), and \(realTime)"
+  static let realTime: String = "--real-time runs the nodes without the supervisor"
   /// Real servers have no real-time mode.
   static let serverDoubt: String = "this verdict may be Orrery's fault"
 }

@@ -80,8 +80,13 @@ final class Session: @unchecked Sendable {
 
   func violation(_ misbehaviour: Misbehaviour, by node: NodeID) -> InvariantViolation {
     let log = logs[node] ?? StandardErrorLog()
-    return misbehaviour.rule.broken(
-      "a node \(misbehaviour.kind)", detail: "\(node) \(misbehaviour.detail); \(log.words)")
+    let isBeyond: Bool = misbehaviour.isBeyondSimulation
+    let remedy: String = isBeyond && options.realTimeReason == nil ? "; \(Remarks.realTime)" : ""
+    var violation: InvariantViolation = misbehaviour.rule.broken(
+      "a node \(misbehaviour.kind)",
+      detail: "\(node) \(misbehaviour.detail)\(remedy); \(log.words)")
+    violation.isBeyondSimulation = isBeyond
+    return violation
   }
 
   func end() {

@@ -101,7 +101,9 @@ extension ServerSession {
     for call in prepared.refusedCalls { remarks.noteRefusal(of: call, to: node.id) }
     if let complaint = prepared.complaint {
       for line in prepared.lastLines { node.log.add(line) }
-      fail(.starts, "failed its setup", at: node, detail: "ran its setup, which \(complaint)")
+      fail(
+        .starts, "failed its setup", at: node, detail: "ran its setup, which \(complaint)",
+        cause: prepared.end)
     } else if prepared.host.map({ node.host.install([($0.directory, "")]) }) != true {
       fail(.starts, "lacks a file", at: node, detail: "cannot copy the result of its setup")
     }

@@ -63,7 +63,7 @@ extension ServerSession {
     do throws(ProgramFailure) {
       try node.host.start(command, seed: seed)
     } catch {
-      return fail(.starts, "could not be started", at: node, detail: error.description)
+      return fail(.starts, "could not be started", at: node, detail: "\(error)", cause: error)
     }
     guard isDriver else { return }
     let name = { [options] (id: NodeID) -> JSON in .text(options.plan.names[id.denseIndex]) }
@@ -117,8 +117,7 @@ extension ServerSession {
     case .killed: kind = "died of a signal"
     default:
       let limit = Misbehaviour(end, limits: options.plan.limits, place: place)
-      let detail: String = limit.detail.replacing(Remarks.doubt, with: Remarks.serverDoubt)
-      return fail(.withinLimits, limit.kind, at: node, detail: detail)
+      return fail(.withinLimits, limit.kind, at: node, detail: limit.detail, cause: end)
     }
     let (wasReady, again) = (
       node.state == .ready, HostedNode.State.due(at: now + Self.restartDelay)
@@ -183,5 +182,13 @@ private struct MissingHistory: Error, CustomStringConvertible {
 
 extension String {
   /// A search by bytes, which is far faster than one by characters.
-  fileprivate func has(_ part: String) -> Bool { utf8.firstRange(of: part.utf8) != nil }
+  fileprivate func has(_ part: String) -> Bool {
+    var (text, part) = (self, part)
+    return text.withUTF8 { text in
+      part.withUTF8 { part in
+        guard let first = part.first else { return true }
+        return text.indices.contains { text[$0] == first && text[$0...].starts(with: part) }
+      }
+    }
+  }
 }

@@ -52,6 +52,7 @@ final class ServerSession: @unchecked Sendable {
     } catch {
       failure = ServerRule.starts.broken(
         "a node could not be made", detail: "a node \(error); none of your programs has run")
+      failure?.isBeyondSimulation = true
     }
   }
 
@@ -60,10 +61,15 @@ final class ServerSession: @unchecked Sendable {
   }
 
   /// Records a violation by a node, with the end of its log.
-  func fail(_ rule: ServerRule, _ kind: String, at node: HostedNode, detail: String) {
+  func fail(
+    _ rule: ServerRule, _ kind: String, at node: HostedNode, detail: String,
+    cause: ProgramFailure? = nil
+  ) {
+    guard failure == nil else { return }
     let role: String = options.cluster.roles[options.role(of: node.id)].name
     let log: String = node.log.words(calling: "log")
-    failure = failure ?? rule.broken("\(role) \(kind)", detail: "\(node.id) \(detail); \(log)")
+    failure = rule.broken("\(role) \(kind)", detail: "\(node.id) \(detail); \(log)")
+    failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
   }
 }
 

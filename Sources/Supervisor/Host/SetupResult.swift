@@ -26,6 +26,7 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var refusedCalls: [String] = []
   /// What went wrong, as the rest of a sentence about the command.
   package private(set) var complaint: String?
+  package private(set) var end: ProgramFailure?
 
   package static func cached(_ recipe: Recipe) -> SetupResult {
     all.withLock { all in
@@ -47,6 +48,7 @@ package final class SetupResult: @unchecked Sendable {
       defer { host.stop() }
       try run(host)
     } catch {
+      end = error
       complaint = error == .exited(code: 0) ? nil : error.description
     }
   }

@@ -44,12 +44,11 @@ import Testing
     ("aborts", "died of a signal"), ("spins", "spins"), ("spins_with_calls", "spins"),
     ("floods", "floods its output"),
     ("floods_one_line", "floods its output"), ("grows", "uses too much memory"),
-    ("blocks", "blocks outside the simulation"),
   ])
   func `a bad node is a finding with its last words`(mode: String, kind: String) throws {
     let bench = try Workbench.withNodes()
     try bench.saveEcho(mode)
-    let spin = mode.hasPrefix("spins") || mode == "blocks" ? "&system.options.spin_limit=500ms" : ""
+    let spin = mode.hasPrefix("spins") ? "&system.options.spin_limit=500ms" : ""
     let limits = "system.options.memory_mib=32&system.options.output_mib=1\(spin)"
     let result = try bench.orrery("run test.json5?\(limits) --json -q", allowing: "echo.py \(mode)")
     #expect(result.code == 1)
@@ -58,6 +57,18 @@ import Testing
     // Python is asked for the traceback of a spin.
     let words = mode == "floods" ? "again]" : mode == "spins" ? "Interrupt]" : "about to act"
     #expect(detail.hasPrefix("n0 ") && (mode == "spins_with_calls" || detail.contains(words)))
+  }
+
+  @Test func `a wait that is not simulated leaves the run undecided`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.saveEcho("blocks")
+    let scenario = "test.json5?system.options.spin_limit=500ms"
+    for verb in ["run \(scenario)", "fuzz \(scenario) --runs 1"] {
+      let result = try bench.orrery(verb, allowing: "echo.py blocks")
+      let words = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      #expect(result.code == 2, "\(words)")
+      #expect(words.contains("Orrery could not simulate") && words.contains("n0 waited in system"))
+    }
   }
 
   @Test func `a malformed reply is a finding, and a node's text cannot steer the terminal`() throws
