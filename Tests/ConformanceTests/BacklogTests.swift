@@ -28,6 +28,20 @@ import Testing
     #expect(outcome.finding?.property == "in-sync-again")
   }
 
+  @Test func `a run that is cut off is undecided, and excuses no finding`() throws {
+    let run = { (events: String) in
+      try Repository.run(
+        "raft/defects/raft-commit-prior-term", with: ["limits.events": events],
+        seed: 0x1d28_cd6c_146e_db3a
+      ).outcome
+    }
+    let short = try run("3000")
+    #expect(short.verdict == .unknown)
+    #expect(short.properties.filter(\.isInconclusive).map(\.name) == ["whole-run"])
+    // This is enough for the run, and not for its repetition with a drain.
+    #expect(try run("3549").finding?.property == "final-commit")
+  }
+
   @Test func `a drain adds time and no load`() throws {
     let plain = try Repository.run("log-broker/steady")
     let drained = try Repository.run("log-broker/steady", with: ["phases.drain": "1s"])

@@ -63,6 +63,11 @@ struct Judgement {
     judgeForbidden(judges.forbidden)
     list(caveats.claims, besides: violation)
     if let obstacle { list(obstacle: obstacle) }
+    // Without `progress`, nothing else says that the end of the run was not judged.
+    if world.isAtLimit, finding == nil, !results.contains(where: \.isInconclusive) {
+      let detail: String = "the run reached its limit of \(world.eventCount) events (limits.events)"
+      results.append(Result(kind: .always, name: "whole-run", status: .unknown, detail: detail))
+    }
     let declared: [String] = caveats.claims.filter { $0.kind == .goal }.map(\.name)
     judgeGoals(judges.goals + declared.filter { !judges.goals.contains($0) })
   }
