@@ -57,6 +57,14 @@ extension Judgement {
       Result(kind: .always, name: obstacle.property, status: .unknown, detail: detail), at: 0)
   }
 
+  /// Says that the end of the run was not judged, unless `progress` or another property has said so.
+  mutating func listLimit() {
+    guard world.isAtLimit, !results.contains(where: { $0.isInconclusive || $0.status == .violated })
+    else { return }
+    let detail: String = "the run reached its limit of \(world.eventCount) events (limits.events)"
+    results.append(Result(kind: .always, name: "whole-run", status: .unknown, detail: detail))
+  }
+
   /// Lists the judges that were not asked, each with the reason.
   mutating func list(unasked judges: [HistoryJudge]) {
     for judge in judges where !judge.isOptional {

@@ -37,8 +37,7 @@ struct Judgement {
     self.isWhole = isWhole
     hasMetObstacle = obstacle != nil
     self.contract = contract
-    self.scenario = scenario
-    self.seed = seed
+    (self.scenario, self.seed) = (scenario, seed)
     let caveats = world.caveats
     let judges = judges.waiving(by: caveats.historyWaiver)
     (metrics, remarks) = (caveats.metrics, caveats.remarks)
@@ -63,11 +62,7 @@ struct Judgement {
     judgeForbidden(judges.forbidden)
     list(caveats.claims, besides: violation)
     if let obstacle { list(obstacle: obstacle) }
-    // Without `progress`, nothing else says that the end of the run was not judged.
-    if world.isAtLimit, finding == nil, !results.contains(where: \.isInconclusive) {
-      let detail: String = "the run reached its limit of \(world.eventCount) events (limits.events)"
-      results.append(Result(kind: .always, name: "whole-run", status: .unknown, detail: detail))
-    }
+    listLimit()
     let declared: [String] = caveats.claims.filter { $0.kind == .goal }.map(\.name)
     judgeGoals(judges.goals + declared.filter { !judges.goals.contains($0) })
   }
