@@ -19,12 +19,16 @@ extension FaultSection {
     }
     guard let value = section.optional("restart_all") else { return }
     profile.restartsAll = try value.boolean()
-    let victims: Bool =
-      profile.fullRestart?.victims.contains(where: cluster.servers.contains) ?? false
-    guard victims || !profile.restartsAll else {
+    guard profile.restartsAll else { return }
+    guard let entry = profile.fullRestart(of: cluster) else {
       throw value.failure(
         "restart_all has no fault to restart servers with", hint: "add a random crash or power-loss"
       )
+    }
+    guard profile.assumesFullRestart(by: entry, of: cluster) else {
+      throw value.failure(
+        "restart_all takes down more servers than the system assumes",
+        hint: "raise assumes.max_down, or remove restart_all")
     }
   }
 }

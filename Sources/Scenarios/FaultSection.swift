@@ -10,9 +10,11 @@ struct FaultSection {
   var steps: [Reconfiguration] = []
 
   static func decode(
-    _ section: inout StrictObject, in cluster: ClusterShape, chaos: Instant, disk: DiskModel
+    _ section: inout StrictObject, in cluster: ClusterShape, chaos: Instant, disk: DiskModel,
+    contract: FaultContract?
   ) throws(ScenarioError) -> FaultSection {
     var profile = FaultProfile()
+    profile.contract = contract
     profile.isSwarm = try section.optional("swarm")?.boolean() ?? false
     // `Scenario.stressed` applies it, once the whole scenario is known.
     _ = try section.optional(Stress.key)?

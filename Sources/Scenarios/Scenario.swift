@@ -197,7 +197,8 @@ extension Scenario {
     let (faults, disk) = (file.optional("faults"), system.faultyDisk(in: world))
     var planned =
       try faults?.object { (section) throws(ScenarioError) in
-        try FaultSection.decode(&section, in: nodes, chaos: Instant.start + world.chaos, disk: disk)
+        try FaultSection.decode(
+          &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract)
       } ?? FaultSection()
     planned.profile.contract = contract
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)

@@ -122,6 +122,63 @@ import Text
     #expect(failures[0] > 0 && failures[1] == 0, "\(failures)")
   }
 
+  @Test func `a restart of all stays within what the system assumes`() throws {
+    let faults = "restart_all: true, \(Self.faults("crash", "power-loss"))"
+    let error = #expect(throws: ScenarioError.self) {
+      try scenario(faults, nemesis: "random", more: "assumes: { max_down: 1 },")
+    }
+    #expect(error?.message.contains("more servers than the system assumes") == true)
+    let assumes = #"assumes: { max_down: 3, faults: ["crash"] },"#
+    let plans = try plans(scenario(faults, nemesis: "random", more: assumes))
+    #expect(Set(plans.joined().map(\.fault.kind)) == [.crash])
+  }
+
+  @Test func `there is no restart of all without a chaos phase`() throws {
+    let scenario = try scenario("restart_all: true, \(Self.faults("crash"))", nemesis: "random")
+    for seed in UInt64(1)...6 {
+      let plan = scenario.profile.plan(
+        for: scenario.cluster, within: .zero, by: Randomness(seed: seed))
+      #expect(plan.entries.isEmpty)
+    }
+  }
+
+  @Test(arguments: ["random", "adaptive"])
+  func `a power loss of clients does not hide a crash of servers`(nemesis: String) throws {
+    let clients = Self.faults("power-loss", with: #"victims: "client""#)
+    let faults = "restart_all: true, \(Self.faults("crash")), \(clients)"
+    let all = try plans(scenario(faults, nemesis: nemesis)).joined()
+    #expect(Set(all.map(\.fault.kind)) == [.crash])
+  }
+
+  @Test func `servers that restart all at once are not called exempt`() throws {
+    let obstacles = try [false, true].map { restartsAll in
+      let faults = "restart_all: \(restartsAll), \(Self.faults("crash"))"
+      let scenario = try scenario(faults, nemesis: "random", servers: 2)
+      return scenario.profile.obstacle(
+        to: scenario.profile.entries[0], at: scenario.cluster.roles[0], in: scenario.cluster)
+    }
+    #expect(obstacles == [.maxDown, nil])
+  }
+
+  @Test func `faults of whole domains stay random`() throws {
+    let often = #"every: "200ms", lasts: ["5ms", "6ms"]"#
+    let faults = """
+      domains: [["n1", "n2"]], \(Self.faults("pause")),
+      crash: { \(often), scope: "domain" }, partition: { \(often), shapes: ["zone"] }
+      """
+    let all = try plans(scenario(faults, servers: 5)).joined().map(\.fault)
+    #expect(Set(all.filter(\.isDowntime).flatMap(\.victims)) == [NodeID(0), NodeID(1)])
+    #expect(Set(all.compactMap { $0.as(CutFault.self)?.shape }) == [.zone])
+  }
+
+  @Test func `a split leaves no server on both sides`() throws {
+    let faults = Self.faults("partition", with: #"among: ["n1", "n2", "n3"], shapes: ["split"]"#)
+    let cuts = try plans(scenario(faults, servers: 5)).joined()
+      .compactMap { $0.fault.as(CutFault.self) }
+    #expect(!cuts.isEmpty)
+    #expect(cuts.allSatisfy { Set($0.group + $0.others).isSuperset(of: [NodeID(3), NodeID(4)]) })
+  }
+
   @Test(arguments: [
     ("adaptive", "", "no fault to place"), ("random", "restart_all: true", "no fault to restart"),
     ("adaptive", faults("crash", with: #"victims: "client""#), "no fault to place"),

@@ -52,6 +52,7 @@ extension FaultProfile {
       return .victims
     }
     guard contract?.kinds.contains(kind) ?? true else { return .assumedFaults }
+    if restartsAll, fullRestart(of: cluster) == entry { return nil }
     let targets = targets(of: entry, touching: role, in: cluster)
     guard !targets.isEmpty else { return .domains }
     guard FaultKind.boundedByMaxDown.contains(kind) else { return nil }
@@ -61,7 +62,8 @@ extension FaultProfile {
       return kind.isRolling ? refused > 0 : refused == targets.count
     }
     if kind.isPermanent, forbids(.minority) { return .majority }
-    switch (forbids(maxDown), contract.map { forbids($0.maxDown) } ?? false) {
+    let isUnbounded: Bool = restartsAll && isAdaptive(entry, in: cluster)
+    switch (!isUnbounded && forbids(maxDown), contract.map { forbids($0.maxDown) } ?? false) {
     case (true, true): return .bothMaxDown
     case (true, false): return .maxDown
     case (false, true): return .assumedMaxDown

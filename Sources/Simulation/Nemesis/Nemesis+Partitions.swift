@@ -15,14 +15,15 @@ extension Nemesis {
 
   private var canSplit: Bool { shapes.contains { $0 != "one-way" && $0 != "bridge" } }
 
-  /// The faults that separate every server from every other.
+  /// The faults that separate every server from every other; those that it may not separate join the last.
   func isolationOfAll(by draw: Draw) -> [Fault] {
     let clogs: Bool =
       profile.entry(of: .clog) != nil && (!canSplit || draw.purpose(53).happens(.percent(50)))
     guard clogs || canSplit else { return [] }
     let servers: [NodeID] = separable(by: clogs ? .clog : .cut)
+    let rest: [NodeID] = cluster.servers.filter { !servers.contains($0) }
     return servers.indices.dropLast().map { place in
-      let (group, others) = ([servers[place]], Array(servers[(place + 1)...]))
+      let (group, others) = ([servers[place]], (servers[(place + 1)...] + rest).sorted())
       return clogs ? clog(group, from: others) : cut(group, from: others, shape: "split")
     }
   }
@@ -77,9 +78,11 @@ extension Nemesis {
       (.everywhere, 8), (.anywhere, 3), (.withMinority, 1), (.withMajority, 3),
     ]
     let placement: Placement? = choose(from: options, topic: 11, by: draw)
-    for node in cluster.nodes(apartFrom: servers) where placement != .everywhere {
+    // A server on neither side would make a bridge of every shape.
+    for node in cluster.nodes(apartFrom: servers)
+    where placement != .everywhere || cluster.isServer(node) {
       let coin: Bool = draw.purpose(1_024 + UInt64(node.index)).happens(.percent(50))
-      let joinsMinority: Bool = placement == .withMinority || placement == .anywhere && coin
+      let joinsMinority: Bool = placement == .withMinority || placement != .withMajority && coin
       if joinsMinority { group.append(node) } else { others.append(node) }
     }
     return (group.sorted(), others.sorted())

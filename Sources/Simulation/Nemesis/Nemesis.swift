@@ -26,6 +26,7 @@ struct Nemesis: Sendable {
   /// As many as a kind of random fault may have.
   private static let mostMoves: UInt64 = 10_000
 
+  /// The scenario's profile, with only the entries that it may draw on.
   let profile: FaultProfile
   let cluster: ClusterShape
   /// The servers that it attacks in this run.
@@ -54,14 +55,16 @@ struct Nemesis: Sendable {
     profile: FaultProfile, cluster: ClusterShape, plan: FaultPlan, healsAt: Instant,
     randomness: Randomness
   ) {
-    (self.profile, self.cluster, self.healsAt) = (profile, cluster, healsAt)
+    var own: FaultProfile = profile
+    own.entries.removeAll { !profile.isPlaceable($0, in: cluster) }
+    (self.profile, self.cluster, self.healsAt) = (own, cluster, healsAt)
     temperament = randomness.draw(.swarm, Self.key)
     let groups: [[NodeID]] = cluster.groups.map(\.nodes).filter {
       $0.count > 1 && $0.allSatisfy(cluster.isServer)
     }
     arena = temperament.element(of: groups + [cluster.servers]) ?? cluster.servers
     observations = Observations(nodeCount: cluster.nodeCount)
-    timeout = Self.shortestTimeout(in: profile)
+    timeout = Self.shortestTimeout(in: own)
     deadline = .start + (healsAt - .start) / 4
     downtimes = plan.entries.compactMap { $0.downtime(in: cluster, until: healsAt) }
     awaited = cue(from: [(.success, 1), (.rare, 1)], topic: 9, by: temperament.purpose(1))

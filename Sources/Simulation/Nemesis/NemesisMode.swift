@@ -19,24 +19,43 @@ extension FaultKind {
 }
 
 extension FaultProfile {
-  /// Whether an adaptive nemesis takes an entry over; it leaves faults that hit only clients alone.
+  /// Whether an adaptive nemesis takes an entry over.
   package func isAdaptive(_ entry: Entry, in cluster: ClusterShape) -> Bool {
-    let kind: FaultKind = entry.parameters.kind
-    return nemesis == .adaptive && FaultKind.adaptive.contains(kind)
-      && (kind == .cut || kind == .clog || entry.victims.contains(where: cluster.isServer))
+    nemesis == .adaptive && FaultKind.adaptive.contains(entry.parameters.kind)
+      && isPlaceable(entry, in: cluster)
+  }
+
+  /// A nemesis aims at servers and quorums, so faults of clients alone or of whole domains are not its own.
+  func isPlaceable(_ entry: Entry, in cluster: ClusterShape) -> Bool {
+    let (kind, values): (FaultKind, ParameterValues) = (
+      entry.parameters.kind, entry.parameters.values
+    )
+    guard contract?.kinds.contains(kind) ?? true else { return false }
+    guard kind != .cut else { return (values["shapes"] as [String]).contains { $0 != "zone" } }
+    return kind == .clog
+      || FaultScope(of: values) != .domain && entry.victims.contains(where: cluster.isServer)
   }
 
   func entry(of kind: FaultKind) -> Entry? { entries.first { $0.parameters.kind == kind } }
 
-  /// The fault by which all servers restart at once: a power loss if there are any.
-  package var fullRestart: Entry? { entry(of: .powerLoss) ?? entry(of: .crash) }
+  /// The fault by which all servers restart at once: a power loss if the profile allows one.
+  package func fullRestart(of cluster: ClusterShape) -> Entry? {
+    [FaultKind.powerLoss, .crash].filter { contract?.kinds.contains($0) ?? true }.compactMap(entry)
+      .first { $0.victims.contains(where: cluster.isServer) }
+  }
+
+  /// Whether the system promises to survive that all victims of an entry are down at once.
+  package func assumesFullRestart(by entry: Entry, of cluster: ClusterShape) -> Bool {
+    contract.map { !cluster.exceeds($0.maxDown, down: entry.victims.filter(cluster.isServer)) }
+      ?? true
+  }
 
   /// In half of the runs, takes all servers down just before the heal, so that the last reads see only
   /// what is on their disks.
   func finalRestart(
     of cluster: ClusterShape, within span: Nanoseconds, by randomness: Randomness
   ) -> [FaultPlan.Entry] {
-    guard restartsAll, let entry = fullRestart,
+    guard restartsAll, span > .zero, let entry = fullRestart(of: cluster),
       randomness.draw(.faultPlan, Nemesis.key + 1).happens(.percent(50))
     else { return [] }
     let lasts: Nanoseconds = max(min(entry.rhythm.shortest, span / 4), Nanoseconds(1))
