@@ -164,7 +164,11 @@ extension ServerMachine {
     }
     effects.cancelTimer(Timer.timeout)
     effects.complete(operation, as: completion)
+    if session.hasSucceeded[request.function] == nil {
+      session.hasSucceeded[request.function] = false
+    }
     if case .ok = completion {
+      session.hasSucceeded[request.function] = true
       session.figures.successes += 1
       if isAfterHeal, case .message = request.course { session.hasServed = true }
     }
@@ -182,7 +186,7 @@ extension ServerMachine {
     if node.client.open == nil, node.client.finalStart == nil, workload.workload.hasFinalPhase {
       node.client.finalStart = effects.now
       planFinal(with: &effects)
-    } else if !workload.workload.hasFinalPhase, session.hasServed || workload.interval == nil {
+    } else if !workload.workload.hasFinalPhase, hasEvidence || workload.interval == nil {
       node.client.isDone = node.client.open == nil
     }
     guard effects.now - options.end >= options.patience else {
@@ -205,6 +209,9 @@ extension ServerMachine {
       end(with: &effects)
     }
   }
+
+  /// Whether `serves-again` and `stats` can pass; until then a run that ended would be undecided.
+  private var hasEvidence: Bool { session.hasServed && session.hasSucceeded.allSatisfy(\.value) }
 
   private var unfinishedClient: HostedNode? {
     session.nodes.first { $0.isClient && !$0.isGone && !$0.client.isDone }

@@ -26,6 +26,8 @@ final class ServerSession: @unchecked Sendable {
   var hasHealed: Bool = false
   /// Whether a server has answered an operation that began after the heal.
   var hasServed: Bool = false
+  /// For each kind of operation that has been tried, whether one has succeeded.
+  var hasSucceeded: SortedMap<String, Bool> = SortedMap()
   var hasEnded: Bool = false
   /// What has kept a server from recovering without being its fault.
   var waiver: String?

@@ -121,6 +121,30 @@ import Testing
     #expect(result.code == 2 && result.output.contains("no drain succeeded"), "\(result.output)")
   }
 
+  /// The driver refuses writes for longer than both phases last.
+  @Test func `a run goes on until every kind of operation has succeeded`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.write(
+      #"""
+      import json, sys, time
+      value, opens = None, time.monotonic() + 14
+      for line in sys.stdin:
+          body = json.loads(line)["body"]
+          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": value}
+          if body["type"] == "read" and value is None:
+              reply.update(type="error", code=20)
+          elif body["type"] == "write" and time.monotonic() < opens:
+              reply.update(type="error", code=11)
+          else:
+              value = body.get("to", body.get("value", value))
+          print(json.dumps({"body": reply}))
+      """#, to: "driver.py")
+    try bench.hosting("idle", clients: #"workload: "lin-kv", count: 1, rate: 5"#)
+    try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""driver.py""#)
+    let result = try bench.host()
+    #expect(result.code == 0, "\(result.output)")
+  }
+
   @Test func `a new cluster is the example of its name`() throws {
     let bench = try Workbench()
     let examples = Workbench.repository.appending(path: "examples/servers").path
