@@ -63,9 +63,11 @@ struct ProcessFile {
 
   /// The signal sets with some names, such as `SigBlk`, if this is `status`.
   func signalSets(_ names: [String]) -> [UInt64] {
-    let lines = text.split(separator: "\n")
+    // PostgreSQL signals at every commit, and splitting by characters would be a tenth of its runs.
+    let lines: [ArraySlice<UInt8>] = Array(text.utf8).split(separator: UInt8(ascii: "\n"))
     return names.map { name in
-      lines.first { $0.hasPrefix(name) }.flatMap { UInt64($0.suffix(16), radix: 16) } ?? 0
+      lines.first { $0.starts(with: name.utf8) }
+        .flatMap { UInt64(String(decoding: $0.suffix(16), as: UTF8.self), radix: 16) } ?? 0
     }
   }
 }
