@@ -51,6 +51,22 @@ unpack_packages() {
   PATH="$PATH:$scratch/packages/root/usr/bin:$scratch/packages/root/usr/sbin"
 }
 
+# `unpack_from RELEASE PACKAGE…` does the same with another release of Debian, ahead of this one's programs.
+unpack_from() {
+  local folder=$scratch/$1
+  local options=(-qq -o Dir::Etc::sourcelist="$folder/sources.list" -o Dir::Etc::sourceparts=-
+    -o Dir::State::lists="$folder/lists" -o Dir::Cache="$folder")
+  mkdir -p "$folder/lists/partial"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian $1 main" \
+    >"$folder/sources.list"
+  (
+    cd "$folder" || exit
+    apt-get "${options[@]}" update && apt-get "${options[@]}" download "${@:2}"
+    for package in *.deb; do dpkg -x "$package" root; done
+  )
+  PATH="$folder/root/usr/bin:$folder/root/usr/sbin:$PATH"
+}
+
 # The compiler is about a tenth faster with jemalloc. No program under test has it.
 build() {
   local allocator

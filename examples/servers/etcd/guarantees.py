@@ -19,6 +19,7 @@ SECONDS, TTL = 18, 3
 OPERATIONS = os.environ["OPERATIONS"].split()
 # The highest revision that a linearizable request has returned, and the last one that the watch has delivered.
 seen = watched = 1
+is_served = False
 
 
 def encode(text: str) -> str:
@@ -45,7 +46,7 @@ class Client:
 
 
 def keys(client: Client) -> None:
-    global seen
+    global seen, is_served
     weights = {"put": 4, "delete": 3, "get": 2, "compact": 1}
     name = random.choices(list(weights), [weights[name] * (name in OPERATIONS) for name in weights])[0]
     key = encode(f"key-{random.randrange(3)}")
@@ -56,7 +57,7 @@ def keys(client: Client) -> None:
     revision = int(client.call(method, key=key)["header"]["revision"])
     always(revision >= seen + (name == "put"), "the revision never decreases",
            {"request": name, "revision": revision, "earlier": seen})
-    seen = revision
+    seen, is_served = revision, True
 
 
 def watch(client: Client) -> None:
@@ -133,3 +134,6 @@ for work, timeout in [(keys, 2), (watch, 5), (lease, 1), (lock, 10)]:
     if work is keys or work.__name__ in OPERATIONS:
         threading.Thread(target=repeat, args=(work, Client(timeout)), daemon=True).start()
 time.sleep(SECONDS)
+# A run in which etcd has answered nothing must not pass; one that never ends is undecided.
+while not is_served:
+    time.sleep(1)

@@ -6,4 +6,5 @@ test -d data || pg_basebackup -U postgres -h "$ORRERY_NODES_PRIMARY" -D data --c
 # A power loss during the start can leave this file empty, and PostgreSQL then refuses to start.
 rm -f data/postmaster.pid
 exec postgres -D data -k /tmp -h '*' -c shared_buffers=4MB -c autovacuum=off -c wal_level=logical \
-  -c wal_sender_timeout=2s -c wal_retrieve_retry_interval=500ms -c synchronous_standby_names=walreceiver
+  -c wal_keep_size=64MB -c wal_sender_timeout=2s -c wal_retrieve_retry_interval=500ms \
+  -c synchronous_standby_names=walreceiver

@@ -14,6 +14,6 @@ fi
 # A power loss during the start can leave this file empty, and PostgreSQL then refuses to start.
 rm -f data/postmaster.pid
 exec postgres -D data -k /tmp -h '*' -c shared_buffers=4MB -c autovacuum=off -c deadlock_timeout=100ms \
-  -c wal_level=logical -c wal_retrieve_retry_interval=500ms -c tcp_user_timeout=5s \
+  -c wal_level=logical -c wal_keep_size=64MB -c wal_retrieve_retry_interval=500ms -c tcp_user_timeout=5s \
   -c idle_in_transaction_session_timeout=2s -c synchronous_commit="${SYNCHRONOUS_COMMIT:-on}" \
   -c synchronous_standby_names="${SYNCHRONOUS_STANDBY:-}"

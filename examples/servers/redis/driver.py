@@ -1,4 +1,5 @@
 """Performs set, queue and lock with redis-py, through Sentinel if the scenario has that role."""
+import contextlib
 import json
 import os
 import sys
@@ -19,15 +20,27 @@ else:
 lock = client.lock("lock", timeout=2)
 
 
+def dequeue() -> Body:
+    """Redis's reliable queue: an element stays in `taken` until it has arrived, so a lost reply loses nothing."""
+    try:
+        element = client.lmove("queue", "taken")
+    except redis.RedisError as error:
+        return {"code": UNAVAILABLE, "text": str(error)}
+    if element is None:
+        return {"code": EMPTY}
+    with contextlib.suppress(redis.RedisError):
+        client.lrem("taken", 1, element)
+    return {"element": int(element)}
+
+
 def perform(request: Body) -> Body:
     match request["type"]:
         case "read":
             return {"value": [int(element) for element in client.smembers("set")]}
         case "dequeue":
-            element = client.lpop("queue")
-            return {"code": EMPTY} if element is None else {"element": int(element)}
+            return dequeue()
         case "drain":
-            return {"elements": [int(element) for element in client.lpop("queue", 1_000_000) or []]}
+            return {"elements": [int(element) for key in ("queue", "taken") for element in client.lrange(key, 0, -1)]}
         case "acquire" if not lock.acquire(blocking=False):
             return {"code": CONFLICT}
         case "add":

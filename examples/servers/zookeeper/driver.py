@@ -10,7 +10,8 @@ from kazoo.handlers.threading import KazooTimeoutError
 
 Body = dict[str, Any]
 CRASH, NO_SUCH_KEY, PRECONDITION_FAILED, CONFLICT = 13, 20, 22, 30
-SYNCS = os.environ.get("SYNC") != "0"
+# What comes before each read: nothing, sync, or a write. Only a write is a quorum operation.
+BEFORE_READ = os.environ.get("BEFORE_READ", "write")
 client = KazooClient(os.environ["ORRERY_SERVER"], timeout=4, connection_retry={"max_tries": -1, "max_delay": 0.5})
 
 
@@ -25,8 +26,10 @@ def perform(request: Body) -> Body:
         except exceptions.NoNodeError:
             client.create_async(path, str(request["value"]).encode()).get(timeout=2)
         return {}
-    if SYNCS:
+    if BEFORE_READ == "sync":
         client.sync_async(path).get(timeout=2)
+    elif BEFORE_READ == "write":
+        client.set_async("/", b"").get(timeout=2)
     data, status = client.get_async(path).get(timeout=2)
     if request["type"] == "read":
         return {"value": int(data)}

@@ -11,7 +11,13 @@ enum ClusterTemplate {
         etcdThreeNodesJson5,
       ]
     ),
-    ("nats", [natsReadmeMd, natsDriverPy, natsPowerLossJson5, natsStartNatsSh, natsSwarmJson5]),
+    (
+      "nats",
+      [
+        natsReadmeMd, natsDivergedReplicasJson5, natsDriverPy, natsPowerLossJson5, natsStartNatsSh,
+        natsSwarmJson5,
+      ]
+    ),
     (
       "pipeline",
       [
@@ -38,7 +44,8 @@ enum ClusterTemplate {
     (
       "zookeeper",
       [
-        zookeeperReadmeMd, zookeeperDriverPy, zookeeperSetupSh, zookeeperStaleReadsJson5,
+        zookeeperReadmeMd, zookeeperDriverPy, zookeeperFirstSnapshotJson5,
+        zookeeperPausedLeaderJson5, zookeeperSetupSh, zookeeperStaleReadsJson5,
         zookeeperStartZookeeperSh, zookeeperSwarmJson5,
       ]
     ),

@@ -25,6 +25,7 @@ extension ClusterTemplate {
       OPERATIONS = os.environ["OPERATIONS"].split()
       # The highest revision that a linearizable request has returned, and the last one that the watch has delivered.
       seen = watched = 1
+      is_served = False
 
 
       def encode(text: str) -> str:
@@ -51,7 +52,7 @@ extension ClusterTemplate {
 
 
       def keys(client: Client) -> None:
-          global seen
+          global seen, is_served
           weights = {"put": 4, "delete": 3, "get": 2, "compact": 1}
           name = random.choices(list(weights), [weights[name] * (name in OPERATIONS) for name in weights])[0]
           key = encode(f"key-{random.randrange(3)}")
@@ -62,7 +63,7 @@ extension ClusterTemplate {
           revision = int(client.call(method, key=key)["header"]["revision"])
           always(revision >= seen + (name == "put"), "the revision never decreases",
                  {"request": name, "revision": revision, "earlier": seen})
-          seen = revision
+          seen, is_served = revision, True
 
 
       def watch(client: Client) -> None:
@@ -139,6 +140,9 @@ extension ClusterTemplate {
           if work is keys or work.__name__ in OPERATIONS:
               threading.Thread(target=repeat, args=(work, Client(timeout)), daemon=True).start()
       time.sleep(SECONDS)
+      # A run in which etcd has answered nothing must not pass; one that never ends is undecided.
+      while not is_served:
+          time.sleep(1)
 
       """#)
 }

@@ -17,7 +17,8 @@ extension ClusterTemplate {
 
       | scenario | shows | cured by |
       |---|---|---|
-      | `power-loss` | messages lost when all servers lose power | `sync_interval: always`, from NATS 2.10 on |
+      | `power-loss` | messages lost when all servers lose power | `SYNC_INTERVAL: "always"`, from NATS 2.10 on |
+      | `diverged-replicas` | a capsule for `orrery replay`: Debian 12's 2.9.10 loses messages in partitions | no setting |
       | `swarm` | kills, pauses and partitions |  |
 
       """#)

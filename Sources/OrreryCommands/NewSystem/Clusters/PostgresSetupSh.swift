@@ -10,7 +10,11 @@ extension ClusterTemplate {
       PATH="$PATH:$(pg_config --bindir 2>/dev/null || echo /usr/lib/postgresql/*/bin)"
       initdb --auth trust --no-sync --wal-segsize 1 data
       printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
+      # Without the template databases, each base backup and each recovery handles a third of the files.
       postgres --single -D data postgres <<END
+      UPDATE pg_database SET datistemplate = false;
+      DROP DATABASE template0;
+      DROP DATABASE template1;
       CREATE TABLE elements (element int);
       CREATE TABLE lists (key int PRIMARY KEY, list int[]);
       CREATE TABLE accounts AS SELECT generate_series(0, 4) AS id, 0 AS balance;

@@ -22,7 +22,7 @@ extension ClusterTemplate {
         varies: { "clients.workload": ["set", "queue"] },
         faults: {
           swarm: true, max_down: 1,
-          partition: { every: "4s", lasts: ["500ms", "5s"] },
+          partition: { among: ["redis", "client"], every: "4s", lasts: ["500ms", "5s"] },
           crash: { every: "6s", lasts: ["100ms", "3s"] },
           "power-loss": { every: "4s", lasts: ["100ms", "3s"] },
           pause: { every: "6s", lasts: ["200ms", "4s"] },

@@ -16,7 +16,9 @@ extension ClusterTemplate {
 
       | scenario | shows | cured by |
       |---|---|---|
-      | `stale-reads` | stale reads at a follower | `SYNC: "1"` |
+      | `stale-reads` | stale reads at a follower | `BEFORE_READ: "sync"` |
+      | `paused-leader` | stale reads despite `sync` | `BEFORE_READ: "write"` |
+      | `first-snapshot` | a new server does not restart after a power loss | `TRUST_EMPTY: "true"` |
       | `swarm` | registers under all faults |  |
 
       """#)

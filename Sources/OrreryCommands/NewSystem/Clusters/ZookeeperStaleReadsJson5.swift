@@ -20,7 +20,7 @@ extension ClusterTemplate {
           },
         },
         clients: {
-          workload: "lin-kv", count: 6, rate: 100, command: ["python3", "driver.py"], env: { SYNC: "0" },
+          workload: "lin-kv", count: 6, rate: 100, command: ["python3", "driver.py"], env: { BEFORE_READ: "nothing" },
         },
         faults: { partition: { among: "zookeeper", every: "1s", lasts: ["300ms", "800ms"], shapes: ["isolate"] } },
         phases: { chaos: "4s", quiet: "1s" },

@@ -7,14 +7,14 @@ extension ClusterTemplate {
       {
         orrery: 1,
         name: "zookeeper/swarm",
-        summary: "Writes, and reads after sync, are linearizable under all kinds of fault.",
+        summary: "Writes, and reads that follow a write, are linearizable under all kinds of fault.",
         system: {
           protocol: "programs", roles: { zookeeper: 3 },
           options: {
             programs: {
               zookeeper: {
                 setup: ["./setup.sh"], command: ["./start-zookeeper.sh"],
-                ready: { log: "- broadcast" }, leader: "LEADING",
+                ready: { log: "- broadcast" }, leader: "LEADING", env: { TRUST_EMPTY: "true" },
               },
             },
           },
