@@ -8,7 +8,8 @@ import Text
 /// A client: it gives its driver the operations of the workload, one at a time, and ends the run.
 ///
 /// Without a final phase it works on after the faults have healed, which shows what they have lost. With
-/// one it rests during the quiet phase, and then repeats its final reads until they succeed.
+/// one it rests during the quiet phase, and then repeats its final reads until they succeed. Faults can keep
+/// a kind of operation from ever succeeding, so in both cases the end waits until each kind has.
 extension ServerMachine {
   private static let pollInterval: Nanoseconds = .milliseconds(100)
 
@@ -43,7 +44,8 @@ extension ServerMachine {
     guard node.client.open == nil, !node.client.isDone, let workload = options.workload else {
       return
     }
-    let rests: Bool = workload.workload.hasFinalPhase && session.hasHealed
+    let rests: Bool =
+      workload.workload.hasFinalPhase && session.hasHealed && !worksOn(at: effects.now)
     guard node.client.planned != nil || !rests else { return }
     guard node.client.planned != nil || node.state == .ready else {
       return planOperation(with: &effects)
@@ -164,7 +166,14 @@ extension ServerMachine {
     }
     effects.cancelTimer(Timer.timeout)
     effects.complete(operation, as: completion)
-    if session.hasSucceeded[request.function] == nil {
+    if options.workload?.workload.hasFinalPhase == true, session.hasHealed, worksOn(at: effects.now)
+    {
+      session.postponement = max(session.postponement, sinceHeal(effects.now))
+    }
+    // A consumer's own restart asks nothing of the servers, and final reads are repeated anyway.
+    if request.function != "crash", node.client.finalStart == nil,
+      session.hasSucceeded[request.function] == nil
+    {
       session.hasSucceeded[request.function] = false
     }
     if case .ok = completion {
@@ -183,13 +192,19 @@ extension ServerMachine {
   func approachEnd(with effects: inout Effects<Frame>) {
     effects.setTimer(Timer.end, after: Self.pollInterval)
     guard session.hasHealed, let workload = options.workload else { return }
+    let sinceEnd: Nanoseconds = effects.now - options.end - session.postponement
+    if workload.workload.hasFinalPhase, node.client.finalStart == nil,
+      worksOn(at: effects.now) || sinceEnd < .zero
+    {
+      return
+    }
     if node.client.open == nil, node.client.finalStart == nil, workload.workload.hasFinalPhase {
       node.client.finalStart = effects.now
       planFinal(with: &effects)
     } else if !workload.workload.hasFinalPhase, hasEvidence || workload.interval == nil {
       node.client.isDone = node.client.open == nil
     }
-    guard effects.now - options.end >= options.patience else {
+    guard sinceEnd >= options.patience else {
       return endIfFinished(with: &effects)
     }
     let limit: String =
@@ -213,6 +228,15 @@ extension ServerMachine {
   /// Whether `serves-again` and `stats` can pass; until then a run that ended would be undecided.
   private var hasEvidence: Bool { session.hasServed && session.hasSucceeded.allSatisfy(\.value) }
 
+  /// Whether the rest before the final reads must wait for a kind of operation that has never succeeded.
+  private func worksOn(at now: LocalTime) -> Bool {
+    !session.hasSucceeded.allSatisfy(\.value) && sinceHeal(now) < options.patience
+  }
+
+  private func sinceHeal(_ now: LocalTime) -> Nanoseconds {
+    now - LocalTime(nanoseconds: options.chaos.count)
+  }
+
   private var unfinishedClient: HostedNode? {
     session.nodes.first { $0.isClient && !$0.isGone && !$0.client.isDone }
   }
@@ -230,9 +254,7 @@ extension ServerMachine {
   /// The run ends with its last test program, whether or not the servers have had time to recover.
   private func endTests(with effects: inout Effects<Frame>) {
     guard unfinishedClient == nil else { return }
-    if let late = lateServer,
-      effects.now - LocalTime(nanoseconds: options.chaos.count) >= options.patience
-    {
+    if let late = lateServer, sinceHeal(effects.now) >= options.patience {
       let limit: String = DurationText.format(options.patience)
       let detail: String = "\(late.lack) until \(limit) after the heal (ready_within)"
       session.fail(.recovers, "was not ready again", at: late, detail: detail)

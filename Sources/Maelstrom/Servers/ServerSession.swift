@@ -28,6 +28,8 @@ final class ServerSession: @unchecked Sendable {
   var hasServed: Bool = false
   /// For each kind of operation that has been tried, whether one has succeeded.
   var hasSucceeded: SortedMap<String, Bool> = SortedMap()
+  /// How long the clients have worked on after the heal; their rest and their final reads come that much later.
+  var postponement: Nanoseconds = .zero
   var hasEnded: Bool = false
   /// What has kept a server from recovering without being its fault.
   var waiver: String?

@@ -35,7 +35,8 @@ extension Scenario {
       deployment, judges: options.workload?.judges(of: nil) ?? [], waitingFunctions: [])
     // The clients end the run; their clocks may be slow by a tenth.
     let last: Nanoseconds = (options.workload?.timeout ?? .zero) * 2 + WorkloadOptions.finalTime
-    let overtime: Nanoseconds = options.patience + last
+    let overtime: Nanoseconds =
+      options.patience * (options.workload?.workload.hasFinalPhase == true ? 2 : 1) + last
     setup.overtime = (overtime + (world.chaos + world.quiet + overtime) / 8).count
     setup.judgesProgress = false
     return setup

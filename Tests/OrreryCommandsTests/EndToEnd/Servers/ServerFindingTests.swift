@@ -145,6 +145,32 @@ import Testing
     #expect(result.code == 0, "\(result.output)")
   }
 
+  /// An element shows 900 ms after its add, so the final read must still wait for a whole quiet phase.
+  @Test(arguments: [(14, 0), (1_000, 1)])
+  func `the final reads wait until an add has succeeded`(opens: Int, code: Int32) throws {
+    let bench = try Workbench.withNodes()
+    try bench.write(
+      #"""
+      import json, sys, time
+      added, opens = {}, time.monotonic() + \#(opens)
+      for line in sys.stdin:
+          body, now = json.loads(line)["body"], time.monotonic()
+          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+          if body["type"] == "read":
+              reply["value"] = [element for element in added if added[element] + 0.9 < now]
+          elif body["type"] == "add" and now < opens:
+              reply.update(type="error", code=11)
+          elif body["type"] == "add":
+              added[body["element"]] = now
+          print(json.dumps({"body": reply}))
+      """#, to: "driver.py")
+    try bench.hosting("idle", clients: #"workload: "set", count: 1, rate: 5"#)
+    try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""driver.py""#)
+    let result = try bench.host()
+    #expect(result.code == code, "\(result.output)")
+    #expect(result.output.contains("no add succeeded") == (code == 1))
+  }
+
   @Test func `a new cluster is the example of its name`() throws {
     let bench = try Workbench()
     let examples = Workbench.repository.appending(path: "examples/servers").path
