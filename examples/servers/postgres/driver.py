@@ -1,4 +1,5 @@
 """Performs txn-list-append, bank and set with psycopg2, on whichever server accepts writes."""
+import contextlib
 import json
 import os
 import sys
@@ -59,7 +60,8 @@ def answer(request: Body) -> Body:
         connection.commit()
         return result | {"type": request["type"] + "_ok"}
     except psycopg2.extensions.TransactionRollbackError as error:
-        connection.rollback()
+        with contextlib.suppress(psycopg2.Error):
+            connection.rollback()
         return {"type": "error", "code": ABORT, "text": str(error)}
     except psycopg2.Error as error:
         if connection is not None:

@@ -40,7 +40,8 @@ def perform(request: Body) -> Body:
         case "dequeue":
             return dequeue()
         case "drain":
-            return {"elements": [int(element) for key in ("queue", "taken") for element in client.lrange(key, 0, -1)]}
+            left = client.lrange("queue", 0, -1) + client.lrange("taken", 0, -1)
+            return {"elements": [int(element) for element in left]}
         case "acquire" if not lock.acquire(blocking=False):
             return {"code": CONFLICT}
         case "add":

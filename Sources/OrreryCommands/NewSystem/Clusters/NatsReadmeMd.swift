@@ -18,7 +18,7 @@ extension ClusterTemplate {
       | scenario | shows | cured by |
       |---|---|---|
       | `power-loss` | messages lost when all servers lose power | `SYNC_INTERVAL: "always"`, from NATS 2.10 on |
-      | `diverged-replicas` | a capsule for `orrery replay`: Debian 12's 2.9.10 loses messages in partitions | no setting |
+      | `diverged-replicas` | a capsule: 2.9.10 loses messages in partitions | not seen with 2.10.27 |
       | `swarm` | kills, pauses and partitions |  |
 
       """#)
