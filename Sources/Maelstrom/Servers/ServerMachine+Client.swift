@@ -5,15 +5,11 @@ import Simulation
 import Supervisor
 import Text
 
-/// A client: it gives its driver the operations of the workload, one at a time, and ends the run.
-///
-/// Without a final phase it works on after the faults have healed, which shows what they have lost. With
-/// one it rests during the quiet phase, and then repeats its final reads until they succeed. Faults can keep
-/// a kind of operation from ever succeeding, so in both cases the end waits until each kind has.
+/// A client: it gives its driver the operations of the workload, one at a time.
 extension ServerMachine {
-  private static let pollInterval: Nanoseconds = .milliseconds(100)
+  static let pollInterval: Nanoseconds = .milliseconds(100)
 
-  private var options: ServerOptions { session.options }
+  var options: ServerOptions { session.options }
   private var worker: Int { node.id.denseIndex - options.cluster.serverCount }
 
   func beginClient(with effects: inout Effects<Frame>) {
@@ -29,7 +25,7 @@ extension ServerMachine {
     effects.setTimer(Timer.operation, after: effects.choose().between(.zero, mean * 2))
   }
 
-  private func planFinal(with effects: inout Effects<Frame>) {
+  func planFinal(with effects: inout Effects<Frame>) {
     guard let start = node.client.finalStart,
       let (request, delay) = session.workload?.finalRequest(
         of: worker, after: node.client.finalCount),
@@ -172,12 +168,12 @@ extension ServerMachine {
     }
     // A consumer's own restart asks nothing of the servers, and final reads are repeated anyway.
     if request.function != "crash", node.client.finalStart == nil,
-      session.hasSucceeded[request.function] == nil
+      session.successes[request.function] == nil
     {
-      session.hasSucceeded[request.function] = false
+      session.successes[request.function] = 0
     }
     if case .ok = completion {
-      session.hasSucceeded[request.function] = true
+      session.successes[request.function] = (session.successes[request.function] ?? 0) + 1
       session.figures.successes += 1
       if isAfterHeal, case .message = request.course { session.hasServed = true }
     }
@@ -186,95 +182,5 @@ extension ServerMachine {
       session.workload?.retire(worker)
     }
     planOperation(with: &effects)
-  }
-
-  /// Called from the end of the quiet phase on, until all clients are done and all servers ready.
-  func approachEnd(with effects: inout Effects<Frame>) {
-    effects.setTimer(Timer.end, after: Self.pollInterval)
-    guard session.hasHealed, let workload = options.workload else { return }
-    let sinceEnd: Nanoseconds = effects.now - options.end - session.postponement
-    if workload.workload.hasFinalPhase, node.client.finalStart == nil,
-      worksOn(at: effects.now) || sinceEnd < .zero
-    {
-      return
-    }
-    if node.client.open == nil, node.client.finalStart == nil, workload.workload.hasFinalPhase {
-      node.client.finalStart = effects.now
-      planFinal(with: &effects)
-    } else if !workload.workload.hasFinalPhase, hasEvidence || workload.interval == nil {
-      node.client.isDone = node.client.open == nil
-    }
-    guard sinceEnd >= options.patience else {
-      return endIfFinished(with: &effects)
-    }
-    let limit: String =
-      "\(DurationText.format(options.patience)) after the quiet phase (ready_within)"
-    if let late = lateServer {
-      session.fail(
-        .recovers, "was not ready again", at: late, detail: "\(late.lack) until \(limit)")
-    } else if !session.hasServed, session.waiver == nil, workload.interval != nil {
-      let last: String = node.client.lastError.map { ", and last saw \($0)" } ?? ""
-      let detail: String = "had no operation succeed from the heal until \(limit)\(last)"
-      session.fail(.servesAgain, "was never served again", at: node, detail: detail)
-    } else {
-      if workload.workload.hasFinalPhase, let other = unfinishedClient {
-        let doubt: Caveats.Claim.Kind = .undecided("the final read of \(other.id) never succeeded")
-        session.doubts.append(Caveats.Claim(ServerRule.servesAgain.rule.slug, kind: doubt))
-      }
-      end(with: &effects)
-    }
-  }
-
-  /// Whether `serves-again` and `stats` can pass; until then a run that ended would be undecided.
-  private var hasEvidence: Bool { session.hasServed && session.hasSucceeded.allSatisfy(\.value) }
-
-  /// Whether the rest before the final reads must wait for a kind of operation that has never succeeded.
-  private func worksOn(at now: LocalTime) -> Bool {
-    !session.hasSucceeded.allSatisfy(\.value) && sinceHeal(now) < options.patience
-  }
-
-  private func sinceHeal(_ now: LocalTime) -> Nanoseconds {
-    now - LocalTime(nanoseconds: options.chaos.count)
-  }
-
-  private var unfinishedClient: HostedNode? {
-    session.nodes.first { $0.isClient && !$0.isGone && !$0.client.isDone }
-  }
-
-  private var lateServer: HostedNode? {
-    session.nodes.first {
-      !$0.isClient && !$0.isGone && $0.state != .ready && $0.damage == nil && session.waiver == nil
-    }
-  }
-
-  private func endIfFinished(with effects: inout Effects<Frame>) {
-    if unfinishedClient == nil, lateServer == nil { end(with: &effects) }
-  }
-
-  /// The run ends with its last test program, whether or not the servers have had time to recover.
-  private func endTests(with effects: inout Effects<Frame>) {
-    guard unfinishedClient == nil else { return }
-    if let late = lateServer, sinceHeal(effects.now) >= options.patience {
-      let limit: String = DurationText.format(options.patience)
-      let detail: String = "\(late.lack) until \(limit) after the heal (ready_within)"
-      session.fail(.recovers, "was not ready again", at: late, detail: detail)
-    }
-    // The recovery of others says nothing about one that has not had its time.
-    if lateServer != nil { session.counts[.recovers] = 0 }
-    end(with: &effects)
-  }
-
-  private func end(with effects: inout Effects<Frame>) {
-    guard session.failure == nil else { return }
-    if session.hasServed { session.counts[.servesAgain] += 1 }
-    // Without a drain, what is still in the queue would count as lost.
-    if options.workload?.workload == .queue, session.workload?.finalRequest(of: 0, after: 1) != nil
-    {
-      session.historyWaiver = session.historyWaiver ?? "a queue that was never drained"
-      let doubt: Caveats.Claim.Kind = .undecided("no drain succeeded")
-      session.doubts.append(Caveats.Claim(ServerRule.servesAgain.rule.slug, kind: doubt))
-    }
-    session.hasEnded = true
-    effects.endRun()
   }
 }

@@ -26,8 +26,8 @@ final class ServerSession: @unchecked Sendable {
   var hasHealed: Bool = false
   /// Whether a server has answered an operation that began after the heal.
   var hasServed: Bool = false
-  /// For each kind of operation that has been tried, whether one has succeeded.
-  var hasSucceeded: SortedMap<String, Bool> = SortedMap()
+  /// For each kind of operation that has been tried, how many have succeeded.
+  var successes: SortedMap<String, Int> = SortedMap()
   /// How long the clients have worked on after the heal; their rest and their final reads come that much later.
   var postponement: Nanoseconds = .zero
   var hasEnded: Bool = false

@@ -171,6 +171,34 @@ import Testing
     #expect(result.output.contains("no add succeeded") == (code == 1))
   }
 
+  /// The store opens after the quiet phase, and one commit alone would leave isolation undecided.
+  @Test func `transactions go on until there are enough commits to judge`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.write(
+      #"""
+      import json, sys, time
+      lists, opens = {}, time.monotonic() + 14
+      for line in sys.stdin:
+          body = json.loads(line)["body"]
+          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+          if body["type"] == "txn" and time.monotonic() < opens:
+              reply.update(type="error", code=11)
+          elif body["type"] == "txn":
+              reply["txn"] = body["txn"]
+              for step in reply["txn"]:
+                  if step[0] == "r":
+                      step[2] = list(lists.get(step[1], []))
+                  else:
+                      lists.setdefault(step[1], []).append(step[2])
+          print(json.dumps({"body": reply}))
+      """#, to: "driver.py")
+    try bench.hosting("idle", clients: #"workload: "txn-list-append", count: 1, rate: 5"#)
+    try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""driver.py""#)
+    let result = try bench.host()
+    #expect(result.code == 0, "\(result.output)")
+    #expect(result.output.contains(#/"ok":2[01]}/#), "\(result.output)")
+  }
+
   @Test func `a new cluster is the example of its name`() throws {
     let bench = try Workbench()
     let examples = Workbench.repository.appending(path: "examples/servers").path
