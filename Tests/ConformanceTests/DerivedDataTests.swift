@@ -54,6 +54,20 @@ import Testing
     #expect(run.outcome.verdict == .valid, "\(String(describing: run.outcome.finding))")
   }
 
+  /// A commit takes about 50 ms and the offset is stored every 5 ms, so a slot confirmation is always due.
+  @Test func `slot confirmations do not starve an incremental snapshot`() throws {
+    let busy: KeyValuePairs = [
+      "clients.keys": "64", "clients.writes": "100000",
+      "system.options.database.fetch_interval": "30ms",
+      "system.options.connector.snapshot": "incremental",
+      "system.options.connector.offset_flush_interval": "5ms",
+    ]
+    let run = try Repository.run(
+      "derived-data/decoding-swarm", with: busy, seed: 0x44f3_2ce5_3531_d21b)
+    #expect(run.outcome.verdict == .valid)
+    #expect(try run.outcome.result(of: "view-converges").standing == .held)
+  }
+
   @Test func `a stream that does not wait for standbys shows a commit that a failover loses`()
     throws
   {

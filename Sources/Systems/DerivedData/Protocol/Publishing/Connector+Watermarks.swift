@@ -24,6 +24,7 @@ extension Connector {
   mutating func openWindow(_ effects: inout Effects<Message>) {
     guard window == nil, progress.nextChunk != nil, !session.inner.isBusy else { return }
     window = WatermarkWindow(token: [Int64(epoch), effects.now.nanoseconds])
+    isChunkOvertaken = false
     writeWatermark(&effects)
   }
 

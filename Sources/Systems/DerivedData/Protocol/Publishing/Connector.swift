@@ -45,6 +45,8 @@ struct Connector: StateMachine {
   /// The position that was last written to the slot.
   var confirmed: UInt64 = 0
   var window: WatermarkWindow?
+  /// Whether a slot confirmation has gone ahead of the next chunk, which then has the next turn.
+  var isChunkOvertaken: Bool = false
   /// Only in a known bug: the table as it was before the slot existed.
   var earlyRows: [DatabaseRow]?
   /// Whether the snapshot replaces a stream that has failed.
@@ -175,11 +177,17 @@ struct Connector: StateMachine {
   }
 
   /// Lets the database drop the log up to the durable offset.
+  ///
+  /// Confirmations and chunks share one session. Under steady writes a confirmation is always due, so the two
+  /// take turns; otherwise the snapshot would starve.
   private mutating func confirmSlot(_ effects: inout Effects<Message>) {
+    let isChunkDue: Bool = window == nil && progress.nextChunk != nil
+    guard !(isChunkDue && isChunkOvertaken) else { return }
     // The confirmation is itself a record, which alone is not worth another.
     guard !session.inner.isBusy, let position = checkpoint.durable?.offset?.position,
       position > confirmed + 1
     else { return }
+    isChunkOvertaken = isChunkDue
     writeSlot(position, &effects)
   }
 
