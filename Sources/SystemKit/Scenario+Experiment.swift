@@ -12,7 +12,7 @@ extension Scenario {
     if let step = reconfigurations.first, !setup.reconfigures {
       throw step.value.failure(
         "this protocol has no action \"\(Reconfiguration.action)\"",
-        hint: "remove the step; docs/faults.md says which protocols have it")
+        hint: "remove the step; docs/reference/faults.md says which protocols have it")
     }
     let hasClients = !cluster.clients.isEmpty
     if !hasClients, checks.progress, let named = checks.eventually?.first {

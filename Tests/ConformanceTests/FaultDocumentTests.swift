@@ -6,7 +6,7 @@ import Scenarios
 import Simulation
 import Testing
 
-/// `docs/faults.md` and the pages of network, disk and clock faults are the catalogue, and their examples run.
+/// `faults.md` and the pages of network, disk and clock faults are the catalogue, and their examples run.
 @Suite struct FaultDocumentTests {
   /// The text with every run of white space as one blank.
   private func folded(_ text: String) -> String {
@@ -15,7 +15,7 @@ import Testing
 
   private func catalogue() throws -> String {
     try ["faults", "network-faults", "disk-faults", "clock-faults"].map {
-      try Repository.text("docs/\($0).md")
+      try Repository.text("docs/reference/\($0).md")
     }
     .joined(separator: "\n")
   }
@@ -36,7 +36,7 @@ import Testing
     let examples = parts.filter { $0.hasPrefix("json5\n") }.map { String($0.dropFirst(6)) }
     #expect(examples.count >= 1)
     for example in examples {
-      let scenario = try Scenario(SourceText(example, file: "docs/faults.md"))
+      let scenario = try Scenario(SourceText(example, file: "docs/reference/faults.md"))
       let experiment = try OrreryCatalog.systems.experiment(for: scenario)
       var idle = experiment.owedEvidence
       for seed in UInt64(1)...20 where seed <= 2 || !idle.isEmpty {

@@ -1,11 +1,11 @@
 import Exploration
 import Testing
 
-/// The tables of docs/transactions.md, cell by cell.
+/// The tables of docs/systems/transactions.md, cell by cell.
 @Suite struct IsolationMatrixTests {
   /// The rows of the table whose header begins so: the names in the first column, and "occurs" by column.
   private func table(_ header: String) throws -> [(row: [String], column: String, occurs: Bool)] {
-    let lines = try Repository.text("docs/transactions.md")
+    let lines = try Repository.text("docs/systems/transactions.md")
       .split(separator: "\n", omittingEmptySubsequences: false)
       .drop { !$0.hasPrefix("| \(header)") }.prefix { $0.hasPrefix("|") }
     let rows = lines.map { $0.split(separator: "|") }

@@ -5,7 +5,7 @@ import SystemKit
 import Testing
 import Text
 
-/// `docs/scenarios.md` and `docs/scenario.schema.json` say what the decoders do.
+/// `docs/reference/scenarios.md` and `docs/scenario.schema.json` say what the decoders do.
 @Suite struct ScenarioReferenceTests {
   /// A key in one of the reference's tables.
   private struct Row {
@@ -33,7 +33,7 @@ import Text
   private func rows(
     under heading: String, in page: String = "scenarios", prefix: String, column: Int = 1
   ) throws -> [Row] {
-    let lines = try Repository.text("docs/\(page).md").split(separator: "\n")
+    let lines = try Repository.text("docs/reference/\(page).md").split(separator: "\n")
     let start = try #require(lines.firstIndex { $0.hasSuffix("# \(heading)") }, "\(heading)")
     let table = lines[(start + 1)...].prefix { !$0.hasPrefix("#") }
       .filter { $0.hasPrefix("| `") || $0.hasPrefix("| [`") }

@@ -3,7 +3,7 @@ import Testing
 /// The tutorial's code is the example's: what a reader types is what the gate builds and runs.
 @Suite struct TutorialTests {
   @Test func `every piece of code in the tutorial is a piece of the file that it names`() throws {
-    let page = try Repository.text("docs/your-own-system.md")
+    let page = try Repository.text("docs/guides/your-own-system.md")
     let pieces = page.matches(of: /<!-- from: ([^ ]+) -->\n```swift\n((?:(?!```)[\s\S])*)```/)
     #expect(pieces.count >= 8)
     #expect(pieces.count == page.matches(of: /```swift/).count, "every piece names its file")
@@ -17,7 +17,7 @@ import Testing
     throws
   {
     let test = try Repository.text("examples/swift-test/Tests/FailoverTests/FailoverTests.swift")
-    #expect(try Repository.text("docs/swift-testing.md").contains("```swift\n\(test)```"))
+    #expect(try Repository.text("docs/guides/swift-testing.md").contains("```swift\n\(test)```"))
     #expect(test.ranges(of: "import ").count == 1 && test.count { $0 == "\n" } <= 20)
   }
 }

@@ -198,7 +198,7 @@ struct CompletenessTests {
   }
 
   @Test func `every target name that dependents cannot have is documented`() throws {
-    let page = try #require(Repository.file("docs/swift-package.md")).text
+    let page = try #require(Repository.file("docs/guides/swift-package.md")).text
     let names = Repository.folders(in: "Sources") + Repository.folders(in: "Sources/Systems")
     for name in names where name != "Systems" && !name.lowercased().hasPrefix("orrery") {
       #expect(page.contains("`\(name)`"), "\(name): list it, or give it the prefix Orrery")
@@ -213,7 +213,7 @@ struct CompletenessTests {
   }
 
   @Test func `every decision has a number of its own`() {
-    let names = Repository.files(below: "docs/decisions", ending: ".md").map(\.name)
+    let names = Repository.files(below: "docs/internals/decisions", ending: ".md").map(\.name)
     let numbers = names.map { $0.prefix { $0 != "-" } }
     #expect(Set(numbers).count == names.count, "\(names)")
     #expect(numbers.allSatisfy { $0.count == 4 && $0.allSatisfy(\.isNumber) }, "\(names)")

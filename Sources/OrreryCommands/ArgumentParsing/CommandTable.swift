@@ -245,7 +245,8 @@ extension CommandSpecification {
       .value(
         .runs, "N", .integer(1 ... .max), help: "For workers: runs per sample (default: 200)."),
       .flag(.check, help: "Fail if slower than the committed threshold."),
-      .flag(.scale, help: "Measure scaling by size instead, and write docs/performance.md."),
+      .flag(
+        .scale, help: "Measure scaling by size instead, and write docs/internals/performance.md."),
     ],
     example: "\(Program.name) bench --check")
 

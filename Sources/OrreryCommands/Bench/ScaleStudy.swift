@@ -5,8 +5,8 @@ import Terminal
 
 /// `orrery bench --scale`: whether an event costs the same in small and large worlds.
 struct ScaleStudy {
-  private static let document = "docs/performance.md"
-  private static let picture = "docs/performance.svg"
+  private static let document = "docs/internals/performance.md"
+  private static let picture = "docs/internals/performance.svg"
   private static let beginMark = "<!-- scale: begin, written by orrery bench --scale -->"
   private static let endMark = "<!-- scale: end -->"
 

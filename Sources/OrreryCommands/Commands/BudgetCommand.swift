@@ -59,7 +59,7 @@ struct BudgetCommand {
     guard let name = context.arguments[.axis] ?? (axes.count == 1 ? names[0] : nil) else {
       throw CommandFailure(
         axes.isEmpty
-          ? "\(Program.name) budget: \(file.reference) has no axes\n  docs/scenarios.md shows how to add one\n"
+          ? "\(Program.name) budget: \(file.reference) has no axes\n  see docs/reference/scenarios.md\n"
           : "\(Program.name) budget: choose an axis with --axis: \(names.joined(separator: ", "))\n",
         code: .usage)
     }

@@ -68,7 +68,7 @@ import Testing
     let result = try workbench.orrery("explain \(run) --svg story.svg")
     #expect(result.output.hasSuffix("wrote story.svg\n"))
     let picture = try workbench.read("story.svg")
-    let shown = Workbench.repository.appending(path: "docs/stale-vote-reply.svg")
+    let shown = Workbench.repository.appending(path: "docs/images/stale-vote-reply.svg")
     #expect(picture == (try String(contentsOf: shown, encoding: .utf8)), "orrery explain \(run)")
     #expect(picture.hasPrefix("<svg ") && picture.hasSuffix("</svg>\n"))
     #expect(picture.contains("VIOLATION") && picture.contains(">n1</text>"))

@@ -89,13 +89,15 @@ import Testing
   /// What a page shows of studies, command by command, is what happens to whoever types it.
   @Test func `the tutorial shows what the program says`() throws {
     let page = try String(
-      contentsOf: Workbench.repository.appending(path: "docs/study.md"), encoding: .utf8)
+      contentsOf: Workbench.repository.appending(path: "docs/guides/study.md"), encoding: .utf8)
     let run = try #require(page.firstMatch(of: /orrery study (\S+@\d+)/)).1
     let shown = page.matches(of: /```text\n([^`]*)```/).map(\.1).filter { $0.hasPrefix("[") }
     let commands = shown.joined().matches(of: /(?m)^\[.*\] > (.+)$/).map { String($0.1) }
     #expect(commands.count >= 5)
     let said = try study(String(run), commands).output
-    for part in shown { #expect(said.contains(part), "docs/study.md shows otherwise:\n\(said)") }
+    for part in shown {
+      #expect(said.contains(part), "docs/guides/study.md shows otherwise:\n\(said)")
+    }
   }
 
   @Test func `a client asks when somebody wants it to, and that is kept`() throws {

@@ -75,7 +75,7 @@ struct ListCommand {
             name: $0.rawValue, summary: $0.guide.summary, details: [$0.guide.semantics] + $0.details
           )
         })
-      context.hint("\nEvery kind takes every, lasts and victims; docs/faults.md has examples.")
+      context.hint("\nEvery kind takes every, lasts and victims; see docs/reference/faults.md.")
     case .failures: try list(KeptFindings().all.map { ListItem(name: $0, summary: $1) })
     case .formats:
       try list(HistoryFormat.allCases.map { ListItem(name: $0.rawValue, summary: $0.summary) })

@@ -4,7 +4,7 @@ extension ClusterTemplate {
   static let etcdGuaranteesSwarmJson5: SystemTemplate.File = SystemTemplate.File(
     path: "guarantees-swarm.json5",
     text: #"""
-      // Debian 12's etcd 3.4.23 breaks some of these guarantees: see Orrery's docs/real-server-bugs.md.
+      // Debian 12's etcd 3.4.23 breaks some of these guarantees: see Orrery's docs/internals/real-server-bugs.md.
       {
         orrery: 1,
         name: "etcd/guarantees-swarm",

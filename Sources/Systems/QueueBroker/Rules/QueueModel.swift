@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// What a queue should be after the commands so far, by the promises of docs/queues.md.
+/// What a queue should be after the commands so far, by the promises of docs/systems/queues.md.
 struct QueueModel: Sendable {
   /// A message that is neither done nor a dead letter.
   private struct Item: Sendable {
