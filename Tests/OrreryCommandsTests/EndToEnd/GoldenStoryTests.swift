@@ -35,9 +35,9 @@ enum GoldenStories {
   }
 }
 
-/// The one of the bug in the README, and what holds for all.
+/// The one that the guide to findings follows, and what holds for all.
 @Suite struct GoldenStoryTests {
-  @Test func `the story of the bug in the README is told in the same words`() throws {
+  @Test func `the story of the stale vote is told in the same words`() throws {
     try GoldenStories.expectToldAlike("raft-stale-vote-reply.txt")
   }
 
