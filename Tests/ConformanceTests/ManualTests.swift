@@ -1,0 +1,38 @@
+import Catalog
+import Exploration
+import Scenarios
+import SystemKit
+import Testing
+import Text
+
+/// What a reader copies from the manual runs, and every page can be found.
+@Suite struct ManualTests {
+  /// The consensus page compares five systems that have pages of their own.
+  private static let systemPages = Repository.files(in: "docs/systems", suffix: ".md")
+    .filter { $0 != "consensus.md" }
+
+  @Test(arguments: systemPages)
+  func `the scenario on a system's page passes`(page: String) throws {
+    let text = try Repository.text("docs/systems/\(page)")
+    let heading = try #require(text.firstRange(of: "\n## A scenario\n"))
+    let block = try #require(text[heading.upperBound...].firstMatch(of: /```json5\n([^`]*)```/))
+    let scenario = try Scenario(SourceText(String(block.1), file: page))
+    let outcome = try OrreryCatalog.systems.experiment(for: scenario).run(seed: 1).outcome
+    #expect(outcome.verdict == .valid, "\(String(describing: outcome.finding))")
+  }
+
+  @Test func `the index links to every page`() throws {
+    let index = try Repository.text("docs/README.md")
+    let pages = Repository.files(in: "docs", suffix: ".md")
+    #expect(pages.count > Self.systemPages.count)
+    for page in pages where page != "README.md" && !page.hasPrefix("internals/decisions/") {
+      #expect(index.contains("](\(page))"), "docs/README.md lacks \(page)")
+    }
+  }
+
+  @Test func `the README is short, and shows the scenario that its first command runs`() throws {
+    let readme = try Repository.text("README.md")
+    #expect(readme.contains("```json5\n\(try Repository.text("examples/orders.json5"))```"))
+    #expect(readme.split(whereSeparator: \.isWhitespace).count <= 900)
+  }
+}
