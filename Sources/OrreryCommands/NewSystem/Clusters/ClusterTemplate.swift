@@ -44,7 +44,7 @@ enum ClusterTemplate {
     (
       "zookeeper",
       [
-        zookeeperReadmeMd, zookeeperDriverPy, zookeeperFirstSnapshotJson5,
+        zookeeperReadmeMd, zookeeperDriverPy, zookeeperFirstSnapshotJson5, zookeeperLogGapJson5,
         zookeeperPausedLeaderJson5, zookeeperSetupSh, zookeeperStaleReadsJson5,
         zookeeperStartZookeeperSh, zookeeperSwarmJson5,
       ]

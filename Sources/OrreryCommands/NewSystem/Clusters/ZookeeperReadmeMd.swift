@@ -19,7 +19,14 @@ extension ClusterTemplate {
       | `stale-reads` | stale reads at a follower | `BEFORE_READ: "sync"` |
       | `paused-leader` | stale reads despite `sync` | `BEFORE_READ: "write"` |
       | `first-snapshot` | a new server does not restart after a power loss | `TRUST_EMPTY: "true"` |
-      | `swarm` | registers under all faults |  |
+      | `log-gap` | a follower loses committed writes from its log | a newer version |
+      | `swarm` | registers under all faults; on 3.8.0 it finds `log-gap` too |  |
+
+      Debian 12 has 3.8.0. To test another version, such as 3.9.6, put its jars on the class path:
+
+      ```sh
+      export CLASSPATH=FOLDER/zookeeper-jute.jar:FOLDER/zookeeper.jar
+      ```
 
       """#)
 }
