@@ -72,6 +72,11 @@ extension DynamoConfiguration {
     }
   }
 
+  /// The setting that lets stand-ins alone answer a read while its replicas are slow, if there is one.
+  var standInReadWaiver: String? {
+    quorum == .sloppy && hintLifetime > .zero ? "quorum: \"sloppy\"" : nil
+  }
+
   /// Whether a replica that missed a delete can bring the value back.
   private func mayResurrect(_ workload: DatabaseWorkload) -> Bool {
     resurrectionWaiver != nil && workload.mix.deletions > 0

@@ -27,13 +27,16 @@ extension System {
     options.adapt(to: workload, in: scenario.world)
     try scenario.refuse(options.complaint(about: workload))
     options.rules.defects = DynamoDefects(named: defects)
+    // Only the invariants see whether stand-ins alone have answered a read after the heal.
+    let unseen: String? = scenario.checks.invariants ? nil : options.standInReadWaiver
+    let promises: [Guarantee] = unseen == nil ? options.promises(workload) : []
     return Setup(
       machine: .init(
         options.servers.nodes, play: DynamoServer.Configuration(options),
         others: DatabaseClient.Configuration(
           workload: workload, servers: options.servers, clients: scenario.clientMembers)),
-      judges: workload.judges(promising: options.promises(workload), in: scenario.world) {
-        options.waiver(of: $0, for: workload)
+      judges: workload.judges(promising: promises, in: scenario.world) {
+        unseen ?? options.waiver(of: $0, for: workload)
       }.losingElements(if: options.rules.conflicts != .siblings && workload.mix.deletions == 0))
   }
 }

@@ -180,6 +180,8 @@ enum ReplicaDeed: Sendable {
   case spreads(KeyedCell, at: LocalTime, deadline: LocalTime)
   /// A coordinator answered a read that waits for so many copies.
   case returned(KeyedCell, copies: Int)
+  /// The quorum of that read had only stand-ins.
+  case readWithoutReplica
   /// A stand-in drops a hint at this time of its monotonic clock.
   case dropsHint(ReplicaStore.HintID, ReplicaStore.Hint, at: LocalTime)
 }

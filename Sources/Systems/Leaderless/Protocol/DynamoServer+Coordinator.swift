@@ -200,6 +200,10 @@ extension DynamoServer {
     } else {
       effects.observe(
         .returned(KeyedCell(key: task.key, cell: task.cell), copies: task.copies.told))
+      if options.quorum == .sloppy, !replicas(of: task).contains(where: { task.answers[$0] != nil })
+      {
+        effects.observe(.readWithoutReplica)
+      }
     }
     effects.note(outcome(of: task))
     effects.send(

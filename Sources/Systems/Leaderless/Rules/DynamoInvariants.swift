@@ -41,6 +41,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   var surveys: SurveyGhost = SurveyGhost()
   /// Whether the ring had begun to change when the faults healed.
   var wasChangingAtHeal: Bool = false
+  private var hasHealed: Bool = false
   private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<DynamoRule>()
 
@@ -92,6 +93,9 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       ghosts[node].hints[ReplicaStore.HintID(replica: replica, key: key)] = nil
     case .forgot(let keyed): try judgePurge(of: keyed, at: node)
     case .returned(let keyed, let copies): reads.append((keyed, copies))
+    // Such a read says nothing about the replicas, so the last reads no longer show their final state.
+    case .readWithoutReplica where hasHealed: caveats.historyWaiver = options.standInReadWaiver
+    case .readWithoutReplica: break
     case .spreads(let keyed, let now, let deadline):
       try judgeSpreading(of: keyed, isInTime: now < deadline, by: node)
     case .purged(let keyed, let until): notePurge(keyed, at: node, until: until)
@@ -154,6 +158,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
 
   /// Notes which hints are owed back.
   mutating func observeHeal() {
+    hasHealed = true
     wasChangingAtHeal = stage > .old
     noteTombstonesAtHeal()
     for node in ghosts.keys {
