@@ -17,4 +17,10 @@ struct CorrectRunTests {
     #expect(outcome.finding == nil)
     #expect(outcome.events > event)
   }
+
+  /// Transactions have one statement, and twelve keys live for 40 ms: by chance no two of them meet.
+  @Test func `clients that never meet read back a write, so that isolation is decided`() throws {
+    let outcome = try Repository.run("transactions/swarm", seed: 0x18d3_7eaa_7bdd_88a0).outcome
+    #expect(try outcome.result(of: "serializable").standing == .held)
+  }
 }

@@ -10,7 +10,10 @@ struct ProgramSource: Sendable {
   /// Values are unique among all clients and their restarts.
   private var valueCount: Int64
   /// The client's committed writes; it goes idle only after a few, so that a run has some to judge.
-  var commitCount: Int = 0
+  private var commitCount: Int = 0
+  /// The key of its last committed write.
+  private var writtenKey: UInt64?
+  private var hasReadOtherCommit: Bool = false
 
   init(_ workload: TransactionWorkload, place: Int, incarnation: Int) {
     (self.workload, self.place, isRestarted) = (workload, place, incarnation > 0)
@@ -25,7 +28,9 @@ struct ProgramSource: Sendable {
     var program: Program
     switch workload.kind {
     case .schedule: return isRestarted ? nil : scheduled()
-    case .listAppend, .rwRegister, .mixed: program = random(details, now: now, reads: isReadOnly)
+    case .listAppend, .rwRegister:
+      program = readBack(at: now) ?? random(details, now: now, reads: isReadOnly)
+    case .mixed: program = random(details, now: now, reads: isReadOnly)
     case .counter: program = counter(details, reads: isReadOnly)
     case .bank: program = bank(details, reads: isReadOnly)
     case .onCall, .booking: program = checkThenAct(details, reads: isReadOnly)
@@ -33,6 +38,35 @@ struct ProgramSource: Sendable {
     program.isReadOnly = isReadOnly
     if draw.purpose(3).below(100) < workload.rollbacks { program.ending = .rollback }
     return program
+  }
+
+  mutating func noteCommit(of steps: [Program.Step], csn: UInt64) {
+    if csn > 0 { commitCount += 1 }
+    guard !hasReadOtherCommit, workload.kind == .listAppend || workload.kind == .rwRegister else {
+      return
+    }
+    let written: [UInt64] = steps.compactMap { step in
+      switch step.statement {
+      case .append(let key, _), .write(let key, _): key
+      default: nil
+      }
+    }
+    writtenKey = written.last ?? writtenKey
+    hasReadOtherCommit = steps.contains { step in
+      step.answer.result.rows.contains { $0.value != nil && !written.contains($0.key) }
+    }
+  }
+
+  /// With short-lived keys no two transactions may meet, which would leave isolation undecided.
+  private func readBack(at now: LocalTime) -> Program? {
+    guard now >= workload.readsBackAt, !hasReadOtherCommit, let writtenKey else { return nil }
+    return Self.transaction(of: [.read(writtenKey)])
+  }
+
+  private static func transaction(of statements: [Statement]) -> Program {
+    Program(
+      function: "txn", input: .list(statements.map { Program.microOperation($0) }),
+      opening: statements, report: .microOperations)
   }
 
   private func scheduled() -> Program? {
@@ -67,9 +101,7 @@ struct ProgramSource: Sendable {
     guard workload.kind != .mixed else {
       return Program(function: "transaction", opening: statements, report: .dependencies)
     }
-    return Program(
-      function: "txn", input: .list(statements.map { Program.microOperation($0) }),
-      opening: statements, report: .microOperations)
+    return Self.transaction(of: statements)
   }
 
   /// Small values, so that a compare-and-set often matches.

@@ -67,7 +67,7 @@ struct TransactionClient: StateMachine {
       proceed(&effects)
     case .committed(let csn):
       guard let attempt else { return }
-      if csn > 0 { source.commitCount += 1 }
+      source.noteCommit(of: attempt.steps, csn: csn)
       finish(.ok(attempt.program.output(after: attempt.steps, csn: csn)), &effects)
     case .aborted(let reason):
       guard let attempt, reason != .rollback, attempt.retry < workload.retries else {

@@ -16,6 +16,7 @@ extension TransactionWorkload {
       return workload
     }
     healsAt = LocalTime(nanoseconds: 0) + scenario.world.chaos
+    readsBackAt = healsAt + scenario.world.quiet / 2
     if kind == .schedule {
       try scenario.refuse(schedule.complaint(within: scenario.world.chaos + scenario.world.quiet))
     }

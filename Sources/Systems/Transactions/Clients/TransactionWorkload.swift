@@ -57,6 +57,8 @@ struct TransactionWorkload: Sendable, ValidatedConfiguration {
   /// Whether all transactions are read-only from `healsAt` on, so that no new commit repairs anything.
   var isReadOnlyAfterHeal: Bool = false
   var healsAt: LocalTime = LocalTime(nanoseconds: .max)
+  /// From when a client that has never read another transaction's write reads its own last one.
+  var readsBackAt: LocalTime = LocalTime(nanoseconds: .max)
   var schedule: Schedule = Schedule()
 
   var protections: [Protection] {
