@@ -3,6 +3,19 @@ import ProtocolKit
 
 /// How new versions are judged.
 extension DynamoInvariants {
+  /// Judges a new version, which takes the place of those that its writer had seen.
+  mutating func noteWrite(
+    _ version: Version, of key: UInt64, seen: VersionVector, by node: NodeID
+  ) throws(InvariantViolation) {
+    if options.isSerial { try judgeProposal(version, of: key, by: node) }
+    try judgeWrite(version, of: key, seen: seen, by: node)
+    // A version whose dot comes again was lost before it was durable.
+    current[key, default: []].removeAll {
+      seen.contains($0.version.dot) || $0.version.dot == version.dot
+    }
+    current[key, default: []].append(Current(version: version, seen: seen))
+  }
+
   /// A version has a new dot and, if it is a set, all elements of those that it replaces.
   mutating func judgeWrite(
     _ version: Version, of key: UInt64, seen: VersionVector, by node: NodeID

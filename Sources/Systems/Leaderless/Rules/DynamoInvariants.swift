@@ -74,13 +74,7 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   mutating func observe(_ deed: ReplicaDeed, by node: NodeID) throws(InvariantViolation) {
     switch deed {
     case .wrote(let key, let version, let seen):
-      if options.isSerial { try judgeProposal(version, of: key, by: node) }
-      try judgeWrite(version, of: key, seen: seen, by: node)
-      // A version whose dot comes again was lost before it was durable.
-      current[key, default: []].removeAll {
-        seen.contains($0.version.dot) || $0.version.dot == version.dot
-      }
-      current[key, default: []].append(Current(version: version, seen: seen))
+      try noteWrite(version, of: key, seen: seen, by: node)
     case .kept(let keyed, let until):
       try judge(keyed, at: node)
       ghosts[node].keep(keyed, until: until)
@@ -197,7 +191,7 @@ extension DynamoInvariants {
   }
 
   /// A ballot has one proposal.
-  private func judgeProposal(_ version: Version, of key: UInt64, by node: NodeID)
+  func judgeProposal(_ version: Version, of key: UInt64, by node: NodeID)
     throws(InvariantViolation)
   {
     guard (current[key] ?? []).contains(where: { $0.version.time == version.time }) else { return }
