@@ -8,4 +8,12 @@ import Testing
       .outcome
     #expect(outcome.verdict == .valid)
   }
+
+  @Test func `a leader whose lease lapsed does not refuse the duplicate of a write that it logged`()
+    throws
+  {
+    let outcome = try Repository.run("replication/failovers-swarm", seed: 0x5dd2_81a4_e109_6bcf)
+      .outcome
+    #expect(outcome.verdict == .valid)
+  }
 }

@@ -241,7 +241,9 @@ struct FuzzCommand {
     }
     if context.options.wantsJSON { context.print(StableJSON.line(header)) }
     guard !context.options.isQuiet else { return }
-    let names = header.scenarios.joined(separator: " ")
+    let names: String =
+      header.scenarios.count > 8
+      ? "\(header.scenarios.count) scenarios" : header.scenarios.joined(separator: " ")
     StandardError.write(
       "\(Program.name) fuzz \(names): \(header.seeds), "
         + "\(TextLayout.counted(header.jobs, noun: "job"))\n")

@@ -62,14 +62,36 @@ extension Replica {
     guard mayLead(at: effects.now), !refusals.contains(where: { $0 == (client, request) }),
       let operation = write(statement, of: user, sequence: sequence, seen: seen, &effects)
     else {
-      if configuration.refusalsAreFinal { refusals = refusals.suffix(255) + [(client, request)] }
-      return reply(.notHere(hint: otherLeader), to: request, of: client, &effects)
+      return refuse(request, from: client, of: user, sequence: sequence, &effects)
     }
+    if configuration.refusalsAreFinal { admissions = admissions.suffix(255) + [(client, request)] }
     leadership?.writers.append(
       WaitingWriter(
         client: client, request: request, operation: operation, level: level, since: effects.now))
     answerWriters(&effects)
     serveFollowers(&effects)
+  }
+
+  /// A client that does not look for the leader takes "not here" to mean that its write has no effect. That
+  /// is false for a duplicate of a write that this server has accepted, now or before it restarted.
+  private mutating func refuse(
+    _ request: RequestID, from client: NodeID, of user: UserID, sequence: UInt64,
+    _ effects: inout Effects<Message>
+  ) {
+    if configuration.refusalsAreFinal {
+      if admissions.contains(where: { $0 == (client, request) })
+        || (incarnation > 0 && hasLogged(sequence, of: user))
+      {
+        return reply(.unknown, to: request, of: client, &effects)
+      }
+      refusals = refusals.suffix(255) + [(client, request)]
+    }
+    reply(.notHere(hint: otherLeader), to: request, of: client, &effects)
+  }
+
+  private func hasLogged(_ sequence: UInt64, of user: UserID) -> Bool {
+    log.base.database.users[user]?.sequence == sequence
+      || log.records.contains { $0.deed?.user == user && $0.deed?.sequence == sequence }
   }
 
   /// Who leads, if that is somebody else.

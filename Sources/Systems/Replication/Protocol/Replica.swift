@@ -53,6 +53,8 @@ struct Replica: StateMachine {
   var fetchTimeout: AdaptiveTimeout
   /// The last writes that it refused for good: a duplicate of one must not take effect after an election.
   var refusals: [(client: NodeID, request: RequestID)] = []
+  /// The last writes that it accepted: a duplicate of one must not be refused for good.
+  var admissions: [(client: NodeID, request: RequestID)] = []
   /// Who fetches from it.
   var followers = SortedMap<NodeID, Follower>()
   /// What it asked of whom it follows, and when.
