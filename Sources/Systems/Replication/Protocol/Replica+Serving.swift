@@ -72,8 +72,9 @@ extension Replica {
     serveFollowers(&effects)
   }
 
-  /// A client that does not look for the leader takes "not here" to mean that its write has no effect. That
-  /// is false for a duplicate of a write that this server has accepted, now or before it restarted.
+  /// A client that does not look for the leader takes "not here" to mean that its write has no effect.
+  ///
+  /// That is false for a duplicate of a write that this server has accepted, now or before it restarted.
   private mutating func refuse(
     _ request: RequestID, from client: NodeID, of user: UserID, sequence: UInt64,
     _ effects: inout Effects<Message>
