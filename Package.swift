@@ -34,9 +34,13 @@ let lines: [SwiftSetting] = [
   .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
+/// The scheduler of async code runs under `swift test`, which builds in debug.
+let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
+
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
-  thin.contains(layer) ? unoptimized : inner.contains(layer) ? specialized : []
+  if layer == "OrreryConcurrency" { return scheduling }
+  return thin.contains(layer) ? unoptimized : inner.contains(layer) ? specialized : []
 }
 
 /// Calls of the standard library go straight to it, not through a table of the dynamic linker.
@@ -110,15 +114,34 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     ]
   ),
   ("OrreryScripting", ["ProtocolKit", "Histories", "Determinism"]),
+  ("OrreryReplay", ["Terminal", "OrreryPlatform"]),
+  (
+    "OrreryConcurrency",
+    ["OrreryHooks", "OrreryReplay", "Terminal", "OrreryPlatform", "Determinism"]
+  ),
   (
     "OrreryTesting",
     [
-      "OrreryKit", "OrreryScripting", "Reporting", "Terminal", "OrreryPlatform", "SystemKit",
+      "OrreryKit", "OrreryScripting", "OrreryReplay", "Reporting", "Terminal", "OrreryPlatform",
+      "SystemKit",
       "Exploration",
       "Scenarios", "Text", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
+  ("OrreryInterfaces", []),
+  (
+    "OrreryHosts",
+    [
+      "OrreryInterfaces", "OrreryConcurrency", "OrreryTesting", "OrreryReplay", "OrreryPlatform",
+      "SystemKit", "Exploration", "Text", "PropertyCheckers", "Checking", "Simulation",
+      "ProtocolKit",
+      "Histories", "Determinism",
+    ]
+  ),
 ]
+
+/// What links Swift Testing or hooks into the runtime, and so is for test targets alone.
+let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting", "OrreryHosts"]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
 /// protocols it builds on; the catalog sees all.
@@ -295,6 +318,7 @@ let familyTargets: [Target] = built.map {
 let otherTargets: [Target] = [
   // Valgrind 3.19, which counts instructions, cannot read a program with clang's DWARF 5 in it.
   .target(name: "CSupervisor", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
+  .target(name: "OrreryHooks"),
   .executableTarget(
     name: "orrery",
     dependencies: ["Catalog", "OrreryCommands"],
@@ -326,12 +350,17 @@ let package = Package(
   name: "orrery",
   platforms: [.macOS(.v15)],
   products: [
-    // Swift Testing is for test targets, so no other product links it.
-    .library(name: "Orrery", targets: libraries.map(\.name).filter { $0 != "OrreryTesting" }),
+    .library(name: "Orrery", targets: libraries.map(\.name).filter { !forTests.contains($0) }),
     // What the author of a system needs, under one import.
     .library(name: "OrreryKit", targets: ["OrreryKit"]),
     // The same for a test target, with simulations as Swift Testing tests.
     .library(name: "OrreryTesting", targets: ["OrreryTesting"]),
+    // Seeded schedules and virtual time for async code, in a test target.
+    .library(name: "OrreryConcurrency", targets: ["OrreryConcurrency"]),
+    // Async code on simulated hosts, in a test target.
+    .library(name: "OrreryHosts", targets: ["OrreryHosts"]),
+    // The network and file protocols of those hosts, for production code.
+    .library(name: "OrreryInterfaces", targets: ["OrreryInterfaces"]),
     // Readers, models and checkers alone, for those who judge histories of their own systems.
     .library(name: "OrreryChecking", targets: ["Histories", "Checking", "PropertyCheckers"]),
     // What a package with systems of its own needs: every verb, the world, the kit for protocols.

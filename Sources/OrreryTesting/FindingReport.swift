@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryReplay
 import Reporting
 import Simulation
 import Terminal
@@ -17,23 +18,33 @@ struct FindingReport {
   /// A recorded run with the same violation; the very same run unless there is an obstacle.
   private let record: RunRecord?
   private let story: Story?
+  private let style: TestCampaign.Style
 
   /// Reruns the seed of a finding, and attaches the events of the rerun to the current test.
-  init(of outcome: Outcome, in experiment: Experiment) {
-    self.outcome = outcome
-    var rerun = experiment.runForStory(seed: outcome.seed)
-    let obstacle = ReplayObstacle(between: outcome, and: rerun.outcome)
+  init(of found: Outcome, in experiment: Experiment, style: TestCampaign.Style) {
+    var experiment: Experiment = experiment
+    self.style = style
+    var rerun = experiment.runForStory(seed: found.seed)
+    let obstacle = ReplayObstacle(between: found, and: rerun.outcome)
     let isAlike = { (record: RunRecord) in
-      record.outcome.finding?.signature == outcome.finding?.signature
+      record.outcome.finding?.signature == found.finding?.signature
     }
     for _ in 0..<Self.mostAttempts where !isAlike(rerun) {
-      rerun = experiment.runForStory(seed: outcome.seed)
+      rerun = experiment.runForStory(seed: found.seed)
     }
+    if style.shrinks, obstacle == nil, TestSeeds.wantsAblation {
+      experiment = experiment.withFewestFaults(of: rerun)
+      rerun = experiment.runForStory(seed: found.seed)
+    }
+    let outcome: Outcome = obstacle == nil ? rerun.outcome : found
+    self.outcome = outcome
     (self.obstacle, record) = (obstacle, isAlike(rerun) ? rerun : nil)
     story = record.flatMap { record in
       Story(record) { since in
         // Fault ablation compares reruns, which means nothing where they differ by themselves.
-        guard obstacle == nil, Self.wantsAblation, let finding = outcome.finding else { return nil }
+        guard obstacle == nil, TestSeeds.wantsAblation, let finding = outcome.finding else {
+          return nil
+        }
         // A rerun without some fault may trap, and take the issue with it.
         print(
           "\"\(finding.property)\" is violated with seed \(outcome.seed); "
@@ -44,11 +55,9 @@ struct FindingReport {
     }
     if let record, Test.current != nil {
       Attachment.record(Self.log(of: record), named: "events.txt")
+      let replay: String = "ORRERY_SEED=\(outcome.seed) swift test"
+      Attachment.record(RunPage(record, story: story, replay: replay).html, named: "run.html")
     }
-  }
-
-  private static var wantsAblation: Bool {
-    getenv("ORRERY_ABLATION").map { String(cString: $0) } != "0"
   }
 
   var text: String {
@@ -56,11 +65,11 @@ struct FindingReport {
     var lines = wrapped(
       "\"\(property)\" is violated with seed \(outcome.seed): \(outcome.finding?.detail ?? "")")
     lines +=
-      obstacle.map { obstacle in
+      obstacle.map { _ in
         wrapped(
-          "NOT REPLAYABLE: the same seed gave another run; likely cause: \(obstacle.cause)."
+          "NOT REPLAYABLE: the same seed gave another run; likely cause: \(style.causesOfDivergence)."
             + (story == nil ? "" : " The story is that of another run with this violation."))
-      } ?? ["replay: pass seed: \(outcome.seed), or run", "  \(replayCommand)"]
+      } ?? TestSeeds.replayLines(for: outcome.seed)
     if let complaint = record?.recorder.hiddenField { lines += wrapped("error: \(complaint)") }
     guard let story else { return lines.joined(separator: "\n") }
     var layout = StoryText(story, width: Self.width)
@@ -71,16 +80,6 @@ struct FindingReport {
 
   private func wrapped(_ text: String) -> [String] {
     TextLayout.wrap(text, width: Self.width)
-  }
-
-  private var replayCommand: String {
-    let command = "ORRERY_SEED=\(outcome.seed) swift test"
-    guard let name = Test.current?.name.prefix(while: { $0 != "(" }) else { return command }
-    // The filter is a regular expression.
-    let pattern = name.filter { $0 != "`" }.map {
-      "\\^$.|?*+[]{}".contains($0) ? "\\\($0)" : "\($0)"
-    }
-    return "\(command) --filter \(ShellWord(pattern.joined()))"
   }
 
   private static func log(of record: RunRecord) -> String {

@@ -1,5 +1,6 @@
 public import Exploration
 import OrreryPlatform
+import OrreryReplay
 public import ProtocolKit
 import Scenarios
 public import SystemKit
@@ -63,7 +64,9 @@ public func simulate<Machine: StateMachine, Ghost: Sendable>(
   let properties = Properties<Machine, Ghost>(
     ghost: ghost, always: always, eventually: eventually, end: chaos + quiet)
   return CurrentTest.$properties.withValue(properties) {
-    TestCampaign.run(runs: runs, seed: seed, at: sourceLocation, maxDownName: "maxDown") {
+    TestCampaign.run(
+      runs: runs, seed: seed, at: sourceLocation, style: .init(maxDownName: "maxDown")
+    ) {
       () throws(TestFailure) in
       let cluster = TestCluster(
         nodes: nodes, faults: faults, maxDown: maxDown, chaos: chaos, quiet: quiet)

@@ -1,65 +1,66 @@
 import Determinism
-import Exploration
+package import Exploration
 import OrreryPlatform
+package import OrreryReplay
 import Reporting
 import Scenarios
 import Simulation
 import Terminal
-import Testing
-
-/// Why a test cannot run, or has not shown what it claims.
-struct TestFailure: Error {
-  let text: String
-
-  init(_ text: String) {
-    self.text = text
-  }
-}
+package import Testing
 
 /// The runs of one test, one after the other on its own thread.
-struct TestCampaign {
-  private static let maxDownKey: String = "faults.max_down"
+package struct TestCampaign {
+  /// The compiler does not count a thrown type as a use of its import.
+  package typealias Failure = TestFailure
+
+  /// How a test's entry point differs from a scenario file.
+  package struct Style {
+    /// What the test calls that key of a scenario.
+    let maxDownName: String
+    /// Whether a story is told of the run with the fewest faults that still fails.
+    package var shrinks: Bool = false
+    /// Why a seed may not repeat its run.
+    package var causesOfDivergence: String = ReplayObstacle.usualCauses
+    /// The line of the test that a finding is about, if it is about one.
+    package var locate: (Finding) -> SourceLocation? = { _ in nil }
+
+    package init(maxDownName: String = maxDownKey) {
+      self.maxDownName = maxDownName
+    }
+  }
+
+  package static let maxDownKey: String = "faults.max_down"
 
   private let experiment: Experiment
-  /// What the test calls that key of a scenario.
-  private let maxDownName: String
+  private let style: Style
   private let seeds: ClosedRange<UInt64>
   /// Whether the environment asks for one seed; it need not show every fault.
   private let isReplay: Bool
 
   /// Runs an experiment, and records as an issue whatever keeps the test from passing.
-  static func run(
-    runs: Int, seed: UInt64?, at location: SourceLocation, maxDownName: String = maxDownKey,
+  package static func run(
+    runs: Int, seed: UInt64?, at location: SourceLocation, style: Style = Style(),
     of experiment: () throws(TestFailure) -> Experiment
   ) -> Finding? {
     var finding: Finding?
     do throws(TestFailure) {
-      try TestCampaign(experiment(), runs: runs, seed: seed, maxDownName: maxDownName).run(
+      try TestCampaign(experiment(), runs: runs, seed: seed, style: style).run(
         into: &finding)
     } catch {
-      Issue.record(Comment(rawValue: LogText(error.text).description), sourceLocation: location)
+      Issue.record(
+        Comment(rawValue: LogText(error.text).description),
+        sourceLocation: finding.flatMap(style.locate) ?? location)
     }
     return finding
   }
 
-  private init(_ experiment: Experiment, runs: Int, seed: UInt64?, maxDownName: String)
+  private init(_ experiment: Experiment, runs: Int, seed: UInt64?, style: Style)
     throws(TestFailure)
   {
-    (self.experiment, self.maxDownName) = (experiment, maxDownName)
-    let replayed = try Self.number(in: "ORRERY_SEED")
-    let wanted = try Self.number(in: "ORRERY_RUNS") ?? UInt64(max(0, runs))
-    guard wanted > 0 else { throw TestFailure("the number of runs must be at least 1") }
-    let count = experiment.expected.map { UInt64($0.within) } ?? wanted
-    (seeds, isReplay) = ((replayed ?? seed).map { $0...$0 } ?? 1...count, replayed != nil)
-  }
-
-  private static func number(in variable: String) throws(TestFailure) -> UInt64? {
-    guard let text = getenv(variable).map({ String(cString: $0) }), !text.isEmpty else {
-      return nil
-    }
-    guard let number = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
-    else { throw TestFailure("\(variable) must be a whole number, not \"\(text)\"") }
-    return number
+    (self.experiment, self.style) = (experiment, style)
+    let wanted: TestSeeds = try TestSeeds(runs: runs, seed: seed)
+    let count = experiment.expected.map { UInt64($0.within) } ?? wanted.runs
+    (seeds, isReplay) = (wanted.only.map { $0...$0 } ?? 1...count, wanted.isReplay)
   }
 
   private func run(into finding: inout Finding?) throws(TestFailure) {
@@ -72,7 +73,7 @@ struct TestCampaign {
       finding = record.outcome.finding
       if let finding {
         if experiment.expected?.properties.contains(finding.property) == true { return }
-        throw TestFailure(FindingReport(of: record.outcome, in: experiment).text)
+        throw TestFailure(FindingReport(of: record.outcome, in: experiment, style: style).text)
       }
       if let complaint = record.recorder.hiddenField { throw TestFailure("error: \(complaint)") }
       guard record.outcome.events < record.world.eventLimit else {
@@ -84,7 +85,9 @@ struct TestCampaign {
       if seed == seeds.first { warnUnlessRepeated(record.outcome) }
       _ = result.add(record.outcome, ordinal: seed - seeds.lowerBound)
     }
-    let gaps = gaps(in: result).map { "  " + $0.replacing(Self.maxDownKey, with: maxDownName) }
+    let gaps = gaps(in: result).map {
+      "  " + $0.replacing(Self.maxDownKey, with: style.maxDownName)
+    }
     guard gaps.isEmpty else {
       let runs = TextLayout.counted(result.runs, noun: "run")
       throw TestFailure(
@@ -95,8 +98,10 @@ struct TestCampaign {
   /// Code that reads a real clock hardly sees virtual time pass, so its pass may mean little.
   private func warnUnlessRepeated(_ outcome: Outcome) {
     let rerun: Outcome = experiment.run(seed: outcome.seed).outcome
-    guard let obstacle = ReplayObstacle(between: outcome, and: rerun) else { return }
-    print("warning: seed \(outcome.seed) does not repeat its run; likely cause: \(obstacle.cause)")
+    guard ReplayObstacle(between: outcome, and: rerun) != nil else { return }
+    print(
+      "warning: seed \(outcome.seed) does not repeat its run; likely cause: \(style.causesOfDivergence)"
+    )
   }
 
   /// What the runs have not shown.

@@ -5,6 +5,8 @@ enum Laws {
     "OrreryPlatform": ["Darwin", "Foundation", "FoundationEssentials", "Glibc"],
     "Terminal": ["Synchronization"], "Supervisor": ["Synchronization"],
     "OrreryCommands": ["Dispatch", "Synchronization"], "OrreryTesting": ["Testing"],
+    "OrreryReplay": ["Testing"], "OrreryHosts": ["Distributed", "Testing"],
+    "OrreryConcurrency": ["Runtime", "Testing", "_Concurrency"],
   ]
 
   /// What ties a text to one operating system.

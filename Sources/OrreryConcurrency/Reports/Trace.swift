@@ -1,0 +1,120 @@
+import Determinism
+import OrreryHooks
+
+/// What the tasks of one run did, up to its first failure.
+final class Trace {
+  /// What one task did before another ran, or time passed.
+  struct Turn {
+    let task: SimulatedTask
+    let time: Nanoseconds
+    var actors: [String] = []
+    var started: [String] = []
+    var notes: [String] = []
+    /// Where the task and its callers resume, innermost first.
+    var resumePoints: [UInt] = []
+    var hasFinished: Bool = false
+    var hasFailed: Bool = false
+  }
+
+  /// Earlier turns are only counted.
+  private static let capacity: Int = 2_000
+
+  private(set) var turns: [Turn] = []
+  private(set) var droppedTurns: Int = 0
+  /// The tasks that had not finished when the run got stuck.
+  private(set) var remaining: [Turn] = []
+  private let mainActor: OrreryExecutor
+  private var isRecording: Bool = true
+  private var isInJob: Bool = false
+  /// How many turns there were when the body returned.
+  private var lengthOfBody: Int?
+  /// Actors are numbered within their types, as they appear.
+  private var actors: [String: [UnsafeMutableRawPointer: Int]] = [:]
+
+  init(mainActor: OrreryExecutor) {
+    self.mainActor = mainActor
+  }
+
+  func begin(_ entry: ReadyJob, at time: Nanoseconds) {
+    isInJob = true
+    let executor: OrreryExecutor =
+      switch entry.place {
+      case .pool: OrreryExecutor()
+      case .mainActor: mainActor
+      // Another task's executor may carry the job for an actor's queue.
+      case .actorQueue: entry.task.address == nil ? OrreryExecutor() : entry.task.destination
+      case .entering(let actor): actor
+      }
+    pass(to: entry.task, on: executor, at: time, suspending: false)
+  }
+
+  /// Another task runs within the same job.
+  func pass(
+    to task: SimulatedTask, on executor: OrreryExecutor, at time: Nanoseconds,
+    suspending isSuspended: Bool = true
+  ) {
+    guard isRecording else { return }
+    if isSuspended { noteSuspension() }
+    if turns.last?.task !== task || turns.last?.time != time {
+      if turns.count >= Self.capacity, lengthOfBody == nil {
+        turns.removeFirst(Self.capacity / 2)
+        droppedTurns += Self.capacity / 2
+      }
+      turns.append(Turn(task: task, time: time))
+    }
+    turns[turns.count - 1].resumePoints = []
+    if let name = name(of: executor), turns.last?.actors.contains(name) == false {
+      turns[turns.count - 1].actors.append(name)
+    }
+  }
+
+  func endJob() {
+    if isRecording { noteSuspension() }
+    isInJob = false
+  }
+
+  func started(_ task: SimulatedTask) {
+    if isRecording, isInJob { turns[turns.count - 1].started.append(task.label) }
+  }
+
+  func note(_ text: @autoclosure () -> String) {
+    if isRecording, isInJob { turns[turns.count - 1].notes.append(text()) }
+  }
+
+  func bodyHasReturned() {
+    if lengthOfBody == nil { lengthOfBody = turns.count }
+  }
+
+  func list(_ tasks: [SimulatedTask]) {
+    remaining = tasks.map { Turn(task: $0, time: .zero, resumePoints: Self.resumePoints(of: $0)) }
+  }
+
+  func end(with failure: Failure) {
+    isRecording = false
+    if isInJob { turns[turns.count - 1].hasFailed = true }
+    if failure.kind == .leak, let lengthOfBody { turns.removeLast(turns.count - lengthOfBody) }
+  }
+
+  private func noteSuspension() {
+    guard let task = turns.last?.task else { return }
+    turns[turns.count - 1].resumePoints = Self.resumePoints(of: task)
+    turns[turns.count - 1].hasFinished = task.address == nil
+  }
+
+  private static func resumePoints(of task: SimulatedTask) -> [UInt] {
+    guard let address = task.address else { return [] }
+    return [UInt](unsafeUninitializedCapacity: 16) { points, count in
+      count = points.baseAddress.map { orrery_resume_points(address, $0, points.count) } ?? 0
+    }
+  }
+
+  private func name(of executor: OrreryExecutor) -> String? {
+    guard let identity = executor.identity else { return nil }
+    guard identity != mainActor.identity else { return "MainActor" }
+    let type: String =
+      "\(type(of: Unmanaged<AnyObject>.fromOpaque(identity).takeUnretainedValue()))"
+    let number: Int = actors[type]?[identity] ?? (actors[type]?.count ?? 0) + 1
+    actors[type, default: [:]][identity] = number
+    return number == 1 ? type : "\(type) #\(number)"
+  }
+}

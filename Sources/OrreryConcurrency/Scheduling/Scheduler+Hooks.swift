@@ -1,0 +1,129 @@
+import Determinism
+import OrreryHooks
+
+/// The tasks that are being created.
+struct TaskCreation {
+  var count: Int = 0
+  /// The one whose address the runtime has not shown yet.
+  var pending: SimulatedTask?
+}
+
+extension Scheduler {
+  /// How many hops a task that is alone may make before its job ends all the same.
+  private static let longestSolo: Int = 100
+
+  /// Whether the runtime has a layout that the hooks know; the first use installs them.
+  static let areHooksInstalled: Bool = orrery_install(
+    OrreryCallbacks(
+      will_create: { Scheduler.at($0).willCreate(named: $1, on: $2) },
+      call_as_test: { scheduler, function, argument in
+        guard let context = TestContext.current else { return false }
+        context.perform { Scheduler.at(scheduler).entered { function(argument) } }
+        return true
+      },
+      did_create: { _ = Scheduler.at($0).task(at: $1) },
+      will_switch: { Scheduler.at($0).willSwitch(to: $1) },
+      will_complete: { Unmanaged<SimulatedTask>.fromOpaque($0).takeUnretainedValue().complete() },
+      run_immediately: { Scheduler.at($0).runImmediately($1, on: $2) },
+      enqueue_global: { scheduler, job in
+        let place: ReadyJob.Place = orrery_is_task(job) ? .pool : .actorQueue
+        Scheduler.at(scheduler).enqueue(UnownedJob(at: job), of: nil, at: place)
+      },
+      random: { Scheduler.at($0).drawBits() }))
+
+  /// The task at an address; an unknown one is the one that is being created, if there is one.
+  func task(at address: UnsafeMutableRawPointer) -> SimulatedTask? {
+    if running.address == address { return running }
+    guard let task = creation.pending.take() else { return tasks[address] }
+    (task.address, task.completion) = (address, orrery_watch_completion(address))
+    tasks[address] = task
+    return task
+  }
+
+  /// Catches up with an actor's queue, which passes from one task to the next within a job.
+  ///
+  /// Returns whether the current task is one of this scheduler.
+  @discardableResult
+  func noticeCurrentTask() -> Bool {
+    guard let address = orrery_current_task() else { return false }
+    if running.address == address { return true }
+    guard let task = tasks[address] else { return false }
+    running = task
+    digest.absorb(UInt64(task.number))
+    trace?.pass(to: task, on: orrery_current_executor(), at: now)
+    return true
+  }
+
+  private func willCreate(
+    named name: UnsafePointer<CChar>?, on initial: OrreryExecutor
+  ) -> OrreryExecutor {
+    noticeCurrentTask()
+    creation.count += 1
+    let task: SimulatedTask = SimulatedTask(number: creation.count, of: self)
+    if let name { task.name = String(cString: name) }
+    task.destination = initial
+    if !simulates(initial) { recordEscape("an actor has a custom executor") }
+    creation.pending = task
+    trace?.started(task)
+    return task.reference
+  }
+
+  private func simulates(_ executor: OrreryExecutor) -> Bool {
+    executor.identity == nil || executor.implementation == 0
+      || executor.identity == world.pointee.main.identity
+  }
+
+  /// A thread of the pool can be preempted anywhere, so every hop from there is a scheduling point.
+  ///
+  /// An actor is held until its task is in the next queue.
+  private func willSwitch(to target: OrreryExecutor) -> OrreryExecutor {
+    guard noticeCurrentTask() else {
+      recordEscape("an actor is shared with a task from outside")
+      return target
+    }
+    running.destination = target
+    hopsInJob += 1
+    if hopsInJob > stepLimit { fail(Failure(.stepLimit, "a task never suspends")) }
+    if !simulates(target) { recordEscape("an actor has a custom executor") }
+    if isClosed || hopsInJob > stepLimit || !simulates(target) { return gate.reference }
+    guard orrery_current_executor().identity == nil else { return target }
+    if immediateDepth > 0, target.identity == nil { return target }
+    let isAlone: Bool = ready.isEmpty && target.identity == nil && hopsInJob < Self.longestSolo
+    return isAlone ? target : gate.reference
+  }
+
+  private func runImmediately(_ address: UnsafeMutableRawPointer, on target: OrreryExecutor) {
+    guard let task = tasks[address] else {
+      preconditionFailure("a task starts before its creation")
+    }
+    let caller: SimulatedTask = running
+    // The runtime takes this reference back when the task completes.
+    _ = Unmanaged<AnyObject>.fromOpaque(address).retain()
+    running = task
+    trace?.pass(to: task, on: target, at: now, suspending: false)
+    immediateDepth += 1
+    UnownedJob(at: address).runSynchronously(
+      isolatedTo: unsafeBitCast(target, to: UnownedSerialExecutor.self),
+      taskExecutor: task.asUnownedTaskExecutor())
+    immediateDepth -= 1
+    running = caller
+    trace?.pass(to: caller, on: orrery_current_executor(), at: now)
+  }
+}
+
+extension SimulatedTask {
+  fileprivate func complete() -> UnsafeMutableRawPointer {
+    guard let scheduler, let completion, let address else {
+      preconditionFailure("a task completes that was never created")
+    }
+    guard orrery_world() == scheduler.world else {
+      scheduler.recordEscape("a task ran on another thread")
+      return completion
+    }
+    scheduler.noticeCurrentTask()
+    scheduler.justFinished.append(self)
+    scheduler.tasks[address] = nil
+    self.address = nil
+    return completion
+  }
+}

@@ -1,0 +1,196 @@
+// The entry points of Swift's concurrency runtime that the scheduler must see. Code that is linked with this file
+// calls these definitions; the runtime itself keeps calling its own.
+#include "Internal.h"
+
+#define SWIFT __attribute__((swiftcall))
+#define ASYNC __attribute__((swiftasynccall))
+#define CONTEXT __attribute__((swift_async_context))
+#define SELF __attribute__((swift_context))
+
+_Thread_local OrreryWorld *orrery_thread_world;
+OrreryCallbacks orrery_callbacks;
+
+// The layouts on 64-bit systems that debuggers read too.
+typedef struct Context {
+  struct Context *parent;
+  void *resume_parent;
+} Context;
+
+typedef struct {
+  void *object[2], *scheduler_private[2];
+  uint32_t flags, id;
+  void *voucher, *reserved, *resume;
+  Context *context;
+} Task;
+
+typedef struct Option {
+  size_t kind;
+  struct Option *next;
+  OrreryExecutor value;
+} Option;
+
+enum { SERIAL_EXECUTOR = 0, TASK_EXECUTOR = 5, OWNED_TASK_EXECUTOR = 6, TASK_NAME = 7 };
+enum { IS_CHILD = 1 << 8, COPIES_TASK_LOCALS = 1 << 10 };
+
+typedef struct {
+  Task *task;
+  Context *context;
+} NewTask;
+
+typedef SWIFT void (*EnqueueGlobal)(void *job);
+typedef SWIFT OrreryExecutor (*GetMainExecutor)(void);
+typedef ASYNC void (*Completion)(CONTEXT void *context, SELF void *error);
+
+extern SWIFT void (*swift_task_enqueueGlobal_hook)(void *job, EnqueueGlobal original);
+extern SWIFT OrreryExecutor (*swift_task_getMainExecutor_hook)(GetMainExecutor original);
+SWIFT void *swift_task_getCurrent(void);
+SWIFT OrreryExecutor swift_task_getCurrentExecutor(void);
+SWIFT OrreryExecutor swift_task_getPreferredTaskExecutor(void);
+SWIFT void swift_task_enqueue(void *job, OrreryExecutor executor);
+
+// Every task gets a task executor of its own. That keeps its jobs in the simulation, and says whose they are.
+static Option with_task_executor(OrreryWorld *world, Option *options) {
+  const char *name = NULL;
+  OrreryExecutor initial = {0};
+  for (Option *option = options; option; option = option->next) {
+    size_t kind = option->kind & 0xff;
+    if (kind == TASK_NAME) name = option->value.identity;
+    if (kind == SERIAL_EXECUTOR) initial = option->value;
+  }
+  OrreryExecutor executor = orrery_callbacks.will_create(world->scheduler, name, initial);
+  return (Option){TASK_EXECUTOR, options, executor};
+}
+
+// Unlinks a preference for no executor, which would replace ours, and says whether there is a real one.
+static bool has_task_executor(Option **link) {
+  while (*link) {
+    size_t kind = (*link)->kind & 0xff;
+    if (kind != TASK_EXECUTOR && kind != OWNED_TASK_EXECUTOR) link = &(*link)->next;
+    else if ((*link)->value.identity) return true;
+    else *link = (*link)->next;
+  }
+  return false;
+}
+
+SWIFT NewTask swift_task_create(size_t flags, Option *options, void *type, void *entry, void *closure);
+
+typedef struct {
+  size_t flags;
+  Option *options;
+  void *type, *entry, *closure;
+  NewTask result;
+} Creation;
+
+static void create(void *argument) {
+  Creation *it = argument;
+  it->result = NEXT(swift_task_create)(it->flags, it->options, it->type, it->entry, it->closure);
+}
+
+SWIFT NewTask swift_task_create(size_t flags, Option *options, void *type, void *entry, void *closure) {
+  OrreryWorld *world = orrery_thread_world;
+  if (world && has_task_executor(&options)) {
+    orrery_escape(world, "a task has an executor preference");
+    world = NULL;
+  }
+  if (!world) return NEXT(swift_task_create)(flags, options, type, entry, closure);
+  Option first = with_task_executor(world, options);
+  Creation creation = {flags | COPIES_TASK_LOCALS, &first, type, entry, closure};
+  bool is_detached = !(flags & (IS_CHILD | COPIES_TASK_LOCALS));
+  if (!is_detached || !orrery_callbacks.call_as_test(world->scheduler, create, &creation)) {
+    creation.flags = flags;
+    create(&creation);
+  }
+  orrery_callbacks.did_create(world->scheduler, creation.result.task);
+  return creation.result;
+}
+
+// The scheduler learns of this child when it is enqueued.
+SWIFT void swift_asyncLet_begin(void *let, Option *options, void *type, void *entry, void *closure, void *result) {
+  OrreryWorld *world = orrery_thread_world;
+  if (!world) return NEXT(swift_asyncLet_begin)(let, options, type, entry, closure, result);
+  Option first = with_task_executor(world, options);
+  NEXT(swift_asyncLet_begin)(let, &first, type, entry, closure, result);
+}
+
+// The runtime would start the task without its task executor, and so suspend it at its first `await`.
+SWIFT void swift_task_immediate(void *task, OrreryExecutor target) {
+  OrreryWorld *world = orrery_thread_world;
+  if (!world || orrery_escaped(world)) return NEXT(swift_task_immediate)(task, target);
+  orrery_callbacks.run_immediately(world->scheduler, task, target);
+}
+
+ASYNC void swift_task_switch(CONTEXT void *context, void *resume, OrreryExecutor target) {
+  OrreryWorld *world = orrery_thread_world;
+  if (world) target = orrery_callbacks.will_switch(world->scheduler, target);
+  return NEXT(swift_task_switch)(context, resume, target);
+}
+
+static ASYNC void complete(CONTEXT void *context, SELF void *error) {
+  Completion original = orrery_callbacks.will_complete(swift_task_getPreferredTaskExecutor().identity);
+  return original(context, error);
+}
+
+static __typeof__(swift_task_enqueueGlobal_hook) earlier_enqueue_global;
+static __typeof__(swift_task_getMainExecutor_hook) earlier_get_main_executor;
+
+static SWIFT void enqueue_global(void *job, EnqueueGlobal original) {
+  OrreryWorld *world = orrery_thread_world;
+  if (world) return orrery_callbacks.enqueue_global(world->scheduler, job);
+  return earlier_enqueue_global ? earlier_enqueue_global(job, original) : original(job);
+}
+
+static SWIFT OrreryExecutor get_main_executor(GetMainExecutor original) {
+  OrreryWorld *world = orrery_thread_world;
+  if (world) return world->main;
+  return earlier_get_main_executor ? earlier_get_main_executor(original) : original();
+}
+
+bool orrery_install(OrreryCallbacks callbacks) {
+  const uint32_t *layout = dlsym(RTLD_DEFAULT, "_swift_concurrency_debug_internal_layout_version");
+  if (sizeof(void *) != 8 || !layout || *layout != 1) return false;
+  orrery_callbacks = callbacks;
+  earlier_enqueue_global = swift_task_enqueueGlobal_hook;
+  earlier_get_main_executor = swift_task_getMainExecutor_hook;
+  __atomic_store_n(&swift_task_enqueueGlobal_hook, enqueue_global, __ATOMIC_RELEASE);
+  __atomic_store_n(&swift_task_getMainExecutor_hook, get_main_executor, __ATOMIC_RELEASE);
+  return true;
+}
+
+OrreryWorld *orrery_enter(OrreryWorld *world) {
+  OrreryWorld *before = orrery_thread_world;
+  orrery_thread_world = world;
+  return before;
+}
+
+OrreryWorld *orrery_world(void) { return orrery_thread_world; }
+
+void orrery_escape(OrreryWorld *world, const char *how) {
+  const char *none = NULL;
+  __atomic_compare_exchange_n(&world->escape, &none, how, false, __ATOMIC_RELEASE, __ATOMIC_RELAXED);
+}
+
+const char *orrery_escaped(OrreryWorld *world) { return __atomic_load_n(&world->escape, __ATOMIC_ACQUIRE); }
+
+void *orrery_current_task(void) { return swift_task_getCurrent(); }
+
+OrreryExecutor orrery_current_executor(void) { return swift_task_getCurrentExecutor(); }
+
+bool orrery_is_task(void *job) { return (((Task *)job)->flags & 0xff) == 0; }
+
+void orrery_enqueue(void *job, OrreryExecutor executor) { swift_task_enqueue(job, executor); }
+
+void *orrery_watch_completion(void *task) {
+  Context *outermost = ((Task *)task)->context;
+  void *original = outermost->resume_parent;
+  outermost->resume_parent = complete;
+  return original;
+}
+
+long orrery_resume_points(void *task, uintptr_t *points, long capacity) {
+  long count = 0;
+  points[count++] = (uintptr_t)((Task *)task)->resume;
+  for (Context *context = ((Task *)task)->context; context && count < capacity; context = context->parent) {
+    points[count++] = (uintptr_t)context->resume_parent;
+  }
+  return count;
+}

@@ -1,0 +1,65 @@
+// Hooks into the Swift runtime and the C library. Each passes through unless its thread is in a simulation.
+#ifndef ORRERY_HOOKS_H
+#define ORRERY_HOOKS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#pragma clang assume_nonnull begin
+
+/// A reference to an executor as the runtime passes it. Both words are zero for the concurrent pool, and the
+/// second is zero for an actor without a custom executor.
+typedef struct {
+  void *_Nullable identity;
+  uintptr_t implementation;
+} OrreryExecutor;
+
+/// What the hooks know of the simulation on their thread.
+typedef struct {
+  void *_Nullable scheduler;
+  /// Nanoseconds.
+  int64_t monotonic, wall;
+  OrreryExecutor main;
+  /// How work first left the simulation. Other threads set it, so use `orrery_escape` and `orrery_escaped`.
+  const char *_Nullable escape;
+} OrreryWorld;
+
+/// The scheduler's side of the hooks.
+typedef struct {
+  /// Returns the task executor of a task that is about to be created.
+  OrreryExecutor (*will_create)(void *scheduler, const char *_Nullable name, OrreryExecutor initial);
+  /// Calls a function from a task that has only the test's task-local values; false if there is no such task.
+  bool (*call_as_test)(void *scheduler, void (*function)(void *), void *argument);
+  void (*did_create)(void *scheduler, void *task);
+  /// Returns the executor to which the current task really switches.
+  OrreryExecutor (*will_switch)(void *scheduler, OrreryExecutor target);
+  /// Returns what `orrery_watch_completion` returned for the task with this task executor. Any thread calls it.
+  void *_Nonnull (*_Nonnull will_complete)(void *executor);
+  void (*run_immediately)(void *scheduler, void *task, OrreryExecutor target);
+  void (*enqueue_global)(void *scheduler, void *job);
+  uint64_t (*random)(void *scheduler);
+} OrreryCallbacks;
+
+/// Installs the hooks, once. False if the runtime has a layout that they were not written for.
+bool orrery_install(OrreryCallbacks callbacks);
+
+/// Makes a simulation, or none, that of this thread, and returns the one before.
+OrreryWorld *_Nullable orrery_enter(OrreryWorld *_Nullable world);
+OrreryWorld *_Nullable orrery_world(void);
+
+/// Records how work has left a simulation, unless that is known already. The text must never be freed.
+void orrery_escape(OrreryWorld *world, const char *how);
+const char *_Nullable orrery_escaped(OrreryWorld *world);
+
+void *_Nullable orrery_current_task(void);
+OrreryExecutor orrery_current_executor(void);
+bool orrery_is_task(void *job);
+void orrery_enqueue(void *job, OrreryExecutor executor);
+/// Has `will_complete` called at the end of a task that has not run yet.
+void *orrery_watch_completion(void *task);
+/// Stores where a suspended task and its callers resume, innermost first, and returns how many those are.
+long orrery_resume_points(void *task, uintptr_t *points, long capacity);
+
+#pragma clang assume_nonnull end
+
+#endif

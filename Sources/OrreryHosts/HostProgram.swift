@@ -1,0 +1,84 @@
+import Checking
+import Exploration
+import Histories
+import OrreryReplay
+import OrreryTesting
+import PropertyCheckers
+import Simulation
+import SystemKit
+import Testing
+import Text
+
+/// What the hosts of a test run; all its runs happen on the test's thread.
+final class HostProgram: @unchecked Sendable {
+  typealias Body = @Sendable @concurrent (SimulatedHost) async throws -> Void
+
+  let servers: Int
+  let clients: Int
+  let server: Body
+  let client: Body
+  /// The places of the expectations that have failed, by the kinds of their findings.
+  var locations: [String: SourceLocation] = [:]
+
+  init(servers: Int, clients: Int, server: @escaping Body, client: @escaping Body) {
+    (self.servers, self.clients, self.server, self.client) = (servers, clients, server, client)
+  }
+
+  func experiment(in cluster: TestCluster, judgedBy model: String?) throws(TestFailure)
+    -> Experiment
+  {
+    guard (0...32).contains(clients) else {
+      throw TestFailure("clients must be between 0 and 32, not \(clients)")
+    }
+    let judges: [HistoryJudge] = try model.map(Self.judge).map { [$0] } ?? []
+    let deployment: Deployment = Deployment(
+      of: HostMachine.self, running: ExternalPrograms(commands: [], realTimeReason: nil)
+    ) { HostWorld(self, isJudged: model != nil) }
+    var setup: Setup<HostMachine> = Setup(deployment, judges: judges, waitingFunctions: [])
+    // Clients show liveness by returning.
+    setup.judgesProgress = false
+    let whole: Experiment = try cluster.experiment(of: setup, sizeName: "servers")
+    // Like processes, tasks cannot be copied. But they are cheap to run again, and a partition owes a lost message.
+    let (cut, lost): (String, String) = ("links-cut", "messages-cut")
+    var experiment: Experiment = Experiment(
+      name: whole.name, goals: [], owedEvidence: whole.owedEvidence.map { $0 == cut ? lost : $0 },
+      futures: whole.futures, run: whole.run)
+    experiment.reach = whole.reach
+    return experiment
+  }
+
+  private static func judge(named name: String) throws(TestFailure) -> HistoryJudge {
+    if let model = Models.named(name) {
+      return HistoryJudge("linearizable") { (history) throws(SpecificationError) in
+        Assessment(try model.check(history))
+      }
+    }
+    guard let checker = Checkers.named(name) else {
+      let hint: String? = Suggestion.hint(
+        for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
+      throw TestFailure(
+        "unknown model or checker \"\(name)\"; \(hint ?? "see orrery list models and orrery list checkers")"
+      )
+    }
+    return HistoryJudge(checker.name, needsWholeRun: true) { (history) throws(SpecificationError) in
+      try checker.check(history)
+    }
+  }
+}
+
+/// What the hosts of one run have in common, and keep across crashes.
+final class HostWorld: @unchecked Sendable {
+  let program: HostProgram
+  /// Whether a model judges the history.
+  let isJudged: Bool
+  var hasHealed: Bool = false
+  var returnedClients: Set<Int> = []
+  /// How many logical processes the history has.
+  var processCount: Int64 = 0
+  /// How many recorded operations have succeeded.
+  var successes: Int = 0
+
+  init(_ program: HostProgram, isJudged: Bool) {
+    (self.program, self.isJudged) = (program, isJudged)
+  }
+}
