@@ -16,8 +16,5 @@ let package = Package(
     .testTarget(
       name: "HostsTests", dependencies: [.product(name: "OrreryHosts", package: "orrery")],
       path: "HostsTests"),
-    .testTarget(
-      name: "Benchmark", dependencies: [.product(name: "OrreryConcurrency", package: "orrery")],
-      path: "Benchmark"),
   ]
 )

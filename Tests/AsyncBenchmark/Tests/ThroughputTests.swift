@@ -1,26 +1,33 @@
 import Foundation
 import OrreryConcurrency
 
-/// Prints jobs per CPU second; `scripts/bench-async` runs it and compares with the goals.
-@Suite(.serialized, .enabled(if: ProcessInfo.processInfo.environment["ORRERY_BENCH"] != nil))
+/// Prints jobs per CPU second, and the cost of a run relative to the stock runtime; see `scripts/bench-async`.
+@Suite(.serialized)
 struct ThroughputTests {
   actor Counter {
     var count = 0
     func add() { count += 1 }
   }
 
+  private static var seconds: Double { Double(clock()) / Double(CLOCKS_PER_SEC) }
+
   private func measure(
     _ name: String, runs: Int, _ body: @escaping @Sendable () async throws -> Void
-  ) {
-    let start = clock()
+  ) async throws {
+    let start = Self.seconds
     let summary = explore(runs: runs, body)
-    let seconds = Double(clock() - start) / Double(CLOCKS_PER_SEC)
+    let simulated = Self.seconds - start
     #expect(summary.runs == runs)
-    print("bench \(name) \(Int(Double(summary.jobs) / seconds)) \(Int(Double(runs) / seconds))")
+    for _ in 0..<runs / 10 { try await body() }
+    let stock = 10 * (Self.seconds - start - simulated)
+    let ratio = String(format: "%.2f", simulated / stock)
+    print(
+      "bench \(name) \(Int(Double(summary.jobs) / simulated)) \(Int(Double(runs) / simulated)) \(ratio)"
+    )
   }
 
-  @Test func actorHops() {
-    measure("actor-hops", runs: 100) {
+  @Test func actorHops() async throws {
+    try await measure("actor-hops", runs: 300) {
       let counter = Counter()
       await withDiscardingTaskGroup { group in
         for _ in 0..<4 { group.addTask { for _ in 0..<500 { await counter.add() } } }
@@ -28,8 +35,8 @@ struct ThroughputTests {
     }
   }
 
-  @Test func sleeps() {
-    measure("sleeps", runs: 100) {
+  @Test func sleeps() async throws {
+    try await measure("sleeps", runs: 300) {
       try await withThrowingDiscardingTaskGroup { group in
         for _ in 0..<4 {
           group.addTask { for _ in 0..<100 { try await Task.sleep(for: .milliseconds(1)) } }
@@ -38,8 +45,8 @@ struct ThroughputTests {
     }
   }
 
-  @Test func smallRuns() {
-    measure("small-runs", runs: 10_000) {
+  @Test func smallRuns() async throws {
+    try await measure("small-runs", runs: 30_000) {
       let counter = Counter()
       async let first: Void = counter.add()
       async let second: Void = counter.add()
