@@ -48,7 +48,9 @@ public func explore(
     Issue.record(Comment(rawValue: warning), severity: .warning, sourceLocation: sourceLocation)
   }
   if let problem { record(problem, at: search.failureLocation ?? sourceLocation) }
-  return search.summary
+  var summary: ExplorationSummary = search.summary
+  summary.hasPassed = problem == nil
+  return summary
 }
 
 private func record(_ text: String, at location: SourceLocation) {

@@ -17,6 +17,8 @@ final class Run: @unchecked Sendable {
   let trace: Trace?
   /// How many jobs ran until the first failure or the end.
   private(set) var length: Int = 0
+  /// Whether a timer fell due because jobs never left the scheduler idle.
+  private(set) var hasOutrunTimer: Bool = false
   private var hasReturned: Bool = false
   private var lateAlarms: Int = 0
 
@@ -50,6 +52,7 @@ final class Run: @unchecked Sendable {
       trace?.bodyHasReturned()
     }
     if let busy = scheduler.takeBusyTime(), let next = scheduler.nextAlarm {
+      if failure == nil, next <= scheduler.now + busy { hasOutrunTimer = true }
       advance(to: min(scheduler.now + busy, next))
     }
     if scheduler.steps >= trial.stepLimit {

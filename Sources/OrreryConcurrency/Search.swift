@@ -33,10 +33,12 @@ final class Search {
       let run: Run = ThreadName.using("seed \(seed)") {
         Run(trial, seed: seed, scheduling: scheduling)
       }
+      count(run)
       try judge(run, numbered: seed, by: diagnosis)
-      guard summary.runs == 1,
-        !diagnosis.repeats(Run(trial, seed: seed, scheduling: scheduling), after: run)
-      else { continue }
+      guard summary.runs == 1 else { continue }
+      let again: Run = Run(trial, seed: seed, scheduling: scheduling)
+      try judge(again, numbered: seed, by: diagnosis)
+      guard !diagnosis.repeats(again, after: run) else { continue }
       warning = "seed \(seed) does not repeat its run; does state outlive a run?"
     }
   }
@@ -47,7 +49,9 @@ final class Search {
     let diagnosis: Diagnosis = Diagnosis(trial: trial, seed: 1) { ScheduleTree(repeating: tree) }
     for number in 1...limit {
       try requireMore(isCancelled)
-      try judge(Run(trial, seed: 1, strategy: tree), numbered: number, by: diagnosis)
+      let run: Run = Run(trial, seed: 1, strategy: tree)
+      count(run)
+      try judge(run, numbered: number, by: diagnosis)
       if tree.hasDiverged {
         throw inconclusive("the same choices gave another run; does state outlive a run?")
       }
@@ -59,6 +63,11 @@ final class Search {
       if !tree.advance() { return }
     }
     throw inconclusive("there are more; raise runs:, or use .exhaustive(preemptions: 2)")
+  }
+
+  private func count(_ run: Run) {
+    summary.runs += 1
+    summary.jobs += run.length
   }
 
   private func requireMore(_ isCancelled: () -> Bool) throws(TestFailure) {
@@ -74,8 +83,6 @@ final class Search {
   private func judge(_ run: Run, numbered number: UInt64, by diagnosis: Diagnosis)
     throws(TestFailure)
   {
-    summary.runs += 1
-    summary.jobs += run.length
     guard run.failure != nil || run.scheduler.escape != nil else { return }
     let isExhaustive: Bool = run.scheduler.strategy is ScheduleTree
     let name: String = isExhaustive ? "in schedule \(number)" : "with seed \(number)"

@@ -6,13 +6,28 @@
 extern _Thread_local OrreryWorld *orrery_thread_world;
 extern OrreryCallbacks orrery_callbacks;
 
+// The simulation of the calling code, if it has one.
+static inline OrreryWorld *calling_world(void) {
+  OrreryWorld *world = orrery_thread_world;
+  return world && world->is_in_actor_queue && orrery_callbacks.is_outside(world->scheduler) ? NULL : world;
+}
+
+// Before glibc 2.36, `dlsym` finds an obsolete version of the functions for condition variables.
+static inline void *next_definition(const char *name) {
+#ifdef __GLIBC__
+  void *current = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+  if (current) return current;
+#endif
+  return dlsym(RTLD_NEXT, name);
+}
+
 // The definition that one of ours hides. Every thread finds the same address, so a race for it is harmless.
 #define NEXT(name)                                             \
   ({                                                           \
     static void *cached;                                       \
     void *found = __atomic_load_n(&cached, __ATOMIC_RELAXED);  \
     if (!found) {                                              \
-      found = dlsym(RTLD_NEXT, #name);                         \
+      found = next_definition(#name);                          \
       __atomic_store_n(&cached, found, __ATOMIC_RELAXED);      \
     }                                                          \
     (__typeof__(&name))found;                                  \

@@ -48,16 +48,23 @@ SWIFT OrreryExecutor swift_task_getCurrentExecutor(void);
 SWIFT OrreryExecutor swift_task_getPreferredTaskExecutor(void);
 SWIFT void swift_task_enqueue(void *job, OrreryExecutor executor);
 
+static const Option *option_of(Option *options, size_t kind) {
+  while (options && (options->kind & 0xff) != kind) options = options->next;
+  return options;
+}
+
+// Such a task may run on another thread before its creation has returned.
+static bool starts_on_custom_executor(OrreryWorld *world, Option *options) {
+  const Option *initial = option_of(options, SERIAL_EXECUTOR);
+  return initial && initial->value.identity && initial->value.implementation
+    && initial->value.identity != world->main.identity;
+}
+
 // Every task gets a task executor of its own. That keeps its jobs in the simulation, and says whose they are.
 static Option with_task_executor(OrreryWorld *world, Option *options) {
-  const char *name = NULL;
-  OrreryExecutor initial = {0};
-  for (Option *option = options; option; option = option->next) {
-    size_t kind = option->kind & 0xff;
-    if (kind == TASK_NAME) name = option->value.identity;
-    if (kind == SERIAL_EXECUTOR) initial = option->value;
-  }
-  OrreryExecutor executor = orrery_callbacks.will_create(world->scheduler, name, initial);
+  const Option *name = option_of(options, TASK_NAME), *initial = option_of(options, SERIAL_EXECUTOR);
+  OrreryExecutor executor = orrery_callbacks.will_create(
+    world->scheduler, name ? name->value.identity : NULL, initial ? initial->value : (OrreryExecutor){0});
   return (Option){TASK_EXECUTOR, options, executor};
 }
 
@@ -87,12 +94,13 @@ static void create(void *argument) {
 }
 
 SWIFT NewTask swift_task_create(size_t flags, Option *options, void *type, void *entry, void *closure) {
-  OrreryWorld *world = orrery_thread_world;
-  if (world && has_task_executor(&options)) {
-    orrery_escape(world, "a task has an executor preference");
-    world = NULL;
-  }
+  OrreryWorld *world = calling_world();
   if (!world) return NEXT(swift_task_create)(flags, options, type, entry, closure);
+  bool has_preference = has_task_executor(&options);
+  if (has_preference || starts_on_custom_executor(world, options)) {
+    orrery_escape(world, has_preference ? "a task has an executor preference" : "an actor has a custom executor");
+    return NEXT(swift_task_create)(flags, options, type, entry, closure);
+  }
   Option first = with_task_executor(world, options);
   Creation creation = {flags | COPIES_TASK_LOCALS, &first, type, entry, closure};
   bool is_detached = !(flags & (IS_CHILD | COPIES_TASK_LOCALS));
@@ -106,7 +114,7 @@ SWIFT NewTask swift_task_create(size_t flags, Option *options, void *type, void 
 
 // The scheduler learns of this child when it is enqueued.
 SWIFT void swift_asyncLet_begin(void *let, Option *options, void *type, void *entry, void *closure, void *result) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   if (!world) return NEXT(swift_asyncLet_begin)(let, options, type, entry, closure, result);
   Option first = with_task_executor(world, options);
   NEXT(swift_asyncLet_begin)(let, &first, type, entry, closure, result);
@@ -114,15 +122,22 @@ SWIFT void swift_asyncLet_begin(void *let, Option *options, void *type, void *en
 
 // The runtime would start the task without its task executor, and so suspend it at its first `await`.
 SWIFT void swift_task_immediate(void *task, OrreryExecutor target) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   if (!world || orrery_escaped(world)) return NEXT(swift_task_immediate)(task, target);
   orrery_callbacks.run_immediately(world->scheduler, task, target);
 }
 
 ASYNC void swift_task_switch(CONTEXT void *context, void *resume, OrreryExecutor target) {
-  OrreryWorld *world = orrery_thread_world;
-  if (world) target = orrery_callbacks.will_switch(world->scheduler, target);
+  OrreryWorld *world = calling_world();
+  if (world) target = orrery_callbacks.will_switch(world->scheduler, context, target);
   return NEXT(swift_task_switch)(context, resume, target);
+}
+
+// A global outlives the run that first reads it, and so must the tasks and executors that its initialiser uses.
+void swift_once(void *predicate, void (*initialize)(void *), void *argument) {
+  OrreryWorld *world = orrery_enter(NULL);
+  NEXT(swift_once)(predicate, initialize, argument);
+  orrery_enter(world);
 }
 
 static ASYNC void complete(CONTEXT void *context, SELF void *error) {
@@ -134,13 +149,13 @@ static __typeof__(swift_task_enqueueGlobal_hook) earlier_enqueue_global;
 static __typeof__(swift_task_getMainExecutor_hook) earlier_get_main_executor;
 
 static SWIFT void enqueue_global(void *job, EnqueueGlobal original) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   if (world) return orrery_callbacks.enqueue_global(world->scheduler, job);
   return earlier_enqueue_global ? earlier_enqueue_global(job, original) : original(job);
 }
 
 static SWIFT OrreryExecutor get_main_executor(GetMainExecutor original) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   if (world) return world->main;
   return earlier_get_main_executor ? earlier_get_main_executor(original) : original();
 }
@@ -184,6 +199,12 @@ void *orrery_watch_completion(void *task) {
   void *original = outermost->resume_parent;
   outermost->resume_parent = complete;
   return original;
+}
+
+bool orrery_is_callee(void *frame, void *caller) {
+  Context *context = ((Context *)frame)->parent;
+  for (int depth = 0; context && context != caller && depth < 32; depth++) context = context->parent;
+  return context == caller;
 }
 
 long orrery_resume_points(void *task, uintptr_t *points, long capacity) {

@@ -3,7 +3,9 @@
 #include "Internal.h"
 
 #ifdef __linux__
+#include <errno.h>
 #include <linux/fcntl.h>
+#include <semaphore.h>
 #include <stdarg.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -13,13 +15,42 @@
 #include <unistd.h>
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   bool is_processor_time = clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
   if (!world || is_processor_time) return NEXT(clock_gettime)(clock, time);
   bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
   int64_t now = is_wall ? world->wall : world->monotonic;
   *time = (struct timespec){now / 1000000000, now % 1000000000};
   return 0;
+}
+
+// A deadline on a virtual clock would never come. The wait may be for another thread, so the run is void.
+static int time_out(OrreryWorld *world, const struct timespec *deadline) {
+  orrery_escape(world, "it blocked its thread until a timeout");
+  int64_t end = deadline->tv_sec < INT32_MAX * 2L ? deadline->tv_sec * 1000000000L + deadline->tv_nsec : world->wall;
+  int64_t span = end - (end > world->wall / 2 ? world->wall : world->monotonic) + 1000;
+  if (span > 0) world->wall += span, world->monotonic += span;
+  return ETIMEDOUT;
+}
+
+int nanosleep(const struct timespec *span, struct timespec *rest) {
+  OrreryWorld *world = calling_world();
+  if (!world) return NEXT(nanosleep)(span, rest);
+  int64_t end = world->wall + span->tv_nsec;
+  time_out(world, &(struct timespec){span->tv_sec + end / 1000000000, end % 1000000000});
+  return 0;
+}
+
+int sem_timedwait(sem_t *semaphore, const struct timespec *deadline) {
+  OrreryWorld *world = calling_world();
+  if (!world) return NEXT(sem_timedwait)(semaphore, deadline);
+  errno = time_out(world, deadline);
+  return -1;
+}
+
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
+  OrreryWorld *world = calling_world();
+  return world ? time_out(world, deadline) : NEXT(pthread_cond_timedwait)(condition, mutex, deadline);
 }
 
 static void fill(OrreryWorld *world, char *bytes, size_t count) {
@@ -30,7 +61,7 @@ static void fill(OrreryWorld *world, char *bytes, size_t count) {
 }
 
 void swift_stdlib_random(void *bytes, size_t count) {
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   return world ? fill(world, bytes, count) : NEXT(swift_stdlib_random)(bytes, count);
 }
 
@@ -41,7 +72,7 @@ long syscall(long number, ...) {
   long words[6];
   for (int place = 0; place < 6; place++) words[place] = va_arg(list, long);
   va_end(list);
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   if (world && number == SYS_getrandom) {
     fill(world, (char *)words[0], words[1]);
     return words[1];
@@ -55,7 +86,7 @@ int open(const char *path, int flags, ...) {
   va_start(list, flags);
   mode_t mode = va_arg(list, mode_t);
   va_end(list);
-  OrreryWorld *world = orrery_thread_world;
+  OrreryWorld *world = calling_world();
   Dl_info caller;
   if (!world || strcmp(path, "/dev/urandom") || !dladdr(__builtin_return_address(0), &caller)
       || !strstr(caller.dli_fname, "libFoundation")) {
@@ -93,6 +124,7 @@ __attribute__((constructor)) static void fix_hash_order(void) {
 DISPATCHES(dispatch_async)
 DISPATCHES(dispatch_async_f)
 DISPATCHES(dispatch_barrier_async)
+DISPATCHES(dispatch_barrier_async_f)
 DISPATCHES(dispatch_after)
 DISPATCHES(dispatch_after_f)
 DISPATCHES(dispatch_apply)

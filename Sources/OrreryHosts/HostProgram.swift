@@ -4,6 +4,7 @@ import Histories
 import OrreryReplay
 import OrreryTesting
 import PropertyCheckers
+import ProtocolKit
 import Simulation
 import SystemKit
 import Testing
@@ -16,11 +17,13 @@ final class HostProgram: @unchecked Sendable {
   let servers: Int
   let clients: Int
   let server: Body
-  let client: Body
+  let client: Body?
   /// The places of the expectations that have failed, by the kinds of their findings.
   var locations: [String: SourceLocation] = [:]
+  /// Whether real time was given once to a thread for which a client may wait.
+  var hasWaitedForThreads: Bool = false
 
-  init(servers: Int, clients: Int, server: @escaping Body, client: @escaping Body) {
+  init(servers: Int, clients: Int, server: @escaping Body, client: Body?) {
     (self.servers, self.clients, self.server, self.client) = (servers, clients, server, client)
   }
 
@@ -30,6 +33,7 @@ final class HostProgram: @unchecked Sendable {
     guard (0...32).contains(clients) else {
       throw TestFailure("clients must be between 0 and 32, not \(clients)")
     }
+    guard client != nil || clients == 0 else { throw TestFailure("clients need a closure client:") }
     let judges: [HistoryJudge] = try model.map(Self.judge).map { [$0] } ?? []
     let deployment: Deployment = Deployment(
       of: HostMachine.self, running: ExternalPrograms(commands: [], realTimeReason: nil)
@@ -72,7 +76,8 @@ final class HostWorld: @unchecked Sendable {
   /// Whether a model judges the history.
   let isJudged: Bool
   var hasHealed: Bool = false
-  var returnedClients: Set<Int> = []
+  /// The clients that have not returned, each with its process once it has started.
+  var runningClients: [(node: NodeID, process: HostProcess?)]
   /// How many logical processes the history has.
   var processCount: Int64 = 0
   /// How many recorded operations have succeeded.
@@ -80,5 +85,6 @@ final class HostWorld: @unchecked Sendable {
 
   init(_ program: HostProgram, isJudged: Bool) {
     (self.program, self.isJudged) = (program, isJudged)
+    runningClients = (0..<program.clients).map { (NodeID(program.servers + $0), nil) }
   }
 }

@@ -11,7 +11,7 @@ public import Testing
 ///
 /// - Parameters:
 ///   - servers: How many hosts run `server`, from 1 to 256.
-///   - clients: How many hosts run `client`, from 0 to 32. Crashes and pauses spare them.
+///   - clients: How many hosts run `client`, up to 32; one by default. Crashes and pauses spare them.
 ///   - faults: What goes wrong during the chaos phase.
 ///   - model: The model or checker that judges what hosts `record`, such as `register`.
 ///   - maxDown: How many servers may be down at once; a minority by default.
@@ -21,17 +21,19 @@ public import Testing
 ///   - seed: The only seed to run. The environment variable `ORRERY_SEED` overrides it.
 ///   - sourceLocation: Where an issue is recorded that has no line of its own.
 ///   - server: The `main` of a server; it runs again after each crash. Its tasks go on when it returns.
-///   - client: The `main` of a client; it must return before the end of the quiet phase.
+///   - client: The `main` of a client; it must return before the end of the quiet phase. The run ends
+///     when all clients have returned.
 /// - Returns: The violation, if there is one.
 @discardableResult
 public func simulate(
-  servers: Int, clients: Int = 1, faults: [InjectedFault] = [], model: String? = nil,
+  servers: Int, clients: Int? = nil, faults: [InjectedFault] = [], model: String? = nil,
   maxDown: Int? = nil, chaos: Duration = .seconds(5), quiet: Duration = .seconds(5),
   runs: Int = 100,
   seed: UInt64? = nil, sourceLocation: SourceLocation = #_sourceLocation,
   server: @escaping @Sendable @concurrent (SimulatedHost) async throws -> Void,
-  client: @escaping @Sendable @concurrent (SimulatedHost) async throws -> Void
+  client: (@Sendable @concurrent (SimulatedHost) async throws -> Void)? = nil
 ) -> Finding? {
+  let clients: Int = clients ?? (client == nil ? 0 : 1)
   let program: HostProgram = HostProgram(
     servers: servers, clients: clients, server: server, client: client)
   let cluster: TestCluster = TestCluster(

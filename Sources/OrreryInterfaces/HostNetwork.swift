@@ -21,7 +21,7 @@ public protocol HostNetwork: Sendable {
   /// Its TCP connections.
   associatedtype Connection: OrderedConnection
   /// The connections that a port accepts.
-  associatedtype Listener: AsyncSequence<Connection, any Error>, Sendable
+  associatedtype Listener: ConnectionListener where Listener.Element == Connection
 
   /// Opens a datagram socket; port 0 picks a free one.
   func bind(port: Int) async throws -> Socket
@@ -51,6 +51,12 @@ public protocol DatagramSocket: AsyncSequence<Datagram, any Error>, Sendable {
   /// Sends a datagram.
   func send(_ bytes: [UInt8], to endpoint: Endpoint) async throws
 
+  /// Frees the port and ends the sequence.
+  func close()
+}
+
+/// A port that accepts TCP connections, and the sequence of those.
+public protocol ConnectionListener: AsyncSequence, Sendable {
   /// Frees the port and ends the sequence.
   func close()
 }

@@ -20,7 +20,7 @@ struct Diagnosis {
   static func text(ofEscape how: String, in run: String) -> String {
     wrapped(
       "inconclusive: work escaped from the simulation \(run): \(how). Orrery cannot order or repeat "
-        + "such work, so this is neither a bug nor a pass. Replace it with async code in the test; if "
+        + "such work, so this is neither a bug nor a pass. Replace it with async code that the body creates; if "
         + "nothing depends on it, as with a logger, call it inside outsideSimulation { }."
     ).joined(separator: "\n")
   }
@@ -87,8 +87,15 @@ struct Diagnosis {
   private func story(of run: Run, isShortened: Bool) -> [String] {
     guard let trace = run.trace else { return [] }
     let text: ScheduleText = ScheduleText(trace, width: Self.width)
-    return ["", isShortened ? "SCHEDULE, shortened" : "SCHEDULE"] + text.schedule
-      + (trace.remaining.isEmpty ? [] : ["", "UNFINISHED TASKS"] + text.remaining)
+    let remark: String =
+      "A timer fell due while jobs were ready, since long runs of jobs use up virtual time."
+    let sections: [(title: String, lines: [String])] = [
+      ("EARLIER NOTES", text.earlierNotes),
+      (isShortened ? "SCHEDULE, shortened" : "SCHEDULE", text.schedule),
+      ("UNFINISHED TASKS", text.remaining),
+    ]
+    return (run.hasOutrunTimer ? Self.wrapped(remark) : [])
+      + sections.flatMap { $0.lines.isEmpty ? [] : ["", $0.title] + $0.lines }
   }
 
   private static func wrapped(_ text: String) -> [String] { TextLayout.wrap(text, width: width) }

@@ -48,6 +48,8 @@ public struct ExplorationSummary: Sendable {
   public internal(set) var runs: Int = 0
   /// How many jobs ran in them.
   public internal(set) var jobs: Int = 0
+  /// Whether every run was made and passed; an inconclusive exploration has no finding, and has not passed.
+  public internal(set) var hasPassed: Bool = false
   /// The bug that ended the exploration, if any.
   public internal(set) var finding: ConcurrencyFinding?
 }

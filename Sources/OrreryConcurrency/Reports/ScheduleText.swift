@@ -52,6 +52,14 @@ struct ScheduleText {
     return lines
   }
 
+  /// The last notes of the steps that the schedule leaves out.
+  var earlierNotes: [String] {
+    (trace.droppedNotes + turns.dropLast(Self.mostTurns))
+      .flatMap { turn in turn.notes.map { "At \(Self.words(turn.time)), \(turn.task.label): \($0)" }
+      }
+      .suffix(Self.mostTurns).flatMap { indented($0, behind: "-") }
+  }
+
   var remaining: [String] {
     let lines: [String] = trace.remaining.prefix(Self.mostItems).map { turn in
       "  \(turn.task.label) is suspended\(place(of: turn))"

@@ -21,6 +21,8 @@ final class Trace {
 
   private(set) var turns: [Turn] = []
   private(set) var droppedTurns: Int = 0
+  /// The last of those that have notes.
+  private(set) var droppedNotes: [Turn] = []
   /// The tasks that had not finished when the run got stuck.
   private(set) var remaining: [Turn] = []
   private let mainActor: OrreryExecutor
@@ -30,9 +32,11 @@ final class Trace {
   private var lengthOfBody: Int?
   /// Actors are numbered within their types, as they appear.
   private var actors: [String: [UnsafeMutableRawPointer: Int]] = [:]
+  private var names: [UnsafeMutableRawPointer: String] = [:]
 
   init(mainActor: OrreryExecutor) {
     self.mainActor = mainActor
+    if let identity = mainActor.identity { names[identity] = "MainActor" }
   }
 
   func begin(_ entry: ReadyJob, at time: Nanoseconds) {
@@ -57,13 +61,17 @@ final class Trace {
     if isSuspended { noteSuspension() }
     if turns.last?.task !== task || turns.last?.time != time {
       if turns.count >= Self.capacity, lengthOfBody == nil {
+        droppedNotes += turns.prefix(Self.capacity / 2).filter { !$0.notes.isEmpty }
+        droppedNotes = droppedNotes.suffix(Self.capacity)
         turns.removeFirst(Self.capacity / 2)
         droppedTurns += Self.capacity / 2
       }
       turns.append(Turn(task: task, time: time))
     }
     turns[turns.count - 1].resumePoints = []
-    if let name = name(of: executor), turns.last?.actors.contains(name) == false {
+    if let name = executor.identity.flatMap({ names[$0] }),
+      turns.last?.actors.contains(name) == false
+    {
       turns[turns.count - 1].actors.append(name)
     }
   }
@@ -108,13 +116,13 @@ final class Trace {
     }
   }
 
-  private func name(of executor: OrreryExecutor) -> String? {
-    guard let identity = executor.identity else { return nil }
-    guard identity != mainActor.identity else { return "MainActor" }
+  /// Names an actor while it is certain to be alive.
+  func meet(_ executor: OrreryExecutor) {
+    guard let identity = executor.identity, identity != mainActor.identity else { return }
     let type: String =
       "\(type(of: Unmanaged<AnyObject>.fromOpaque(identity).takeUnretainedValue()))"
     let number: Int = actors[type]?[identity] ?? (actors[type]?.count ?? 0) + 1
     actors[type, default: [:]][identity] = number
-    return number == 1 ? type : "\(type) #\(number)"
+    names[identity] = number == 1 ? type : "\(type) #\(number)"
   }
 }

@@ -12,6 +12,8 @@ final class SimulatedTask: TaskExecutor, @unchecked Sendable {
   var completion: UnsafeMutableRawPointer?
   /// The executor for which it last asked.
   var destination: OrreryExecutor = OrreryExecutor()
+  /// The async frame of its last hop; it is only compared.
+  var frame: UnsafeMutableRawPointer?
   var steps: Int = 0
   var draws: UInt64 = 0
   /// Whether its last job ended with `Task.yield()`.

@@ -18,11 +18,12 @@ extension Scheduler {
       will_create: { Scheduler.at($0).willCreate(named: $1, on: $2) },
       call_as_test: { scheduler, function, argument in
         guard let context = TestContext.current else { return false }
-        context.perform { Scheduler.at(scheduler).entered { function(argument) } }
+        Scheduler.at(scheduler).call(as: context) { function(argument) }
         return true
       },
+      is_outside: { Scheduler.at($0).isCurrentTaskOutside },
       did_create: { _ = Scheduler.at($0).task(at: $1) },
-      will_switch: { Scheduler.at($0).willSwitch(to: $1) },
+      will_switch: { Scheduler.at($0).willSwitch(in: $1, to: $2) },
       will_complete: { Unmanaged<SimulatedTask>.fromOpaque($0).takeUnretainedValue().complete() },
       run_immediately: { Scheduler.at($0).runImmediately($1, on: $2) },
       enqueue_global: { scheduler, job in
@@ -54,6 +55,21 @@ extension Scheduler {
     return true
   }
 
+  private var isCurrentTaskOutside: Bool {
+    guard let address = orrery_current_task(), address != caller, !noticeCurrentTask(),
+      justFinished.last?.address != address
+    else { return false }
+    recordEscape("an actor is shared with a task from outside")
+    return true
+  }
+
+  private func call(as context: TestContext, _ work: @escaping () -> Void) {
+    let isInActorQueue: Bool = world.pointee.is_in_actor_queue
+    world.pointee.is_in_actor_queue = false
+    context.perform { self.entered(work) }
+    world.pointee.is_in_actor_queue = isInActorQueue
+  }
+
   private func willCreate(
     named name: UnsafePointer<CChar>?, on initial: OrreryExecutor
   ) -> OrreryExecutor {
@@ -62,7 +78,7 @@ extension Scheduler {
     let task: SimulatedTask = SimulatedTask(number: creation.count, of: self)
     if let name { task.name = String(cString: name) }
     task.destination = initial
-    if !simulates(initial) { recordEscape("an actor has a custom executor") }
+    trace?.meet(initial)
     creation.pending = task
     trace?.started(task)
     return task.reference
@@ -73,23 +89,30 @@ extension Scheduler {
       || executor.identity == world.pointee.main.identity
   }
 
-  /// A thread of the pool can be preempted anywhere, so every hop from there is a scheduling point.
+  /// A thread of the pool can be preempted anywhere, so a hop from there is a scheduling point.
   ///
-  /// An actor is held until its task is in the next queue.
-  private func willSwitch(to target: OrreryExecutor) -> OrreryExecutor {
+  /// The hop with which a function begins is none if it stays on the pool: correct code may hold a lock until the
+  /// body of `withUnsafeContinuation`. An actor is held until its task is in the next queue.
+  private func willSwitch(in frame: UnsafeMutableRawPointer, to target: OrreryExecutor)
+    -> OrreryExecutor
+  {
     guard noticeCurrentTask() else {
-      recordEscape("an actor is shared with a task from outside")
+      recordEscape("a task from outside ran in it")
       return target
     }
-    running.destination = target
+    let lastFrame: UnsafeMutableRawPointer? = running.frame
+    (running.destination, running.frame) = (target, frame)
+    trace?.meet(target)
     hopsInJob += 1
     if hopsInJob > stepLimit { fail(Failure(.stepLimit, "a task never suspends")) }
     if !simulates(target) { recordEscape("an actor has a custom executor") }
     if isClosed || hopsInJob > stepLimit || !simulates(target) { return gate.reference }
     guard orrery_current_executor().identity == nil else { return target }
-    if immediateDepth > 0, target.identity == nil { return target }
-    let isAlone: Bool = ready.isEmpty && target.identity == nil && hopsInJob < Self.longestSolo
-    return isAlone ? target : gate.reference
+    guard target.identity == nil else { return gate.reference }
+    guard immediateDepth == 0, let lastFrame, !orrery_is_callee(frame, lastFrame) else {
+      return target
+    }
+    return ready.isEmpty && hopsInJob < Self.longestSolo ? target : gate.reference
   }
 
   private func runImmediately(_ address: UnsafeMutableRawPointer, on target: OrreryExecutor) {
@@ -121,7 +144,7 @@ extension SimulatedTask {
       return completion
     }
     scheduler.noticeCurrentTask()
-    scheduler.justFinished.append(self)
+    scheduler.justFinished.append((address, self))
     scheduler.tasks[address] = nil
     self.address = nil
     return completion

@@ -30,7 +30,7 @@ struct Timers {
     if busy.jobs % 10_000 == 0 { owed += 10_000_000 }
     guard isYield else { return }
     busy.yields += 1
-    if busy.yields % 1_000 == 0 { owed += 1_000_000 << min(busy.yields / 1_000 - 1, 24) }
+    if busy.yields % 1_000 == 0 { owed += 10_000_000 << min(max(0, busy.yields / 1_000 - 100), 20) }
   }
 }
 

@@ -51,7 +51,9 @@ package final class Scheduler: @unchecked Sendable {
   lazy var running: SimulatedTask = runtime
   var creation: TaskCreation = TaskCreation()
   /// The runtime still uses a task's executor in the job in which it finishes.
-  var justFinished: [SimulatedTask] = []
+  var justFinished: [(address: UnsafeMutableRawPointer, task: SimulatedTask)] = []
+  /// The task on whose stack the scheduler runs.
+  private(set) var caller: UnsafeMutableRawPointer?
   var timers: Timers = Timers()
   var hopsInJob: Int = 0
   /// How many calls of `Task.immediate` are on the stack.
@@ -71,7 +73,7 @@ package final class Scheduler: @unchecked Sendable {
     world.initialize(
       to: OrreryWorld(
         scheduler: Unmanaged.passUnretained(self).toOpaque(), monotonic: 0, wall: 0,
-        main: mainActor.reference, escape: nil))
+        main: mainActor.reference, is_in_actor_queue: false, escape: nil))
     (mainActor.scheduler, gate.scheduler) = (self, self)
     setClocks(monotonic: .zero, wall: .zero)
   }
@@ -134,7 +136,7 @@ package final class Scheduler: @unchecked Sendable {
   private func refuse(_ job: UnownedJob, at place: ReadyJob.Place) {
     recordEscape("a task was resumed by another thread")
     Scheduler.current?.recordEscape(
-      "a task of another run or host was resumed through shared state")
+      "it resumed a task of another simulation through state that they share")
     guard case .actorQueue = place else { return }
     outsideSimulation { orrery_enqueue(job.address, OrreryExecutor()) }
   }
@@ -168,8 +170,12 @@ package final class Scheduler: @unchecked Sendable {
 
   private func run(_ entry: ReadyJob) {
     switch entry.place {
-    case .pool, .actorQueue:
+    case .pool:
       entry.job.runSynchronously(on: entry.task.asUnownedTaskExecutor())
+    case .actorQueue:
+      (caller, world.pointee.is_in_actor_queue) = (orrery_current_task(), true)
+      entry.job.runSynchronously(on: entry.task.asUnownedTaskExecutor())
+      world.pointee.is_in_actor_queue = false
     case .mainActor:
       entry.job.runSynchronously(
         isolatedTo: mainActor.asUnownedSerialExecutor(),

@@ -20,6 +20,8 @@ typedef struct {
   /// Nanoseconds.
   int64_t monotonic, wall;
   OrreryExecutor main;
+  /// Whether an actor's queue is being run, in which tasks from outside may wait too.
+  bool is_in_actor_queue;
   /// How work first left the simulation. Other threads set it, so use `orrery_escape` and `orrery_escaped`.
   const char *_Nullable escape;
 } OrreryWorld;
@@ -30,9 +32,11 @@ typedef struct {
   OrreryExecutor (*will_create)(void *scheduler, const char *_Nullable name, OrreryExecutor initial);
   /// Calls a function from a task that has only the test's task-local values; false if there is no such task.
   bool (*call_as_test)(void *scheduler, void (*function)(void *), void *argument);
+  /// Whether the current task is from outside the simulation.
+  bool (*is_outside)(void *scheduler);
   void (*did_create)(void *scheduler, void *task);
   /// Returns the executor to which the current task really switches.
-  OrreryExecutor (*will_switch)(void *scheduler, OrreryExecutor target);
+  OrreryExecutor (*will_switch)(void *scheduler, void *frame, OrreryExecutor target);
   /// Returns what `orrery_watch_completion` returned for the task with this task executor. Any thread calls it.
   void *_Nonnull (*_Nonnull will_complete)(void *executor);
   void (*run_immediately)(void *scheduler, void *task, OrreryExecutor target);
@@ -57,6 +61,8 @@ bool orrery_is_task(void *job);
 void orrery_enqueue(void *job, OrreryExecutor executor);
 /// Has `will_complete` called at the end of a task that has not run yet.
 void *orrery_watch_completion(void *task);
+/// Whether an async frame was called from another, directly or through a few more.
+bool orrery_is_callee(void *frame, void *caller);
 /// Stores where a suspended task and its callers resume, innermost first, and returns how many those are.
 long orrery_resume_points(void *task, uintptr_t *points, long capacity);
 

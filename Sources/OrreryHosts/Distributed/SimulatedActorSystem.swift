@@ -56,7 +56,7 @@ public final class SimulatedActorSystem: DistributedActorSystem, @unchecked Send
 
   private var process: HostProcess { network.process }
 
-  /// Keeps a local actor alive, and lets any host resolve it by `ActorID(name, on: host)`.
+  /// Keeps a local actor alive, and lets any host resolve it by the alias `ActorID(name, on: host)`.
   public func publish(_ actor: some DistributedActor, as name: String) { published[name] = actor }
 
   /// The actor if it is local, or nil for a remote reference.

@@ -179,6 +179,11 @@ public final class SimulatedConnection: OrderedConnection, @unchecked Sendable {
     arm()
   }
 
+  func reset() {
+    transmit(segment(.reset))
+    fail(with: .closed)
+  }
+
   private func fail(with error: NetworkError) {
     guard failure == nil else { return }
     (failure, unacknowledged, early) = (error, [], [:])

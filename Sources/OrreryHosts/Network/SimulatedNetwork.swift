@@ -132,14 +132,15 @@ public struct SimulatedSocket: DatagramSocket {
 }
 
 /// The connections that a port of a simulated host accepts.
-public struct SimulatedListener: AsyncSequence, Sendable {
+public struct SimulatedListener: ConnectionListener {
   fileprivate let port: Int
   fileprivate let network: SimulatedNetwork
   fileprivate let mailbox: Mailbox<SimulatedConnection>
 
-  /// Frees the port and ends the sequence.
+  /// Frees the port, resets the connections that were not accepted, and ends the sequence.
   public func close() {
     if network.listeners[port] === mailbox { network.listeners[port] = nil }
+    while let connection = mailbox.poll() { connection.reset() }
     mailbox.finish()
   }
 

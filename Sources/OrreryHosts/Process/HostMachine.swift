@@ -41,13 +41,16 @@ struct HostMachine: StateMachine {
       node: id, incarnation: incarnation, world: world, seed: effects.choose().bits)
     let host: SimulatedHost = SimulatedHost(process)
     life = Life(host)
+    if let place = world.runningClients.firstIndex(where: { $0.node == id }) {
+      world.runningClients[place].process = process
+    }
     process.handle(&effects) {
       process.scheduler.start { [id, world] in
         guard id.denseIndex >= world.program.servers else {
           return try await world.program.server(host)
         }
-        try await world.program.client(host)
-        world.returnedClients.insert(id.denseIndex)
+        try await world.program.client?(host)
+        world.runningClients.removeAll { $0.node == id }
       }
     }
   }

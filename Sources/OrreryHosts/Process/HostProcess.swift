@@ -72,7 +72,11 @@ final class HostProcess: @unchecked Sendable {
     swap(&effects, &sink)
     // A handler that threw would lose its notes.
     if let violation { effects.observe(violation) }
-    let next: Nanoseconds? = busy.map { scheduler.now + $0 } ?? scheduler.nextAlarm
+    // A fault that comes after the last client has tested nothing, and must not count.
+    if world.program.clients > 0, world.runningClients.isEmpty { effects.endRun() }
+    let next: Nanoseconds? = [busy.map { scheduler.now + $0 }, scheduler.nextAlarm].compactMap(
+      \.self
+    ).min()
     guard let next, next != wakeUp else { return }
     wakeUp = next
     effects.setTimer(HostMachine.Timer.sleep, after: max(.zero, next - scheduler.now))
@@ -80,13 +84,15 @@ final class HostProcess: @unchecked Sendable {
 
   func timerFired() { wakeUp = nil }
 
-  private var violation: InvariantViolation? {
-    if let how = scheduler.escape {
-      var obstacle: InvariantViolation = HostRules.failures.broken(
-        "work escaped", detail: "work of \(node) escaped from the simulation: \(how)")
-      obstacle.isBeyondSimulation = true
-      return obstacle
+  /// Why the run cannot be judged, if work has escaped.
+  var obstacle: InvariantViolation? {
+    scheduler.escape.map {
+      HostRules.failures.undecided("work of \(node) escaped from the simulation: \($0)")
     }
+  }
+
+  private var violation: InvariantViolation? {
+    if let obstacle { return obstacle }
     guard let failure = scheduler.failure else { return nil }
     let kind: String = failure.location.map { "\($0)" } ?? String(failure.text.prefix { $0 != "(" })
     world.program.locations[kind] = failure.location

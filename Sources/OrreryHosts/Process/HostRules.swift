@@ -1,4 +1,5 @@
 import Determinism
+import OrreryPlatform
 import ProtocolKit
 
 /// What every cluster of hosts owes.
@@ -37,18 +38,24 @@ struct HostRules: Invariants {
 
   mutating func observeEnd() throws(InvariantViolation) {
     hasEnded = true
-    let first: Int = world.program.servers
-    for place in first..<first + world.program.clients where !world.returnedClients.contains(place)
-    {
-      throw Self.clientsReturn.broken(
-        "a client has not returned", detail: "the client \(NodeID(place)) has not returned")
+    if let (node, process) = world.runningClients.first {
+      if !world.program.hasWaitedForThreads { usleep(100_000) }
+      world.program.hasWaitedForThreads = true
+      throw process?.obstacle
+        ?? Self.clientsReturn.broken(
+          "a client has not returned", detail: "the client \(node) has not returned")
     }
     // Every model accepts a history in which nothing has happened.
     guard world.isJudged, world.successes == 0 else { return }
-    var doubt: InvariantViolation = Self.clientsReturn.broken(
-      "nothing succeeded",
-      detail: "no recorded operation has succeeded, so the model judged nothing")
+    throw Self.clientsReturn.undecided(
+      "no recorded operation has succeeded, so the model judged nothing")
+  }
+}
+
+extension Rule {
+  func undecided(_ reason: Sentence) -> InvariantViolation {
+    var doubt: InvariantViolation = broken("undecided", detail: reason)
     doubt.isBeyondSimulation = true
-    throw doubt
+    return doubt
   }
 }

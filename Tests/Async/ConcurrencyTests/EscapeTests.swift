@@ -35,6 +35,30 @@ import Foundation
       expectEscape("Dispatch") { DispatchQueue.global().asyncAfter(deadline: .now() + 1) {} }
       expectEscape("a thread was started") { Thread {}.start() }
     }
+
+    @Test func `a blocking wait with a timeout ends`() {
+      expectEscape("timeout") { Self.block { Thread.sleep(forTimeInterval: 0.01) } }
+      expectEscape("timeout") {
+        Self.block { _ = DispatchSemaphore(value: 0).wait(timeout: .now() + 9) }
+      }
+    }
+
+    static func block(_ work: () -> Void) { work() }
+
+    @Test func `a task from outside keeps real time in an actor that a run holds`() async {
+      let outside = Shared<Task<Date, Never>?>(nil)
+      @Sendable func hold(_ log: isolated Log) async {
+        let task = outsideSimulation {
+          Task {
+            log.add(""); return Date()
+          }
+        }
+        outside.update { $0 = task }
+      }
+      expectEscape("shared with a task from outside") { await hold(Log()) }
+      let date = await outside.value?.value ?? .distantFuture
+      #expect(abs(date.timeIntervalSinceNow) < 3_600)
+    }
   #endif
 
   @Test func `a thread that was there before is not taken for a deadlock`() {
@@ -73,8 +97,13 @@ import Foundation
     func add() { count += 1 }
   }
 
+  @globalActor enum Queued {
+    static let shared = Custom()
+  }
+
   @Test func `custom executors are noticed`() {
     expectEscape("custom executor") { await Custom().add() }
+    for _ in 0..<20 { expectEscape("custom executor") { await Task { @Queued in }.value } }
     expectEscape("executor preference") { Task(executorPreference: QueueExecutor()) {} }
   }
 
@@ -83,6 +112,17 @@ import Foundation
     let lines = Shared(0)
     explore(runs: 10) { outsideSimulation { queue.async { lines.update { $0 += 1 } } } }
     #expect(queue.sync { lines.value } >= 10)
+  }
+
+  static let worker = {
+    let (requests, queue) = AsyncStream<CheckedContinuation<Void, Never>>.makeStream()
+    Task { for await request in requests { request.resume() } }
+    return queue
+  }()
+
+  @Test func `the task of a global lives on outside the run that first reads it`() async {
+    explore(runs: 2) { _ = Self.worker }
+    await withCheckedContinuation { Self.worker.yield($0) }
   }
 
   static let global = Log()

@@ -89,6 +89,15 @@ import Foundation
     #expect(words.contains(#"At 3 s, task 2 "worker" notes "gives up \u001b[0m" and finishes."#))
   }
 
+  @Test func `notes are shown even if their steps are not`() throws {
+    let (_, words) = try finding {
+      note("begins")
+      for _ in 0..<50 { try await VirtualClock().sleep(for: .seconds(1)) }
+      throw Wrong()
+    }
+    #expect(words.contains(/EARLIER NOTES - At 0 s, task 1: begins SCHEDULE \(31 earlier steps/))
+  }
+
   @Test func `a deadlock names the tasks that wait`() throws {
     let (kind, words) = try finding { await Task { await waitForever() }.value }
     #expect(kind == .deadlock && words.contains(/UNFINISHED TASKS task 1 is suspended.* task 2 is/))
@@ -148,6 +157,15 @@ import Foundation
       }
     }
     #expect(warnings.map(\.severity) == [.warning])
+  }
+
+  @Test func `a failure in the repetition of the first seed counts`() throws {
+    let runs = Shared(0)
+    let (kind, _) = try finding {
+      runs.update { $0 += 1 }
+      #expect(runs.value != 2)
+    }
+    #expect(kind == .expectation)
   }
 
   @Test func `arguments that make no sense are refused`() {

@@ -1,4 +1,5 @@
 import Determinism
+import Foundation
 
 @testable import OrreryConcurrency
 
@@ -153,6 +154,37 @@ struct ScheduleTests {
       return await store.get()
     }
     #expect(counts == [1, 2])
+  }
+
+  final class Turnstile: @unchecked Sendable {
+    private let mutex = NSRecursiveLock()
+    private(set) var (inside, most) = (0, 0)
+
+    private func enter() {
+      mutex.lock()
+      inside += 1
+      most = max(most, inside)
+    }
+
+    func pass() async {
+      enter()
+      await withUnsafeContinuation { continuation in
+        inside -= 1
+        mutex.unlock()
+        continuation.resume()
+      }
+    }
+  }
+
+  @Test func `a lock may be held into the body of a continuation`() {
+    let most = results(.exhaustive) {
+      let turnstile = Turnstile()
+      async let first: Void = turnstile.pass()
+      async let second: Void = turnstile.pass()
+      _ = await (first, second)
+      return turnstile.most
+    }
+    #expect(most == [1])
   }
 
   @Test func `cancellation races with the work, and streams keep their order`() {

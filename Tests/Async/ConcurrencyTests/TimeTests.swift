@@ -48,6 +48,16 @@ struct TimeTests {
     #expect(summary.runs == 4)
   }
 
+  @Test func `finite work does not lose against a long timeout`() {
+    let spans = results(runs: 2) {
+      let timeout = Task { try await VirtualClock().sleep(for: .seconds(60)) }
+      defer { timeout.cancel() }
+      for _ in 0..<20_000 { await Task.yield() }
+      return VirtualClock().now.offset
+    }
+    #expect(spans.allSatisfy { $0 < .seconds(1) } && !spans.isEmpty)
+  }
+
   #if os(Linux)
     actor Sleeper {
       func sleep(_ way: Int) async throws { try await TimeTests.sleepForAnHour(way) }

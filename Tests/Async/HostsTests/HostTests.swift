@@ -5,13 +5,12 @@ import OrreryHosts
 @Suite(.filterIssues { $0.isFailure }) struct HostTests {
   @Test func `a crash runs no defer, and the body runs again with its files`() {
     let (deferred, lives) = (Shared(0), Shared(0))
-    simulate(servers: 1, clients: 0, faults: [.crash()], maxDown: 1, runs: 10) { host in
+    simulate(servers: 1, faults: [.crash()], maxDown: 1, runs: 10) { host in
       defer { deferred.update { $0 += 1 } }
       #expect(try await host.files.read("lives")?.count ?? 0 == host.incarnation)
       try await host.files.append([1], to: "lives")
       lives.update { $0 = max($0, host.incarnation) }
       while true { try await sleep(500) }
-    } client: { _ in
     }
     #expect(deferred.value == 0 && lives.value > 1)
   }
@@ -20,7 +19,7 @@ import OrreryHosts
   func `a power loss keeps only what was fsynced`(syncs: Bool) throws {
     let run = {
       let acknowledged = Shared(0)
-      simulate(servers: 1, clients: 0, faults: [.powerLoss()], maxDown: 1, runs: 20) { host in
+      simulate(servers: 1, faults: [.powerLoss()], maxDown: 1, runs: 20) { host in
         if host.incarnation == 0 { acknowledged.update { $0 = 0 } }
         #expect(try await host.files.read("log")?.count ?? 0 >= acknowledged.value, "lost")
         while true {
@@ -31,7 +30,6 @@ import OrreryHosts
           let count = try await host.files.read("log")?.count ?? 0
           acknowledged.update { $0 = count }
         }
-      } client: { _ in
       }
     }
     guard !syncs else { return run() }
@@ -43,12 +41,11 @@ import OrreryHosts
     @Test func `each host has clocks of its own`() {
       let dates = Shared<Set<Date>>([])
       let skew = InjectedFault.clockSkew(offset: .seconds(5))
-      simulate(servers: 3, clients: 0, faults: [skew], seed: 1) { _ in
+      simulate(servers: 3, faults: [skew], seed: 1) { _ in
         let start = ContinuousClock.now
         try await Task.sleep(for: .seconds(1))
         #expect(.now - start == .seconds(1))
         dates.update { $0.insert(Date()) }
-      } client: { _ in
       }
       #expect(dates.value.count == 3)
     }
@@ -57,7 +54,6 @@ import OrreryHosts
       let found = try issue {
         let finding = simulate(servers: 1, runs: 2) { _ in
           DispatchQueue.global().async {}
-        } client: { _ in
         }
         precondition(finding == nil)
       }
@@ -74,7 +70,6 @@ import OrreryHosts
       simulate(servers: 3, faults: [.crash(every: .milliseconds(300)), .pause()]) { host in
         note("starts life \(host.incarnation)")
         #expect(host.incarnation < 2)
-      } client: { _ in
       }
     }
     #expect(found.line == line)
@@ -86,7 +81,6 @@ import OrreryHosts
     let thrown = try issue {
       simulate(servers: 1) { _ in
         throw NetworkError.closed
-      } client: { _ in
       }
     }
     #expect(thrown.words.contains("on n1: an error was thrown: closed"))
@@ -99,9 +93,20 @@ import OrreryHosts
     #expect(stuck.words.contains("the client n2 has not returned"))
   }
 
+  @Test func `faults that come after the clients have returned do not count`() throws {
+    let found = try issue {
+      simulate(servers: 3, faults: [.crash()], runs: 10) { _ in
+      } client: { _ in
+      }
+    }
+    #expect(found.words.contains(/^inconclusive.*never hit: restarts/))
+  }
+
   @Test func `a host that polls sees its sleep end`() {
     let done = Shared(0)
-    simulate(servers: 1, runs: 2) { _ in
+    simulate(servers: 1, runs: 2) { host in
+      let socket = try await host.network.bind(port: 0)
+      for _ in 0..<20 { try await socket.send([], to: Endpoint("n2", port: 1)) }
     } client: { _ in
       let isOver = Shared(false)
       Task {
@@ -131,19 +136,16 @@ import OrreryHosts
   @Test func `a test that has shown nothing does not pass`() throws {
     let empty = try issue {
       simulate(servers: 1, model: "register", runs: 2) { _ in
-      } client: { _ in
       }
     }
     #expect(empty.words.contains(/^inconclusive.*no recorded operation has succeeded/))
     let silent = try issue {
       simulate(servers: 3, faults: [.partition()], runs: 5) { _ in
-      } client: { _ in
       }
     }
     #expect(silent.words.contains(/^inconclusive.*messages-cut/))
     let unknown = try issue {
       simulate(servers: 1, model: "regster") { _ in
-      } client: { _ in
       }
     }
     #expect(unknown.words.hasSuffix("did you mean \"register\"?"))

@@ -17,6 +17,7 @@ struct NetworkTests {
         try await sleep(5)
         try await socket.send([byte], to: Endpoint("n1", port: 9))
       }
+      try await sleep(100)
     }
     let (bytes, distinct) = (received.value, Set(received.value).count)
     #expect(distinct < 100 && distinct < bytes.count && bytes != bytes.sorted())
@@ -91,6 +92,11 @@ struct NetworkTests {
       }
       #expect(try await socket.first { _ in true } == nil)
       _ = try await network.bind(port: 1)
+      let listener = try await network.listen(port: 2)
+      let unaccepted = try await network.connect(to: Endpoint(host.name, port: 2))
+      try await sleep(100)
+      listener.close()
+      await #expect(throws: NetworkError.reset) { try await unaccepted.first { _ in true } }
     }
   }
 }
