@@ -150,7 +150,7 @@ static __typeof__(swift_task_getMainExecutor_hook) earlier_get_main_executor;
 
 static SWIFT void enqueue_global(void *job, EnqueueGlobal original) {
   OrreryWorld *world = calling_world();
-  if (world) return orrery_callbacks.enqueue_global(world->scheduler, job);
+  if (world && orrery_callbacks.enqueue_global(world->scheduler, job)) return;
   return earlier_enqueue_global ? earlier_enqueue_global(job, original) : original(job);
 }
 

@@ -17,9 +17,9 @@
       guard orrery_world() == scheduler.world, let delay = delay as? Duration else {
         return scheduler.recordEscape("a task slept on another thread, or on an unknown clock")
       }
-      let alarm: Alarm = scheduler.setAlarm(after: delay) { [unowned scheduler] in
-        job.runSynchronously(on: scheduler.runtime.asUnownedTaskExecutor())
-      }
+      let pool: UnownedSerialExecutor = unsafeBitCast(
+        OrreryExecutor(), to: UnownedSerialExecutor.self)
+      let alarm: Alarm = scheduler.setAlarm(after: delay) { job.runSynchronously(on: pool) }
       alarm.isSleep = true
     }
   }

@@ -26,10 +26,7 @@ extension Scheduler {
       will_switch: { Scheduler.at($0).willSwitch(in: $1, to: $2) },
       will_complete: { Unmanaged<SimulatedTask>.fromOpaque($0).takeUnretainedValue().complete() },
       run_immediately: { Scheduler.at($0).runImmediately($1, on: $2) },
-      enqueue_global: { scheduler, job in
-        let place: ReadyJob.Place = orrery_is_task(job) ? .pool : .actorQueue
-        Scheduler.at(scheduler).enqueue(UnownedJob(at: job), of: nil, at: place)
-      },
+      enqueue_global: { Scheduler.at($0).takeGlobal($1) },
       random: { Scheduler.at($0).drawBits() }))
 
   /// The task at an address; an unknown one is the one that is being created, if there is one.
@@ -52,6 +49,17 @@ extension Scheduler {
     running = task
     digest.absorb(UInt64(task.number))
     trace?.pass(to: task, on: orrery_current_executor(), at: now)
+    return true
+  }
+
+  /// A task from outside must go on there, since a run that ends drops its jobs.
+  private func takeGlobal(_ job: UnsafeMutableRawPointer) -> Bool {
+    let isTask: Bool = orrery_is_task(job)
+    guard !isTask || task(at: job) != nil else {
+      recordEscape("it woke a task from outside")
+      return false
+    }
+    enqueue(UnownedJob(at: job), of: nil, at: isTask ? .pool : .actorQueue)
     return true
   }
 

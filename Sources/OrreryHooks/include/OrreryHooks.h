@@ -40,7 +40,8 @@ typedef struct {
   /// Returns what `orrery_watch_completion` returned for the task with this task executor. Any thread calls it.
   void *_Nonnull (*_Nonnull will_complete)(void *executor);
   void (*run_immediately)(void *scheduler, void *task, OrreryExecutor target);
-  void (*enqueue_global)(void *scheduler, void *job);
+  /// False if the job is not the simulation's.
+  bool (*enqueue_global)(void *scheduler, void *job);
   uint64_t (*random)(void *scheduler);
 } OrreryCallbacks;
 

@@ -123,6 +123,9 @@ import Foundation
   @Test func `the task of a global lives on outside the run that first reads it`() async {
     explore(runs: 2) { _ = Self.worker }
     await withCheckedContinuation { Self.worker.yield($0) }
+    // The worker waits for its next request by now, or it takes this one while the body waits.
+    _ = issues { explore { await withCheckedContinuation { Self.worker.yield($0) } } }
+    await withCheckedContinuation { Self.worker.yield($0) }
   }
 
   static let global = Log()
