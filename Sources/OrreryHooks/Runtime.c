@@ -179,7 +179,12 @@ OrreryWorld *orrery_enter(OrreryWorld *world) {
 
 OrreryWorld *orrery_world(void) { return orrery_thread_world; }
 
+static bool has_any_escaped;
+
+bool orrery_has_any_escaped(void) { return __atomic_load_n(&has_any_escaped, __ATOMIC_RELAXED); }
+
 void orrery_escape(OrreryWorld *world, const char *how) {
+  __atomic_store_n(&has_any_escaped, true, __ATOMIC_RELAXED);
   const char *none = NULL;
   __atomic_compare_exchange_n(&world->escape, &none, how, false, __ATOMIC_RELEASE, __ATOMIC_RELAXED);
 }

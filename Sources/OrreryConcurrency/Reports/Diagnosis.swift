@@ -1,4 +1,5 @@
 import Determinism
+import OrreryHooks
 import OrreryPlatform
 import OrreryReplay
 import Terminal
@@ -84,17 +85,29 @@ struct Diagnosis {
     return failure.isLike(short?.failure) ? short : nil
   }
 
+  private func remarks(on run: Run) -> [String] {
+    var remarks: [String] = []
+    if run.hasOutrunTimer {
+      remarks.append(
+        "A timer fell due while jobs were ready, since long runs of jobs use up virtual time.")
+    }
+    if run.failure?.kind == .deadlock, orrery_has_any_escaped() {
+      remarks.append(
+        "Work has escaped from another test, whose tasks now never end. A global that waits for one of them "
+          + "would cause this deadlock, so confirm it by running this test alone.")
+    }
+    return remarks
+  }
+
   private func story(of run: Run, isShortened: Bool) -> [String] {
     guard let trace = run.trace else { return [] }
     let text: ScheduleText = ScheduleText(trace, width: Self.width)
-    let remark: String =
-      "A timer fell due while jobs were ready, since long runs of jobs use up virtual time."
     let sections: [(title: String, lines: [String])] = [
       ("EARLIER NOTES", text.earlierNotes),
       (isShortened ? "SCHEDULE, shortened" : "SCHEDULE", text.schedule),
       ("UNFINISHED TASKS", text.remaining),
     ]
-    return (run.hasOutrunTimer ? Self.wrapped(remark) : [])
+    return remarks(on: run).flatMap(Self.wrapped)
       + sections.flatMap { $0.lines.isEmpty ? [] : ["", $0.title] + $0.lines }
   }
 

@@ -55,6 +55,8 @@ OrreryWorld *_Nullable orrery_world(void);
 /// Records how work has left a simulation, unless that is known already. The text must never be freed.
 void orrery_escape(OrreryWorld *world, const char *how);
 const char *_Nullable orrery_escaped(OrreryWorld *world);
+/// Whether work has escaped from any simulation of this process.
+bool orrery_has_any_escaped(void);
 
 void *_Nullable orrery_current_task(void);
 OrreryExecutor orrery_current_executor(void);

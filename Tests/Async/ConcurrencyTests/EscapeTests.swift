@@ -114,6 +114,12 @@ import Foundation
     #expect(queue.sync { lines.value } >= 10)
   }
 
+  @Test func `a deadlock after an escape says that it may be a consequence`() {
+    expectEscape("custom executor") { await Custom().add() }
+    let words = issues { explore { await waitForever() } }.map(\.words)
+    #expect(words.map { $0.contains("confirm it by running this test alone") } == [true])
+  }
+
   static let worker = {
     let (requests, queue) = AsyncStream<CheckedContinuation<Void, Never>>.makeStream()
     Task { for await request in requests { request.resume() } }
