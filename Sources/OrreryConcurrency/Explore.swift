@@ -36,11 +36,13 @@ public func explore(
   }
   let problem: String? = withUnsafeCurrentTask { test in
     Expectations.intercepting { [test] in
-      do throws(TestFailure) {
-        try search.run(runs: runs, seed: seed) { test?.isCancelled == true }
-        return nil
-      } catch {
-        return error.text
+      ThreadName.using("explore") {
+        do throws(TestFailure) {
+          try search.run(runs: runs, seed: seed) { test?.isCancelled == true }
+          return nil
+        } catch {
+          return error.text
+        }
       }
     }
   }

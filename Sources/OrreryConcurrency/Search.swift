@@ -1,5 +1,5 @@
 import Determinism
-import OrreryPlatform
+import OrreryHooks
 import OrreryReplay
 import Terminal
 import Testing
@@ -29,10 +29,8 @@ final class Search {
       let diagnosis: Diagnosis = Diagnosis(trial: trial, seed: seed) { [scheduling] in
         scheduling.strategy(for: seed)
       }
-      // The backtrace of a trap has the name of its thread.
-      let run: Run = ThreadName.using("seed \(seed)") {
-        Run(trial, seed: seed, scheduling: scheduling)
-      }
+      orrery_name_thread(seed)
+      let run: Run = Run(trial, seed: seed, scheduling: scheduling)
       count(run)
       try judge(run, numbered: seed, by: diagnosis)
       guard summary.runs == 1 else { continue }

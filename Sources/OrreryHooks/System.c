@@ -7,8 +7,10 @@
 #include <linux/fcntl.h>
 #include <semaphore.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/types.h>
 #include <time.h>
@@ -139,4 +141,12 @@ DISPATCHES(dispatch_write)
 #pragma clang diagnostic ignored "-Wincompatible-library-redeclaration"
 #pragma clang diagnostic ignored "-Wbuiltin-requires-header"
 ESCAPES(pthread_create, "a thread was started")
+
+void orrery_name_thread(uint64_t seed) {
+  char name[16];
+  bool fits = snprintf(name, sizeof name, "seed %llu", (unsigned long long)seed) < (int)sizeof name;
+  prctl(PR_SET_NAME, fits ? name : "explore");
+}
+#else
+void orrery_name_thread(uint64_t seed) {}
 #endif

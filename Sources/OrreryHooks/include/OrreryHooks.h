@@ -69,6 +69,9 @@ bool orrery_is_callee(void *frame, void *caller);
 /// Stores where a suspended task and its callers resume, innermost first, and returns how many those are.
 long orrery_resume_points(void *task, uintptr_t *points, long capacity);
 
+/// Names the thread after a seed, for the backtrace of a trap; only Linux is told.
+void orrery_name_thread(uint64_t seed);
+
 #pragma clang assume_nonnull end
 
 #endif

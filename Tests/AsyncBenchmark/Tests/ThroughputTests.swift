@@ -28,9 +28,10 @@ struct ThroughputTests {
 
   @Test func actorHops() async throws {
     try await measure("actor-hops", runs: 300) {
-      let counter = Counter()
+      // The optimiser would merge the hops to a single actor.
+      let counters = [Counter(), Counter(), Counter()]
       await withDiscardingTaskGroup { group in
-        for _ in 0..<4 { group.addTask { for _ in 0..<500 { await counter.add() } } }
+        for _ in 0..<4 { group.addTask { for hop in 0..<500 { await counters[hop % 3].add() } } }
       }
     }
   }
