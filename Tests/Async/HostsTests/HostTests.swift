@@ -130,7 +130,9 @@ import OrreryHosts
       }
     }
     run(false)
-    #expect(try issue { run(true) }.words.hasPrefix("\"linearizable\" is violated"))
+    #expect(
+      try issue { run(true) }.words.contains(
+        /^"linearizable" is violated.* read -> 1 is impossible/))
   }
 
   @Test func `a test that has shown nothing does not pass`() throws {
