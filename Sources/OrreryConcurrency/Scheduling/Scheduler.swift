@@ -39,7 +39,7 @@ package final class Scheduler: @unchecked Sendable {
   /// Where a task waits while the strategy decides whether it runs on.
   let gate: SimulatedExecutor = SimulatedExecutor(isMainActor: false)
 
-  /// In the order of their arrival; of the main actor's jobs only the first is here.
+  /// In the order of their arrival while they are few; of the main actor's jobs only the first is here.
   private(set) var ready: [ReadyJob] = []
   /// Nil while no job of the main actor is ready or running.
   private var mainBacklog: ArraySlice<ReadyJob>?
@@ -143,7 +143,13 @@ package final class Scheduler: @unchecked Sendable {
 
   /// Runs the job that the strategy picks; the scheduler must be entered and not idle.
   func step() {
-    let entry: ReadyJob = ready.remove(at: ready.count == 1 ? 0 : strategy.pick(in: self))
+    var place: Int = ready.count == 1 ? 0 : strategy.pick(in: self)
+    // Among many jobs, keeping their order would make each step cost as much as there are jobs.
+    if ready.count > 256 {
+      ready.swapAt(place, ready.count - 1)
+      place = ready.count - 1
+    }
+    let entry: ReadyJob = ready.remove(at: place)
     steps += 1
     hopsInJob = 0
     running = entry.task

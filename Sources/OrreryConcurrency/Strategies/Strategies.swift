@@ -34,7 +34,7 @@ final class RandomStrategy: Strategy {
 final class PriorityStrategy: Strategy {
   /// Priorities are drawn anew after so many steps, so that tasks which poll cannot starve the others.
   private static let epochLength: Int = 1_024
-  /// Only so many of the oldest jobs compete, which bounds the cost of a step.
+  /// Only so many jobs compete, others in each epoch, which bounds the cost of a step.
   private static let window: Int = 64
 
   private let draw: Draw
@@ -57,16 +57,16 @@ final class PriorityStrategy: Strategy {
     }
     if isDemoted { scheduler.running.priority = (-scheduler.steps, epoch) }
     var best: (place: Int, priority: Int) = (0, .min)
-    var place: Int = 0
-    let count: Int = min(scheduler.ready.count, Self.window)
-    while place < count {
+    let count: Int = scheduler.ready.count
+    let first: Int = count <= Self.window ? 0 : epoch * Self.window
+    for offset in 0..<min(count, Self.window) {
+      let place: Int = (first + offset) % count
       let task: SimulatedTask = scheduler.ready[place].task
       if task.priority.epoch != epoch {
         let bits: UInt64 = draw.purpose(0).purpose(UInt64(epoch)).purpose(UInt64(task.number)).bits
         task.priority = (Int(bits >> 1), epoch)
       }
       if task.priority.value > best.priority { best = (place, task.priority.value) }
-      place += 1
     }
     return best.place
   }

@@ -140,6 +140,21 @@ struct ScheduleTests {
     #expect(failingSeeds(of: 200, .priorities(depth: 1), body).count > 50)
   }
 
+  @Test func `hundreds of tasks that poll do not starve the one for which they wait`() {
+    let summary = explore(runs: 6) {
+      let isSet = Shared(false)
+      await withDiscardingTaskGroup { group in
+        for number in 0..<400 {
+          group.addTask {
+            if number == 300 { isSet.update { $0 = true } }
+            while !isSet.value { await Task.yield() }
+          }
+        }
+      }
+    }
+    #expect(summary.hasPassed)
+  }
+
   @Test func `a lock does not make two awaits atomic`() {
     final class Store: Sendable {
       let state = Shared(0)

@@ -36,6 +36,14 @@ struct ThroughputTests {
     }
   }
 
+  @Test func manyTasks() async throws {
+    try await measure("many-tasks", runs: 10) {
+      let counter = Counter()
+      let tasks = (0..<20_000).map { _ in Task { await counter.add() } }
+      for task in tasks { await task.value }
+    }
+  }
+
   @Test func sleeps() async throws {
     try await measure("sleeps", runs: 300) {
       try await withThrowingDiscardingTaskGroup { group in
