@@ -15,14 +15,13 @@ final class Run: @unchecked Sendable {
 
   let scheduler: Scheduler
   let trace: Trace?
-  /// How many jobs ran until the first failure or the end.
-  private(set) var length: Int = 0
   /// Whether a timer fell due because jobs never left the scheduler idle.
   private(set) var hasOutrunTimer: Bool = false
   private var hasReturned: Bool = false
   private var lateAlarms: Int = 0
 
   var failure: Failure? { scheduler.failure }
+  var length: Int { scheduler.steps }
   var digest: Digest { scheduler.digest }
 
   convenience init(_ trial: Trial, seed: UInt64, scheduling: Scheduling) {
@@ -40,7 +39,6 @@ final class Run: @unchecked Sendable {
       }
       while orrery_escaped(scheduler.world) == nil, proceed(trial) {}
     }
-    length = scheduler.steps
     scheduler.close()
   }
 

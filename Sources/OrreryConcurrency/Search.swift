@@ -21,7 +21,8 @@ final class Search {
   func run(runs: Int?, seed: UInt64?, until isCancelled: () -> Bool) throws(TestFailure) {
     if let tree = scheduling.strategy(for: 1) as? ScheduleTree {
       let seeds: TestSeeds = try TestSeeds(runs: runs ?? 100_000, seed: seed)
-      return try exhaust(tree, within: max(seeds.runs, UInt64(runs ?? 100_000)), until: isCancelled)
+      return try exhaust(
+        tree, within: max(seeds.runs, UInt64(clamping: runs ?? 100_000)), until: isCancelled)
     }
     let seeds: TestSeeds = try TestSeeds(runs: runs ?? 100, seed: seed)
     for seed in seeds.only.map({ $0...$0 }) ?? 1...seeds.runs {

@@ -1,4 +1,5 @@
 import Checking
+import Determinism
 import Exploration
 import Histories
 import OrreryReplay
@@ -67,9 +68,7 @@ final class HostProgram: @unchecked Sendable {
         "unknown model or checker \"\(name)\"; \(hint ?? "see orrery list models and orrery list checkers")"
       )
     }
-    return HistoryJudge(checker.name, needsWholeRun: true) { (history) throws(SpecificationError) in
-      try checker.check(history)
-    }
+    return HistoryJudge(System.Judge(checker.name, summary: ""), by: name, needsWholeRun: true)
   }
 }
 
@@ -79,8 +78,10 @@ final class HostWorld: @unchecked Sendable {
   /// Whether a model judges the history.
   let isJudged: Bool
   var hasHealed: Bool = false
-  /// The clients that have not returned, each with its process once it has started.
-  var runningClients: [(node: NodeID, process: HostProcess?)]
+  /// The hosts that are up.
+  var processes: SortedMap<NodeID, HostProcess> = SortedMap()
+  /// The clients that have not returned.
+  var runningClients: [NodeID]
   /// How many logical processes the history has.
   var processCount: Int64 = 0
   /// How many recorded operations have succeeded.
@@ -88,6 +89,6 @@ final class HostWorld: @unchecked Sendable {
 
   init(_ program: HostProgram, isJudged: Bool) {
     (self.program, self.isJudged) = (program, isJudged)
-    runningClients = (0..<program.clients).map { (NodeID(program.servers + $0), nil) }
+    runningClients = (0..<program.clients).map { NodeID(program.servers + $0) }
   }
 }

@@ -32,6 +32,9 @@ extension SimulatedHost {
   }
 
   /// The same for a call without a result.
+  ///
+  /// It is disfavoured, or a call that is a closure's only statement would drop its result.
+  @_disfavoredOverload
   public func record(
     _ function: String, _ input: any HistoryValue = Value.none, key: any HistoryValue = Value.none,
     failsOn isDefinite: (any Error) -> Bool = { _ in false }, _ call: () async throws -> Void

@@ -16,6 +16,11 @@ final class Trace {
     var hasFailed: Bool = false
   }
 
+  private struct ActorName {
+    weak var actor: AnyObject?
+    let text: String
+  }
+
   /// Earlier turns are only counted.
   private static let capacity: Int = 2_000
 
@@ -30,13 +35,14 @@ final class Trace {
   private var isInJob: Bool = false
   /// How many turns there were when the body returned.
   private var lengthOfBody: Int?
+  /// An actor's address may be used again once it is freed, so a name counts only while its actor lives.
+  private var names: [UnsafeMutableRawPointer: ActorName] = [:]
   /// Actors are numbered within their types, as they appear.
-  private var actors: [String: [UnsafeMutableRawPointer: Int]] = [:]
-  private var names: [UnsafeMutableRawPointer: String] = [:]
+  private var actorCounts: [String: Int] = [:]
 
   init(mainActor: OrreryExecutor) {
     self.mainActor = mainActor
-    if let identity = mainActor.identity { names[identity] = "MainActor" }
+    if let identity = mainActor.identity { names[identity] = ActorName(text: "MainActor") }
   }
 
   func begin(_ entry: ReadyJob, at time: Nanoseconds) {
@@ -69,7 +75,7 @@ final class Trace {
       turns.append(Turn(task: task, time: time))
     }
     turns[turns.count - 1].resumePoints = []
-    if let name = executor.identity.flatMap({ names[$0] }),
+    if let name = executor.identity.flatMap({ names[$0]?.text }),
       turns.last?.actors.contains(name) == false
     {
       turns[turns.count - 1].actors.append(name)
@@ -118,11 +124,13 @@ final class Trace {
 
   /// Names an actor while it is certain to be alive.
   func meet(_ executor: OrreryExecutor) {
-    guard let identity = executor.identity, identity != mainActor.identity else { return }
-    let type: String =
-      "\(type(of: Unmanaged<AnyObject>.fromOpaque(identity).takeUnretainedValue()))"
-    let number: Int = actors[type]?[identity] ?? (actors[type]?.count ?? 0) + 1
-    actors[type, default: [:]][identity] = number
-    names[identity] = number == 1 ? type : "\(type) #\(number)"
+    guard let identity = executor.identity, identity != mainActor.identity,
+      names[identity]?.actor == nil
+    else { return }
+    let actor: AnyObject = Unmanaged<AnyObject>.fromOpaque(identity).takeUnretainedValue()
+    let type: String = "\(type(of: actor))"
+    let number: Int = actorCounts[type, default: 0] + 1
+    actorCounts[type] = number
+    names[identity] = ActorName(actor: actor, text: number == 1 ? type : "\(type) #\(number)")
   }
 }

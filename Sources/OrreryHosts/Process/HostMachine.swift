@@ -19,7 +19,10 @@ struct HostMachine: StateMachine {
       self.host = host
     }
 
-    deinit { host.process.scheduler.close() }
+    deinit {
+      host.process.scheduler.close()
+      host.process.world.processes[host.process.node] = nil
+    }
   }
 
   private let id: NodeID
@@ -41,16 +44,14 @@ struct HostMachine: StateMachine {
       node: id, incarnation: incarnation, world: world, seed: effects.choose().bits)
     let host: SimulatedHost = SimulatedHost(process)
     life = Life(host)
-    if let place = world.runningClients.firstIndex(where: { $0.node == id }) {
-      world.runningClients[place].process = process
-    }
+    world.processes[id] = process
     process.handle(&effects) {
       process.scheduler.start { [id, world] in
         guard id.denseIndex >= world.program.servers else {
           return try await world.program.server(host)
         }
         try await world.program.client?(host)
-        world.runningClients.removeAll { $0.node == id }
+        world.runningClients.removeAll { $0 == id }
       }
     }
   }

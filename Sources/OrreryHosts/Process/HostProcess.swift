@@ -16,7 +16,6 @@ final class HostProcess: @unchecked Sendable {
   let scheduler: Scheduler
 
   private var sink: Effects<Packet> = Effects(isNarrated: false)
-  private var isNarrated: Bool = false
   /// When the simulator's timer falls due.
   private var wakeUp: Nanoseconds?
   /// The actor or file that was used last: the story of a failure follows it.
@@ -27,9 +26,7 @@ final class HostProcess: @unchecked Sendable {
   init(node: NodeID, incarnation: Int, world: HostWorld, seed: UInt64) {
     (self.node, self.incarnation, self.world) = (node, incarnation, world)
     scheduler = Scheduler(seed: seed, stepLimit: Self.hopLimit)
-    scheduler.narrate = { [unowned self] text in
-      if isNarrated { note(text()) }
-    }
+    scheduler.narrate = { [unowned self] text in note(text()) }
   }
 
   /// What the current handler asks of the simulator.
@@ -62,7 +59,6 @@ final class HostProcess: @unchecked Sendable {
     scheduler.setClocks(
       monotonic: Nanoseconds(effects.now.nanoseconds),
       wall: Nanoseconds(effects.wallClock.nanoseconds))
-    isNarrated = effects.isNarrated
     swap(&effects, &sink)
     let busy: Nanoseconds? = scheduler.entered {
       input()

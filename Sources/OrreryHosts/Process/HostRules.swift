@@ -38,10 +38,10 @@ struct HostRules: Invariants {
 
   mutating func observeEnd() throws(InvariantViolation) {
     hasEnded = true
-    if let (node, process) = world.runningClients.first {
+    if let node = world.runningClients.first {
       if !world.program.hasWaitedForThreads { usleep(100_000) }
       world.program.hasWaitedForThreads = true
-      throw process?.obstacle
+      throw world.processes.compactMap(\.value.obstacle).first
         ?? Self.clientsReturn.broken(
           "a client has not returned", detail: "the client \(node) has not returned")
     }

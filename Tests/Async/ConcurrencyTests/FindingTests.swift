@@ -98,6 +98,14 @@ import Foundation
     #expect(words.contains(/EARLIER NOTES - At 0 s, task 1: begins SCHEDULE \(31 earlier steps/))
   }
 
+  @Test func `an actor that takes the address of a freed one has a number of its own`() throws {
+    let (_, words) = try finding {
+      for _ in 0..<3 { await Log().add("") }
+      throw Wrong()
+    }
+    #expect(words.contains("runs on Log, Log #2 and Log #3"))
+  }
+
   @Test func `a deadlock names the tasks that wait`() throws {
     let (kind, words) = try finding { await Task { await waitForever() }.value }
     #expect(kind == .deadlock && words.contains(/UNFINISHED TASKS task 1 is suspended.* task 2 is/))

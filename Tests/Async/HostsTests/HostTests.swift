@@ -93,6 +93,43 @@ import OrreryHosts
     #expect(stuck.words.contains("the client n2 has not returned"))
   }
 
+  @Test func `a client is not blamed if its server waits for another thread`() throws {
+    let waiting = Shared<CheckedContinuation<Void, Never>?>(nil)
+    let (request, done) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    Thread {
+      request.wait()
+      waiting.value?.resume()
+      done.signal()
+    }.start()
+    let handOver: @Sendable () -> Void = {
+      request.signal()
+      done.wait()
+    }
+    let found = try issue {
+      let isFirst = Shared(true)
+      simulate(servers: 1, runs: 1) { _ in
+        await withCheckedContinuation { continuation in waiting.update { $0 = continuation } }
+      } client: { _ in
+        // The thread acts after the server's last event, and the client waits in vain for an answer.
+        try await sleep(100)
+        if isFirst.value { handOver() }
+        isFirst.update { $0 = false }
+        try await sleep(60_000)
+      }
+    }
+    #expect(found.words.contains(/^inconclusive.*work of n1 escaped/))
+  }
+
+  @Test func `a checker judges a history by its name`() throws {
+    let found = try issue {
+      simulate(servers: 1, model: "echo", runs: 1) { _ in
+      } client: { host in
+        try await host.record("echo", "ping") { "pong" }
+      }
+    }
+    #expect(found.words.contains(/^"echo" is violated.*pong/))
+  }
+
   @Test func `faults that come after the clients have returned do not count`() throws {
     let found = try issue {
       simulate(servers: 3, faults: [.crash()], runs: 10) { _ in
