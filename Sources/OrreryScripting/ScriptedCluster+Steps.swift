@@ -4,21 +4,28 @@ import ProtocolKit
 
 /// One step of a machine, and what comes of it.
 extension ScriptedCluster {
-  mutating func step(
-    _ node: NodeID,
-    _ input: (inout Machine, inout Effects<Message>) throws(InvariantViolation) -> Void
-  ) throws {
+  mutating func step(_ node: NodeID, _ input: MachineInput<Message>) throws {
     let place = place(of: node)
     guard var machine = states[place].machine else { return }
     states[place].node.now = now
+    let step = states[place].node.step(input)
+    if Machine.Rules.watchesSteps {
+      try judge { rules throws(InvariantViolation) in try rules.observe(step: step) }
+    }
     do {
       (states[place].node.history, history) = (history, History())
       defer { (states[place].node.history, history) = (History(), states[place].node.history) }
       try states[place].node.perform { effects throws(InvariantViolation) in
-        try input(&machine, &effects)
+        try machine.handle(input: input, &effects)
       }
     }
     states[place].machine = machine
+    if Machine.Rules.watchesJournals {
+      let requests = states[place].node.effects.requests.journal
+      try judge { rules throws(InvariantViolation) in
+        try rules.observeJournal(requests, from: step.journalEnd, at: node)
+      }
+    }
     try send(from: states[place].node, machine)
     let synced = states[place].node.synced
     let clocks =

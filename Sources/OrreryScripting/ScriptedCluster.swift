@@ -121,26 +121,20 @@ extension ScriptedCluster {
   public mutating func hand(
     _ message: Message, from sender: NodeID, to node: NodeID
   ) throws {
-    try step(node) { machine, effects throws(InvariantViolation) in
-      try machine.receive(message, from: sender, &effects)
-    }
+    try step(node, .message(message, from: sender))
   }
 
   /// Lets a timer fall due.
   public mutating func fire(_ timer: Machine.Timer, at node: NodeID) throws {
     guard states[place(of: node)].node.remove(timer: timer.rawValue) else { return }
-    try step(node) { machine, effects throws(InvariantViolation) in
-      try machine.timerFired(timer, &effects)
-    }
+    try step(node, .timer(RawTimer(rawValue: timer.rawValue)))
   }
 
   /// Brings the journal to the disk, all of it or up to a position, and reports it.
   public mutating func sync(_ node: NodeID, upTo position: JournalPosition? = nil) throws {
     guard isUp(node) else { return }
     let synced = states[place(of: node)].node.sync(upTo: position)
-    try step(node) { machine, effects throws(InvariantViolation) in
-      try machine.journalSynced(synced, &effects)
-    }
+    try step(node, .synced(synced))
   }
 
   /// Ends the process; its journal stays as it was written.
@@ -188,7 +182,7 @@ extension ScriptedCluster {
     let place = place(of: node)
     states[place].machine = try Machine(
       id: node, configuration: configuration, recovery: states[place].node.recovery)
-    try step(node) { machine, effects throws(InvariantViolation) in try machine.start(&effects) }
+    try step(node, .start)
   }
 }
 

@@ -109,6 +109,13 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
     crash()
   }
 
+  /// What rules are shown before the machine handles an input.
+  func step(_ input: MachineInput<Message>) -> MachineStep<Message> {
+    MachineStep(
+      input, at: id, now: circumstances.now, wallClock: circumstances.wallClock,
+      instant: .start + now, journalEnd: journalEnd, synced: synced)
+  }
+
   private var circumstances: Circumstances {
     Circumstances(
       node: id, now: LocalTime(nanoseconds: now.count),

@@ -2,6 +2,9 @@
 public protocol DefectSet: OptionSet, Hashable, Sendable where Element == Self {
   /// Every defect with the name that scenarios use, in the order of introduction.
   static var catalogue: [(slug: String, defect: Self)] { get }
+
+  /// The rules that defects waive, which `RuleCounts(waivedBy:)` and `require` obey.
+  static var waivers: [DefectWaiver<Self>] { get }
 }
 
 extension DefectSet {

@@ -84,6 +84,7 @@ public struct Effects<Message: WireMessage>: Sendable {
   public mutating func append(_ record: some BinaryCodable) -> JournalPosition {
     var writer = ByteWriter()
     record.encode(into: &writer)
+    if isNarrated { requests.checkRoundTrip(of: writer.bytes, as: type(of: record)) }
     requests.add(.append(writer.bytes))
     journalEnd = JournalPosition(journalEnd.count + 1)
     return journalEnd

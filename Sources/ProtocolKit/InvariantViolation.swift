@@ -26,6 +26,8 @@ public struct InvariantViolation: Error, Hashable, Sendable {
 ///
 /// Ghost state is what an omniscient observer remembers: votes, commits, what was durable when a
 /// promise was made. It lives in the world and survives crashes that nodes do not.
+///
+/// For each input the hooks are called in this order: step, journal, sends, observations, machine, files, clocks.
 public protocol Invariants: Sendable {
   /// The machine whose clusters are judged.
   associatedtype Machine: StateMachine
@@ -43,6 +45,20 @@ public protocol Invariants: Sendable {
 
   /// Creates the ghost of a cluster before its first event.
   init(configuration: Machine.Configuration, nodeCount: Int)
+
+  /// Whether the rules look at steps; those that do not pay nothing for it.
+  static var watchesSteps: Bool { get }
+
+  /// Looks at an input, with the node's time and journal, before the node handles it.
+  mutating func observe(step: MachineStep<Machine.Message>) throws(InvariantViolation)
+
+  /// Whether the rules look at journals; those that do not pay nothing for it.
+  static var watchesJournals: Bool { get }
+
+  /// Looks at a request of a handler to its journal, which ends at `end` afterwards.
+  mutating func observeJournal(
+    _ request: JournalRequest, end: JournalPosition, at node: NodeID
+  ) throws(InvariantViolation)
 
   /// Looks at a message at the moment its sender lets go of it.
   mutating func observeSend(
@@ -95,6 +111,9 @@ public protocol Invariants: Sendable {
 
   /// Judges the cluster after the last event, when faults have healed and it had time to settle.
   mutating func observeEnd() throws(InvariantViolation)
+
+  /// Calls the hook for an event; only `CompositeRules` do anything else.
+  mutating func observe(event: RuleEvent<Machine.Message>) throws(InvariantViolation)
 }
 
 extension Invariants {
@@ -103,6 +122,20 @@ extension Invariants {
 
   /// None: most rules are enforced in every configuration.
   public var caveats: Caveats { Caveats() }
+
+  /// False: most rules need no inputs.
+  public static var watchesSteps: Bool { false }
+
+  /// Ignores steps.
+  public mutating func observe(step: MachineStep<Machine.Message>) throws(InvariantViolation) {}
+
+  /// False: most rules need no bytes.
+  public static var watchesJournals: Bool { false }
+
+  /// Ignores journals.
+  public mutating func observeJournal(
+    _ request: JournalRequest, end: JournalPosition, at node: NodeID
+  ) throws(InvariantViolation) {}
 
   /// Nothing: most machines show in their state what they did.
   public mutating func observe(

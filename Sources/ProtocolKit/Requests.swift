@@ -34,6 +34,9 @@ public struct Requests: Sendable {
   /// What happened, in words, for people who read along.
   public private(set) var notes: ContiguousArray<Sentence> = []
 
+  /// What is wrong with each appended record that does not read back; only narrated runs look.
+  package private(set) var unreadableRecords: [String] = []
+
   /// Whether a client was refused in favour of a competitor.
   public private(set) var isPreempted = false
 
@@ -79,6 +82,23 @@ public struct Requests: Sendable {
     notes.append(note)
   }
 
+  /// Decodes a record and encodes it again, which must give the same bytes.
+  @inline(never)
+  mutating func checkRoundTrip(of bytes: [UInt8], as type: any BinaryCodable.Type) {
+    var (reader, writer): (ByteReader, ByteWriter) = (ByteReader(bytes), ByteWriter())
+    let flaw: String
+    do throws(DecodingFailure) {
+      try type.init(from: &reader).encode(into: &writer)
+      guard !reader.isAtEnd || writer.bytes != bytes else { return }
+      flaw = reader.isAtEnd ? "returns another value" : "leaves bytes unread"
+    } catch {
+      flaw = "expected \(error.expectation) at byte \(error.offset)"
+    }
+    unreadableRecords.append(
+      "a journal record of type \(type) does not read back: init(from:) \(flaw); "
+        + "it must read the fields in the order in which they are written")
+  }
+
   /// Takes over what a machine inside of this one asked for.
   mutating func add(inner: Requests, of population: ClientPopulation) {
     if inner.isEmpty { return }
@@ -99,6 +119,7 @@ public struct Requests: Sendable {
     if inner.awaitsSession { awaitsSession = true }
     if !inner.marks.isEmpty { marks += inner.marks }
     if !inner.notes.isEmpty { notes += inner.notes }
+    if !inner.unreadableRecords.isEmpty { unreadableRecords += inner.unreadableRecords }
   }
 
   /// Forgets all requests, keeping their storage.
@@ -109,5 +130,6 @@ public struct Requests: Sendable {
     if !clientEvents.isEmpty { clientEvents.removeAll(keepingCapacity: true) }
     if !marks.isEmpty { marks.removeAll(keepingCapacity: true) }
     if !notes.isEmpty { notes.removeAll(keepingCapacity: true) }
+    if !unreadableRecords.isEmpty { unreadableRecords = [] }
   }
 }

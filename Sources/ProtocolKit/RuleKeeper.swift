@@ -17,21 +17,44 @@ extension RuleName {
 
 /// How often each rule had something to decide: a rule that never had proves nothing.
 public struct RuleCounts<Name: RuleName>: Sendable {
-  /// The counts in the order of the rules.
-  public private(set) var values: [Int]
+  private var decisions: [Int]
+  /// The raw values of the waived rules.
+  private var waived: [Int] = []
 
   /// Creates the counts of rules that have decided nothing yet.
   public init() {
     precondition(
       Name.allCases.enumerated().allSatisfy { $0 == $1.rawValue },
       "the cases of a RuleName take no numbers of their own")
-    values = Array(repeating: 0, count: Name.allCases.count)
+    decisions = Array(repeating: 0, count: Name.allCases.count)
+  }
+
+  /// The same for a system with known bugs, which may waive some of the rules.
+  public init(waivedBy defects: some DefectSet) {
+    self.init()
+    waived = defects.waived(among: Name.self).map(\.rawValue)
+  }
+
+  /// The counts in the order of the rules; a waived rule has decided nothing.
+  public var values: [Int] {
+    waived.reduce(into: decisions) { $0[$1] = 0 }
   }
 
   /// The count of one rule.
   public subscript(name: Name) -> Int {
-    get { values[name.rawValue] }
-    set { values[name.rawValue] = newValue }
+    get { decisions[name.rawValue] }
+    set { decisions[name.rawValue] = newValue }
+  }
+
+  /// Whether a known bug waives a rule.
+  @inline(__always)
+  public func waives(_ name: Name) -> Bool { !waived.isEmpty && waived.contains(name.rawValue) }
+
+  /// The waivers of known bugs, which the `caveats` of the rules must include.
+  public var caveats: Caveats {
+    var caveats: Caveats = Caveats()
+    caveats.waive(waived.compactMap { Name(rawValue: $0) }, by: "system.defects")
+    return caveats
   }
 }
 
@@ -51,25 +74,25 @@ extension RuleKeeper {
   /// How often each rule had something to decide, in their order.
   public var exercised: [Int] { counts.values }
 
-  /// Counts a decision of a rule, and throws unless it holds; the sentences are made only then.
+  /// Counts a decision of a rule, and throws unless it holds or is waived; the sentences are made only then.
   @inline(__always)
   public mutating func require(
     _ name: Name, that holds: Bool, otherwise kind: @autoclosure () -> String,
     detail: @autoclosure () -> Sentence
   ) throws(InvariantViolation) {
     counts[name] += 1
-    guard holds else { throw name.broken(kind(), detail: detail()) }
+    guard holds || counts.waives(name) else { throw name.broken(kind(), detail: detail()) }
   }
 
   /// The same for a decision that may be vacuous, such as the recovery of an empty journal.
   ///
-  /// It is always enforced, and exercises the rule only if there was something to judge.
+  /// It is enforced either way, and exercises the rule only if there was something to judge.
   @inline(__always)
   public mutating func require(
     _ name: Name, counting hasSubject: Bool, that holds: Bool,
     otherwise kind: @autoclosure () -> String, detail: @autoclosure () -> Sentence
   ) throws(InvariantViolation) {
     if hasSubject { counts[name] += 1 }
-    guard holds else { throw name.broken(kind(), detail: detail()) }
+    guard holds || counts.waives(name) else { throw name.broken(kind(), detail: detail()) }
   }
 }

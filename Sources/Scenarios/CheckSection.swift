@@ -18,6 +18,7 @@ extension Scenario.Checks {
     goals = try section.optional("sometimes").map(marks) ?? []
     forbidden = try section.optional(Self.neverName).map(marks) ?? []
     stopsEarly = try section.optional("early_stop")?.boolean() ?? false
+    obeysWaivers = try section.optional("waivers")?.boolean() ?? true
     for anomaly in DataAnomaly.allCases {
       let policy = try section.optional(anomaly.option)?.choice(
         of: "policy", among: ["report", "fail"])

@@ -107,6 +107,8 @@ public struct Scenario: Sendable {
     public let links: LinkConditions
     /// Links that differ.
     public let linkExceptions: [LinkException]
+    /// What meddles with messages during the chaos phase.
+    package let adversary: NetworkAdversary
     /// How long a journal sync takes.
     public let journalSync: DelayDistribution
     /// What lies under the journals.
@@ -162,6 +164,8 @@ public struct Scenario: Sendable {
     public internal(set) var failsOn: [DataAnomaly] = []
     /// The longest time without service that is no violation; nil for any.
     public internal(set) var maxOutage: Nanoseconds?
+    /// Whether known bugs waive the rules that they declare.
+    package internal(set) var obeysWaivers: Bool = true
   }
 }
 

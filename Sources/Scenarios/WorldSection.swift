@@ -6,14 +6,16 @@ import Simulation
 /// How the sections about the world are read.
 extension Scenario.World {
   init(file: inout StrictObject, in cluster: ClusterShape) throws(ScenarioError) {
-    (links, linkExceptions) =
+    (links, linkExceptions, adversary) =
       try file.optional("network")?.object { (section) throws(ScenarioError) in
         let links = try LinkConditions(section: &section, defaults: .lan)
         let exceptions = try section.optional("links")?.list { (value) throws(ScenarioError) in
           try LinkException(value, in: cluster, defaults: links)
         }
-        return (links, exceptions ?? [])
-      } ?? (.lan, [])
+        let adversary: NetworkAdversary? = try section.optional("adversary")?
+          .choice(of: "adversary")
+        return (links, exceptions ?? [], adversary ?? .none)
+      } ?? (.lan, [], .none)
     (journalSync, disk, lostAppends) = try Self.disk(of: &file)
     (wallOffsetMost, driftMost, driftExtremes, clockSync) =
       try file.optional("clocks")?.object { (section) throws(ScenarioError) in

@@ -24,7 +24,9 @@ extension Simulator {
     if requests.awaitsSession { sessionWaits[node] = (sessionWaits[node]?.lowerBound ?? now)...now }
     if requests.endsRun { queue = EventQueue() }
     if !requests.marks.isEmpty { reach(requests.marks, at: node) }
-    if recorder.isNarrating { for note in requests.notes { recorder.add(.told(note)) } }
+    guard recorder.isNarrating else { return }
+    for note in requests.notes { recorder.add(.told(note)) }
+    recorder.unreadableRecord = recorder.unreadableRecord ?? requests.unreadableRecords.first
   }
 
   /// The clocks as they are now.

@@ -118,6 +118,7 @@ extension Simulator {
     operationsBeforeHeal = history.operations.count
     machines.observeHeal()
     network.heal()
+    adversary = nil
     releaseFromClogs()
     aims.removeAll()
     isWatched = false

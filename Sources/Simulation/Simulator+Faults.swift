@@ -112,6 +112,7 @@ extension Simulator: FaultTarget {
   mutating func startMachine(_ node: NodeID) throws(InvariantViolation) {
     guard !nodes[node].process.isDead, var recovery = recover(node) else { return }
     recovery.files = nodes[node].files ?? Files(sectorSize: sectorSize)
+    if recovery.incarnation > 0 { releaseStragglers(of: node) }
     if let hosts {
       if recovery.incarnation > 0 { startPrograms(of: node, in: hosts) }
     } else if recovery.incarnation > 0 {

@@ -3,15 +3,17 @@ import ProtocolKit
 
 /// What happens to messages on their links: delays, cuts, bandwidth, order, damage, clogs.
 extension Simulator {
-  /// Sends the message in a slot, which has some size.
+  /// Sends the message in a slot, which has some size and type.
   ///
   /// Returns its fate instead if that cannot be dealt without the message: loss, damage or a duplicate.
   @inline(never)
   mutating func send(
-    _ slot: Int, from sender: NodeID, to node: NodeID, bytes: @autoclosure () -> Int
+    _ slot: Int, from sender: NodeID, to node: NodeID, bytes: @autoclosure () -> Int,
+    shape: @autoclosure () -> UInt64?
   ) -> MessageFate? {
     pass(.send, at: sender)
     var fate = network.fate(from: sender, to: node, by: randomness)
+    if case .some = adversary { meddle(with: &fate, from: sender, to: node, shape: shape) }
     if !network.isPlain(from: sender, to: node) {
       fate = fateOnLine(from: sender, to: node, bytes: bytes(), chance: fate)
     }
@@ -20,6 +22,14 @@ extension Simulator {
     }
     deliverLater(slot, from: sender, to: node, fate: fate, after: delay)
     return nil
+  }
+
+  @inline(never)
+  private mutating func meddle(
+    with fate: inout MessageFate, from sender: NodeID, to node: NodeID, shape: () -> UInt64?
+  ) {
+    let (link, draw) = network.lastMessage(from: sender, to: node, by: randomness)
+    adversary?.meddle(with: &fate, on: link, shape: shape, at: now, by: draw)
   }
 
   /// What becomes of a message where chance alone does not decide.
@@ -60,6 +70,9 @@ extension Simulator {
     event.isHeldBack = fate.isHeldBack && !isDuplicate
     event.isConnected = fate.isConnected
     event.isDuplicate = isDuplicate
+    if delay == Adversary.untilRestart {
+      return clogged.append((sender, node, pending.insert(event), awaitsRestart: true))
+    }
     let tie = isDuplicate ? fate.tie ^ 1 : fate.tie
     queue.push(at: now + delay, tie: tie, slot: pending.insert(event))
   }
@@ -102,7 +115,8 @@ extension Simulator {
   @inline(never)
   mutating func holdInClog(_ event: PendingEvent, from sender: NodeID) {
     evidence[.messagesClogged] += 1
-    clogged.append((from: sender, to: event.node, slot: pending.insert(event)))
+    clogged.append(
+      (from: sender, to: event.node, slot: pending.insert(event), awaitsRestart: false))
   }
 
   /// Lets go of the messages whose links are free again, in the order in which they would have
@@ -111,11 +125,30 @@ extension Simulator {
     let waiting = clogged
     clogged.removeAll()
     for (place, message) in waiting.enumerated() {
-      if network.isClogged(from: message.from, to: message.to) {
+      let waits: Bool = message.awaitsRestart && adversary != nil
+      if waits || network.isClogged(from: message.from, to: message.to) {
         clogged.append(message)
       } else {
         queue.push(at: now, tie: UInt64(place), slot: message.slot)
       }
+    }
+  }
+
+  /// Lets go of the stragglers from and to a node that has restarted.
+  mutating func releaseStragglers(of node: NodeID) {
+    guard let adversary else { return }
+    let waiting = clogged
+    clogged.removeAll()
+    let restart: Draw = randomness.draw(
+      .message, 1 << 32 | UInt64(node.index), UInt64(nodes[node].process.incarnation))
+    for (place, message) in waiting.enumerated() {
+      guard message.awaitsRestart, message.from == node || message.to == node else {
+        clogged.append(message)
+        continue
+      }
+      let draw: Draw = restart.purpose(UInt64(place))
+      queue.push(
+        at: now + adversary.delayAfterRestart(by: draw), tie: draw.bits, slot: message.slot)
     }
   }
 }

@@ -62,7 +62,11 @@ public struct Simulator: Sendable {
   var usesFiles: Bool = false
   var network: Network
   /// The messages that clogged links hold, in the order in which they would have arrived.
-  var clogged: [(from: NodeID, to: NodeID, slot: Int)] = []
+  ///
+  /// An adversary's stragglers wait here too, for a restart of either end.
+  var clogged: [(from: NodeID, to: NodeID, slot: Int, awaitsRestart: Bool)] = []
+  /// Nil without one, and from the heal on.
+  var adversary: Adversary?
   /// What faults turned into that looked for the leader when they began, by their entry.
   var aimedFaults = SortedMap<Int, Fault>()
   /// All that depends on the protocol; nil while the machines act on the rest of the world.
@@ -90,12 +94,14 @@ public struct Simulator: Sendable {
     self.plan = plan
     self.deployment = deployment
     recorder = TraceRecorder(level: recording)
-    let made: (machines: any AnyMachines, hosts: (any Hosts)?) = deployment.makeMachines(
-      configuration.cluster.nodeCount, recording == .events, seed)
+    let made: (machines: any AnyMachines, hosts: (any Hosts)?) = WaiverSwitch.set(
+      to: configuration.obeysWaivers
+    ) { deployment.makeMachines(configuration.cluster.nodeCount, recording == .events, seed) }
     (restingMachines, hosts) = (made.machines, made.hosts)
     network = Network(
       nodeCount: configuration.cluster.nodeCount, conditions: configuration.links,
       exceptions: configuration.linkExceptions)
+    adversary = Adversary(of: configuration)
     disks = DenseMap(repeating: DiskConditions(), count: configuration.cluster.nodeCount)
     nodes = DenseMap(count: configuration.cluster.nodeCount) { node in
       Self.node(node, configuration: configuration, randomness: randomness)
@@ -107,8 +113,9 @@ public struct Simulator: Sendable {
     _ node: NodeID, configuration: WorldConfiguration, randomness: Randomness
   ) -> SimulatedNode {
     let draw = randomness.draw(.clock, UInt64(node.index))
-    let most = configuration.wallOffsetMost
-    let driftMost = Nanoseconds(configuration.driftMost)
+    let agree: Bool = configuration.adversary == .lockstep
+    let most = agree ? .zero : configuration.wallOffsetMost
+    let driftMost = Nanoseconds(agree ? 0 : configuration.driftMost)
     let isExtreme = draw.purpose(3).happens(configuration.driftExtremes)
     let isFast = draw.purpose(1).happens(.percent(50))
     let drift =

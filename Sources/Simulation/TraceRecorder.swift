@@ -81,6 +81,8 @@ public struct TraceRecorder: Sendable {
   public private(set) var events: ChunkedLog<TraceEvent> = []
   /// What is wrong with the first message that hid a field from the digest; only debug builds look.
   package private(set) var hiddenField: String?
+  /// What is wrong with the first journal record that did not read back; only narrated runs look.
+  package internal(set) var unreadableRecord: String?
   /// The nodes that claim to lead.
   private var leaders: [NodeID]
 

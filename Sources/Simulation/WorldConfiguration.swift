@@ -8,6 +8,8 @@ public struct WorldConfiguration: Hashable, Sendable {
   public var links: LinkConditions
   /// Links that differ.
   public var linkExceptions: [LinkException] = []
+  /// What meddles with messages during the chaos phase.
+  package var adversary: NetworkAdversary = .none
   /// How long a journal sync takes.
   public var journalSync: DelayDistribution
   /// What lies under the journals.
@@ -32,6 +34,8 @@ public struct WorldConfiguration: Hashable, Sendable {
   public var stopsEarly = false
   /// Whether the rules of the system are checked after every event.
   public var checksInvariants = true
+  /// Whether known bugs waive the rules that they declare.
+  package var obeysWaivers: Bool = true
   /// How many events a run has at the most; reaching it ends the run early and is reported.
   public var eventLimit: UInt64 = 1_000_000
   /// Whether the nodes run real servers.

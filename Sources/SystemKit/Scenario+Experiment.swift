@@ -46,6 +46,7 @@ extension Scenario {
     configuration.disk = world.disk
     configuration.lostAppends = world.lostAppends
     configuration.linkExceptions = world.linkExceptions
+    configuration.adversary = world.adversary
     configuration.inboxBound = world.inboxBound
     configuration.wallOffsetMost = world.wallOffsetMost
     configuration.clockSync = world.clockSync
@@ -53,6 +54,7 @@ extension Scenario {
     configuration.driftExtremes = world.driftExtremes
     configuration.eventLimit = world.eventLimit
     configuration.checksInvariants = checks.invariants
+    configuration.obeysWaivers = checks.obeysWaivers
     configuration.stopsEarly = checks.stopsEarly
     configuration.hasTotalOrder = profile.nemesis != .random
     return configuration

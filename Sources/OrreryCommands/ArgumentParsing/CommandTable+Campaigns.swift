@@ -117,6 +117,7 @@ extension CommandSpecification {
       .value(
         .shrink, "DURATION", .duration,
         help: "Shrink each finding for up to this long, then replay it without the bug."),
+      .flag(.noWaivers, help: "Also enforce the rules that a bug waives."),
       .flag(.markdown, help: "Print a Markdown table."),
     ],
     example: "\(Program.name) zoo raft --starts 1")

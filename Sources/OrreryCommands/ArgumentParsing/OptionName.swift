@@ -117,6 +117,7 @@ extension OptionName<String> {
 /// An option that is either given or not, by its long name.
 enum FlagName: String, Sendable {
   case log, record, canary, check, explain, scale, save, markdown, resume, all
+  case noWaivers = "no-waivers"
   case keep
   case allowScenario = "allow-scenario"
   case earlyStop = "early-stop"

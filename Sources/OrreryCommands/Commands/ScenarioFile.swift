@@ -72,7 +72,7 @@ struct ScenarioFile {
     return experiment.programs?.folder.map(draft.finding(filesIn:)) ?? draft
   }
 
-  /// A run with all that its story needs; says on stderr if a message hides a field from the digest.
+  /// A run with all that its story needs; says on stderr if a message hides a field, or a record does not read back.
   func runForStory(seed: UInt64) -> RunRecord {
     let record = experiment.runForStory(seed: seed)
     Self.reportHiddenField(in: record)
@@ -80,6 +80,9 @@ struct ScenarioFile {
   }
 
   static func reportHiddenField(in record: RunRecord) {
+    if let complaint = record.recorder.unreadableRecord {
+      DeprecationWarnings.show("\(Program.name): warning: \(complaint)", about: complaint)
+    }
     guard let complaint = record.recorder.hiddenField else { return }
     DeprecationWarnings.show("\(Program.name): error: \(complaint)", about: complaint)
   }

@@ -66,7 +66,7 @@ public struct Groups<Member: StateMachine>: StateMachine, Wrapper {
 }
 
 /// The rules of a protocol, kept by each of its groups.
-public struct GroupRules<Member: StateMachine>: Invariants {
+public struct GroupRules<Member: StateMachine>: CompositeRules {
   /// The groups that are judged.
   public typealias Machine = Groups<Member>
 
@@ -76,8 +76,11 @@ public struct GroupRules<Member: StateMachine>: Invariants {
   /// What is judged: one group's rules.
   public static var rules: [Rule] { Member.Rules.rules }
 
-  /// Whether they look at clocks.
-  public static var watchesClocks: Bool { Member.Rules.watchesClocks }
+  /// Whether they ask for a kind of event.
+  @inline(__always)
+  public static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+    Member.Rules.watches(interest)
+  }
 
   /// How often each of them had something to decide, in all groups together.
   public var exercised: [Int] {
@@ -97,65 +100,12 @@ public struct GroupRules<Member: StateMachine>: Invariants {
     }
   }
 
-  /// Shows a message to the rules of its sender's group.
-  public mutating func observeSend(
-    of message: Member.Message, from sender: NodeID, to recipient: NodeID
-  ) throws(InvariantViolation) {
-    try groups[configuration.place(of: sender)].observeSend(
-      of: message, from: sender, to: recipient)
-  }
-
-  /// Shows what a machine did to the rules of its group.
-  public mutating func observe(
-    _ deed: Member.Message.Observation, by node: NodeID
-  ) throws(InvariantViolation) {
-    try groups[configuration.place(of: node)].observe(deed, by: node)
-  }
-
-  /// Shows a machine to the rules of its group.
-  public mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    var machine = machine
-    try machine.show(to: &self, at: node, synced: synced)
-  }
-
-  /// Shows the files of a node to the rules of its group.
-  public mutating func observeFiles(
-    _ files: FilesOnDisk, at node: NodeID
-  ) throws(InvariantViolation) {
-    try groups[configuration.place(of: node)].observeFiles(files, at: node)
-  }
-
-  /// Shows the clocks after an event to the rules of the node's group.
-  public mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    try groups[configuration.place(of: node)].observeClocks(after: node, clocks: clocks)
-  }
-
-  /// Learns that a node lost its memory.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    groups[configuration.place(of: node)].observeCrash(of: node, journalEnd: journalEnd)
-  }
-
-  /// Learns that a node lost its disk.
-  public mutating func observeWipe(of node: NodeID) {
-    groups[configuration.place(of: node)].observeWipe(of: node)
-  }
-
-  /// Learns that a node never returns.
-  public mutating func observeDeath(of node: NodeID) {
-    groups[configuration.place(of: node)].observeDeath(of: node)
-  }
-
-  /// Learns that all faults have ended.
-  public mutating func observeHeal() {
-    for place in groups.indices { groups[place].observeHeal() }
-  }
-
-  /// Judges every group at the end.
-  public mutating func observeEnd() throws(InvariantViolation) {
-    for place in groups.indices { try groups[place].observeEnd() }
+  /// Shows an event to the rules of its node's group, or of every group.
+  @inline(__always)
+  public mutating func forward(event: RuleEvent<Member.Message>) throws(InvariantViolation) {
+    if let node = event.node {
+      return try groups[configuration.place(of: node)].observe(event: event)
+    }
+    for place in groups.indices { try groups[place].observe(event: event) }
   }
 }

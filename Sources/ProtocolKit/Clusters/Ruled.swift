@@ -34,7 +34,7 @@ where Extra.Machine == Cluster {
 }
 
 /// The rules of a cluster's roles, and those that span them.
-public struct JointRules<Cluster: StateMachine, Extra: Invariants>: Invariants
+public struct JointRules<Cluster: StateMachine, Extra: Invariants>: CompositeRules
 where Extra.Machine == Cluster {
   /// The cluster that is judged.
   public typealias Machine = Ruled<Cluster, Extra>
@@ -45,8 +45,11 @@ where Extra.Machine == Cluster {
   /// What is judged: the roles' rules, then of those that span them.
   public static var rules: [Rule] { Cluster.Rules.rules + Extra.rules }
 
-  /// Whether any of them looks at clocks.
-  public static var watchesClocks: Bool { Cluster.Rules.watchesClocks || Extra.watchesClocks }
+  /// Whether any of them asks for a kind of event.
+  @inline(__always)
+  public static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+    Cluster.Rules.watches(interest) || Extra.watches(interest)
+  }
 
   /// How often each of them had something to decide.
   public var exercised: [Int] { own.exercised + extra.exercised }
@@ -60,73 +63,10 @@ where Extra.Machine == Cluster {
     extra = Extra(configuration: configuration, nodeCount: nodeCount)
   }
 
-  /// Shows a message to both.
-  public mutating func observeSend(
-    of message: Cluster.Message, from sender: NodeID, to recipient: NodeID
-  ) throws(InvariantViolation) {
-    try own.observeSend(of: message, from: sender, to: recipient)
-    try extra.observeSend(of: message, from: sender, to: recipient)
-  }
-
-  /// Shows what a machine did to both.
-  public mutating func observe(
-    _ deed: Cluster.Message.Observation, by node: NodeID
-  ) throws(InvariantViolation) {
-    try own.observe(deed, by: node)
-    try extra.observe(deed, by: node)
-  }
-
-  /// Shows a machine to both.
-  public mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    var machine = machine
-    try machine.show(to: &self, at: node, synced: synced)
-  }
-
-  /// Shows the files of a node to both.
-  public mutating func observeFiles(
-    _ files: FilesOnDisk, at node: NodeID
-  ) throws(InvariantViolation) {
-    try own.observeFiles(files, at: node)
-    try extra.observeFiles(files, at: node)
-  }
-
-  /// Shows the clocks after an event to both.
-  public mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    try own.observeClocks(after: node, clocks: clocks)
-    try extra.observeClocks(after: node, clocks: clocks)
-  }
-
-  /// Learns that a node lost its memory.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    own.observeCrash(of: node, journalEnd: journalEnd)
-    extra.observeCrash(of: node, journalEnd: journalEnd)
-  }
-
-  /// Learns that a node lost its disk.
-  public mutating func observeWipe(of node: NodeID) {
-    own.observeWipe(of: node)
-    extra.observeWipe(of: node)
-  }
-
-  /// Learns that a node never returns.
-  public mutating func observeDeath(of node: NodeID) {
-    own.observeDeath(of: node)
-    extra.observeDeath(of: node)
-  }
-
-  /// Learns that all faults have ended.
-  public mutating func observeHeal() {
-    own.observeHeal()
-    extra.observeHeal()
-  }
-
-  /// Judges the end.
-  public mutating func observeEnd() throws(InvariantViolation) {
-    try own.observeEnd()
-    try extra.observeEnd()
+  /// Shows an event to both.
+  @inline(__always)
+  public mutating func forward(event: RuleEvent<Cluster.Message>) throws(InvariantViolation) {
+    try own.observe(event: event)
+    try extra.observe(event: event)
   }
 }

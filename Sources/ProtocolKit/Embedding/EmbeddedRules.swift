@@ -36,7 +36,7 @@ extension EmbeddingHost where Rules == EmbeddedRules<Self> {
 /// The rules of an embedded machine, lifted to its host.
 ///
 /// They see the inner machine and the unwrapped messages and observations, as they would alone.
-public struct EmbeddedRules<Machine: EmbeddingHost>: Invariants {
+public struct EmbeddedRules<Machine: EmbeddingHost>: CompositeRules {
   typealias Link = Machine.Link
   typealias Inner = Machine.Link.Inner.Rules
 
@@ -49,8 +49,9 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: Invariants {
     Inner.rules.map { Rule(Link.rulePrefix + $0.slug, $0.statement, because: $0.rationale) }
   }
 
-  /// Whether the inner rules look at clocks.
-  public static var watchesClocks: Bool { Inner.watchesClocks }
+  /// Whether the inner rules ask for a kind of event.
+  @inline(__always)
+  public static func anyPartWatches(_ interest: RuleInterest) -> Bool { Inner.watches(interest) }
 
   /// How often each rule had something to decide, in all groups together.
   public var exercised: [Int] {
@@ -86,90 +87,26 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: Invariants {
       detail: violation.detail)
   }
 
-  /// Asks the rules of one group.
-  @inline(__always)
-  mutating func ask(
-    _ group: Int, _ question: (inout Inner) throws(InvariantViolation) -> Void
+  /// Shows the inner machine to the rules of its group.
+  public mutating func observe(
+    _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     do throws(InvariantViolation) {
-      try question(&groups[group])
+      try groups[group(of: node)].observe(machine.embedded.inner, at: node, synced: synced)
     } catch {
       throw Self.lifted(error)
     }
   }
 
-  /// Shows an inner message to the rules of its sender's group.
-  public mutating func observeSend(
-    of message: Machine.Message, from sender: NodeID, to recipient: NodeID
-  ) throws(InvariantViolation) {
-    guard let message = Link.unwrap(message) else { return }
-    try ask(group(of: sender)) { (rules) throws(InvariantViolation) in
-      try rules.observeSend(of: message, from: sender, to: recipient)
-    }
-  }
-
-  /// Shows an inner observation to the rules of the node's group.
-  public mutating func observe(
-    _ deed: Machine.Message.Observation, by node: NodeID
-  ) throws(InvariantViolation) {
-    guard let deed = Link.unwrap(observation: deed) else { return }
-    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
-      try rules.observe(deed, by: node)
-    }
-  }
-
-  /// Shows the inner machine to the rules of its group.
-  public mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
-      try rules.observe(machine.embedded.inner, at: node, synced: synced)
-    }
-  }
-
-  /// Shows the files of a node to the rules of its group.
-  public mutating func observeFiles(
-    _ files: FilesOnDisk, at node: NodeID
-  ) throws(InvariantViolation) {
-    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
-      try rules.observeFiles(files, at: node)
-    }
-  }
-
-  /// Shows the clocks after an event to the rules of the node's group.
-  public mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    guard Inner.watchesClocks else { return }
-    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
-      try rules.observeClocks(after: node, clocks: clocks)
-    }
-  }
-
-  /// Tells the node's group of a crash.
-  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    groups[group(of: node)].observeCrash(of: node, journalEnd: journalEnd)
-  }
-
-  /// Tells the node's group of a lost disk.
-  public mutating func observeWipe(of node: NodeID) {
-    groups[group(of: node)].observeWipe(of: node)
-  }
-
-  /// Tells the node's group that it never returns.
-  public mutating func observeDeath(of node: NodeID) {
-    groups[group(of: node)].observeDeath(of: node)
-  }
-
-  /// Tells every group that the faults have healed.
-  public mutating func observeHeal() {
-    for group in groups.indices { groups[group].observeHeal() }
-  }
-
-  /// Judges every group at the end.
-  public mutating func observeEnd() throws(InvariantViolation) {
-    for group in groups.indices {
-      try ask(group) { (rules) throws(InvariantViolation) in try rules.observeEnd() }
+  /// Shows the inner side of an event to the rules of its node's group, or of every group.
+  @inline(__always)
+  public mutating func forward(event: RuleEvent<Machine.Message>) throws(InvariantViolation) {
+    guard let inner = event.unwrapped(through: Link.self) else { return }
+    do throws(InvariantViolation) {
+      if let node = event.node { return try groups[group(of: node)].observe(event: inner) }
+      for group in groups.indices { try groups[group].observe(event: inner) }
+    } catch {
+      throw Self.lifted(error)
     }
   }
 }

@@ -12,7 +12,8 @@ public enum NodeInput<Message: WireMessage> {
 
 /// A whole cluster behind one non-generic type, which is compiled once, in its own module.
 ///
-/// A host embeds it like any other machine without seeing its roles. A failed sync stops the node.
+/// A host embeds it like any other machine without seeing its roles. A failed sync stops the node, and syncs of files
+/// are not passed on; a `ClusterFacade` passes on both.
 public protocol Facade: StateMachine where Timer == RawTimer {
   /// Passes an input to the cluster inside, usually with its `handle`.
   mutating func forward(

@@ -21,6 +21,8 @@ public enum FaultNotice {
 }
 
 /// The rules of a `Facade`: those of the cluster inside, which must not look at clocks.
+///
+/// They pass on no steps, journals or files; `CompositeRules` pass on everything.
 public protocol FacadeRules: Invariants {
   /// Passes an input to the rules inside, usually with their `handle`.
   mutating func forward(_ input: RuleInput<Machine.Message>) throws(InvariantViolation)

@@ -57,7 +57,7 @@ extension Machines: AnyMachines {
   mutating func tell(
     _ node: NodeID, of failure: JournalFailure, in sync: FileSync?, in world: inout Simulator
   ) throws(InvariantViolation) -> JournalFailureResponse? {
-    beginHandler(of: node, in: &world)
+    try beginHandler(of: node, for: .syncFailed(failure, of: sync), in: &world)
     let seat = world.seat(of: node)
     let response =
       if let sync {

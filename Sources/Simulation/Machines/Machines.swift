@@ -58,22 +58,22 @@ struct Machines<Machine: StateMachine>: Sendable {
         if world.isWatched {
           world.show(MessageShape.of(message), at: node, with: sender, isArrival: true)
         }
-        beginHandler(of: node, in: &world)
+        try beginHandler(of: node, for: .message(message, from: sender), in: &world)
         try seats[world.seat(of: node)].receive(message, from: sender, &effects)
         try carryOutEffects(of: node, in: &world)
       case .timer(let timer, let node, let cause):
         let seat = world.seat(of: node)
         world.recordEvent(
           .timer, node: node, cause: cause, content: .timer(name(ofTimer: timer, at: seat)))
-        beginHandler(of: node, in: &world)
+        try beginHandler(of: node, for: .timer(RawTimer(rawValue: timer)), in: &world)
         try seats[seat].fire(timer, &effects)
         try carryOutEffects(of: node, in: &world)
       case .synced(let position, let node):
-        beginHandler(of: node, in: &world)
+        try beginHandler(of: node, for: .synced(position), in: &world)
         try seats[world.seat(of: node)].tellSynced(position, &effects)
         try carryOutEffects(of: node, in: &world)
       case .fileSynced(let sync, let node):
-        beginHandler(of: node, in: &world)
+        try beginHandler(of: node, for: .fileSynced(sync), in: &world)
         try seats[world.seat(of: node)].tellSynced(sync, &effects)
         try carryOutEffects(of: node, in: &world)
       case .ofWorld(let event): return event
@@ -82,11 +82,25 @@ struct Machines<Machine: StateMachine>: Sendable {
     return nil
   }
 
-  /// Tells the sink what a node may know.
+  /// Tells the sink what a node may know, and shows the rules its input.
   @inline(__always)
-  mutating func beginHandler(of node: NodeID, in world: inout Simulator) {
+  mutating func beginHandler(
+    of node: NodeID, for input: @autoclosure () -> MachineInput<Machine.Message>,
+    in world: inout Simulator
+  ) throws(InvariantViolation) {
     effects.begin(world.circumstances(of: node))
+    if Machine.Rules.watchesSteps, world.judges(node) { try show(input(), at: node, in: &world) }
     if world.usesFiles { effects.attach(world.takeFiles(of: node)) }
+  }
+
+  @inline(never)
+  private mutating func show(
+    _ input: MachineInput<Machine.Message>, at node: NodeID, in world: inout Simulator
+  ) throws(InvariantViolation) {
+    try rules.observe(
+      step: MachineStep(
+        input, at: node, now: effects.now, wallClock: effects.wallClock, instant: world.now,
+        journalEnd: effects.journalEnd, synced: world.nodes[node].journal.synced))
   }
 
   private mutating func startMachine(
@@ -100,7 +114,7 @@ struct Machines<Machine: StateMachine>: Sendable {
     }
     world.nodes[node].process.isUp = true
     effects.useSectors(of: recovery.files.sectorSize)
-    beginHandler(of: node, in: &world)
+    try beginHandler(of: node, for: .start, in: &world)
     try seats[seat].machine?.start(&effects)
     try carryOutEffects(of: node, in: &world)
   }
@@ -114,10 +128,14 @@ struct Machines<Machine: StateMachine>: Sendable {
       world.nodes[node].draws.choices = effects.choiceCount
     }
     if effects.holdsFiles { world.keep(effects.detachFiles(), of: node) }
+    let journalStart = Machine.Rules.watchesJournals ? world.nodes[node].journal.end : nil
     if !effects.requests.isEmpty { world.carryOut(effects.requests, of: node, at: effects.now) }
     if world.isWatched { world.show(effects.requests, of: node) }
     let seat = world.seat(of: node)
-    let isJudged = world.configuration.checksInvariants && !world.isCopy(node)
+    let isJudged = world.judges(node)
+    if let journalStart, isJudged {
+      try rules.observeJournal(effects.requests.journal, from: journalStart, at: node)
+    }
     if effects.isNarrated { world.recorder.noteRole(of: node, leads: isLeading(at: seat)) }
     for place in effects.outboxPlaces {
       let (message, recipient) = effects.takeMessage(at: place)
@@ -130,7 +148,8 @@ struct Machines<Machine: StateMachine>: Sendable {
       }
       let slot = messages.insert(message)
       if let fate = world.send(
-        slot, from: node, to: recipient, bytes: self.message(in: slot).wireSize)
+        slot, from: node, to: recipient, bytes: self.message(in: slot).wireSize,
+        shape: shapeOfMessage(in: slot))
       {
         disturb(slot, from: node, to: recipient, fate: fate, in: &world)
       }
@@ -139,7 +158,13 @@ struct Machines<Machine: StateMachine>: Sendable {
       for deed in effects.observations { try rules.observe(deed, by: node) }
     }
     effects.removeAll()
-    guard isJudged else { return }
+    if isJudged { try showState(of: node, at: seat, in: &world) }
+  }
+
+  @inline(__always)
+  private mutating func showState(
+    of node: NodeID, at seat: Int, in world: inout Simulator
+  ) throws(InvariantViolation) {
     try seats[seat].show(to: &rules, at: node, synced: world.nodes[node].journal.synced)
     if world.usesFiles { try showFiles(of: node, in: &world) }
     guard Machine.Rules.watchesClocks else { return }
@@ -153,6 +178,9 @@ struct Machines<Machine: StateMachine>: Sendable {
   ) throws(InvariantViolation) {
     if let files = world.files(of: node) { try rules.observeFiles(files, at: node) }
   }
+
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+  private func shapeOfMessage(in slot: Int) -> UInt64? { MessageShape.of(message(in: slot)) }
 
   /// Loses, damages or duplicates the message in a slot.
   @inline(never)

@@ -30,6 +30,10 @@ extension Simulator {
   /// When a client was last refused in favour of a competitor, if ever.
   public func lastPreemption(of client: NodeID) -> Instant? { lastPreemptions[client] }
 
+  /// Whether rules are shown what a node does; they know nothing of a twin.
+  @inline(__always)
+  func judges(_ node: NodeID) -> Bool { configuration.checksInvariants && !isCopy(node) }
+
   func isLeading(_ node: NodeID) -> Bool {
     nodes[node].process.isUp && machines.isLeading(at: seat(of: node))
   }

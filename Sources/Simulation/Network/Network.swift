@@ -158,6 +158,16 @@ struct Network: Sendable {
     return fate
   }
 
+  /// The conditions of a link, and an adversary's draw for its last message.
+  func lastMessage(
+    from: NodeID, to: NodeID, by randomness: Randomness
+  ) -> (conditions: LinkConditions, draw: Draw) {
+    (
+      conditions[Int(links[position(from, to: to)].conditions)],
+      draw(from: from, to: to, by: randomness).purpose(10)
+    )
+  }
+
   /// How long a copy of a message is held back beyond its usual delay, drawn for two purposes in a
   /// row; most are not.
   @inline(__always)

@@ -7,7 +7,7 @@ public struct MessageUnderWay: Hashable, Sendable {
   public enum Place: Hashable, Sendable {
     /// On its way, to arrive at an instant.
     case travelling(arrives: Instant)
-    /// Held by a clogged link.
+    /// Held by a clogged link, or by an adversary.
     case clogged
     /// At its recipient, which stands still or is slow.
     case waiting

@@ -24,9 +24,10 @@ struct ZooCommand {
     var searches: [ZooSearch] = []
     if context.arguments.has(.markdown) { ZooText.markdownHead.forEach { context.print($0) } }
     let shrinkingTime = context.arguments[.shrink].map { $0.timeInterval }
+    let strictness: String = context.arguments.has(.noWaivers) ? "?check.waivers=false" : ""
     for reference in references where !Interrupt.isRequested {
       let search = try ZooSearch(
-        context.product.scenario(reference),
+        context.product.scenario(reference + strictness),
         without: context.product.scenario(reference + Self.mend),
         starts: context.arguments[.starts] ?? 3, seed: context.arguments[.seed] ?? 1,
         jobs: context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount,

@@ -1,0 +1,70 @@
+/// Rules that consist of other rules: every hook arrives as one `RuleEvent`, so none can be forgotten.
+public protocol CompositeRules: FacadeRules {
+  /// Whether any of the parts `watches` a kind of event.
+  static func anyPartWatches(_ interest: RuleInterest) -> Bool
+
+  /// Passes an event to the parts that it concerns, with their `observe(event:)`.
+  mutating func forward(event: RuleEvent<Machine.Message>) throws(InvariantViolation)
+}
+
+// All is inlined, so that a hook's case is known where it is switched on, and no value is built.
+extension CompositeRules {
+  /// Whether any part looks at steps.
+  @inline(__always) public static var watchesSteps: Bool { anyPartWatches(.steps) }
+
+  /// Whether any part looks at journals.
+  @inline(__always) public static var watchesJournals: Bool { anyPartWatches(.journals) }
+
+  /// Whether any part looks at clocks.
+  @inline(__always) public static var watchesClocks: Bool { anyPartWatches(.clocks) }
+
+  /// Forwards an event as it is.
+  @inline(__always)
+  public mutating func observe(event: RuleEvent<Machine.Message>) throws(InvariantViolation) {
+    try forward(event: event)
+  }
+
+  /// Forwards a step.
+  public mutating func observe(step: MachineStep<Machine.Message>) throws(InvariantViolation) {
+    try forward(event: .step(step))
+  }
+
+  /// Forwards a request to the journal.
+  public mutating func observeJournal(
+    _ request: JournalRequest, end: JournalPosition, at node: NodeID
+  ) throws(InvariantViolation) {
+    try forward(event: .journal(request, end: end, at: node))
+  }
+
+  /// Forwards the files of a node.
+  public mutating func observeFiles(
+    _ files: FilesOnDisk, at node: NodeID
+  ) throws(InvariantViolation) {
+    try forward(event: .files(files, at: node))
+  }
+
+  /// Forwards the clocks.
+  public mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    try forward(event: .clocks(AnyClockReadings(clocks), after: node))
+  }
+
+  /// Forwards a message, an observation or the end.
+  @inline(__always)
+  public mutating func forward(_ input: RuleInput<Machine.Message>) throws(InvariantViolation) {
+    switch input {
+    case .send(let message, let sender, let recipient):
+      try forward(event: .send(message, from: sender, to: recipient))
+    case .observation(let deed, let node): try forward(event: .observation(deed, by: node))
+    case .end: try forward(event: .end)
+    }
+  }
+
+  /// Forwards a fault, which breaks no rule by itself.
+  public mutating func forward(_ notice: FaultNotice) {
+    do { try forward(event: .fault(notice)) } catch {
+      preconditionFailure("\(error.property) was thrown for a fault, whose hooks cannot throw")
+    }
+  }
+}
