@@ -38,6 +38,7 @@ import Text
     let experiment = try OrreryCatalog.systems.experiment(for: scenario)
     let narrated = experiment.run(seed: 1, recording: .events)
     #expect(narrated.recorder.hiddenField == nil)
+    #expect(narrated.recorder.unreadableRecord == nil)
     #expect(narrated.outcome.digest == experiment.run(seed: 1, recording: .none).outcome.digest)
   }
 

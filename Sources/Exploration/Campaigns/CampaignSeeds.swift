@@ -16,6 +16,13 @@ public enum CampaignSeeds: Hashable, Sendable {
     }
   }
 
+  /// Whether a campaign whose scenarios have these turns in each round can have a run.
+  package func allows(_ run: CampaignRun, shares: [Int]) -> Bool {
+    let round: UInt64 = run.ordinal / UInt64(shares.reduce(0, +))
+    let share: UInt64 = UInt64(shares[run.scenario])
+    return (0..<share).contains { seed(round &* share &+ $0) == run.seed }
+  }
+
   /// The nth seed, counted from zero, or nil if there are not so many.
   public func seed(_ ordinal: UInt64) -> UInt64? {
     switch self {

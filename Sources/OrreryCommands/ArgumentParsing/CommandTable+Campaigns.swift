@@ -24,6 +24,7 @@ extension CommandSpecification {
         .part, "K/N", .part, help: "Run shard K of N; merge combines the shards' --results."),
       .value(
         .maxFailures, "N", .integer(1 ... .max), help: "Stop after this many distinct failures."),
+      .flag(.balance, help: "Give more runs to the scenarios that reach rare marks."),
       .flag(.earlyStop, help: "End each run soon after its history becomes invalid."),
       .value(
         .runTimeout, "DURATION", .duration,

@@ -12,7 +12,7 @@ public protocol Promising: WireMessage {
 /// The rule that what a node says is on its disk: no promise is sent before a record that backs it is synced.
 ///
 /// It follows the journal as the simulator sees it, so machines report nothing. Make it a machine's `Rules`, or lay it
-/// over other rules with `Ruled`.
+/// over other rules with `Ruled`. The machine must name its `Message`, which the compiler cannot infer here.
 public struct DurablePromises<Machine: StateMachine>: Invariants, RuleKeeper
 where Machine.Message: Promising {
   private typealias Record = Machine.Message.Record

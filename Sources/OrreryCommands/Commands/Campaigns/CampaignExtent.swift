@@ -71,6 +71,9 @@ struct CampaignExtent {
     if arguments[.seeds] != nil, arguments[.runs] != nil {
       complaint = "--runs and --seeds exclude each other"
     }
+    if arguments[.seeds] != nil, arguments.has(.balance) {
+      complaint = "--balance and --seeds exclude each other"
+    }
     if arguments[.part] != nil, given.isEmpty {
       complaint = "--part needs the --seed that all parts have in common"
     }

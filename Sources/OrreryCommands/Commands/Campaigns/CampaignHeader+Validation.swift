@@ -6,11 +6,17 @@ extension CampaignHeader {
   /// How many turns in each round a scenario has that varies: it has many configurations to search.
   static let shareOfVarying = 6
 
+  /// A balance at most doubles the turns of a round.
+  private var sharesAllowed: ClosedRange<Int> { 1...2 * Self.shareOfVarying * scenarios.count }
+
   /// What cannot be true of a header that was read from a file; nil if it is consistent.
   var inconsistency: String? {
     guard !scenarios.isEmpty,
       [references, files, digests].allSatisfy({ $0.count == scenarios.count })
     else { return "its lists of scenarios are empty or differ in length" }
+    if let shares, shares.count != scenarios.count || !shares.allSatisfy(sharesAllowed.contains) {
+      return "its shares do not fit its scenarios"
+    }
     guard part.isValid else { return "there is no part \(part)" }
     guard CampaignSeeds(option: seeds) != nil else { return "\"\(seeds)\" gives no seeds" }
     return jobs > 0 ? limits.inconsistency : "it has \(jobs) jobs"
@@ -35,8 +41,9 @@ extension CampaignHeader {
     else { return false }
     guard let run = standing.witness?.run else { return true }
     let seeds = CampaignSeeds(option: seeds)
-    return scenarios.indices.contains(run.scenario)
-      && seeds?.allows(run, scenarios: scenarios.count, share: Self.shareOfVarying) ?? false
+    guard let seeds, scenarios.indices.contains(run.scenario) else { return false }
+    if let shares { return seeds.allows(run, shares: shares) }
+    return seeds.allows(run, scenarios: scenarios.count, share: Self.shareOfVarying)
   }
 }
 

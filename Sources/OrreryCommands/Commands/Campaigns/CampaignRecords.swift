@@ -28,6 +28,8 @@ struct CampaignHeader: Codable {
   let allow: [String]?
   /// The scenarios whose programs ran in real time; absent without any.
   let real_time: [String]?
+  /// The turns of each scenario in a round, as `--balance` has set them; absent without it.
+  var shares: [Int]?
 
   init(_ files: [ScenarioFile], extent: CampaignExtent, jobs: Int, arguments: ParsedArguments) {
     scenarios = files.map(\.scenario.name)
@@ -50,7 +52,7 @@ struct CampaignHeader: Codable {
   /// Whether another one consists of the same runs, on whatever machine and with however many jobs.
   func isOfSameCampaign(as other: CampaignHeader) -> Bool {
     scenarios == other.scenarios && seeds == other.seeds && part.count == other.part.count
-      && run_limits == other.run_limits
+      && run_limits == other.run_limits && shares == other.shares
   }
 
   /// A run of a scenario, by the words that open its file.
@@ -93,7 +95,9 @@ struct CampaignHeader: Codable {
   }
 
   /// The command that makes the campaign, but for its limits.
-  var command: String { command(of: references, seeds: seeds) }
+  var command: String {
+    command(of: references, seeds: seeds + (shares == nil ? "" : " --balance"))
+  }
 
   private func command(of references: [String], seeds: String) -> String {
     let options = ([seeds] + run_limits).flatMap { $0.split(separator: " ").map(String.init) }

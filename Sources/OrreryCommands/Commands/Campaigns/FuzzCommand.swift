@@ -32,9 +32,11 @@ struct FuzzCommand {
     var extent = extent
     let files = try openFiles()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
-    let header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
+    var header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
     try header.requireDistinctNames(at: "\(Program.name) fuzz")
     let baseline = try Baseline(context)
+    header.shares = try balancedShares(
+      CampaignShares(files: files, seeds: extent.seeds), jobs: jobs, goingOnWith: earlier)
     let capsules = CapsuleFile.kept(of: header.scenarios, in: context.product)
     let results = try prepareOutputs(header, of: files, goingOnWith: earlier)
     announce(header, of: files)
@@ -102,15 +104,12 @@ struct FuzzCommand {
     return try ResultsFile(path, of: header, goesOn: earlier != nil)
   }
 
-  /// How many turns each scenario has in a round: one that varies has many configurations to search.
-  ///
-  /// Where the seeds are given, every scenario has each of them once.
-  private static func shares(of files: [ScenarioFile], seeds: CampaignSeeds) -> [Int] {
-    guard case .drawn = seeds else { return files.map { _ in 1 } }
-    return files.map {
-      $0.scenario.variations.isEmpty && $0.scenario.extremes == nil
-        ? 1 : CampaignHeader.shareOfVarying
-    }
+  /// The shares of `--balance`, or of the campaign that goes on; nil for the usual ones.
+  private func balancedShares(
+    _ shares: CampaignShares, jobs: Int, goingOnWith earlier: RecordedCampaign?
+  ) throws(CommandFailure) -> [Int]? {
+    if let earlier { return earlier.header.shares }
+    return context.arguments.has(.balance) ? try shares.balanced(jobs: jobs, in: context) : nil
   }
 
   private func runCampaign(
@@ -120,7 +119,8 @@ struct FuzzCommand {
   ) throws(CommandFailure) {
     var progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)
     var campaign = try Campaign(
-      of: header.scenarios, shares: Self.shares(of: files, seeds: extent.seeds),
+      of: header.scenarios,
+      shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
       seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: standing.ended,
       workers: header.jobs,
       in: ProcessWorkers(files, interruption: .ignored))
