@@ -34,13 +34,18 @@ let lines: [SwiftSetting] = [
   .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
+/// Copies a value of a specialised generic type with code of its own, not through the type's generic value witnesses.
+let copies: [SwiftSetting] = [
+  .unsafeFlags(["-Xfrontend", "-disable-type-layout"], .when(configuration: .release))
+]
+
 /// The scheduler of async code runs under `swift test`, which builds in debug.
 let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
 
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
   if layer == "OrreryConcurrency" { return scheduling }
-  return thin.contains(layer) ? unoptimized : inner.contains(layer) ? specialized : []
+  return thin.contains(layer) ? unoptimized : copies + (inner.contains(layer) ? specialized : [])
 }
 
 /// Calls of the standard library go straight to it, not through a table of the dynamic linker.

@@ -111,9 +111,6 @@ public protocol Invariants: Sendable {
 
   /// Judges the cluster after the last event, when faults have healed and it had time to settle.
   mutating func observeEnd() throws(InvariantViolation)
-
-  /// Calls the hook for an event; only `CompositeRules` do anything else.
-  mutating func observe(event: RuleEvent<Machine.Message>) throws(InvariantViolation)
 }
 
 extension Invariants {

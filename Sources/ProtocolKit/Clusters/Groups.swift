@@ -101,11 +101,37 @@ public struct GroupRules<Member: StateMachine>: CompositeRules {
   }
 
   /// Shows an event to the rules of its node's group, or of every group.
-  @inline(__always)
   public mutating func forward(event: RuleEvent<Member.Message>) throws(InvariantViolation) {
     if let node = event.node {
       return try groups[configuration.place(of: node)].observe(event: event)
     }
     for place in groups.indices { try groups[place].observe(event: event) }
+  }
+
+  /// Passes on a step without a copy.
+  public mutating func observe(step: MachineStep<Member.Message>) throws(InvariantViolation) {
+    try groups[configuration.place(of: step.node)].observe(step: step)
+  }
+
+  /// Passes on a message without a copy.
+  public mutating func observeSend(
+    of message: Member.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    try groups[configuration.place(of: sender)].observeSend(
+      of: message, from: sender, to: recipient)
+  }
+
+  /// Passes on an observation without a copy.
+  public mutating func observe(_ deed: Member.Message.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    try groups[configuration.place(of: node)].observe(deed, by: node)
+  }
+
+  /// Passes on the clocks without a copy.
+  public mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    try groups[configuration.place(of: node)].observeClocks(after: node, clocks: clocks)
   }
 }

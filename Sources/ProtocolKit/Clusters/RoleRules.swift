@@ -34,10 +34,43 @@ where First.Message == Rest.Message {
   }
 
   /// Shows an event to the rules of its node's role, or of all roles.
-  @inline(__always)
   public mutating func forward(event: RuleEvent<First.Message>) throws(InvariantViolation) {
     let isFirst: Bool? = if let node = event.node { configuration.playsFirst(node) } else { nil }
     if isFirst != false { try first.observe(event: event) }
     if isFirst != true { try rest.observe(event: event) }
+  }
+
+  /// Passes on a step without a copy.
+  public mutating func observe(step: MachineStep<First.Message>) throws(InvariantViolation) {
+    if configuration.playsFirst(step.node) { return try first.observe(step: step) }
+    try rest.observe(step: step)
+  }
+
+  /// Passes on a message without a copy.
+  public mutating func observeSend(
+    of message: First.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    if configuration.playsFirst(sender) {
+      return try first.observeSend(of: message, from: sender, to: recipient)
+    }
+    try rest.observeSend(of: message, from: sender, to: recipient)
+  }
+
+  /// Passes on an observation without a copy.
+  public mutating func observe(_ deed: First.Message.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    if configuration.playsFirst(node) { return try first.observe(deed, by: node) }
+    try rest.observe(deed, by: node)
+  }
+
+  /// Passes on the clocks without a copy.
+  public mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    if configuration.playsFirst(node) {
+      return try first.observeClocks(after: node, clocks: clocks)
+    }
+    try rest.observeClocks(after: node, clocks: clocks)
   }
 }

@@ -64,9 +64,38 @@ where Extra.Machine == Cluster {
   }
 
   /// Shows an event to both.
-  @inline(__always)
   public mutating func forward(event: RuleEvent<Cluster.Message>) throws(InvariantViolation) {
     try own.observe(event: event)
     try extra.observe(event: event)
+  }
+
+  /// Passes on a step without a copy.
+  public mutating func observe(step: MachineStep<Cluster.Message>) throws(InvariantViolation) {
+    try own.observe(step: step)
+    try extra.observe(step: step)
+  }
+
+  /// Passes on a message without a copy.
+  public mutating func observeSend(
+    of message: Cluster.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    try own.observeSend(of: message, from: sender, to: recipient)
+    try extra.observeSend(of: message, from: sender, to: recipient)
+  }
+
+  /// Passes on an observation without a copy.
+  public mutating func observe(_ deed: Cluster.Message.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    try own.observe(deed, by: node)
+    try extra.observe(deed, by: node)
+  }
+
+  /// Passes on the clocks without a copy.
+  public mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    try own.observeClocks(after: node, clocks: clocks)
+    try extra.observeClocks(after: node, clocks: clocks)
   }
 }

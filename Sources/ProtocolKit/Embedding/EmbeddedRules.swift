@@ -87,26 +87,71 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: CompositeRules {
       detail: violation.detail)
   }
 
-  /// Shows the inner machine to the rules of its group.
-  public mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
+  /// Asks the rules of one group.
+  @inline(__always)
+  mutating func ask(
+    _ group: Int, _ question: (inout Inner) throws(InvariantViolation) -> Void
   ) throws(InvariantViolation) {
     do throws(InvariantViolation) {
-      try groups[group(of: node)].observe(machine.embedded.inner, at: node, synced: synced)
+      try question(&groups[group])
     } catch {
       throw Self.lifted(error)
     }
   }
 
+  /// Shows the inner machine to the rules of its group.
+  public mutating func observe(
+    _ machine: Machine, at node: NodeID, synced: JournalPosition
+  ) throws(InvariantViolation) {
+    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
+      try rules.observe(machine.embedded.inner, at: node, synced: synced)
+    }
+  }
+
   /// Shows the inner side of an event to the rules of its node's group, or of every group.
-  @inline(__always)
   public mutating func forward(event: RuleEvent<Machine.Message>) throws(InvariantViolation) {
     guard let inner = event.unwrapped(through: Link.self) else { return }
-    do throws(InvariantViolation) {
-      if let node = event.node { return try groups[group(of: node)].observe(event: inner) }
-      for group in groups.indices { try groups[group].observe(event: inner) }
-    } catch {
-      throw Self.lifted(error)
+    let own: Int? = event.node.map(group(of:))
+    for group in own.map({ $0..<$0 + 1 }) ?? groups.indices {
+      try ask(group) { (rules) throws(InvariantViolation) in try rules.observe(event: inner) }
+    }
+  }
+
+  /// Shows the inner side of a step to the rules of the node's group.
+  public mutating func observe(step: MachineStep<Machine.Message>) throws(InvariantViolation) {
+    guard Inner.watchesSteps else { return }
+    try ask(group(of: step.node)) { (rules) throws(InvariantViolation) in
+      try rules.observe(step: step.embedded { Link.unwrap($0) })
+    }
+  }
+
+  /// Shows an inner message to the rules of its sender's group.
+  public mutating func observeSend(
+    of message: Machine.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    guard let message = Link.unwrap(message) else { return }
+    try ask(group(of: sender)) { (rules) throws(InvariantViolation) in
+      try rules.observeSend(of: message, from: sender, to: recipient)
+    }
+  }
+
+  /// Shows an inner observation to the rules of the node's group.
+  public mutating func observe(
+    _ deed: Machine.Message.Observation, by node: NodeID
+  ) throws(InvariantViolation) {
+    guard let deed = Link.unwrap(observation: deed) else { return }
+    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
+      try rules.observe(deed, by: node)
+    }
+  }
+
+  /// Shows the clocks after an event to the rules of the node's group.
+  public mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    guard Inner.watchesClocks else { return }
+    try ask(group(of: node)) { (rules) throws(InvariantViolation) in
+      try rules.observeClocks(after: node, clocks: clocks)
     }
   }
 }

@@ -1,4 +1,7 @@
 /// Rules that consist of other rules: every hook arrives as one `RuleEvent`, so none can be forgotten.
+///
+/// Building an event copies its message. A composite on a hot path therefore also implements the hooks that run for every
+/// input: step, send, observation and clocks.
 public protocol CompositeRules: FacadeRules {
   /// Whether any of the parts `watches` a kind of event.
   static func anyPartWatches(_ interest: RuleInterest) -> Bool
@@ -7,7 +10,6 @@ public protocol CompositeRules: FacadeRules {
   mutating func forward(event: RuleEvent<Machine.Message>) throws(InvariantViolation)
 }
 
-// All is inlined, so that a hook's case is known where it is switched on, and no value is built.
 extension CompositeRules {
   /// Whether any part looks at steps.
   @inline(__always) public static var watchesSteps: Bool { anyPartWatches(.steps) }
@@ -18,10 +20,18 @@ extension CompositeRules {
   /// Whether any part looks at clocks.
   @inline(__always) public static var watchesClocks: Bool { anyPartWatches(.clocks) }
 
-  /// Forwards an event as it is.
-  @inline(__always)
-  public mutating func observe(event: RuleEvent<Machine.Message>) throws(InvariantViolation) {
-    try forward(event: event)
+  /// Forwards a message.
+  public mutating func observeSend(
+    of message: Machine.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    try forward(event: .send(message, from: sender, to: recipient))
+  }
+
+  /// Forwards an observation.
+  public mutating func observe(
+    _ deed: Machine.Message.Observation, by node: NodeID
+  ) throws(InvariantViolation) {
+    try forward(event: .observation(deed, by: node))
   }
 
   /// Forwards a step.
@@ -51,7 +61,6 @@ extension CompositeRules {
   }
 
   /// Forwards a message, an observation or the end.
-  @inline(__always)
   public mutating func forward(_ input: RuleInput<Machine.Message>) throws(InvariantViolation) {
     switch input {
     case .send(let message, let sender, let recipient):
