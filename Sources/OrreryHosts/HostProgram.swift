@@ -55,10 +55,7 @@ final class HostProgram: @unchecked Sendable {
   private static func judge(named name: String) throws(TestFailure) -> HistoryJudge {
     if let model = Models.named(name) {
       return HistoryJudge("linearizable") { (history) throws(SpecificationError) in
-        var assessment: Assessment = Assessment(try model.check(history))
-        // A history about one object has no key to name.
-        if assessment.explanation?.key == Value.none { assessment.explanation?.key = nil }
-        return assessment
+        Assessment(try model.check(history))
       }
     }
     guard let checker = Checkers.named(name) else {

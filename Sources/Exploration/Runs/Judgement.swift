@@ -197,7 +197,7 @@ struct Judgement {
     let states = explanation.possibleStates.prefix(4).joined(separator: " or ")
     let choice = states.isEmpty ? "" : "; the value could only be \(states)"
     let time = culprit.completionTime.map { ", answered at \($0)" } ?? ""
-    let key = explanation.key.map { " of key \($0)" } ?? ""
+    let key = explanation.key.map { $0 == .none ? "" : " of key \($0)" } ?? ""
     let input = culprit.invocation.input == .none ? "" : " \(culprit.invocation.input)"
     let asker = world.askers[explanation.operation.position].node
     return "\(asker): \(culprit.invocation.function)"

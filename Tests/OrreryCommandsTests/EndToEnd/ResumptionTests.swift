@@ -36,6 +36,21 @@ import Testing
     #expect(try workbench.orrery("merge found.jsonl --json").lines.last == whole)
   }
 
+  @Test func `a balanced campaign is the same in shards, and when it is resumed`() throws {
+    let line = "fuzz raft/steady raft/partitions --seed 9 --no-story --json -q"
+    let whole = try workbench.orrery("\(line) --balance --runs 8")
+    #expect(whole.lines.first?.contains(#""shares":[1,3]"#) == true)
+    for part in 1...2 {
+      _ = try workbench.orrery(
+        "\(line) --balance --runs 8 --part \(part)/2 --results \(part).jsonl")
+    }
+    #expect(try workbench.orrery("merge 1.jsonl 2.jsonl --json").lines.last == whole.lines.last)
+    _ = try workbench.orrery("\(line) --balance --runs 3 --results all.jsonl")
+    let resumed = try workbench.orrery("\(line) --runs 8 --results all.jsonl --resume")
+    #expect(resumed.lines.last == whole.lines.last)
+    #expect(try workbench.orrery("fuzz raft/steady --balance --seeds 1..2").code == 64)
+  }
+
   @Test func `half a line at the end of a file counts as not written`() throws {
     let line = "fuzz raft/steady --seed 9 --runs 4 --results found.jsonl --resume"
     #expect(try workbench.orrery(line).code == 0)
