@@ -9,19 +9,10 @@ enum ZabMessage: ServiceMessage {
   typealias Request = ServiceRequest<KeyValueStore>
   typealias Reply = ServiceReply<KeyValueStore>
 
-  /// What a server is about to handle.
-  enum Input: Sendable {
-    case notification(ZabNotification, from: NodeID)
-    /// With the sender's port, which a leader's packet to itself lacks.
-    case packet(ZabPacket, from: NodeID, at: ZabPort?)
-    case reset(ZabPort, from: NodeID)
-    case timer(ZabServer.Timer)
-  }
-
   /// What a server tells the rules.
   enum Observation: Sendable {
-    case took(Input)
-    case received(Request, from: NodeID)
+    /// A packet whose turn has come, with the sender's port, which a leader's packet to itself lacks.
+    case took(ZabPacket, from: NodeID, at: ZabPort?)
     case wrote(ZabRecord, at: JournalPosition)
     /// As a leader it ends discovery: its history is the epoch's initial history.
     case discovered(ZabEpoch)

@@ -4,6 +4,18 @@ import Testing
 
 @testable import ClusterMembership
 
+private typealias MemberInput = MachineInput<MembershipMessage>
+
+extension MachineInput<MembershipMessage> {
+  fileprivate static func swimTimer(_ timer: SwimMember.Timer) -> Self {
+    .timer(RawTimer(rawValue: timer.rawValue))
+  }
+
+  fileprivate static func heartbeatTimer(_ timer: HeartbeatMember.Timer) -> Self {
+    .timer(RawTimer(rawValue: timer.rawValue))
+  }
+}
+
 /// Every rule fires: three members have just started, and the first misbehaves.
 struct MembershipRulesTests {
   private struct Trial {
@@ -17,18 +29,24 @@ struct MembershipRulesTests {
         [], play: shared, and: [], play: shared, others: clients)
       rules = MembershipRules(configuration: cluster, nodeCount: 4)
       for node in [n1, n2, n3] {
-        try rules.observe(.handled(.joined, at: LocalTime(nanoseconds: 0)), by: node)
+        try rules.observe(step: MachineStep(.start, at: node))
+        try rules.observe(.joined, by: node)
+        try rules.judgeEvent(of: node)
       }
     }
 
     /// One event of the first member.
     mutating func step(
       _ input: MemberInput, at seconds: Int64 = 1, sends: [(MembershipMessage, NodeID)] = [],
-      changes: [(NodeID, MemberRecord)] = []
+      changes: [(NodeID, MemberRecord)] = [], discards: Bool = false
     ) throws {
+      let now = LocalTime(nanoseconds: 0) + .seconds(seconds)
+      try rules.observe(
+        step: MachineStep(input, at: n1, now: now, instant: .start + .seconds(seconds)))
+      if discards { try rules.observe(.discarded, by: n1) }
       for (message, recipient) in sends { rules.observeSend(of: message, from: n1, to: recipient) }
       for (member, record) in changes { try rules.observe(.changed(member, record), by: n1) }
-      try rules.observe(.handled(input, at: LocalTime(nanoseconds: 0) + .seconds(seconds)), by: n1)
+      try rules.judgeEvent(of: n1)
     }
 
     mutating func hear(_ record: MemberRecord, of member: NodeID, adopts: Bool = true) throws {
@@ -36,14 +54,6 @@ struct MembershipRulesTests {
       try step(
         .message(.packet(.gossip, [update]), from: n2), changes: adopts ? [(member, record)] : [])
     }
-  }
-
-  private struct Clocks: ClockReadings {
-    let instant: Instant
-
-    func monotonic(of node: NodeID) -> LocalTime { LocalTime(nanoseconds: 0) }
-
-    func wall(of node: NodeID) -> LocalTime { LocalTime(nanoseconds: 0) }
   }
 
   private let ping: MembershipMessage = .packet(.ping(RequestID(1), suspectedAt: nil), [])
@@ -63,26 +73,25 @@ struct MembershipRulesTests {
     }
     #expect(undetected == "membership-completeness")
     for (status, rule) in [
-      (MemberRecord.Status.dead, "eventual-accuracy"), (.suspect, "convergence"),
+      (MemberRecord.Status.dead, "membership-eventual-accuracy"),
+      (.suspect, "membership-convergence"),
     ] {
       let wrong = try broken {
         try $0.hear(MemberRecord(status), of: n3)
         try $0.rules.observeEnd()
       }
-      #expect(wrong == "membership-\(rule)")
+      #expect(wrong == rule)
     }
   }
 
   @Test func everyEventOfAMemberIsJudged() throws {
-    let clocks = Clocks(instant: .start + .seconds(1))
     let discarded = try broken {
-      for _ in 0..<2 { try $0.rules.observeClocks(after: n1, clocks: clocks) }
+      try $0.step(.message(ping, from: n2), discards: true)
       try $0.rules.observeEnd()
     }
     #expect(discarded == "membership-inputs")
     let unprompted = try broken {
-      $0.rules.observeSend(of: ping, from: n1, to: n2)
-      try $0.rules.observeClocks(after: n1, clocks: clocks)
+      try $0.step(.message(ping, from: n2), sends: [(ping, n2)], discards: true)
     }
     #expect(unprompted == "membership-inputs")
   }
@@ -121,9 +130,9 @@ struct MembershipRulesTests {
     }
     #expect(accused == "membership-strong-accuracy")
     let late = try broken(MembershipOptions(detectionBound: .seconds(1))) {
-      try $0.rules.observeClocks(after: n1, clocks: Clocks(instant: .start + .milliseconds(1)))
+      try $0.step(.message(.packet(.gossip, []), from: n2))
       $0.rules.observeCrash(of: n3, journalEnd: .start)
-      try $0.rules.observeClocks(after: n1, clocks: Clocks(instant: .start + .seconds(2)))
+      try $0.step(.message(.packet(.gossip, []), from: n2), at: 3)
     }
     #expect(late == "membership-detection-bound")
   }
@@ -169,7 +178,7 @@ struct MembershipRulesTests {
     #expect(secretive == "swim-dissemination")
     let undead = try broken {
       $0.rules.observeCrash(of: n1, journalEnd: .start)
-      try $0.step(.swimTimer(.probe))
+      try $0.step(.swimTimer(.probe), sends: [(ping, n2)])
     }
     #expect(undead == "swim-join-leave")
   }

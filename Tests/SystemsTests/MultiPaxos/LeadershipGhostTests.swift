@@ -13,8 +13,10 @@ struct LeadershipGhostTests {
   private let configuration: PaxosConfiguration = PaxosConfiguration(
     members: .first(3), window: 2, maxBatchSize: 2)
 
-  private func time(_ milliseconds: Int) -> LocalTime {
-    LocalTime(nanoseconds: Int64(milliseconds) * 1_000_000)
+  private func step(_ input: MachineInput<PaxosMessage>, at milliseconds: Int64 = 150)
+    -> MachineStep<PaxosMessage>
+  {
+    MachineStep(input, at: n1, now: LocalTime(nanoseconds: milliseconds * 1_000_000))
   }
 
   private func accept(first: Int, count: Int) -> PaxosMessage {
@@ -24,17 +26,16 @@ struct LeadershipGhostTests {
 
   /// Runs steps after `n1` has come to lead; returns the rule that is broken.
   private func broken(
-    electedAt elected: Int = 150,
+    electedAt elected: Int64 = 150,
     _ steps: (inout LeadershipGhost, inout PaxosServer) throws -> Void = { _, _ in }
   ) throws -> String? {
     var ghost = LeadershipGhost(configuration)
     var server = try PaxosServer(id: n1, configuration: configuration, recovery: .firstStart)
     ghost.start(server)
     do {
-      try ghost.judgeTimes(of: n1, at: time(0))
+      ghost.begin(step(.timer(RawTimer(rawValue: 1)), at: elected))
       server.leadership = PaxosServer.Leadership(ballot: own, nextSlot: 1)
       try ghost.judge(server.standing, of: n1)
-      try ghost.judgeTimes(of: n1, at: time(elected))
       try steps(&ghost, &server)
       try ghost.judge(server.standing, of: n1)
       return nil
@@ -52,11 +53,11 @@ struct LeadershipGhostTests {
   func `a rejection and a step-down need a higher ballot`(hasCause: Bool) throws {
     let prepare = PaxosMessage.prepare(hasCause ? higher : own, first: 1)
     let rejection = try broken { ghost, _ in
-      ghost.receive(prepare, at: n1)
+      ghost.begin(step(.message(prepare, from: n3)))
       try ghost.judge(.preempted(own, promised: higher), from: n1, to: n2)
     }
     let stepDown = try broken { ghost, server in
-      ghost.receive(prepare, at: n1)
+      ghost.begin(step(.message(prepare, from: n3)))
       server.leadership = nil
     }
     #expect(rejection == (hasCause ? nil : "justified-rejection"))
@@ -65,11 +66,12 @@ struct LeadershipGhostTests {
 
   @Test(arguments: [[n2, n3], [n2]])
   func `heartbeats must go to all peers`(peers: [NodeID]) throws {
-    let rule = try broken { ghost, _ in
+    let rule = try broken { ghost, server in
       ghost.heal()
-      for now in [200, 300, 400] {
+      for now: Int64 in [200, 300, 400] {
+        ghost.begin(step(.timer(RawTimer(rawValue: 2)), at: now))
         for peer in peers { try ghost.judge(accept(first: 1, count: 0), from: n1, to: peer) }
-        try ghost.judgeTimes(of: n1, at: time(now))
+        try ghost.judge(server.standing, of: n1)
       }
     }
     #expect(rule == (peers.count == 2 ? nil : "leader-heartbeats"))
@@ -79,7 +81,8 @@ struct LeadershipGhostTests {
   func `three requests fill a window of two`(proposed: Int, expected: String?) throws {
     let rule = try broken { ghost, _ in
       for number in 1...3 as ClosedRange<UInt64> {
-        ghost.receive(.request(.init(id: RequestID(number), body: .openSession)), at: n1)
+        let request = PaxosMessage.request(.init(id: RequestID(number), body: .openSession))
+        ghost.begin(step(.message(request, from: client)))
       }
       for slot in 1...proposed { try ghost.judge(accept(first: slot, count: 1), from: n1, to: n1) }
     }

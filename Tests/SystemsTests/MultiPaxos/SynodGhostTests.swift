@@ -62,6 +62,16 @@ struct SynodGhostTests {
     #expect(rule == (votesAgain ? "promise-complete" : nil))
   }
 
+  @Test(arguments: [[n2, n3], [n3]])
+  func `a ballot needs a quorum of promises`(promisers: [NodeID]) throws {
+    let vote = PaxosVote(slot: 1, ballot: first, proposal: .noop)
+    let rule = try broken { ghost in
+      for node in promisers { try ghost.judgeAnswer(promise(second, votes: [vote]), by: node) }
+      try ghost.judge(.init(ballot: second, first: 2, proposals: [.noop], chosen: 0), by: n3)
+    }
+    #expect(rule == (promisers.count == 2 ? nil : "prepared-ballot"))
+  }
+
   @Test func `one vote of three chooses nothing`() throws {
     let rule = try broken { try $0.judgeChoice(of: .noop, in: 1, by: n1, asLeader: true) }
     #expect(rule == "chosen-by-quorum")

@@ -145,7 +145,10 @@ extension PBFTFixtures {
   }
 
   @Test func aTimeoutWithNothingToWaitFor() {
-    let rule = broken { try $0.judge(timeoutIn: 0, by: node, at: LocalTime(nanoseconds: 1 << 40)) }
+    let timer = RawTimer(rawValue: Replica.Timer.view.rawValue)
+    let step = MachineStep<PBFTMessage>(
+      .timer(timer), at: node, now: LocalTime(nanoseconds: 1 << 40))
+    let rule = broken { try $0.observe(step: step) }
     #expect(rule == "pbft-timeout")
   }
 
@@ -172,6 +175,51 @@ extension PBFTFixtures {
       broken { try $0.judge(durable: .prepared(prepared), at: node) } == "pbft-prepared-quorum")
     #expect(broken { try $0.judge(execution: committed, by: node) } == "pbft-committed-quorum")
     #expect(broken { try $0.judge(durable: .stable(checkpoint(4)), at: node) } == "pbft-checkpoint")
+  }
+
+  @Test(arguments: [1, 2] as [UInt64]) func twoExecutionsAtOneSequenceNumber(second: UInt64) {
+    let rule = broken { rules in
+      try rules.observe(.executed(certificate(batch(1), phase: .commit)), by: NodeID(0))
+      try rules.observe(.executed(certificate(batch(second), phase: .commit)), by: node)
+      rules.doubt = nil
+    }
+    #expect(rule == (second == 1 ? nil : "pbft-agreement"))
+  }
+
+  @Test func aNewViewWithoutItsQuorumOrItsCertificate() {
+    func enter(after signers: [Int], ordering chosen: RequestBatch) -> String? {
+      broken { rules in
+        rules.justifiedView = 1
+        let changes = signers.map { change(to: 1, by: $0, with: [certificate(batch(1))]) }
+        for change in changes { try rules.judge(durable: .viewChange(change), at: change.signer) }
+        let newView = NewView(
+          view: 1, changes: changes, prePrepares: [keys[1].prePrepare(chosen, at: 1, in: 1)])
+        try rules.judge(durable: .newView(keys[1].sign(newView)), at: node)
+      }
+    }
+    #expect(enter(after: [0, 1, 2], ordering: batch(1)) == nil)
+    #expect(enter(after: [0, 1], ordering: batch(1)) == "pbft-new-view-quorum")
+    #expect(enter(after: [0, 1, 2], ordering: .null) == "pbft-new-view")
+  }
+
+  @Test func aRequestAtTwoPositions() {
+    let read = ServiceRequest<KeyValueStore>(id: RequestID(1), body: .query(.init(key: 0)))
+    let rule = broken { rules in
+      rules.observeSend(of: .request(read), from: client, to: node)
+      for position in 1...2 {
+        try rules.observe(.delivered(Proposal(read, from: client), position: position), by: node)
+      }
+    }
+    #expect(rule == "pbft-at-most-once")
+  }
+
+  @Test(arguments: [false, true]) func aResultNeedsACorrectSender(isSent: Bool) {
+    let reply = ServiceReply<KeyValueStore>(id: RequestID(1), body: .notLeader(hint: nil))
+    let rule = broken { rules in
+      if isSent { try rules.judge(.reply(reply), from: node, to: client) }
+      try rules.observe(.accepted(reply, from: NodeSet(node)), by: client)
+    }
+    #expect(rule == (isSent ? nil : "pbft-client-result"))
   }
 
   @Test func aViewChangeWithoutCauseOrCertificate() {

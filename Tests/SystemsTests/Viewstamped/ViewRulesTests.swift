@@ -25,7 +25,7 @@ struct ViewRulesTests {
     for node in [n1, n3] {
       let record = ViewRecord(state: ViewState(view: one, nonces: []))
       try rules.observe(.wrote(record, at: .start), by: node)
-      try rules.judgeEvent(at: node, synced: .start)
+      rules.observe(step: MachineStep(.synced(.start), at: node))
       try rules.judge(.startViewChange(one, nonces: []), from: node, to: n2)
     }
     rules.note(.startViewChange(one, nonces: [0, 0, 0]), from: n1, to: n3, at: time(0))
@@ -81,11 +81,28 @@ struct ViewRulesTests {
     let property = broken {
       let state = ViewState(view: one, nonces: [1, 0, 0])
       try $0.observe(.wrote(ViewRecord(state: state), at: .start), by: n3)
-      try $0.judgeEvent(at: n3, synced: .start)
+      $0.observe(step: MachineStep(.synced(.start), at: n3))
       $0.note(.startViewChange(one, nonces: [0, 0, 0]), from: n1, to: n3, at: time(0))
       try $0.judge(.doViewChange(one, empty), from: n3, to: n2)
     }
     #expect(property == "view-change-quorum")
+  }
+
+  @Test(arguments: [false, true])
+  func aVoteThatArrivesDuringRecoveryIsNoGroundAfterIt(isRecovering: Bool) throws {
+    var rules = rules()
+    let vote = MachineStep<ViewMessage>(
+      .message(.startViewChange(one, nonces: [0, 0, 0]), from: n1), at: n3)
+    try rules.judge(.beganRecovery, by: n3)
+    if isRecovering { rules.observe(step: vote) }
+    for node in [n1, n2] {
+      let response = RecoveryResponse(view: .zero, nonce: 0, nonces: [0, 0, 0], log: nil)
+      try rules.judge(.recoveryResponse(response), from: node, to: n3)
+      rules.observe(step: MachineStep(.message(.recoveryResponse(response), from: node), at: n3))
+    }
+    try rules.judge(.recovered(.zero), by: n3)
+    if !isRecovering { rules.observe(step: vote) }
+    #expect(((try? rules.judge(.entered(one), by: n3)) == nil) == isRecovering)
   }
 
   @Test func aRestartedPrimaryMustNotResume() {
@@ -103,7 +120,7 @@ struct ViewRulesTests {
       broken { try $0.judge(.executed(.noop, op: 1, view: .zero), by: n1) } == "commit-quorum")
     #expect(
       broken { try $0.judge(.prepareOK(.zero, op: 1), from: n2, to: n1) } == "durable-prepare")
-    let started = ViewDeed.started(ViewState(nonces: []), op: 1, journalEnd: .start, at: time(0))
+    let started = ViewDeed.started(ViewState(nonces: []), op: 1)
     #expect(broken { try $0.judge(started, by: n1) } == "restart-state")
   }
 

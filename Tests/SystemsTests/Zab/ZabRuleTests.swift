@@ -54,6 +54,17 @@ struct ZabRuleTests {
     #expect(try broken { rules, _ in try rules.judge(cut, by: n2) } == "zab-truncation")
   }
 
+  @Test func `a transaction is logged directly after its predecessor`() throws {
+    func log(at node: NodeID) throws -> String? {
+      try broken { rules, cluster in
+        try rules.judge(
+          .wrote(.transaction(cluster[n3].history[2]), at: JournalPosition(9)), by: node)
+      }
+    }
+    #expect(try log(at: n1) == nil)
+    #expect(try log(at: n2) == "zab-primary-order")
+  }
+
   @Test func `a server recovers what it wrote`() throws {
     let rule = try broken { rules, cluster in
       let empty = try ZabServer(id: n1, configuration: cluster.configuration, recovery: .firstStart)

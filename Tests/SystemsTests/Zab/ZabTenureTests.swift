@@ -32,7 +32,8 @@ struct ZabTenureTests {
     func stay(for milliseconds: Int64) throws -> String? {
       try broken(at: node, after: milliseconds, becoming: node == n3 ? .leader : .follower) {
         $0.tenures[node]?.lateTimers = 1
-        $0.observe(.took(.timer(node == n3 ? .heartbeat : .retransmission)), by: node)
+        let timer: ZabServer.Timer = node == n3 ? .heartbeat : .retransmission
+        $0.observe(step: MachineStep(.timer(RawTimer(rawValue: timer.rawValue)), at: node))
       }
     }
     #expect(try stay(for: 149) == nil)
@@ -43,7 +44,7 @@ struct ZabTenureTests {
     func acknowledge(by followers: [NodeID]) throws -> String? {
       try broken(at: n3, after: 0, becoming: .leader) { rules in
         for node in followers {
-          rules.observe(.took(.packet(.ack(zabZxid(1, at: 2)), from: node, at: nil)), by: n3)
+          try rules.observe(.took(.ack(zabZxid(1, at: 2)), from: node, at: nil), by: n3)
         }
       }
     }

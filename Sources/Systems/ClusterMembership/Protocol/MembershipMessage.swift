@@ -24,12 +24,15 @@ enum PacketKind: Hashable, Sendable {
 }
 
 extension MembershipMessage: WireMessage {
-  /// What a member tells the rules; the input comes last, after the changes that it caused.
+  /// What a member tells the rules.
   enum Observation: Sendable {
     case changed(NodeID, MemberRecord)
     /// The interval before this heartbeat went into the window of the phi accrual detector.
     case sampled
-    case handled(MemberInput, at: LocalTime)
+    /// It begins to take part: at its start, or when the script adds it.
+    case joined
+    /// It has dropped a message unread.
+    case discarded
   }
 
   var wireSize: Int {
@@ -113,13 +116,4 @@ extension RequestID {
   fileprivate var label: String {
     number >> 32 == 0 ? "#\(number)" : "#\(number >> 32).\(number & 0xFFFF_FFFF)"
   }
-}
-
-/// What a member reacts to.
-enum MemberInput: Sendable {
-  /// It begins to take part: at its start, or when the script adds it.
-  case joined
-  case message(MembershipMessage, from: NodeID)
-  case swimTimer(SwimMember.Timer)
-  case heartbeatTimer(HeartbeatMember.Timer)
 }

@@ -37,25 +37,25 @@ struct HeartbeatGhost: Sendable {
   }
 
   mutating func judge(
-    _ input: MemberInput, isHealed: Bool, _ step: inout MemberStep
+    _ input: MachineInput<MembershipMessage>, isHealed: Bool, _ step: inout MemberStep
   ) throws(InvariantViolation) {
     if isHealed { try agenda.judgeDelays(&step) }
     switch input {
     case .message(.countMembers(let request), let client):
       try step.expectCount(peers.count { !$0.isDead }, for: request, to: client)
     case .message(_, let sender): try hear(sender, &step)
-    case .heartbeatTimer(.heartbeat):
+    case .timer(let raw) where raw.rawValue == HeartbeatMember.Timer.heartbeat.rawValue:
       try agenda.run(.heartbeat, &step)
       agenda.plan(.heartbeat, at: step.now + options.interval)
       let own = step.node.denseIndex
       let holds = step.sends.lazy.map(\.recipient.denseIndex)
         .elementsEqual(peers.indices.lazy.filter { $0 != own })
       try step.expectSends(holds, by: .heartbeatToAll, due: "a heartbeat to every peer")
-    case .heartbeatTimer(.reaper):
+    case .timer:
       try agenda.run(.reaper, &step)
       agenda.plan(.reaper, at: step.now + options.reaperInterval)
       try reap(&step)
-    case .joined, .swimTimer: break
+    default: break
     }
     guard let (peer, record) = step.nextChange else { return }
     let silence = step.now - peers[peer.denseIndex].lastHeard

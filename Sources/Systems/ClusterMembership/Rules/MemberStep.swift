@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// What a member sent and changed in one event, collected until its input is known; and the tallies of all events.
+/// What a member sent and changed in one event, collected until its end; and the tallies of all events.
 struct MemberStep: RuleKeeper, Sendable {
   typealias Name = MembershipRule
   typealias Change = (member: NodeID, record: MemberRecord)

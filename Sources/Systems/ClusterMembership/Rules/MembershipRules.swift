@@ -13,14 +13,13 @@ struct MembershipRules: Invariants {
   private var swim: [SwimGhost?]
   private var heartbeats: [HeartbeatGhost?]
   private var isHealed: Bool = false
-  /// Whether the current event has reported its input, without which no ghost judges it.
-  private var isReported: Bool = false
-  /// The first event of a member that did not.
-  private var unreported: (node: NodeID, at: Instant)?
+  /// What the ghosts judge at the end of the current event; nil unless a member has taken it.
+  private var input: MachineInput<MembershipMessage>?
+  /// The first message that a member has discarded.
+  private var discarded: (node: NodeID, at: Instant)?
 
   static var rules: [Rule] { MemberStep.rules }
-  static var watchesMachines: Bool { false }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   var exercised: [Int] { step.exercised }
 
@@ -56,7 +55,11 @@ struct MembershipRules: Invariants {
     heartbeats = Array(repeating: nil, count: shared.size)
   }
 
-  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {}
+  mutating func observe(step next: MachineStep<MembershipMessage>) throws(InvariantViolation) {
+    (step.node, step.now) = (next.node, next.now)
+    input = isServer(next.node) && outcome.isMember(next.node) ? next.input : nil
+    try outcome.advance(to: next.instant, &step)
+  }
 
   mutating func observeSend(
     of message: MembershipMessage, from sender: NodeID, to recipient: NodeID
@@ -72,29 +75,35 @@ struct MembershipRules: Invariants {
       step.changes.append((member, record))
       try outcome.change(member, to: record, at: node, &step)
     case .sampled: step.isSampled = true
-    case .handled(let input, let now):
-      (step.node, step.now, isReported) = (node, now, true)
-      if case .joined = input { join(node) }
-      guard outcome.isMember(node) else {
-        throw MembershipRule.tenure.broken(
-          "a server acts before it joins or after it leaves",
-          detail: "\(node) acts, but is not a member")
-      }
-      if configuration.options.detector == .swim {
-        try swim[node.denseIndex]?.judge(input, isHealed: isHealed, &step)
-      } else {
-        try heartbeats[node.denseIndex]?.judge(input, isHealed: isHealed, &step)
-      }
-      if case .swimTimer(.leave) = input { outcome.leave(node) }
-      step.clear()
+    case .joined: join(node)
+    case .discarded: (input, discarded) = (nil, discarded ?? (node, outcome.now))
     }
   }
 
-  mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    if isServer(node) { try requireInput(of: node, at: clocks.instant) }
-    try outcome.advance(to: clocks.instant, after: node, &step)
+  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition)
+    throws(InvariantViolation)
+  {
+    if isServer(node) { try judgeEvent(of: node) }
+  }
+
+  mutating func judgeEvent(of node: NodeID) throws(InvariantViolation) {
+    let isIdle: Bool = step.sends.isEmpty && step.changes.isEmpty
+    guard let input = input.take() else {
+      return try step.require(
+        outcome.isMember(node) ? .inputs : .tenure, counting: false, that: isIdle,
+        otherwise: "a server acts on an input that it must not take",
+        detail: "\(node) acts, but is not a member or has discarded its input")
+    }
+    step.counts[.inputs] += 1
+    if configuration.options.detector == .swim {
+      try swim[node.denseIndex]?.judge(input, isHealed: isHealed, &step)
+      if case .timer(let raw) = input, raw.rawValue == SwimMember.Timer.leave.rawValue {
+        outcome.leave(node)
+      }
+    } else {
+      try heartbeats[node.denseIndex]?.judge(input, isHealed: isHealed, &step)
+    }
+    step.clear()
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
@@ -110,27 +119,17 @@ struct MembershipRules: Invariants {
   /// A discarded input is reported last, since a wrong view that follows from it says more.
   mutating func observeEnd() throws(InvariantViolation) {
     try outcome.judgeEnd(&step)
-    guard let (node, instant) = unreported else { return }
+    guard let (node, instant) = discarded else { return }
     throw MembershipRule.inputs.broken(
       "a member discards an input",
       detail: "\(node) ignores a message or a timer at \(instant - .start)")
-  }
-
-  private mutating func requireInput(of node: NodeID, at instant: Instant)
-    throws(InvariantViolation)
-  {
-    if !isReported, unreported == nil, outcome.isMember(node) { unreported = (node, instant) }
-    isReported = false
-    try step.require(
-      .inputs, that: step.sends.isEmpty && step.changes.isEmpty,
-      otherwise: "a server acts without an input",
-      detail: "\(node) sends a message or changes its view, but has handled nothing")
   }
 
   private func isServer(_ node: NodeID) -> Bool { node.denseIndex < configuration.size }
 
   private mutating func join(_ node: NodeID) {
     let place = node.denseIndex
+    input = .start
     outcome.join(node)
     if configuration.options.detector == .swim {
       swim[place] = SwimGhost(configuration, limits: limits, of: node, after: swim[place])

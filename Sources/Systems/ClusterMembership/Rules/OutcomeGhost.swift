@@ -20,10 +20,8 @@ struct OutcomeGhost: Sendable {
   private var servers: [Server]
   /// The crashes whose detection bound has not passed yet, oldest first.
   private var unjudged: [(server: NodeID, at: Instant)] = []
-  /// The crashed servers that the current event has declared dead.
-  private var detections: [NodeID] = []
-  /// The instant of the last event.
-  private var now: Instant = .start
+  /// The instant of the latest event.
+  private(set) var now: Instant = .start
   private var firstDetectionTimes: [Nanoseconds] = []
   private var detectionTimes: [Nanoseconds] = []
   private var falsePositives: Int = 0
@@ -94,7 +92,7 @@ struct OutcomeGhost: Sendable {
     let wasLive = servers[node.denseIndex].view[member].isLive
     servers[node.denseIndex].view[member] = record
     guard wasLive, record.status == .dead else { return }
-    guard !servers[member.denseIndex].hasFailed else { return detections.append(member) }
+    guard !servers[member.denseIndex].hasFailed else { return measure(member, detectedBy: node) }
     falsePositives += 1
     servers[member.denseIndex].wasAccused = true
     guard configuration.options.claimsAccuracy else { return }
@@ -104,14 +102,11 @@ struct OutcomeGhost: Sendable {
         + "\(about: Subject.record(of: member, at: node))")
   }
 
-  /// Learns the true instant of the event that a node has just handled.
+  /// Learns the true instant of the event that begins.
   @inline(__always)
-  mutating func advance(
-    to instant: Instant, after node: NodeID, _ step: inout MemberStep
-  ) throws(InvariantViolation) {
-    if !unjudged.isEmpty { try judgeBounds(at: instant, after: node, &step) }
+  mutating func advance(to instant: Instant, _ step: inout MemberStep) throws(InvariantViolation) {
     now = instant
-    while let member = detections.popLast() { measure(member, detectedBy: node) }
+    if !unjudged.isEmpty { try judgeBounds(&step) }
   }
 
   func judgeEnd(_ step: inout MemberStep) throws(InvariantViolation) {
@@ -169,18 +164,15 @@ struct OutcomeGhost: Sendable {
     detectionTimes.append(now - crash)
   }
 
-  /// Only members that have run since before the crash owe a verdict; one of the current event is too late.
-  private mutating func judgeBounds(
-    at instant: Instant, after node: NodeID, _ step: inout MemberStep
-  ) throws(InvariantViolation) {
+  /// Only members that have run since before the crash owe a verdict.
+  private mutating func judgeBounds(_ step: inout MemberStep) throws(InvariantViolation) {
     let bound = configuration.options.detectionBound
-    while let (member, crash) = unjudged.first, crash + bound < instant {
+    while let (member, crash) = unjudged.first, crash + bound < now {
       unjudged.removeFirst()
       guard servers[member.denseIndex].crashedAt == crash else { continue }
       for (place, server) in servers.enumerated() where server.isMember && server.joinedAt < crash {
-        let isLate = place == node.denseIndex && detections.contains(member)
         try step.require(
-          .detectionBound, that: !server.view[member].isLive && !isLate,
+          .detectionBound, that: !server.view[member].isLive,
           otherwise: "a crash is not detected in time",
           detail: "\(NodeID(place)) still has \(member) as live \(bound) after its crash"
             + "\(about: Subject.record(of: member, at: NodeID(place)))")

@@ -59,22 +59,21 @@ struct SwimGhost: Sendable {
   subscript(member: NodeID) -> MemberRecord { peers[member.denseIndex].record }
 
   mutating func judge(
-    _ input: MemberInput, isHealed: Bool, _ step: inout MemberStep
+    _ input: MachineInput<MembershipMessage>, isHealed: Bool, _ step: inout MemberStep
   ) throws(InvariantViolation) {
     if isHealed {
       reviewSuspicions(at: step.now)
       try agenda.judgeDelays(&step)
     }
     switch input {
-    case .joined: try join(&step)
+    case .start: try join(&step)
     case .message(let message, let sender): try receive(message, from: sender, &step)
-    case .swimTimer(.leave): return try leave(&step)
-    case .swimTimer(.gossip):
-      try agenda.run(.gossip, &step)
-      try refuseFurtherChanges(by: .suspicion, &step)
-      return try judgeGossip(&step)
-    case .swimTimer(let timer): try fire(timer, &step)
-    case .heartbeatTimer: break
+    case .timer(let raw):
+      guard let timer = SwimMember.Timer(rawValue: raw.rawValue) else { break }
+      if timer == .leave { return try leave(&step) }
+      try fire(timer, &step)
+      if timer == .gossip { return }
+    default: break
     }
     try refuseFurtherChanges(by: .suspicion, &step)
     try judgePiggybacks(&step)
@@ -115,7 +114,10 @@ struct SwimGhost: Sendable {
     case .reconnect:
       agenda.plan(timer, at: step.now + options.reconnectInterval)
       try judgeReconnect(&step)
-    case .gossip, .join, .leave: break
+    case .gossip:
+      try refuseFurtherChanges(by: .suspicion, &step)
+      try judgeGossip(&step)
+    case .join, .leave: break
     }
   }
 

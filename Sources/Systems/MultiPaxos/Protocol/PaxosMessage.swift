@@ -53,8 +53,6 @@ enum PaxosMessage: Sendable {
   enum Observation: Sendable {
     /// It appended a promise, or with a slot a vote, to its write-ahead log.
     case wrote(Ballot, slot: Int?, at: JournalPosition)
-    /// A message that it is about to handle.
-    case received(PaxosMessage)
     /// A message between its own proposer and acceptor.
     case local(PaxosMessage)
     case executed(Proposal, slot: Int)

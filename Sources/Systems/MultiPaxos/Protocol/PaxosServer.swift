@@ -64,7 +64,6 @@ struct PaxosServer: StateMachine {
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
   {
-    effects.observe(.received(message))
     switch message {
     case .prepare(let ballot, let first): prepare(ballot, first: first, for: sender, &effects)
     case .promise(let promise): count(promise, from: sender, &effects)

@@ -31,15 +31,14 @@ struct LeadershipGhost: RuleKeeper, Sendable {
     var proposed: Int = 0
     var waiting: Int = 0
     /// When its election timeout last began anew.
-    var contact: LocalTime?
+    var contact: LocalTime = LocalTime(nanoseconds: 0)
     /// When it last sent heartbeats; kept after the heal only, because faults delay timers.
     var heartbeat: LocalTime?
   }
 
-  /// What the present event has done; its time is known last.
+  /// The present event: its time on the server's monotonic clock, and what it has sent.
   private struct Event: Sendable {
-    var hasContact: Bool = false
-    var startedBallot: Ballot?
+    var now: LocalTime = LocalTime(nanoseconds: 0)
     var proposals: Int = 0
     var heartbeats: NodeSet = NodeSet()
   }
@@ -56,17 +55,20 @@ struct LeadershipGhost: RuleKeeper, Sendable {
   }
 
   mutating func start(_ server: PaxosServer) {
-    servers[server.id] = Server(admitted: server.promised)
+    servers[server.id] = Server(admitted: server.promised, contact: event.now)
   }
 
   mutating func heal() { isHealed = true }
 
-  mutating func receive(_ message: PaxosMessage, at node: NodeID) {
+  mutating func begin(_ step: MachineStep<PaxosMessage>) {
+    event = Event(now: step.now)
+    guard case .message(let message, _) = step.input else { return }
+    let node: NodeID = step.node
     switch message {
     case .prepare(let ballot, _) where ballot > servers[node].admitted:
-      (servers[node].admitted, event.hasContact) = (ballot, true)
+      (servers[node].admitted, servers[node].contact) = (ballot, step.now)
     case .accept(let accept) where accept.ballot >= servers[node].admitted:
-      (servers[node].admitted, event.hasContact) = (accept.ballot, true)
+      (servers[node].admitted, servers[node].contact) = (accept.ballot, step.now)
     case .preempted(_, let promised):
       servers[node].preemptor = max(servers[node].preemptor, promised)
     case .request: if servers[node].isLeading { servers[node].waiting += 1 }
@@ -106,22 +108,29 @@ struct LeadershipGhost: RuleKeeper, Sendable {
   mutating func judge(_ standing: PaxosServer.Standing, of node: NodeID) throws(InvariantViolation)
   {
     let (own, before) = (standing.ballot, servers[node])
-    defer { event.proposals = 0 }
     if let old = before.own, own == nil || before.isLeading && own != old {
       try require(
         .justifiedStepDown, that: max(before.admitted, before.preemptor) > old,
         otherwise: "a proposer gave up its ballot without cause",
         detail: "\(node) gives up ballot \(old) and has seen no higher one")
-      (event.hasContact, servers[node].heartbeat) = (true, nil)
+      (servers[node].contact, servers[node].heartbeat) = (event.now, nil)
       (servers[node].proposed, servers[node].waiting) = (0, 0)
     }
     if let own, own != before.own {
-      (event.startedBallot, servers[node].admitted) = (own, max(own, before.admitted))
+      let silence: Nanoseconds = event.now - before.contact
+      try require(
+        .justifiedElection, that: silence >= configuration.electionTimeout,
+        otherwise: "a server started a ballot before its election timeout",
+        detail: "\(node) starts ballot \(own) after only \(silence) of silence")
+      (servers[node].contact, servers[node].admitted) = (event.now, max(own, before.admitted))
     }
     (servers[node].own, servers[node].isLeading) = (own, standing.isLeading)
+    guard let own, standing.isLeading else { return }
     // A new leader proposes all adopted votes at once, whatever its window.
-    guard let own, before.isLeading, standing.isLeading else { return }
-    try judgeWindow(of: node, in: own, open: before.proposed - standing.executed)
+    if before.isLeading {
+      try judgeWindow(of: node, in: own, open: before.proposed - standing.executed)
+    }
+    if isHealed { try judgeHeartbeats(of: node, in: own) }
   }
 
   private mutating func judgeWindow(of node: NodeID, in ballot: Ballot, open: Int)
@@ -141,18 +150,10 @@ struct LeadershipGhost: RuleKeeper, Sendable {
       detail: "\(node) leaves a request waiting with \(open) open slots in ballot \(ballot)")
   }
 
-  /// Ends an event, at a time of the server's monotonic clock.
-  mutating func judgeTimes(of node: NodeID, at now: LocalTime) throws(InvariantViolation) {
-    defer { event = Event() }
-    let (timeout, contact) = (configuration.electionTimeout, servers[node].contact ?? now)
-    if let ballot = event.startedBallot {
-      try require(
-        .justifiedElection, that: now - contact >= timeout,
-        otherwise: "a server started a ballot before its election timeout",
-        detail: "\(node) starts ballot \(ballot) after only \(now - contact) of silence")
-    }
-    servers[node].contact = event.hasContact || event.startedBallot != nil ? now : contact
-    guard isHealed, servers[node].isLeading, let ballot = servers[node].own else { return }
+  private mutating func judgeHeartbeats(of node: NodeID, in ballot: Ballot)
+    throws(InvariantViolation)
+  {
+    let (now, timeout): (LocalTime, Nanoseconds) = (event.now, configuration.electionTimeout)
     let last = servers[node].heartbeat ?? now
     try require(
       .heartbeats, that: now - last <= timeout, otherwise: "a leader stopped sending heartbeats",

@@ -14,7 +14,7 @@ struct PaxosRules: Invariants {
   private var synod: SynodGhost
   private var leadership: LeadershipGhost
   private var order: TotalOrder
-  /// The event so far; it is judged at its end, when the synced position is known.
+  /// The event so far; it is shown sends first, and judged at its end in causal order.
   private var sends: [(message: PaxosMessage, recipient: NodeID)] = []
   private var deeds: [PaxosMessage.Observation] = []
   private var running: NodeSet = NodeSet()
@@ -22,7 +22,7 @@ struct PaxosRules: Invariants {
 
   static var rules: [Rule] { SynodGhost.rules + LeadershipGhost.rules + TotalOrder.rules }
   var exercised: [Int] { synod.exercised + leadership.exercised + order.exercised }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     members = configuration.first.members
@@ -30,6 +30,8 @@ struct PaxosRules: Invariants {
     leadership = LeadershipGhost(configuration.first)
     order = TotalOrder(replicas: members.nodes, maxSessions: configuration.first.maxSessions)
   }
+
+  mutating func observe(step: MachineStep<PaxosMessage>) { leadership.begin(step) }
 
   mutating func observeSend(of message: PaxosMessage, from sender: NodeID, to recipient: NodeID) {
     if case .request(let request) = message { return order.request(request, from: sender) }
@@ -39,7 +41,6 @@ struct PaxosRules: Invariants {
   mutating func observe(_ deed: PaxosMessage.Observation, by node: NodeID) {
     switch deed {
     case .wrote(let ballot, let slot, let end): synod.write(ballot, slot: slot, at: end, by: node)
-    case .received(let message): leadership.receive(message, at: node)
     case .local, .executed, .restored: deeds.append(deed)
     }
   }
@@ -71,18 +72,11 @@ struct PaxosRules: Invariants {
     try leadership.judge(standing, of: node)
   }
 
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings)
-    throws(InvariantViolation)
-  {
-    guard running.contains(node) else { return }
-    try leadership.judgeTimes(of: node, at: clocks.monotonic(of: node))
-  }
-
   private mutating func judge(_ deed: PaxosMessage.Observation, by node: NodeID)
     throws(InvariantViolation)
   {
     switch deed {
-    case .wrote, .received: break  // Recorded when it was observed.
+    case .wrote: break  // Recorded when it was observed.
     case .local(.accept(let accept)):
       try synod.judge(accept, by: node)
       try leadership.judge(.accept(accept), from: node, to: node)

@@ -29,7 +29,7 @@ struct SynodGhost: RuleKeeper, Sendable {
     /// The highest ballot of its promises, and of its promises and votes.
     var promised: Ballot = .zero
     var answered: Ballot = .zero
-    var unsynced: [(position: JournalPosition, ballot: Ballot, slot: Int?)] = []
+    var unsynced: DurableGhost<(ballot: Ballot, slot: Int?)> = DurableGhost()
     /// The highest ballot that it has prepared as a proposer.
     var prepared: Ballot = .zero
   }
@@ -57,16 +57,15 @@ struct SynodGhost: RuleKeeper, Sendable {
 /// Acceptors and their disks.
 extension SynodGhost {
   mutating func write(_ ballot: Ballot, slot: Int?, at position: JournalPosition, by node: NodeID) {
-    acceptors[node].unsynced.append((position, ballot, slot))
+    acceptors[node].unsynced.write((ballot, slot), at: position)
   }
 
   mutating func sync(through position: JournalPosition, at node: NodeID) {
-    guard let first = acceptors[node].unsynced.first, first.position <= position else { return }
-    acceptors[node].unsynced.removeAll { $0.position <= position }
+    while acceptors[node].unsynced.takeDurable(through: position) != nil {}
   }
 
   mutating func crash(of node: NodeID, journalEnd: JournalPosition) {
-    acceptors[node].unsynced.removeAll { $0.position > journalEnd }
+    acceptors[node].unsynced.crash(journalEnd: journalEnd)
   }
 
   /// A replaced disk owes no earlier votes; the loss shows in what the cluster then chooses.
@@ -147,7 +146,7 @@ extension SynodGhost {
   private mutating func requireDurable(_ ballot: Ballot, slots: Range<Int>?, at node: NodeID)
     throws(InvariantViolation)
   {
-    let isAtRisk = acceptors[node].unsynced.contains { record in
+    let isAtRisk = acceptors[node].unsynced.pending.contains { record, _ in
       record.ballot == ballot && record.slot.map { slots?.contains($0) == true } ?? (slots == nil)
     }
     try require(

@@ -26,9 +26,6 @@ enum PBFTMessage: WireMessage {
     case executed(Certificate)
     case delivered(Proposal, position: Int)
     case restored(Checkpoint)
-    case timedOut(view: Int)
-    /// The status timer has fired.
-    case ticked
     case accepted(ServiceReply<KeyValueStore>, from: NodeSet)
   }
 

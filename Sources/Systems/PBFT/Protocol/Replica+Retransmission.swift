@@ -6,7 +6,6 @@ import ProtocolKit
 extension Replica {
   mutating func sendStatus(_ effects: inout Effects<Message>) {
     effects.setTimer(Timer.status, after: configuration.statusInterval)
-    effects.observe(.ticked)
     let status = Message.Status(
       view: view, isActive: isActive, executed: executed, stable: stable.sequence)
     multicast(.status(status), &effects)

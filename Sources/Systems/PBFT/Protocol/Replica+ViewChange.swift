@@ -26,7 +26,6 @@ extension Replica {
   }
 
   mutating func suspectPrimary(_ effects: inout Effects<Message>) {
-    effects.observe(.timedOut(view: view))
     effects.note("\(id) times out in view \(view), whose primary is \(primary)")
     startViewChange(to: view + 1, &effects)
   }

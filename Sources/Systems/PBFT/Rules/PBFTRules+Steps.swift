@@ -32,6 +32,7 @@ extension PBFTRules {
   mutating func judge(timeoutIn view: Int, by node: NodeID, at now: LocalTime)
     throws(InvariantViolation)
   {
+    justifiedView = max(justifiedView, view + 1)
     let timeout = configuration.viewTimeout
     let waited = now - (ghosts[node].waits.earliest ?? now)
     try require(

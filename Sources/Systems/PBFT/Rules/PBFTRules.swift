@@ -11,7 +11,7 @@ struct PBFTRules: Invariants, RuleKeeper {
 
   /// What the observer remembers of one correct replica.
   struct Ghost: Sendable {
-    var unsynced: [(record: PBFTRecord, position: JournalPosition)] = []
+    var unsynced: DurableGhost<PBFTRecord> = DurableGhost()
     /// The latest view on its disk, and the latest one there that has begun.
     var view: Int = 0
     var entered: Int = 0
@@ -42,15 +42,12 @@ struct PBFTRules: Invariants, RuleKeeper {
   private var results: SortedMap<NodeID, ChunkedMap<RequestID, UInt64>> = SortedMap()
   /// Where each request of each client was first executed.
   private var positions: SortedMap<NodeID, ChunkedMap<RequestID, Int>> = SortedMap()
-  /// What the present event has sent and done, judged when its `synced` is known.
+  /// The present event's sends: they are shown before the deeds that they follow from, and judged after them.
   private var sent: [(message: PBFTMessage, recipient: NodeID)] = []
-  private var deeds: [PBFTMessage.Observation] = []
-  /// The view in which the present event has timed out, judged when its clock is known.
-  private var timedOutView: Int?
-  private var hasTicked: Bool = false
+  private var now: LocalTime = LocalTime(nanoseconds: 0)
 
   static var rules: [Rule] { PBFTRule.allCases.map(\.rule) + TotalOrder.rules }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
   var exercised: [Int] { counts.values + order.exercised }
   var caveats: Caveats { faulty.caveats }
   var correct: [NodeID] { faulty.correct }
@@ -63,6 +60,21 @@ struct PBFTRules: Invariants, RuleKeeper {
     order = TotalOrder(replicas: faulty.correct, maxSessions: pbft.maxSessions)
   }
 
+  mutating func observe(step: MachineStep<PBFTMessage>) throws(InvariantViolation) {
+    let node: NodeID = step.node
+    guard correct.contains(node) else { return }
+    now = step.now
+    while let record = ghosts[node].unsynced.takeDurable(through: step.synced) {
+      try judge(durable: record, at: node)
+    }
+    guard case .timer(let raw) = step.input else { return }
+    switch Replica.Timer(rawValue: raw.rawValue) {
+    case .view: try judge(timeoutIn: ghosts[node].waits.view, by: node, at: now)
+    case .status: try judge(tickOf: node, at: now)
+    case nil: break
+    }
+  }
+
   mutating func observeSend(of message: PBFTMessage, from sender: NodeID, to recipient: NodeID) {
     if case .request(let request) = message { return order.request(request, from: sender) }
     if correct.contains(sender) { sent.append((message, recipient)) }
@@ -70,19 +82,21 @@ struct PBFTRules: Invariants, RuleKeeper {
 
   mutating func observe(_ deed: PBFTMessage.Observation, by node: NodeID) throws(InvariantViolation)
   {
-    if case .accepted(let reply, let senders) = deed {
+    switch deed {
+    case .accepted(let reply, let senders):
       guard faulty.isWithinTolerance else { return }
-      return try require(
+      try require(
         .result, that: results[node]?[reply.id] == reply.fingerprint,
         otherwise: "a client accepted a result that no correct replica sent",
         detail: "\(node) accepts \"\(reply.description)\" from \(senders.inWords)")
-    }
     // A wiped replica breaks its promises, but still executes only what a quorum has committed.
-    guard correct.contains(node) else { return try judge(delivery: deed, by: node) }
-    if case .wrote(let record, let position) = deed {
-      ghosts[node].unsynced.append((record, position))
-    } else {
-      deeds.append(deed)
+    case .delivered(let proposal, let position):
+      try judge(delivery: proposal, at: position, by: node)
+    case .restored(let checkpoint): try order.restore(checkpoint.snapshot, at: node)
+    case .wrote(let record, let position):
+      if correct.contains(node) { ghosts[node].unsynced.write(record, at: position) }
+    case .executed(let certificate):
+      if correct.contains(node) { try judge(execution: certificate, by: node) }
     }
   }
 
@@ -92,33 +106,15 @@ struct PBFTRules: Invariants, RuleKeeper {
     guard let replica = machine.first else { return }
     ghosts[node].isUp = true
     guard correct.contains(node) else { return }
-    ghosts[node].waits.observe(replica)
-    while let first = ghosts[node].unsynced.first, first.position <= synced {
-      ghosts[node].unsynced.removeFirst()
-      try judge(durable: first.record, at: node)
-    }
-    for deed in deeds { try judge(deed, by: node) }
+    ghosts[node].waits.observe(replica, at: now)
     for (message, recipient) in sent { try judge(message, from: node, to: recipient) }
-    deeds.removeAll(keepingCapacity: true)
     sent.removeAll(keepingCapacity: true)
-  }
-
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings)
-    throws(InvariantViolation)
-  {
-    guard correct.contains(node) else { return }
-    let now = clocks.monotonic(of: node)
-    if let view = timedOutView.take() { try judge(timeoutIn: view, by: node, at: now) }
-    ghosts[node].waits.stamp(now)
-    guard hasTicked else { return }
-    hasTicked = false
-    try judge(tickOf: node, at: now)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     guard configuration.members.nodes.contains(node) else { return }
     ghosts[node].waits = Waits()
-    ghosts[node].unsynced.removeAll { $0.position > journalEnd }
+    ghosts[node].unsynced.crash(journalEnd: journalEnd)
     ghosts[node].isUp = false
     order.crash(of: node)
   }
@@ -135,33 +131,16 @@ struct PBFTRules: Invariants, RuleKeeper {
     try order.judgeEnd { [ghosts] in ghosts[$0].isUp }
   }
 
-  private mutating func judge(_ deed: PBFTMessage.Observation, by node: NodeID)
+  private mutating func judge(delivery proposal: Proposal, at position: Int, by node: NodeID)
     throws(InvariantViolation)
   {
-    switch deed {
-    case .executed(let certificate): try judge(execution: certificate, by: node)
-    case .delivered, .restored: try judge(delivery: deed, by: node)
-    case .timedOut(let view): (justifiedView, timedOutView) = (max(justifiedView, view + 1), view)
-    case .ticked: hasTicked = true
-    case .wrote, .accepted: break  // handled on arrival
-    }
-  }
-
-  private mutating func judge(delivery deed: PBFTMessage.Observation, by node: NodeID)
-    throws(InvariantViolation)
-  {
-    if case .delivered(let proposal, let position) = deed {
-      try order.deliver(proposal, at: position, by: node)
-      guard let caller = proposal.caller else { return }
-      let first = positions[caller.client]?[caller.request] ?? position
-      positions[caller.client, default: ChunkedMap()][caller.request, default: first] = first
-      try require(
-        .atMostOnce, that: first == position, otherwise: "a request was executed twice",
-        detail:
-          "\(node) executes \(proposal.words) at position \(position), after position \(first)")
-    } else if case .restored(let checkpoint) = deed {
-      try order.restore(checkpoint.snapshot, at: node)
-    }
+    try order.deliver(proposal, at: position, by: node)
+    guard let caller = proposal.caller else { return }
+    let first = positions[caller.client]?[caller.request] ?? position
+    positions[caller.client, default: ChunkedMap()][caller.request, default: first] = first
+    try require(
+      .atMostOnce, that: first == position, otherwise: "a request was executed twice",
+      detail: "\(node) executes \(proposal.words) at position \(position), after position \(first)")
   }
 
   mutating func judge(_ message: PBFTMessage, from node: NodeID, to recipient: NodeID)

@@ -12,28 +12,32 @@ struct Waits: Sendable {
 
   private struct Wait {
     var awaited: Awaited?
-    /// Nil until the clock has been read.
     var since: LocalTime?
 
-    mutating func turn(to next: Awaited?) {
-      if next != awaited { self = Wait(awaited: next) }
+    mutating func turn(to next: Awaited?, at now: LocalTime) {
+      if next != awaited { self = Wait(awaited: next, since: next == nil ? nil : now) }
     }
   }
 
   private var request: Wait = Wait()
   private var step: Wait = Wait()
   private var lastTick: LocalTime?
-  /// The start of the longest wait, as of the replica's previous event.
-  private(set) var earliest: LocalTime?
+  /// The view in which it waits.
+  private(set) var view: Int = 0
 
-  mutating func observe(_ replica: Replica) {
-    let (view, executed) = (replica.view, replica.executed)
+  /// The start of the longest wait.
+  var earliest: LocalTime? { request.since.map { min($0, step.since ?? $0) } ?? step.since }
+
+  mutating func observe(_ replica: Replica, at now: LocalTime) {
+    view = replica.view
     guard replica.isActive else {
-      request.turn(to: nil)
-      return step.turn(to: .newView(view))
+      request.turn(to: nil, at: now)
+      return step.turn(to: .newView(view), at: now)
     }
-    request.turn(to: replica.pending.first?.proposal.caller.map { .request($0, view: view) })
-    step.turn(to: replica.assigned > executed ? .execution(after: executed, view: view) : nil)
+    let isBehind: Bool = replica.assigned > replica.executed
+    let oldest: Proposal.Caller? = replica.pending.first?.proposal.caller
+    request.turn(to: oldest.map { .request($0, view: view) }, at: now)
+    step.turn(to: isBehind ? .execution(after: replica.executed, view: view) : nil, at: now)
   }
 
   /// Notes a status timer, and returns how long the oldest request had waited at the previous one.
@@ -43,12 +47,5 @@ struct Waits: Sendable {
     defer { lastTick = now }
     guard let since = request.since, let lastTick else { return nil }
     return lastTick - since
-  }
-
-  /// Ends an event: the waits that it has begun date from now.
-  mutating func stamp(_ now: LocalTime) {
-    if request.awaited != nil, request.since == nil { request.since = now }
-    if step.awaited != nil, step.since == nil { step.since = now }
-    earliest = request.since.map { min($0, step.since ?? $0) } ?? step.since
   }
 }

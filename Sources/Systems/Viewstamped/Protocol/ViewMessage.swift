@@ -40,12 +40,10 @@ struct RecoveryResponse: Sendable {
 
 /// What a replica tells the rules.
 enum ViewDeed: Sendable {
-  /// It read this from a journal that ends at a position.
-  case started(ViewState, op: Int, journalEnd: JournalPosition, at: LocalTime)
-  /// A message from another replica reached it.
-  case received(ViewMessage, from: NodeID, at: LocalTime)
+  /// It read this from its journal.
+  case started(ViewState, op: Int)
   /// It moved to a view, or to another status in its view.
-  case entered(ViewNumber, at: LocalTime)
+  case entered(ViewNumber)
   case wrote(ViewRecord, at: JournalPosition)
   case restored(ReplicatedStore.Snapshot)
   case executed(Proposal, op: Int, view: ViewNumber)

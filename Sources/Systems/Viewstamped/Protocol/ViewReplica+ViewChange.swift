@@ -18,7 +18,7 @@ extension ViewReplica {
   mutating func enter(_ next: ViewNumber, as status: Status, _ effects: inout Effects<Message>) {
     precondition(next >= view, "a replica never returns to an earlier view")
     if self.status == .primary { effects.mark("leader-stepped-down") }
-    effects.observe(.entered(next, at: effects.now))
+    effects.observe(.entered(next))
     (state.view, self.status) = (next, status)
     (pipeline, change, awaitsState) = (PreparePipeline(), ViewChange(), false)
     resetElectionTimer(&effects)

@@ -70,7 +70,7 @@ struct ViewReplica: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.observe(.started(state, op: log.end, journalEnd: effects.journalEnd, at: effects.now))
+    effects.observe(.started(state, op: log.end))
     restoreCheckpoint(&effects)
     if !isDiskEmpty {
       resume(&effects)
@@ -102,7 +102,6 @@ struct ViewReplica: StateMachine {
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
   {
     guard status != .recovering || isHeardInRecovery(message) else { return }
-    if message.view != nil { effects.observe(.received(message, from: sender, at: effects.now)) }
     switch message {
     case .request(let request): receive(request, from: sender, &effects)
     case .prepare(let view, let segment, let commit):

@@ -24,7 +24,7 @@ struct ReplicaGhost: Sendable {
 
   /// What survives a power loss.
   private(set) var disk: Image = Image()
-  private var unsynced: [(position: JournalPosition, image: Image)] = []
+  var unsynced: DurableGhost<Image> = DurableGhost()
 
   /// The view whose log it has chosen since its last start.
   var leads: ViewNumber?
@@ -43,7 +43,7 @@ struct ReplicaGhost: Sendable {
   /// False too for one that refuses to start on a corrupt journal.
   var isUp: Bool = false
 
-  var written: Image { unsynced.last?.image ?? disk }
+  var written: Image { unsynced.pending.last?.entry ?? disk }
 
   /// Whether it has no sign that its view has started.
   var isInViewChange: Bool { written.lastNormal < inbox.view && inbox.followed != inbox.view }
@@ -52,19 +52,14 @@ struct ReplicaGhost: Sendable {
     var image = written
     if let state = record.state { image.take(state) }
     if let segment = record.segment { image.op = segment.end }
-    unsynced.append((position, image))
+    unsynced.write(image, at: position)
   }
 
   mutating func synced(through position: JournalPosition) {
-    let done = unsynced.prefix { $0.position <= position }.count
-    guard done > 0 else { return }
-    disk = unsynced[done - 1].image
-    unsynced.removeFirst(done)
+    while let image = unsynced.takeDurable(through: position) { disk = image }
   }
 
-  mutating func loseRecords(after end: JournalPosition) { unsynced.removeAll { $0.position > end } }
-
-  mutating func loseDisk() { (disk, unsynced, responders) = (Image(), [], NodeSet()) }
+  mutating func loseDisk() { (disk, unsynced, responders) = (Image(), DurableGhost(), NodeSet()) }
 }
 
 /// What the rules remember of one view.

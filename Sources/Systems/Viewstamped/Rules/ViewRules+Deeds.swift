@@ -8,17 +8,16 @@ extension ViewRules {
 
   mutating func judge(_ deed: ViewDeed, by node: NodeID) throws(InvariantViolation) {
     switch deed {
-    case .started(let state, let op, let journalEnd, let now):
+    case .started(let state, let op):
       ghosts[node].isUp = true
-      ghosts[node].loseRecords(after: journalEnd)
       ghosts[node].inbox = ReplicaInbox()
-      (ghosts[node].inbox.view, ghosts[node].inbox.waitsSince) = (state.view, now)
+      (ghosts[node].inbox.view, ghosts[node].inbox.waitsSince) = (state.view, event.now)
       ghosts[node].inbox.learn(state.nonces, of: configuration.members)
       var found = ReplicaGhost.Image(op: op)
       found.take(state)
       let written = ghosts[node].written
       try steps.require(
-        .restartState, counting: journalEnd > .start, that: found == written,
+        .restartState, counting: !event.isJournalEmpty, that: found == written,
         otherwise: "a replica restarted with another state than it wrote",
         detail: "\(node) restarts with \(found.words), but wrote \(written.words)")
     case .wrote(let record, let position):
@@ -26,8 +25,7 @@ extension ViewRules {
       if let state = record.state {
         ghosts[node].inbox.learn(state.nonces, of: configuration.members)
       }
-    case .received(let message, let sender, let now): note(message, from: sender, to: node, at: now)
-    case .entered(let view, let now): try judgeEntry(into: view, by: node, at: now)
+    case .entered(let view): try judgeEntry(into: view, by: node, at: event.now)
     case .restored(let checkpoint): try order.restore(checkpoint, at: node)
     case .executed(let proposal, let op, let view):
       if op > order.length { try judgeCommit(of: op, in: view, by: node) }
@@ -55,6 +53,9 @@ extension ViewRules {
         \(responders.count == 0 ? "no replica" : responders.inWords + " only")
         """)
     ghosts[node].isRecovering = false
+    // What else reached it while it recovered is no ground for anything.
+    (ghosts[node].inbox.changes, ghosts[node].inbox.followed) = (SortedMap(), nil)
+    ghosts[node].inbox.latestView = view
   }
 
   private mutating func judgeCommit(of op: Int, in view: ViewNumber, by node: NodeID)

@@ -33,7 +33,7 @@ extension ViewRules {
   private mutating func noteVote(
     of sender: NodeID, nonces: [UInt64], for view: ViewNumber, to node: NodeID, at now: LocalTime
   ) {
-    ghosts[node].inbox.learn(nonces, of: configuration.members)
+    if !ghosts[node].isRecovering { ghosts[node].inbox.learn(nonces, of: configuration.members) }
     var change = ghosts[node].inbox.changes[view] ?? ReplicaInbox.Change()
     guard !change.hasQuorum else { return }
     change.votes[sender] = max(

@@ -4,8 +4,6 @@ import ProtocolKit
 import Workloads
 
 /// The rules of the protocol's steps and those of total order broadcast.
-///
-/// What depends on the disk is judged at the end of an event, when it is known what is there.
 struct ViewRules: Invariants {
   typealias Machine = ViewCluster
 
@@ -25,12 +23,15 @@ struct ViewRules: Invariants {
   var order: TotalOrder
   var ghosts: MemberMap<ReplicaGhost>
   var views: SortedMap<ViewNumber, ViewGhost> = SortedMap()
-  private var deeds: [ViewDeed] = []
+  /// When the present event began, on its replica's clock, and whether the journal was empty then.
+  private(set) var event: (now: LocalTime, isJournalEmpty: Bool) = (LocalTime(nanoseconds: 0), true)
+  /// They are shown before the deeds that they follow from, and judged after them.
   private var sends: [(message: ViewMessage, recipient: NodeID)] = []
   /// Whether a disk was lost without the recovery protocol: nothing is promised from then on.
   private var hasAmnesia: Bool = false
 
   static let rules: [Rule] = Steps.rules + TotalOrder.rules
+  static var watchesSteps: Bool { true }
   var exercised: [Int] { steps.exercised + order.exercised }
 
   var caveats: Caveats {
@@ -62,32 +63,27 @@ struct ViewRules: Invariants {
     ghosts = MemberMap(repeating: ReplicaGhost(), of: .first(nodeCount))
   }
 
+  mutating func observe(step: MachineStep<ViewMessage>) {
+    event = (step.now, step.journalEnd == .start)
+    if case .start = step.input { ghosts[step.node].unsynced.crash(journalEnd: step.journalEnd) }
+    ghosts[step.node].synced(through: step.synced)
+    guard case .message(let message, let sender) = step.input else { return }
+    note(message, from: sender, to: step.node, at: step.now)
+  }
+
   mutating func observeSend(of message: ViewMessage, from sender: NodeID, to recipient: NodeID) {
     if case .request(let request) = message { return order.request(request, from: sender) }
     if !hasAmnesia { sends.append((message, recipient)) }
   }
 
   mutating func observe(_ deed: ViewDeed, by node: NodeID) throws(InvariantViolation) {
-    guard !hasAmnesia else { return }
-    switch deed {
-    case .started, .wrote, .received, .entered: try judge(deed, by: node)
-    case .restored, .executed, .chose, .beganRecovery, .recovered: deeds.append(deed)
-    }
+    if !hasAmnesia { try judge(deed, by: node) }
   }
 
   mutating func observe(
     _ machine: ViewCluster, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    try judgeEvent(at: node, synced: synced)
-  }
-
-  mutating func judgeEvent(at node: NodeID, synced: JournalPosition) throws(InvariantViolation) {
-    defer {
-      deeds.removeAll(keepingCapacity: true)
-      sends.removeAll(keepingCapacity: true)
-    }
-    ghosts[node].synced(through: synced)
-    for deed in deeds { try judge(deed, by: node) }
+    defer { sends.removeAll(keepingCapacity: true) }
     for (message, recipient) in sends { try judge(message, from: node, to: recipient) }
   }
 

@@ -12,7 +12,6 @@ extension ZabServer {
       let reply = Message.Reply(id: request.id, body: .notLeader(hint: hint))
       return effects.send(.reply(reply), to: client)
     }
-    effects.observe(.received(request, from: client))
     let last = history.last
     let zxid = Zxid(epoch: currentEpoch, counter: last.epoch == currentEpoch ? last.counter + 1 : 1)
     let transaction = ZabTransaction(zxid: zxid, proposal: Proposal(request, from: client))

@@ -42,7 +42,7 @@ extension ZabServer {
     }
     // A packet may end the role, and the connection with it.
     for packet in packets where connections.contains(key: sender) {
-      effects.observe(.took(.packet(packet, from: sender, at: segment.source)))
+      effects.observe(.took(packet, from: sender, at: segment.source))
       if leadership != nil {
         lead(packet, from: sender, &effects)
       } else {
@@ -54,7 +54,6 @@ extension ZabServer {
   mutating func receiveReset(
     of port: ZabPort, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
-    effects.observe(.took(.reset(port, from: sender)))
     guard connections[sender]?.port == port else { return }
     connections[sender] = nil
     leadership?.learners[sender] = nil

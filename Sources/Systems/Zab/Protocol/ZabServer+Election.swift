@@ -34,7 +34,6 @@ extension ZabServer {
   mutating func receive(
     _ theirs: ZabNotification, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
-    effects.observe(.took(.notification(theirs, from: sender)))
     if theirs.isLooking, election == nil || theirs.round < round {
       election?.settled[sender] = nil
       return effects.send(notification, to: sender)

@@ -33,7 +33,7 @@ extension ZabServer {
       // An ACK is cumulative, so one covers all proposals of an fsync.
       if case .ack = first.packet, let next = promises.first, next.until <= synced { continue }
       if leadership != nil {
-        effects.observe(.took(.packet(first.packet, from: id, at: nil)))
+        effects.observe(.took(first.packet, from: id, at: nil))
         lead(first.packet, from: id, &effects)
       } else {
         send(first.packet, to: vote.leader)

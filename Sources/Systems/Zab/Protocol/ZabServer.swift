@@ -84,7 +84,6 @@ struct ZabServer: StateMachine {
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
-    effects.observe(.took(.timer(timer)))
     switch timer {
     case .heartbeat: if election != nil { repeatVote(&effects) } else { pingFollowers(&effects) }
     case .finalizeElection: endElection(&effects)

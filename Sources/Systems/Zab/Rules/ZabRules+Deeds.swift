@@ -6,11 +6,10 @@ import ProtocolKit
 extension ZabRules {
   mutating func judge(_ deed: ZabMessage.Observation, by node: NodeID) throws(InvariantViolation) {
     switch deed {
-    case .took: break  // judged with the clocks
-    case .received(let request, let client): order.request(request, from: client)
+    case .took: break  // only the tenure hears it
     case .wrote(let record, let position):
       let disk = try disk(of: node, after: record)
-      ghosts[node].unsynced.append((position, disk))
+      ghosts[node].unsynced.write(disk, at: position)
     case .discovered(let epoch): try judgeDiscovery(of: epoch, by: node)
     case .established(let epoch):
       var holders = lineage.branches[epoch]?.synchronized ?? NodeSet()

@@ -15,8 +15,6 @@ extension ZabRules {
     throws(InvariantViolation)
   {
     if let role = tenures[node]?.role {
-      let disk = ghosts[node].written
-      for deed in deeds { tenures[node]?.note(deed, at: now, disk: disk) }
       switch (role, outcome.role) {
       case (.looking, _): try judgeElection(at: node, after: outcome)
       case (.follower, .follower): try judgePatience(of: node, with: outcome.leader, at: now)
@@ -71,8 +69,7 @@ extension ZabRules {
   private mutating func judgePatience(of node: NodeID, with leader: NodeID, at now: LocalTime)
     throws(InvariantViolation)
   {
-    guard case .took(.timer)? = deeds.first, let heard = tenures[node]?.links[leader]?.heard
-    else { return }
+    guard timer != nil, let heard = tenures[node]?.links[leader]?.heard else { return }
     if now - heard > timeout { tenures[node]?.lateTimers += 1 }
     try keeper.require(
       .timeouts, that: tenures[node]?.lateTimers ?? 0 <= 1,
@@ -84,7 +81,7 @@ extension ZabRules {
     throws(InvariantViolation)
   {
     guard let tenure = tenures[node] else { return }
-    if case .took(.timer(.heartbeat))? = deeds.first {
+    if timer == .heartbeat {
       let (support, age) = (support(for: tenure, at: now), now - tenure.since)
       try keeper.require(
         .timeouts, that: tenure.phase == .broadcast ? support >= quorum : age < initLimit,

@@ -3,9 +3,6 @@ import Determinism
 import ProtocolKit
 
 /// Judges an ensemble by what its servers send, write and deliver.
-///
-/// An event's sends and deeds are kept until the server is shown, which tells how far its log is synced,
-/// and then until its clock is.
 struct ZabRules: Invariants {
   typealias Machine = ZabServer
 
@@ -22,7 +19,7 @@ struct ZabRules: Invariants {
   struct Ghost: Sendable {
     var durable: Disk = Disk()
     /// The state after each record that is not synced yet.
-    var unsynced: [(position: JournalPosition, disk: Disk)] = []
+    var unsynced: DurableGhost<Disk> = DurableGhost()
     var isUp: Bool = false
     var isLeading: Bool = false
     /// The latest epoch for which it has sent ACKEPOCH.
@@ -31,7 +28,7 @@ struct ZabRules: Invariants {
     /// How many packets it has sent to each peer on its latest connection.
     var sent: SortedMap<NodeID, (port: ZabPort, count: Int)> = SortedMap()
 
-    var written: Disk { unsynced.last?.disk ?? durable }
+    var written: Disk { unsynced.pending.last?.entry ?? durable }
   }
 
   struct Keeper: RuleKeeper, Sendable {
@@ -50,12 +47,14 @@ struct ZabRules: Invariants {
   var lineage: ZabLineage = ZabLineage()
   /// To whom each server has sent its fresh ACKEPOCH of an epoch.
   var acceptances: SortedMap<ZabEpoch, [(follower: NodeID, leader: NodeID)]> = SortedMap()
+  /// They are shown before the deeds that they follow from, and judged after them.
   private(set) var sends: [(message: ZabMessage, recipient: NodeID)] = []
-  private(set) var deeds: [ZabMessage.Observation] = []
-  private var outcome: Outcome?
+  /// When the present event began, on its server's clock, and the timer that it is, if any.
+  private(set) var now: LocalTime = LocalTime(nanoseconds: 0)
+  private(set) var timer: ZabServer.Timer?
 
   static var rules: [Rule] { Keeper.rules + TotalOrder.rules }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
   var exercised: [Int] { keeper.exercised + order.exercised }
   var initLimit: Nanoseconds { timeout * 2 }
 
@@ -68,42 +67,47 @@ struct ZabRules: Invariants {
     ghosts = MemberMap(repeating: Ghost(), of: members)
   }
 
+  mutating func observe(step: MachineStep<ZabMessage>) {
+    (now, timer) = (step.now, nil)
+    while let disk = ghosts[step.node].unsynced.takeDurable(through: step.synced) {
+      ghosts[step.node].durable = disk
+    }
+    switch step.input {
+    case .timer(let raw): timer = ZabServer.Timer(rawValue: raw.rawValue)
+    case .message(.request(let request), let client): order.request(request, from: client)
+    case .message(let message, let sender): tenures[step.node]?.note(message, from: sender)
+    default: break
+    }
+  }
+
   mutating func observeSend(of message: ZabMessage, from sender: NodeID, to recipient: NodeID) {
     sends.append((message, recipient))
   }
 
-  mutating func observe(_ deed: ZabMessage.Observation, by node: NodeID) { deeds.append(deed) }
+  mutating func observe(_ deed: ZabMessage.Observation, by node: NodeID) throws(InvariantViolation)
+  {
+    try judge(deed, by: node)
+    let disk: Disk = ghosts[node].written
+    tenures[node]?.note(deed, at: now, disk: disk)
+  }
 
   mutating func observe(_ server: ZabServer, at node: NodeID, synced: JournalPosition)
     throws(InvariantViolation)
   {
-    outcome = Outcome(
-      role: server.role, round: server.round, leader: server.vote.leader,
-      committed: server.lastCommitted)
-    while let first = ghosts[node].unsynced.first, first.position <= synced {
-      ghosts[node].durable = ghosts[node].unsynced.removeFirst().disk
-    }
+    defer { sends.removeAll(keepingCapacity: true) }
     if !ghosts[node].isUp { try judgeRecovery(of: server) }
     (ghosts[node].isUp, ghosts[node].isLeading) = (true, server.isLeading)
-    for deed in deeds { try judge(deed, by: node) }
     for (message, recipient) in sends { try judge(message, from: node, to: recipient) }
-  }
-
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings)
-    throws(InvariantViolation)
-  {
-    defer {
-      sends.removeAll(keepingCapacity: true)
-      deeds.removeAll(keepingCapacity: true)
-    }
-    guard let outcome = outcome.take() else { return }
-    try judgeTenure(of: node, after: outcome, at: clocks.monotonic(of: node))
+    let outcome: Outcome = Outcome(
+      role: server.role, round: server.round, leader: server.vote.leader,
+      committed: server.lastCommitted)
+    try judgeTenure(of: node, after: outcome, at: now)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     order.crash(of: node)
     tenures[node] = nil
-    ghosts[node].unsynced.removeAll { $0.position > journalEnd }
+    ghosts[node].unsynced.crash(journalEnd: journalEnd)
     (ghosts[node].isUp, ghosts[node].isLeading, ghosts[node].ballot) = (false, false, nil)
   }
 

@@ -31,24 +31,27 @@ struct ZabTenure: Sendable {
   /// How many timers have fired since the silence of its leader became too long.
   var lateTimers: Int = 0
 
+  mutating func note(_ message: ZabMessage, from sender: NodeID) {
+    if case .notification(let notification) = message {
+      round = max(round, notification.round)
+      backers[notification.vote.leader, default: NodeSet()].insert(sender)
+    } else if case .reset(let port) = message, links[sender]?.own == port {
+      links[sender] = nil
+      if role == .follower { isDismissed = true }
+    }
+  }
+
   /// Takes note of a deed of a server whose log, as written, adds up to `disk`.
   mutating func note(_ deed: ZabMessage.Observation, at now: LocalTime, disk: ZabRules.Disk) {
     switch deed {
-    case .took(.notification(let notification, let sender)):
-      round = max(round, notification.round)
-      backers[notification.vote.leader, default: NodeSet()].insert(sender)
-    case .took(.packet(let packet, let sender, let port)):
+    case .took(let packet, let sender, let port):
       if let port { hear(packet, from: sender, at: port, now: now) }
       note(packet, from: sender, disk: disk)
-    case .took(.reset(let port, let sender)):
-      guard links[sender]?.own == port else { return }
-      links[sender] = nil
-      if role == .follower { isDismissed = true }
     case .wrote(let record, _):
       if case .acceptedEpoch(let accepted) = record, epoch == nil { epoch = accepted }
     case .discovered: phase = .synchronization
     case .established: phase = .broadcast
-    case .took(.timer), .received, .delivered, .restored: break
+    case .delivered, .restored: break
     }
   }
 

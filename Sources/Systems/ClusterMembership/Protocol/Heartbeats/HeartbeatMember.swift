@@ -46,7 +46,7 @@ struct HeartbeatMember: StateMachine {
     lastReaped = effects.now
     effects.setTimer(Timer.heartbeat, after: effects.choose().between(.zero, options.interval))
     effects.setTimer(Timer.reaper, after: effects.choose().between(.zero, options.reaperInterval))
-    effects.observe(.handled(.joined, at: effects.now))
+    effects.observe(.joined)
   }
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
@@ -57,7 +57,6 @@ struct HeartbeatMember: StateMachine {
       effects.send(.memberCount(request, view.count { $0.isLive }), to: sender)
     case .packet, .pushPull, .memberCount: preconditionFailure("nobody sends this without SWIM")
     }
-    effects.observe(.handled(.message(message, from: sender), at: effects.now))
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
@@ -71,7 +70,6 @@ struct HeartbeatMember: StateMachine {
       reap(&effects)
       effects.setTimer(timer, after: options.reaperInterval)
     }
-    effects.observe(.handled(.heartbeatTimer(timer), at: effects.now))
   }
 
   private mutating func hear(_ peer: NodeID, _ effects: inout Effects<Message>) {

@@ -102,7 +102,6 @@ struct SwimMember: StateMachine {
       effects.send(.memberCount(request, view.count { $0.isLive }), to: sender)
     case .heartbeat, .memberCount: preconditionFailure("nobody sends this to a SWIM member")
     }
-    effects.observe(.handled(.message(message, from: sender), at: effects.now))
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
@@ -114,10 +113,9 @@ struct SwimMember: StateMachine {
     case .gossip: gossip(&effects)
     case .pushPull: pushPull(&effects)
     case .reconnect: reconnect(&effects)
-    case .join: return start(&effects)
+    case .join: start(&effects)
     case .leave: leave(&effects)
     }
-    effects.observe(.handled(.swimTimer(timer), at: effects.now))
   }
 
   mutating func changeAwareness(by change: Int) {
@@ -128,6 +126,7 @@ struct SwimMember: StateMachine {
     guard configuration.defects.contains(.deadIsTerminal), sender.denseIndex < view.count,
       view[sender].status == .dead
     else { return false }
+    effects.observe(.discarded)
     effects.note(
       "\(id) discards a message from \(sender), which it has declared dead"
         + "\(about: Subject.record(of: sender, at: id))")
@@ -151,7 +150,7 @@ struct SwimMember: StateMachine {
     for (timer, period) in periods {
       effects.setTimer(timer, after: effects.choose().between(.zero, period))
     }
-    effects.observe(.handled(.joined, at: effects.now))
+    effects.observe(.joined)
   }
 
   /// Spends all transmissions of the announcement at once, and stops.
