@@ -5,8 +5,8 @@ public import SystemKit
 import Text
 import Workloads
 
-/// Servers and clients, with rules that see both.
-typealias PaxosMachine = Ruled<PaxosCluster, PaxosRules>
+/// A server or a client.
+typealias PaxosMachine = Roles<PaxosServer, KeyValueClient<PaxosMessage>>
 
 extension System {
   /// Multi-Paxos with a key-value store behind its log.

@@ -11,7 +11,7 @@ typealias ViewCluster = Roles<ViewReplica, KeyValueClient<ViewMessage>>
 extension System {
   /// Viewstamped Replication with a key-value store behind its log.
   public static let viewstamped: System = System(
-    "viewstamped", of: Ruled<ViewCluster, ViewRules>.self,
+    "viewstamped", of: ViewCluster.self,
     summary: "Viewstamped Replication Revisited: view change, state transfer and recovery.",
     workloads: [KeyValueWorkload.name], defects: ViewstampedDefects.slugs,
     judges: [KeyValueWorkload.linearizable],

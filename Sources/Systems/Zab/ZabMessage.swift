@@ -19,7 +19,7 @@ enum ZabMessage: ServiceMessage {
     /// As a leader it ends synchronization.
     case established(ZabEpoch)
     case delivered(ZabTransaction, position: Int)
-    case restored(ZabSnapshot)
+    indirect case restored(ZabSnapshot)
   }
 
   case notification(ZabNotification)

@@ -35,9 +35,9 @@ struct LeadershipGhostTests {
     do {
       ghost.begin(step(.timer(RawTimer(rawValue: 1)), at: elected))
       server.leadership = PaxosServer.Leadership(ballot: own, nextSlot: 1)
-      try ghost.judge(server.standing, of: n1)
+      try ghost.judge(server)
       try steps(&ghost, &server)
-      try ghost.judge(server.standing, of: n1)
+      try ghost.judge(server)
       return nil
     } catch let violation as InvariantViolation {
       return violation.property
@@ -71,7 +71,7 @@ struct LeadershipGhostTests {
       for now: Int64 in [200, 300, 400] {
         ghost.begin(step(.timer(RawTimer(rawValue: 2)), at: now))
         for peer in peers { try ghost.judge(accept(first: 1, count: 0), from: n1, to: peer) }
-        try ghost.judge(server.standing, of: n1)
+        try ghost.judge(server)
       }
     }
     #expect(rule == (peers.count == 2 ? nil : "leader-heartbeats"))

@@ -7,21 +7,13 @@ import Workloads
 
 @testable import MultiPaxos
 
-private typealias Servers = ScriptedCluster<PaxosMachine>
+private typealias Servers = ScriptedCluster<PaxosServer>
 
-extension ScriptedCluster<PaxosMachine> {
+extension ScriptedCluster<PaxosServer> {
   fileprivate init(_ configure: (inout PaxosConfiguration) -> Void = { _ in }) throws {
     var paxos = PaxosConfiguration(members: .first(3))
     configure(&paxos)
-    let clients = KeyValueClient<PaxosMessage>.Configuration(
-      workload: KeyValueWorkload(), servers: paxos.members, clients: Membership([client]))
-    try self.init(
-      .init(paxos.members.nodes, play: paxos, others: clients), members: paxos.members.nodes,
-      nodeCount: 41)
-  }
-
-  fileprivate func server(_ node: NodeID) throws -> PaxosServer {
-    try #require(self[node].wrapped.first)
+    try self.init(paxos, members: paxos.members.nodes)
   }
 
   /// Fires a timer and settles a group; messages to the other servers are lost.
@@ -38,7 +30,6 @@ extension ScriptedCluster<PaxosMachine> {
   fileprivate mutating func read(at leader: NodeID, among group: [NodeID]) throws {
     let request = ServiceRequest<KeyValueStore>(
       id: RequestID(nextRequest()), body: .query(KeyValueStore.Query(key: 0)))
-    try rules?.observeSend(of: .request(request), from: client, to: leader)
     try hand(.request(request), from: client, to: leader)
     try settle(group)
     dropAll()
@@ -55,7 +46,7 @@ struct MultiPaxosTests {
     try servers.read(at: n1, among: [n1])
     try servers.read(at: n1, among: [n1, n2])
     try servers.fire(.election, at: n3, among: [n2, n3])
-    #expect(try servers.server(n3).log.map { $0 == .noop } == [true, false])
+    #expect(servers[n3].log.map { $0 == .noop } == [true, false])
   }
 
   @Test func `phase 1 must cover the gaps of the candidate`() throws {
@@ -99,11 +90,11 @@ struct MultiPaxosTests {
     try servers.read(at: n3, among: [n2, n3])
     try servers.hand(delayed, from: n1, to: n2)
     try servers.fire(.election, at: n1, among: [n1, n2])
-    #expect(try (servers.server(n1).log[0] != servers.server(n3).log[0]) == isPlanted)
+    #expect((servers[n1].log[0] != servers[n3].log[0]) == isPlanted)
   }
 
   @Test func `replay refuses a decision behind a gap`() throws {
-    var server = try Servers().server(n1)
+    var server = try Servers()[n1]
     let results = [1, 3].map { server.replay(.decision(.noop, slot: $0)) }
     #expect(results == [true, false])
   }
@@ -115,7 +106,7 @@ struct MultiPaxosTests {
     try servers.fire(.heartbeat, at: n1, among: all)
     servers.losePower(n3)
     try servers.restart(n3)
-    let server = try servers.server(n3)
+    let server = servers[n3]
     #expect(server.compacted == 3 && server.promised == Ballot(round: 1, proposer: n1))
   }
 

@@ -12,7 +12,8 @@ struct ViewRulesTests {
   private let empty: LogOffer = LogOffer(lastNormal: .zero, log: LogSegment(), commit: 0)
 
   private func rules(recovers: Bool = true) -> ViewRules {
-    ViewRules(ViewConfiguration(members: .first(3), recovers: recovers), nodeCount: 3)
+    ViewRules(
+      configuration: ViewConfiguration(members: .first(3), recovers: recovers), nodeCount: 3)
   }
 
   private func broken(by script: (inout ViewRules) throws -> Void) -> String? {

@@ -8,7 +8,7 @@ enum PaxosMessage: Sendable {
   /// Phase 1a, for every slot from `first` on.
   case prepare(Ballot, first: Int)
   /// Phase 1b.
-  case promise(Promise)
+  indirect case promise(Promise)
   /// Phase 2a; without proposals it is a heartbeat.
   case accept(Accept)
   /// Phase 2b.
@@ -17,7 +17,7 @@ enum PaxosMessage: Sendable {
   case preempted(Ballot, promised: Ballot)
   /// A lagging replica asks for the decisions from a slot on.
   case fetch(first: Int)
-  case decisions(Decisions)
+  indirect case decisions(Decisions)
   case request(ServiceRequest<KeyValueStore>)
   case reply(ServiceReply<KeyValueStore>)
 
@@ -56,7 +56,7 @@ enum PaxosMessage: Sendable {
     /// A message between its own proposer and acceptor.
     case local(PaxosMessage)
     case executed(Proposal, slot: Int)
-    case restored(ReplicatedStore.Snapshot)
+    indirect case restored(ReplicatedStore.Snapshot)
   }
 }
 

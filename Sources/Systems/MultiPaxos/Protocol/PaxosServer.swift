@@ -6,6 +6,7 @@ import Workloads
 /// A server of Multi-Paxos: proposer, acceptor and learner in one process.
 struct PaxosServer: StateMachine {
   typealias Message = PaxosMessage
+  typealias Rules = PaxosRules
 
   enum Timer: UInt64, Sendable {
     case election = 1

@@ -2,21 +2,6 @@ import Determinism
 import ProtocolKit
 import Workloads
 
-extension PaxosServer {
-  /// What the rules need after every event; copying a whole server would retain all its storage.
-  struct Standing: Sendable {
-    /// Its own ballot as a candidate or a leader.
-    let ballot: Ballot?
-    let isLeading: Bool
-    let executed: Int
-  }
-
-  var standing: Standing {
-    Standing(
-      ballot: leadership?.ballot ?? candidacy?.ballot, isLeading: isLeading, executed: executed)
-  }
-}
-
 /// What each server has received since its start, by which its elections and refusals are judged.
 struct LeadershipGhost: RuleKeeper, Sendable {
   private struct Server: Sendable {
@@ -105,9 +90,9 @@ struct LeadershipGhost: RuleKeeper, Sendable {
   }
 
   /// Judges the role in which an event leaves a server.
-  mutating func judge(_ standing: PaxosServer.Standing, of node: NodeID) throws(InvariantViolation)
-  {
-    let (own, before) = (standing.ballot, servers[node])
+  mutating func judge(_ server: PaxosServer) throws(InvariantViolation) {
+    let node: NodeID = server.id
+    let (own, before) = (server.leadership?.ballot ?? server.candidacy?.ballot, servers[node])
     if let old = before.own, own == nil || before.isLeading && own != old {
       try require(
         .justifiedStepDown, that: max(before.admitted, before.preemptor) > old,
@@ -124,11 +109,11 @@ struct LeadershipGhost: RuleKeeper, Sendable {
         detail: "\(node) starts ballot \(own) after only \(silence) of silence")
       (servers[node].contact, servers[node].admitted) = (event.now, max(own, before.admitted))
     }
-    (servers[node].own, servers[node].isLeading) = (own, standing.isLeading)
-    guard let own, standing.isLeading else { return }
+    (servers[node].own, servers[node].isLeading) = (own, server.isLeading)
+    guard let own, server.isLeading else { return }
     // A new leader proposes all adopted votes at once, whatever its window.
     if before.isLeading {
-      try judgeWindow(of: node, in: own, open: before.proposed - standing.executed)
+      try judgeWindow(of: node, in: own, open: before.proposed - server.executed)
     }
     if isHealed { try judgeHeartbeats(of: node, in: own) }
   }

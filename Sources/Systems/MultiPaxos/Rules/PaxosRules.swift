@@ -3,14 +3,10 @@ import Determinism
 import ProtocolKit
 import Workloads
 
-/// A server or a client.
-typealias PaxosCluster = Roles<PaxosServer, KeyValueClient<PaxosMessage>>
-
 /// Feeds each event to the rules of the Synod protocol, of leadership and of total order broadcast.
 struct PaxosRules: Invariants {
-  typealias Machine = PaxosCluster
+  typealias Machine = PaxosServer
 
-  private let members: Membership
   private var synod: SynodGhost
   private var leadership: LeadershipGhost
   private var order: TotalOrder
@@ -25,16 +21,22 @@ struct PaxosRules: Invariants {
   static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    members = configuration.first.members
-    synod = SynodGhost(configuration.first)
-    leadership = LeadershipGhost(configuration.first)
-    order = TotalOrder(replicas: members.nodes, maxSessions: configuration.first.maxSessions)
+    synod = SynodGhost(configuration)
+    leadership = LeadershipGhost(configuration)
+    order = TotalOrder(
+      replicas: configuration.members.nodes, maxSessions: configuration.maxSessions)
   }
 
-  mutating func observe(step: MachineStep<PaxosMessage>) { leadership.begin(step) }
+  mutating func observe(step: MachineStep<PaxosMessage>) {
+    leadership.begin(step)
+    switch step.input {
+    case .synced: synod.sync(through: step.synced, at: step.node)
+    case .message(.request(let request), let client): order.request(request, from: client)
+    default: break
+    }
+  }
 
   mutating func observeSend(of message: PaxosMessage, from sender: NodeID, to recipient: NodeID) {
-    if case .request(let request) = message { return order.request(request, from: sender) }
     sends.append((message, recipient))
   }
 
@@ -46,30 +48,28 @@ struct PaxosRules: Invariants {
   }
 
   /// Judges in causal order: the acceptor's answers, the server's own steps, what those have sent.
-  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition)
+  mutating func observe(_ server: PaxosServer, at node: NodeID, synced: JournalPosition)
     throws(InvariantViolation)
   {
-    guard let standing = machine.first?.standing else { return }
     defer {
-      sends.removeAll(keepingCapacity: true)
-      deeds.removeAll(keepingCapacity: true)
+      while !sends.isEmpty { sends.removeLast() }
+      while !deeds.isEmpty { deeds.removeLast() }
     }
-    synod.sync(through: synced, at: node)
-    if !running.contains(node), let server = machine.first {
+    if !running.contains(node) {
       running.insert(node)
       leadership.start(server)
       try synod.judgeRecovery(of: server)
     }
-    if !machine.isLeading { leading.remove(node) }
+    if !server.isLeading { leading.remove(node) }
     for send in sends { try synod.judgeAnswer(send.message, by: node) }
     for deed in deeds { try judge(deed, by: node) }
-    if machine.isLeading { leading.insert(node) }
+    if server.isLeading { leading.insert(node) }
     for (message, recipient) in sends {
       if case .accept(let accept) = message { try synod.judge(accept, by: node) }
       if case .reply(let reply) = message { try order.reply(reply, from: node, to: recipient) }
       try leadership.judge(message, from: node, to: recipient)
     }
-    try leadership.judge(standing, of: node)
+    try leadership.judge(server)
   }
 
   private mutating func judge(_ deed: PaxosMessage.Observation, by node: NodeID)
@@ -93,7 +93,6 @@ struct PaxosRules: Invariants {
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    guard members.nodes.contains(node) else { return }
     running.remove(node)
     leading.remove(node)
     synod.crash(of: node, journalEnd: journalEnd)
@@ -101,7 +100,6 @@ struct PaxosRules: Invariants {
   }
 
   mutating func observeWipe(of node: NodeID) {
-    guard members.nodes.contains(node) else { return }
     observeCrash(of: node, journalEnd: .start)
     synod.wipe(node)
   }

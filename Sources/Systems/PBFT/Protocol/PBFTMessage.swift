@@ -25,7 +25,7 @@ enum PBFTMessage: WireMessage {
     case wrote(PBFTRecord, at: JournalPosition)
     case executed(Certificate)
     case delivered(Proposal, position: Int)
-    case restored(Checkpoint)
+    indirect case restored(Checkpoint)
     case accepted(ServiceReply<KeyValueStore>, from: NodeSet)
   }
 
@@ -35,13 +35,13 @@ enum PBFTMessage: WireMessage {
   case relay([Proposal])
   case prePrepare(Certificate)
   case vote(Signed<Vote>)
-  case viewChange(Signed<ViewChange>)
-  case newView(Signed<NewView>)
+  indirect case viewChange(Signed<ViewChange>)
+  indirect case newView(Signed<NewView>)
   case status(Status)
   /// Commit certificates for a replica that is behind.
   case committed([Certificate])
   /// State transfer.
-  case state(Checkpoint)
+  indirect case state(Checkpoint)
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {

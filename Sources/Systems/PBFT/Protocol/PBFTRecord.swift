@@ -6,9 +6,9 @@ enum PBFTRecord: BinaryCodable, Visitable {
   case accepted(Certificate)
   /// A prepared certificate, which binds its commit.
   case prepared(Certificate)
-  case viewChange(Signed<ViewChange>)
-  case newView(Signed<NewView>)
-  case stable(Checkpoint)
+  indirect case viewChange(Signed<ViewChange>)
+  indirect case newView(Signed<NewView>)
+  indirect case stable(Checkpoint)
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
     switch try reader.readByte() {

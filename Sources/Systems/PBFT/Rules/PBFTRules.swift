@@ -108,7 +108,7 @@ struct PBFTRules: Invariants, RuleKeeper {
     guard correct.contains(node) else { return }
     ghosts[node].waits.observe(replica, at: now)
     for (message, recipient) in sent { try judge(message, from: node, to: recipient) }
-    sent.removeAll(keepingCapacity: true)
+    while !sent.isEmpty { sent.removeLast() }
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {

@@ -11,12 +11,12 @@ enum ViewMessage: Sendable {
   /// The heartbeat; `op` lets a backup notice a lost Prepare.
   case commit(ViewNumber, op: Int, commit: Int)
   case startViewChange(ViewNumber, nonces: [UInt64])
-  case doViewChange(ViewNumber, LogOffer)
+  indirect case doViewChange(ViewNumber, LogOffer)
   case startView(ViewNumber, LogSegment, commit: Int)
   case getState(ViewNumber, after: Int)
   case newState(ViewNumber, LogSegment, commit: Int)
   case recovery(nonce: UInt64)
-  case recoveryResponse(RecoveryResponse)
+  indirect case recoveryResponse(RecoveryResponse)
   case request(ServiceRequest<KeyValueStore>)
   case reply(ServiceReply<KeyValueStore>)
 }
@@ -45,10 +45,10 @@ enum ViewDeed: Sendable {
   /// It moved to a view, or to another status in its view.
   case entered(ViewNumber)
   case wrote(ViewRecord, at: JournalPosition)
-  case restored(ReplicatedStore.Snapshot)
+  indirect case restored(ReplicatedStore.Snapshot)
   case executed(Proposal, op: Int, view: ViewNumber)
   /// As the new primary it chose this log.
-  case chose(LogOffer, view: ViewNumber)
+  indirect case chose(LogOffer, view: ViewNumber)
   case beganRecovery
   case recovered(ViewNumber)
 }

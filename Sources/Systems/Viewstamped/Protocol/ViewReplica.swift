@@ -8,6 +8,7 @@ import ProtocolKit
 /// which is safe because a restarted primary never resumes its view.
 struct ViewReplica: StateMachine {
   typealias Message = ViewMessage
+  typealias Rules = ViewRules
 
   enum Timer: UInt64, Sendable {
     /// Too long without word from the primary, or in one view change.

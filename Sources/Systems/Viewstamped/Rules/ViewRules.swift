@@ -5,7 +5,7 @@ import Workloads
 
 /// The rules of the protocol's steps and those of total order broadcast.
 struct ViewRules: Invariants {
-  typealias Machine = ViewCluster
+  typealias Machine = ViewReplica
 
   struct Steps: RuleKeeper, Sendable {
     var counts: RuleCounts<ViewRule> = RuleCounts()
@@ -52,15 +52,11 @@ struct ViewRules: Invariants {
     return nodes.contains { ghosts[$0].isRecovering } ? "faults.wipe" : "faults.death"
   }
 
-  init(configuration cluster: ViewCluster.Configuration, nodeCount: Int) {
-    self.init(cluster.first, nodeCount: nodeCount)
-  }
-
-  init(_ configuration: ViewConfiguration, nodeCount: Int) {
+  init(configuration: ViewConfiguration, nodeCount: Int) {
     self.configuration = configuration
     order = TotalOrder(
       replicas: configuration.members.nodes, maxSessions: configuration.maxSessions)
-    ghosts = MemberMap(repeating: ReplicaGhost(), of: .first(nodeCount))
+    ghosts = MemberMap(repeating: ReplicaGhost(), of: configuration.members)
   }
 
   mutating func observe(step: MachineStep<ViewMessage>) {
@@ -68,11 +64,11 @@ struct ViewRules: Invariants {
     if case .start = step.input { ghosts[step.node].unsynced.crash(journalEnd: step.journalEnd) }
     ghosts[step.node].synced(through: step.synced)
     guard case .message(let message, let sender) = step.input else { return }
+    if case .request(let request) = message { return order.request(request, from: sender) }
     note(message, from: sender, to: step.node, at: step.now)
   }
 
   mutating func observeSend(of message: ViewMessage, from sender: NodeID, to recipient: NodeID) {
-    if case .request(let request) = message { return order.request(request, from: sender) }
     if !hasAmnesia { sends.append((message, recipient)) }
   }
 
@@ -81,9 +77,9 @@ struct ViewRules: Invariants {
   }
 
   mutating func observe(
-    _ machine: ViewCluster, at node: NodeID, synced: JournalPosition
+    _ machine: ViewReplica, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    defer { sends.removeAll(keepingCapacity: true) }
+    defer { while !sends.isEmpty { sends.removeLast() } }
     for (message, recipient) in sends { try judge(message, from: node, to: recipient) }
   }
 
@@ -96,7 +92,7 @@ struct ViewRules: Invariants {
 
   mutating func observeWipe(of node: NodeID) {
     ghosts[node].loseDisk()
-    if !configuration.recovers, configuration.members.nodes.contains(node) { hasAmnesia = true }
+    if !configuration.recovers { hasAmnesia = true }
   }
 
   mutating func observeDeath(of node: NodeID) {

@@ -9,7 +9,7 @@ enum ZabPacket: Sendable {
   case ackEpoch(ZabEpoch, ZabRecency, isFresh: Bool)
   case diff
   case trunc(Zxid)
-  case snap(ZabSnapshot)
+  indirect case snap(ZabSnapshot)
   case newLeader(ZabEpoch)
   case ackNewLeader(ZabEpoch, last: Zxid)
   case upToDate(committed: Zxid)

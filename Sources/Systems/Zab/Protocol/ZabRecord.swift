@@ -10,7 +10,7 @@ enum ZabRecord: BinaryCodable, Visitable {
   /// Drops the transactions after a zxid.
   case truncation(Zxid)
   /// Replaces all earlier records; it is one record because a power loss may keep only the first of several.
-  case snapshot(ZabSnapshot, rest: [ZabTransaction], accepted: ZabEpoch, current: ZabEpoch)
+  indirect case snapshot(ZabSnapshot, rest: [ZabTransaction], accepted: ZabEpoch, current: ZabEpoch)
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {

@@ -75,6 +75,7 @@ struct ZabRules: Invariants {
     switch step.input {
     case .timer(let raw): timer = ZabServer.Timer(rawValue: raw.rawValue)
     case .message(.request(let request), let client): order.request(request, from: client)
+    case .message(.segment, _): break  // its packets are taken in their turn
     case .message(let message, let sender): tenures[step.node]?.note(message, from: sender)
     default: break
     }
@@ -94,7 +95,7 @@ struct ZabRules: Invariants {
   mutating func observe(_ server: ZabServer, at node: NodeID, synced: JournalPosition)
     throws(InvariantViolation)
   {
-    defer { sends.removeAll(keepingCapacity: true) }
+    defer { while !sends.isEmpty { sends.removeLast() } }
     if !ghosts[node].isUp { try judgeRecovery(of: server) }
     (ghosts[node].isUp, ghosts[node].isLeading) = (true, server.isLeading)
     for (message, recipient) in sends { try judge(message, from: node, to: recipient) }
