@@ -23,6 +23,13 @@ struct PaxosDefects: DefectSet {
   /// Phase 1 uses the small phase 2 quorum too, so the two need not intersect (Flexible Paxos).
   static let quorumMiss: Self = Self(rawValue: 1 << 7)
 
+  /// Each of them breaks the rule with its first write or snapshot, long before a lower ballot arrives.
+  static let waivers: [DefectWaiver<Self>] = [
+    DefectWaiver(
+      [.acceptNoPromiseBump, .amnesiaPromise, .prunePromised],
+      waives: [PaxosRule.promiseCoversVotes])
+  ]
+
   static let catalogue: [(slug: String, defect: PaxosDefects)] = [
     ("paxos-accept-no-promise-bump", .acceptNoPromiseBump),
     ("multipaxos-gap-noop-unsafe", .gapNoopUnsafe),

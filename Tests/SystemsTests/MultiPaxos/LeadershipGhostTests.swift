@@ -52,7 +52,8 @@ struct LeadershipGhostTests {
   @Test(arguments: [false, true])
   func `a rejection and a step-down need a higher ballot`(hasCause: Bool) throws {
     let prepare = PaxosMessage.prepare(hasCause ? higher : own, first: 1)
-    let rejection = try broken { ghost, _ in
+    let rejection = try broken { ghost, server in
+      if hasCause { server.leadership = nil }
       ghost.begin(step(.message(prepare, from: n3)))
       try ghost.judge(.preempted(own, promised: higher), from: n1, to: n2)
     }
@@ -60,6 +61,8 @@ struct LeadershipGhostTests {
       ghost.begin(step(.message(prepare, from: n3)))
       server.leadership = nil
     }
+    let stay = try broken { ghost, _ in ghost.begin(step(.message(prepare, from: n3))) }
+    #expect(stay == (hasCause ? "justified-step-down" : nil))
     #expect(rejection == (hasCause ? nil : "justified-rejection"))
     #expect(stepDown == (hasCause ? nil : "justified-step-down"))
   }

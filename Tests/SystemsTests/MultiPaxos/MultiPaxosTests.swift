@@ -21,7 +21,7 @@ extension ScriptedCluster<PaxosServer> {
     throws
   {
     if timer == .election { now = now + .milliseconds(300) }
-    try fire(.init(rawValue: timer.rawValue), at: node)
+    try fire(timer, at: node)
     try settle(group)
     dropAll()
   }

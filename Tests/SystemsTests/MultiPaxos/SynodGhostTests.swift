@@ -39,11 +39,27 @@ struct SynodGhostTests {
   @Test(arguments: [false, true])
   func `a vote must be synced before it is sent`(isSynced: Bool) throws {
     let rule = try broken { ghost in
-      ghost.write(first, slot: 1, at: JournalPosition(2), by: n1)
+      try ghost.write(first, slot: nil, at: JournalPosition(1), by: n1)
+      try ghost.write(first, slot: 1, at: JournalPosition(2), by: n1)
       ghost.sync(through: JournalPosition(isSynced ? 2 : 1), at: n1)
       try ghost.judgeAnswer(.accepted(first, slots: 1..<2), by: n1)
     }
     #expect(rule == (isSynced ? nil : "durable-answer"))
+  }
+
+  @Test(arguments: [false, true])
+  func `a vote follows the promise of its ballot, which stays`(isKept: Bool) throws {
+    var server = try PaxosServer(id: n1, configuration: configuration, recovery: .firstStart)
+    server.promised = isKept ? second : first
+    let vote = try broken { ghost in
+      try ghost.write(server.promised, slot: nil, at: JournalPosition(1), by: n1)
+      try ghost.write(second, slot: 1, at: JournalPosition(2), by: n1)
+    }
+    let promise = try broken { ghost in
+      try ghost.write(second, slot: nil, at: JournalPosition(1), by: n1)
+      try ghost.judgePromise(of: server)
+    }
+    #expect([vote, promise] == Array(repeating: isKept ? nil : "promise-covers-votes", count: 2))
   }
 
   @Test func `a restart must keep a vote`() throws {

@@ -72,6 +72,7 @@ struct ViewReplicaTests {
 
   @Test func aStartViewChangeFromBeforeALostDiskDoesNotCount() throws {
     var group = try group()
+    group.now = group.now + group.configuration.electionTimeout
     try group.fire(.election, at: n2)
     try group.sync(n2)
     let late = try #require(group.messages(from: n2, to: n3).first)

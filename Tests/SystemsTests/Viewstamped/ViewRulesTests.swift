@@ -115,6 +115,30 @@ struct ViewRulesTests {
     #expect(property == "one-primary")
   }
 
+  @Test func aPrimaryFallsSilentWhenItLeavesItsView() {
+    let property = broken {
+      try $0.judge(.chose(empty, view: .zero), by: n1)
+      $0.note(.startViewChange(one, nonces: [0, 0, 0]), from: n2, to: n1, at: time(0))
+      try $0.judge(.entered(one), by: n1)
+      try $0.judge(.commit(.zero, op: 0, commit: 0), from: n1, to: n2)
+    }
+    #expect(property == "one-primary")
+  }
+
+  @Test(arguments: [(1, 1), (2, 0), (2, 3)] as [(UInt64, UInt64)])
+  func theViewsOnDiskOnlyRise(view: UInt64, lastNormal: UInt64) throws {
+    func write(_ view: UInt64, _ lastNormal: UInt64) -> ViewDeed {
+      let state = ViewState(view: ViewNumber(view), lastNormal: ViewNumber(lastNormal), nonces: [])
+      return .wrote(ViewRecord(state: state), at: .start)
+    }
+    var rules = rules()
+    try rules.judge(write(2, 1), by: n1)
+    let violation = #expect(throws: InvariantViolation.self) {
+      try rules.judge(write(view, lastNormal), by: n1)
+    }
+    #expect(violation?.property == "durable-view")
+  }
+
   @Test func stepsNeedTheirQuorumsAndDisks() {
     #expect(broken { try $0.judge(.chose(empty, view: one), by: n2) } == "view-change-quorum")
     #expect(

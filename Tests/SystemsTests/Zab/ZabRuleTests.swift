@@ -65,6 +65,19 @@ struct ZabRuleTests {
     #expect(try log(at: n2) == "zab-primary-order")
   }
 
+  @Test func `the epochs of a log agree, and a later one ends the proposals`() throws {
+    func write(_ records: ZabRecord...) throws -> String? {
+      try broken { rules, _ in
+        for record in records { try rules.judge(.wrote(record, at: JournalPosition(9)), by: n3) }
+      }
+    }
+    let (later, next) = (ZabEpoch(2), ZabTransaction(zxid: zabZxid(1, at: 3), proposal: .noop))
+    #expect(try write(.transaction(next), .acceptedEpoch(later), .currentEpoch(later)) == nil)
+    #expect(try write(.currentEpoch(later)) == "zab-epoch-promise")
+    #expect(try write(.currentEpoch(.zero)) == "zab-epoch-promise")
+    #expect(try write(.acceptedEpoch(later), .transaction(next)) == "zab-epoch-promise")
+  }
+
   @Test func `a server recovers what it wrote`() throws {
     let rule = try broken { rules, cluster in
       let empty = try ZabServer(id: n1, configuration: cluster.configuration, recovery: .firstStart)

@@ -2,7 +2,7 @@ import Consensus
 import Determinism
 import ProtocolKit
 
-/// The acceptor: phases 1b and 2b.
+/// The acceptor: phases 1b and 2b (Paxos Made Simple, section 2.2).
 extension PaxosServer {
   /// Promises a ballot; a retransmitted prepare is answered again.
   mutating func prepare(
@@ -48,7 +48,7 @@ extension PaxosServer {
     for accept: Message.Accept, of leader: NodeID, _ effects: inout Effects<Message>
   ) {
     let ballot = accept.ballot
-    // The prepare of this ballot may never have arrived here.
+    // The prepare of this ballot may never have arrived here, and no lower ballot may replace this vote.
     if ballot > promised, !configuration.defects.contains(.acceptNoPromiseBump) {
       raisePromise(to: ballot, &effects)
     } else if ballot > promised, !accept.proposals.isEmpty {
@@ -67,7 +67,7 @@ extension PaxosServer {
     sendDurably(.accepted(ballot, slots: accept.slots), to: leader, &effects)
   }
 
-  /// Rejects a ballot below the promise; any other ends this server's own lower ballot.
+  /// Rejects a ballot below the promise (P1a); any other ends this server's own lower ballot.
   private mutating func admits(
     _ ballot: Ballot, from proposer: NodeID, _ effects: inout Effects<Message>
   ) -> Bool {

@@ -85,7 +85,9 @@ extension PaxosServer {
     if candidacy.promisers.count >= configuration.prepareQuorum { lead(after: candidacy, &effects) }
   }
 
-  /// Proposes the adopted votes again, and a no-op in each gap between them.
+  /// Proposes the adopted votes again, and a no-op in each gap between them (section 3).
+  ///
+  /// P2c: the promisers meet every phase 2 quorum, so only their highest vote in a slot can have been chosen.
   private mutating func lead(after candidacy: Candidacy, _ effects: inout Effects<Message>) {
     let ballot = candidacy.ballot
     self.candidacy = nil

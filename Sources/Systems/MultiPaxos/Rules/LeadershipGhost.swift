@@ -24,6 +24,8 @@ struct LeadershipGhost: RuleKeeper, Sendable {
   /// The present event: its time on the server's monotonic clock, and what it has sent.
   private struct Event: Sendable {
     var now: LocalTime = LocalTime(nanoseconds: 0)
+    /// The ballot that its message tells of.
+    var rival: Ballot = .zero
     var proposals: Int = 0
     var heartbeats: NodeSet = NodeSet()
   }
@@ -51,11 +53,12 @@ struct LeadershipGhost: RuleKeeper, Sendable {
     let node: NodeID = step.node
     switch message {
     case .prepare(let ballot, _) where ballot > servers[node].admitted:
-      (servers[node].admitted, servers[node].contact) = (ballot, step.now)
+      (servers[node].admitted, servers[node].contact, event.rival) = (ballot, step.now, ballot)
     case .accept(let accept) where accept.ballot >= servers[node].admitted:
       (servers[node].admitted, servers[node].contact) = (accept.ballot, step.now)
+      event.rival = accept.ballot
     case .preempted(_, let promised):
-      servers[node].preemptor = max(servers[node].preemptor, promised)
+      (servers[node].preemptor, event.rival) = (max(servers[node].preemptor, promised), promised)
     case .request: if servers[node].isLeading { servers[node].waiting += 1 }
     case .prepare, .accept, .promise, .accepted, .fetch, .decisions, .reply: break
     }
@@ -110,7 +113,13 @@ struct LeadershipGhost: RuleKeeper, Sendable {
       (servers[node].contact, servers[node].admitted) = (event.now, max(own, before.admitted))
     }
     (servers[node].own, servers[node].isLeading) = (own, server.isLeading)
-    guard let own, server.isLeading else { return }
+    guard let own else { return }
+    let rival: Ballot = event.rival
+    try require(
+      .justifiedStepDown, counting: false, that: own >= rival,
+      otherwise: "a proposer kept a preempted ballot",
+      detail: "\(node) keeps ballot \(own) after it has seen \(rival)")
+    guard server.isLeading else { return }
     // A new leader proposes all adopted votes at once, whatever its window.
     if before.isLeading {
       try judgeWindow(of: node, in: own, open: before.proposed - server.executed)

@@ -17,8 +17,11 @@ enum LeadershipRule: Int, RuleName {
         because: "Every new ballot preempts the leader, and no request is served during phase 1.")
     case .justifiedStepDown:
       Rule(
-        "justified-step-down", "a proposer gives up its ballot only for a higher one",
-        because: "The cluster would be without a leader for an election timeout.")
+        "justified-step-down",
+        "a proposer gives up its ballot when, and only when, it sees a higher one",
+        because:
+          "A needless step-down costs an election timeout; a preempted leader holds its clients in vain."
+      )
     case .heartbeats:
       Rule(
         "leader-heartbeats",

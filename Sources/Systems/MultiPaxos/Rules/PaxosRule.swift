@@ -2,7 +2,7 @@ import ProtocolKit
 
 /// The safety rules of both phases.
 enum PaxosRule: Int, RuleName {
-  case promiseKept, promiseComplete, durableAnswer, recovery
+  case promiseKept, promiseCoversVotes, promiseComplete, durableAnswer, recovery
   case preparedBallot, oneValuePerBallot, safeValue, chosenByQuorum
 
   var rule: Rule {
@@ -11,6 +11,12 @@ enum PaxosRule: Int, RuleName {
       Rule(
         "promise-kept", "an acceptor answers no ballot below one that it has promised or accepted",
         because: "A lower ballot could choose a value that the higher one never learns of.")
+    case .promiseCoversVotes:
+      Rule(
+        "promise-covers-votes",
+        "an acceptor logs a promise before it votes in that ballot, and never lowers it",
+        because:
+          "Only the promise keeps a lower ballot from replacing the vote, also after a restart.")
     case .promiseComplete:
       Rule(
         "promise-complete", "a promise reports the acceptor's latest vote in every open slot",

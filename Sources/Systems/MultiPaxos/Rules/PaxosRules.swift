@@ -18,6 +18,7 @@ struct PaxosRules: Invariants {
 
   static var rules: [Rule] { SynodGhost.rules + LeadershipGhost.rules + TotalOrder.rules }
   var exercised: [Int] { synod.exercised + leadership.exercised + order.exercised }
+  var caveats: Caveats { synod.counts.caveats }
   static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
@@ -40,9 +41,12 @@ struct PaxosRules: Invariants {
     sends.append((message, recipient))
   }
 
-  mutating func observe(_ deed: PaxosMessage.Observation, by node: NodeID) {
+  mutating func observe(_ deed: PaxosMessage.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
     switch deed {
-    case .wrote(let ballot, let slot, let end): synod.write(ballot, slot: slot, at: end, by: node)
+    case .wrote(let ballot, let slot, let end):
+      try synod.write(ballot, slot: slot, at: end, by: node)
     case .local, .executed, .restored: deeds.append(deed)
     }
   }
@@ -60,6 +64,7 @@ struct PaxosRules: Invariants {
       leadership.start(server)
       try synod.judgeRecovery(of: server)
     }
+    try synod.judgePromise(of: server)
     if !server.isLeading { leading.remove(node) }
     for send in sends { try synod.judgeAnswer(send.message, by: node) }
     for deed in deeds { try judge(deed, by: node) }

@@ -34,19 +34,23 @@ struct SynodGhost: RuleKeeper, Sendable {
     var prepared: Ballot = .zero
   }
 
-  var counts: RuleCounts<PaxosRule> = RuleCounts()
+  var counts: RuleCounts<PaxosRule>
   private let members: Membership
   private let acceptQuorum: Int
   private var acceptors: MemberMap<Acceptor>
   /// The ballot of each proposer's latest accept.
   private var latestBallots: MemberMap<Ballot>
+  /// The latest promise that each server has logged, or has found in its log.
+  private var logged: [Ballot]
   private var promisers: ChunkedMap<Ballot, NodeSet> = ChunkedMap()
   /// The rounds of each slot, from slot 1.
   private var slots: ChunkedLog<[Round]> = []
 
   init(_ configuration: PaxosConfiguration) {
+    counts = RuleCounts(waivedBy: configuration.defects)
     members = configuration.members
     acceptQuorum = configuration.replicationQuorum ?? members.majority
+    logged = Array(repeating: .zero, count: members.count)
     latestBallots = MemberMap(repeating: .zero, of: members)
     acceptors = MemberMap(repeating: Acceptor(), of: members)
   }
@@ -56,8 +60,26 @@ struct SynodGhost: RuleKeeper, Sendable {
 
 /// Acceptors and their disks.
 extension SynodGhost {
-  mutating func write(_ ballot: Ballot, slot: Int?, at position: JournalPosition, by node: NodeID) {
+  mutating func write(_ ballot: Ballot, slot: Int?, at position: JournalPosition, by node: NodeID)
+    throws(InvariantViolation)
+  {
     acceptors[node].unsynced.write((ballot, slot), at: position)
+    let promise: Ballot = logged[node.denseIndex]
+    guard let slot else { return logged[node.denseIndex] = ballot }
+    try require(
+      .promiseCoversVotes, that: ballot <= promise,
+      otherwise: "an acceptor voted above its logged promise",
+      detail:
+        "\(node) votes for slot \(Subject.slot(slot)) in ballot \(ballot); its log promises \(promise)"
+    )
+  }
+
+  mutating func judgePromise(of server: PaxosServer) throws(InvariantViolation) {
+    let promise: Ballot = logged[server.id.denseIndex]
+    try require(
+      .promiseCoversVotes, counting: false, that: server.promised >= promise,
+      otherwise: "an acceptor lowered its promise",
+      detail: "\(server.id) holds ballot \(server.promised) after it promised \(promise)")
   }
 
   mutating func sync(through position: JournalPosition, at node: NodeID) {
@@ -79,6 +101,7 @@ extension SynodGhost {
   mutating func judgeRecovery(of server: PaxosServer) throws(InvariantViolation) {
     // A vote binds like a promise, and a ballot that was prepared must not be used again.
     let node = server.id
+    logged[node.denseIndex] = server.promised
     let promised = max(acceptors[node].answered, acceptors[node].prepared)
     guard promised > .zero else { return }
     try require(

@@ -2,7 +2,7 @@ import Consensus
 import Determinism
 import ProtocolKit
 
-/// Checkpoints, garbage collection and state transfer (section 4.3).
+/// Checkpoints and garbage collection (section 4.3), and state transfer (section 4.4).
 extension Replica {
   mutating func takeCheckpoint(_ effects: inout Effects<Message>) {
     let checkpoint = Checkpoint(sequence: executed, snapshot: store.snapshot, requests: requests)
@@ -45,7 +45,9 @@ extension Replica {
     effects.observe(.restored(stable))
   }
 
+  /// Discards the certificates up to a checkpoint, whose proof takes their place in view changes.
   private mutating func adopt(_ checkpoint: Checkpoint, _ effects: inout Effects<Message>) {
+    assert(checkpoint.sequence > stable.sequence, "the low watermark only rises")
     apply(.stable(checkpoint), at: effects.journalEnd)
     compactLog(&effects)
     transferStateIfBehind(&effects)

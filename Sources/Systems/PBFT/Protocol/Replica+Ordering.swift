@@ -18,6 +18,8 @@ extension Replica {
       let sequence = max(assigned, executed) + 1
       guard window.contains(sequence), sequence - executed <= configuration.maxBatchesInFlight
       else { return }
+      assert(
+        slots[sequence]?.accepted?.vote.view != view, "a primary assigns a number once in its view")
       let places = pending.indices.filter { !pending[$0].isOrdered }
         .prefix(configuration.maxBatchSize)
       for place in places { pending[place].isOrdered = true }
@@ -30,6 +32,7 @@ extension Replica {
     }
   }
 
+  /// Prepares one batch per view and number, and none where the NEW-VIEW message has settled the order.
   mutating func receive(prePrepare order: Certificate, _ effects: inout Effects<Message>) {
     let sequence = order.vote.sequence
     guard isActive, order.isPrePrepare(of: primary, in: view), window.contains(sequence),
@@ -52,12 +55,18 @@ extension Replica {
   }
 
   /// Takes the accepted batch to prepared and to committed, as far as the votes reach.
+  ///
+  /// Two quorums share a correct replica. So a view prepares one batch for a number, and a quorum of commits leaves
+  /// a prepared certificate in every quorum of view changes.
   mutating func countVotes(at sequence: Int, _ effects: inout Effects<Message>) {
     guard let order = slots[sequence]?.accepted else { return }
     let (vote, quorum) = (order.vote, configuration.orderingQuorum)
     if isActive, vote.view == view, slots[existing: sequence].prepared?.vote != vote,
       let signatures = slots[existing: sequence].signatures(of: vote, quorum: quorum)
     {
+      assert(
+        slots[sequence]?.prepared?.vote.view != view,
+        "a replica prepares one batch per view and number")
       let certificate = Certificate(vote: vote, batch: order.batch, signatures: signatures)
       effects.note("\(id) has prepared \(certificate.words)")
       persist(.prepared(certificate), &effects)

@@ -56,7 +56,9 @@ extension Replica {
     enter(message, &effects)
   }
 
+  /// Leaves the view for good: a batch that it prepared afterwards would be missing from its certificates.
   private mutating func startViewChange(to next: Int, _ effects: inout Effects<Message>) {
+    assert(next > view, "views only rise")
     effects.mark("view-change-started")
     stopViewTimer(&effects)
     failedViews += 1
@@ -81,6 +83,7 @@ extension Replica {
   }
 
   private mutating func enter(_ message: Signed<NewView>, _ effects: inout Effects<Message>) {
+    assert(message.content.view >= (isActive ? view + 1 : view), "a view begins once")
     stopViewTimer(&effects)
     persist(.newView(message), &effects)
     effects.mark("view-changed")

@@ -149,6 +149,7 @@ struct Replica: StateMachine {
   }
 
   private mutating func finishStep(_ effects: inout Effects<Message>) {
+    assert(executed >= stable.sequence, "execution never waits for a batch that was discarded")
     executeCommitted(&effects)
     orderPending(&effects)
     updateViewTimer(&effects)

@@ -52,6 +52,8 @@ struct NewView: BinaryCodable, Visitable {
   }
 
   /// What the view must order above the checkpoint: the batch of the highest view, or null in a gap.
+  ///
+  /// If a batch has committed, some certificate here is of its view or a later one, and all of those name it (4.5.1).
   var requiredBatches: [(sequence: Int, batch: RequestBatch)] {
     let low = checkpoint.sequence
     var highest = SortedMap<Int, Certificate>()

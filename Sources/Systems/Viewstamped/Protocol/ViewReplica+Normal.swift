@@ -57,6 +57,7 @@ extension ViewReplica {
     advanceCommit(&effects)
   }
 
+  /// Commits what a majority has on disk in this view: every view change meets one of them.
   mutating func advanceCommit(_ effects: inout Effects<Message>) {
     execute(through: pipeline.replicated(on: configuration.members.majority), &effects)
     let commit = commit

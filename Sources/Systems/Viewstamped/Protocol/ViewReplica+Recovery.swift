@@ -53,6 +53,8 @@ extension ViewReplica {
   }
 
   /// Waits for a quorum that includes the primary of the latest view in it.
+  ///
+  /// The quorum knows every view that this replica may have joined, and the primary has all that it acknowledged there.
   mutating func receive(
     _ response: RecoveryResponse, from sender: NodeID, _ effects: inout Effects<Message>
   ) {

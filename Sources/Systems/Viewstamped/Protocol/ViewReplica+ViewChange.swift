@@ -56,6 +56,7 @@ extension ViewReplica {
     guard next == view, status == .viewChange, !change.hasQuorum else { return }
     change.votes[sender] = nonces[configuration.members.place(of: sender)]
     let votes = change.votes.count { isCurrent($0.value, of: $0.key) }
+    // Only once a majority has left the view can no recovery lead this replica back into it.
     guard votes + 1 >= configuration.members.majority else { return }
     change.hasQuorum = true
     resetElectionTimer(&effects)
@@ -73,6 +74,9 @@ extension ViewReplica {
   }
 
   /// Chooses among a quorum of logs: the latest last normal view, and of those the longest.
+  ///
+  /// The quorum includes a holder of each committed operation. Logs of one view are prefixes of each other, and
+  /// each view starts with all that earlier ones commit.
   private mutating func startViewIfOffered(_ effects: inout Effects<Message>) {
     guard primary == id, change.offers.count + 1 >= configuration.members.majority else { return }
     let byLength = configuration.defects.contains(.longestLog)
@@ -100,6 +104,7 @@ extension ViewReplica {
 
   /// Writes the view down; a primary that forgot it could start it again with another log.
   mutating func startView(with chosen: LogOffer, _ effects: inout Effects<Message>) {
+    assert(primary == id, "only its primary starts a view")
     effects.observe(.chose(chosen, view: view))
     status = .startingView
     install(chosen.log, &effects)

@@ -10,7 +10,8 @@ enum ViewRule: Int, RuleName {
     switch self {
     case .onePrimary:
       Rule(
-        "one-primary", "a view is led by its primary alone, and not again after a restart",
+        "one-primary",
+        "a view is led by its primary alone, and not after it has left the view or restarted",
         because: "A restarted primary may have lost operations, and would reuse their op-numbers.")
     case .viewChangeQuorum:
       Rule(
@@ -30,7 +31,8 @@ enum ViewRule: Int, RuleName {
         because: "Otherwise a view change can choose among logs that all lack it.")
     case .durableView:
       Rule(
-        "durable-view", "a replica acts in a view only when that view is on its disk",
+        "durable-view",
+        "a replica acts in a view only when that view is on its disk, where views only rise",
         because: "After a power loss it would report an earlier view, and its log would lose.")
     case .durablePrepare:
       Rule(

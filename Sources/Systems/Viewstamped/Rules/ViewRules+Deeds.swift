@@ -21,10 +21,8 @@ extension ViewRules {
         otherwise: "a replica restarted with another state than it wrote",
         detail: "\(node) restarts with \(found.words), but wrote \(written.words)")
     case .wrote(let record, let position):
+      if let state = record.state { try judge(written: state, by: node) }
       ghosts[node].wrote(record, at: position)
-      if let state = record.state {
-        ghosts[node].inbox.learn(state.nonces, of: configuration.members)
-      }
     case .entered(let view): try judgeEntry(into: view, by: node, at: event.now)
     case .restored(let checkpoint): try order.restore(checkpoint, at: node)
     case .executed(let proposal, let op, let view):
@@ -34,6 +32,20 @@ extension ViewRules {
     case .beganRecovery: ghosts[node].isRecovering = true
     case .recovered(let view): try judgeRecovery(of: node, in: view)
     }
+  }
+
+  /// A restart acts on these views, so they are judged when they are written.
+  private mutating func judge(written state: ViewState, by node: NodeID) throws(InvariantViolation)
+  {
+    let old: ReplicaGhost.Image = ghosts[node].written
+    try steps.require(
+      .durableView,
+      that: old.view <= state.view && old.lastNormal <= state.lastNormal
+        && state.lastNormal <= state.view,
+      otherwise: "a replica wrote views that are out of order",
+      detail:
+        "\(node) writes view \(state.view), last normal view \(state.lastNormal) over \(old.words)")
+    ghosts[node].inbox.learn(state.nonces, of: configuration.members)
   }
 
   private mutating func judgeRecovery(of node: NodeID, in view: ViewNumber)

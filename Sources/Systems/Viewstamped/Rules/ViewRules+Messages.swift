@@ -73,6 +73,11 @@ extension ViewRules {
       .onePrimary, that: node == configuration.primary(of: view) && ghosts[node].leads == view,
       otherwise: "a replica led a view that it did not start",
       detail: "\(node) acts as the primary of view \(view)")
+    let present: ViewNumber = ghosts[node].inbox.view
+    try steps.require(
+      .onePrimary, counting: false, that: present == view,
+      otherwise: "a primary led a view that it had left",
+      detail: "\(node) acts as the primary of view \(view) after it has entered view \(present)")
     try judgeDisk(of: node, in: view, isNormal: true)
     ghosts[node].serves = view
   }

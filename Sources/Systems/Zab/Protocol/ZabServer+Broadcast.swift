@@ -12,6 +12,7 @@ extension ZabServer {
       let reply = Message.Reply(id: request.id, body: .notLeader(hint: hint))
       return effects.send(.reply(reply), to: client)
     }
+    assert(currentEpoch == acceptedEpoch, "a leader has accepted no later epoch than its own")
     let last = history.last
     let zxid = Zxid(epoch: currentEpoch, counter: last.epoch == currentEpoch ? last.counter + 1 : 1)
     let transaction = ZabTransaction(zxid: zxid, proposal: Proposal(request, from: client))

@@ -50,6 +50,7 @@ extension ZabServer {
     }
   }
 
+  /// Step f.1.2: the history that it reports is final for earlier epochs, because it follows none of them again.
   private mutating func accept(_ epoch: ZabEpoch, _ effects: inout Effects<Message>) {
     guard epoch >= acceptedEpoch else {
       return leaveRole(because: "it has accepted a later epoch than \(epoch)", &effects)
@@ -79,6 +80,8 @@ extension ZabServer {
   }
 
   /// The order is history, then `currentEpoch`, then the fsync, then the acknowledgement.
+  ///
+  /// Step f.2.1 is atomic. This order suffices: `currentEpoch` wins elections, so it must imply the history.
   private mutating func endSynchronization(in epoch: ZabEpoch, _ effects: inout Effects<Message>) {
     following?.phase = .broadcast
     write(.currentEpoch(epoch), &effects)

@@ -45,6 +45,7 @@ extension ZabServer {
     switch packet {
     case .followerInfo(let accepted): inform(sender, whoAccepted: accepted, &effects)
     case .ackEpoch(let epoch, let theirs, let isFresh):
+      // Step l.1.2: the initial history is the most recent of a quorum. The leader does not fetch it, it must have it.
       if leadership?.phase == .discovery, theirs > recency {
         return leaveRole(because: "\(sender) has a more recent history: \(theirs.words)", &effects)
       }
@@ -109,6 +110,7 @@ extension ZabServer {
     for node in followers(in: .informed ... .informed) { send(.leaderInfo(epoch), to: node) }
   }
 
+  /// A server accepts an epoch afresh only once, so at most one leader of the epoch gets a quorum.
   private mutating func synchronizeFollowers(in epoch: ZabEpoch, _ effects: inout Effects<Message>)
   {
     guard let state = leadership, state.accepted.contains(id), state.accepted.count >= majority
@@ -148,7 +150,9 @@ extension ZabServer {
     for transaction in missing { send(.proposal(transaction), to: node) }
   }
 
-  /// Commits the initial history once a quorum has it on disk, and begins to serve.
+  /// Commits the initial history once a quorum has it on disk, and begins to serve (step l.2.2).
+  ///
+  /// No transaction is proposed earlier, so every later epoch's history extends this one.
   private mutating func establish(_ epoch: ZabEpoch, _ effects: inout Effects<Message>) {
     guard let holders = leadership?.acknowledged, holders.contains(key: id),
       holders.count >= majority

@@ -47,10 +47,15 @@ extension ZabRules {
       }
       try judgeRemoval(leaving: disk.last, at: node)
     }
-    let promised = ghosts[node].written.accepted
+    let old: Disk = ghosts[node].written
     try keeper.require(
-      .epochPromise, that: disk.accepted >= promised, otherwise: "an acceptedEpoch went back",
-      detail: "\(node) writes acceptedEpoch \(disk.accepted) after \(promised)")
+      .epochPromise, that: disk.accepted >= old.accepted, otherwise: "an acceptedEpoch went back",
+      detail: "\(node) writes acceptedEpoch \(disk.accepted) after \(old.accepted)")
+    try keeper.require(
+      .epochPromise, counting: false,
+      that: old.current <= disk.current && max(disk.current, disk.last.epoch) <= disk.accepted,
+      otherwise: "a log has an epoch that was not accepted, or a currentEpoch that went back",
+      detail: "\(node) writes \(disk.words) over \(old.words)")
     return disk
   }
 
@@ -65,6 +70,11 @@ extension ZabRules {
     if lineage.branches[zxid.epoch].map({ $0.leader == node && $0.isEstablished }) == true,
       lineage.tip(of: zxid.epoch) == last
     {
+      let accepted: ZabEpoch = ghosts[node].written.accepted
+      try keeper.require(
+        .epochPromise, counting: false, that: zxid.epoch == accepted,
+        otherwise: "a leader proposed after it had accepted a later epoch",
+        detail: "\(node) proposes zxid \(zxid) with acceptedEpoch \(accepted)")
       lineage.branches[existing: zxid.epoch].proposals.append(transaction.proposal)
     }
     try keeper.require(
