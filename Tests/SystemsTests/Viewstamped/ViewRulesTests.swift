@@ -12,7 +12,8 @@ struct ViewRulesTests {
   private let empty: LogOffer = LogOffer(lastNormal: .zero, log: LogSegment(), commit: 0)
 
   private func rules(recovers: Bool = true) -> ViewRules {
-    ViewRules(ViewConfiguration(members: .first(3), recovers: recovers), nodeCount: 3)
+    ViewRules(
+      configuration: ViewConfiguration(members: .first(3), recovers: recovers), nodeCount: 3)
   }
 
   private func broken(by script: (inout ViewRules) throws -> Void) -> String? {
@@ -25,7 +26,7 @@ struct ViewRulesTests {
     for node in [n1, n3] {
       let record = ViewRecord(state: ViewState(view: one, nonces: []))
       try rules.observe(.wrote(record, at: .start), by: node)
-      try rules.judgeEvent(at: node, synced: .start)
+      rules.observe(step: MachineStep(.synced(.start), at: node))
       try rules.judge(.startViewChange(one, nonces: []), from: node, to: n2)
     }
     rules.note(.startViewChange(one, nonces: [0, 0, 0]), from: n1, to: n3, at: time(0))
@@ -81,11 +82,28 @@ struct ViewRulesTests {
     let property = broken {
       let state = ViewState(view: one, nonces: [1, 0, 0])
       try $0.observe(.wrote(ViewRecord(state: state), at: .start), by: n3)
-      try $0.judgeEvent(at: n3, synced: .start)
+      $0.observe(step: MachineStep(.synced(.start), at: n3))
       $0.note(.startViewChange(one, nonces: [0, 0, 0]), from: n1, to: n3, at: time(0))
       try $0.judge(.doViewChange(one, empty), from: n3, to: n2)
     }
     #expect(property == "view-change-quorum")
+  }
+
+  @Test(arguments: [false, true])
+  func aVoteThatArrivesDuringRecoveryIsNoGroundAfterIt(isRecovering: Bool) throws {
+    var rules = rules()
+    let vote = MachineStep<ViewMessage>(
+      .message(.startViewChange(one, nonces: [0, 0, 0]), from: n1), at: n3)
+    try rules.judge(.beganRecovery, by: n3)
+    if isRecovering { rules.observe(step: vote) }
+    for node in [n1, n2] {
+      let response = RecoveryResponse(view: .zero, nonce: 0, nonces: [0, 0, 0], log: nil)
+      try rules.judge(.recoveryResponse(response), from: node, to: n3)
+      rules.observe(step: MachineStep(.message(.recoveryResponse(response), from: node), at: n3))
+    }
+    try rules.judge(.recovered(.zero), by: n3)
+    if !isRecovering { rules.observe(step: vote) }
+    #expect(((try? rules.judge(.entered(one), by: n3)) == nil) == isRecovering)
   }
 
   @Test func aRestartedPrimaryMustNotResume() {
@@ -97,13 +115,37 @@ struct ViewRulesTests {
     #expect(property == "one-primary")
   }
 
+  @Test func aPrimaryFallsSilentWhenItLeavesItsView() {
+    let property = broken {
+      try $0.judge(.chose(empty, view: .zero), by: n1)
+      $0.note(.startViewChange(one, nonces: [0, 0, 0]), from: n2, to: n1, at: time(0))
+      try $0.judge(.entered(one), by: n1)
+      try $0.judge(.commit(.zero, op: 0, commit: 0), from: n1, to: n2)
+    }
+    #expect(property == "one-primary")
+  }
+
+  @Test(arguments: [(1, 1), (2, 0), (2, 3)] as [(UInt64, UInt64)])
+  func theViewsOnDiskOnlyRise(view: UInt64, lastNormal: UInt64) throws {
+    func write(_ view: UInt64, _ lastNormal: UInt64) -> ViewDeed {
+      let state = ViewState(view: ViewNumber(view), lastNormal: ViewNumber(lastNormal), nonces: [])
+      return .wrote(ViewRecord(state: state), at: .start)
+    }
+    var rules = rules()
+    try rules.judge(write(2, 1), by: n1)
+    let violation = #expect(throws: InvariantViolation.self) {
+      try rules.judge(write(view, lastNormal), by: n1)
+    }
+    #expect(violation?.property == "durable-view")
+  }
+
   @Test func stepsNeedTheirQuorumsAndDisks() {
     #expect(broken { try $0.judge(.chose(empty, view: one), by: n2) } == "view-change-quorum")
     #expect(
       broken { try $0.judge(.executed(.noop, op: 1, view: .zero), by: n1) } == "commit-quorum")
     #expect(
       broken { try $0.judge(.prepareOK(.zero, op: 1), from: n2, to: n1) } == "durable-prepare")
-    let started = ViewDeed.started(ViewState(nonces: []), op: 1, journalEnd: .start, at: time(0))
+    let started = ViewDeed.started(ViewState(nonces: []), op: 1)
     #expect(broken { try $0.judge(started, by: n1) } == "restart-state")
   }
 

@@ -6,6 +6,7 @@ import Workloads
 /// A server of Multi-Paxos: proposer, acceptor and learner in one process.
 struct PaxosServer: StateMachine {
   typealias Message = PaxosMessage
+  typealias Rules = PaxosRules
 
   enum Timer: UInt64, Sendable {
     case election = 1
@@ -64,7 +65,6 @@ struct PaxosServer: StateMachine {
 
   mutating func receive(_ message: Message, from sender: NodeID, _ effects: inout Effects<Message>)
   {
-    effects.observe(.received(message))
     switch message {
     case .prepare(let ballot, let first): prepare(ballot, first: first, for: sender, &effects)
     case .promise(let promise): count(promise, from: sender, &effects)

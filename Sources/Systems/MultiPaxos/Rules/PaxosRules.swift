@@ -3,18 +3,14 @@ import Determinism
 import ProtocolKit
 import Workloads
 
-/// A server or a client.
-typealias PaxosCluster = Roles<PaxosServer, KeyValueClient<PaxosMessage>>
-
 /// Feeds each event to the rules of the Synod protocol, of leadership and of total order broadcast.
 struct PaxosRules: Invariants {
-  typealias Machine = PaxosCluster
+  typealias Machine = PaxosServer
 
-  private let members: Membership
   private var synod: SynodGhost
   private var leadership: LeadershipGhost
   private var order: TotalOrder
-  /// The event so far; it is judged at its end, when the synced position is known.
+  /// The event so far; it is shown sends first, and judged at its end in causal order.
   private var sends: [(message: PaxosMessage, recipient: NodeID)] = []
   private var deeds: [PaxosMessage.Observation] = []
   private var running: NodeSet = NodeSet()
@@ -22,67 +18,70 @@ struct PaxosRules: Invariants {
 
   static var rules: [Rule] { SynodGhost.rules + LeadershipGhost.rules + TotalOrder.rules }
   var exercised: [Int] { synod.exercised + leadership.exercised + order.exercised }
-  static var watchesClocks: Bool { true }
+  var caveats: Caveats { synod.counts.caveats }
+  static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    members = configuration.first.members
-    synod = SynodGhost(configuration.first)
-    leadership = LeadershipGhost(configuration.first)
-    order = TotalOrder(replicas: members.nodes, maxSessions: configuration.first.maxSessions)
+    synod = SynodGhost(configuration)
+    leadership = LeadershipGhost(configuration)
+    order = TotalOrder(
+      replicas: configuration.members.nodes, maxSessions: configuration.maxSessions)
+  }
+
+  mutating func observe(step: MachineStep<PaxosMessage>) {
+    leadership.begin(step)
+    switch step.input {
+    case .synced: synod.sync(through: step.synced, at: step.node)
+    case .message(.request(let request), let client): order.request(request, from: client)
+    default: break
+    }
   }
 
   mutating func observeSend(of message: PaxosMessage, from sender: NodeID, to recipient: NodeID) {
-    if case .request(let request) = message { return order.request(request, from: sender) }
     sends.append((message, recipient))
   }
 
-  mutating func observe(_ deed: PaxosMessage.Observation, by node: NodeID) {
+  mutating func observe(_ deed: PaxosMessage.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
     switch deed {
-    case .wrote(let ballot, let slot, let end): synod.write(ballot, slot: slot, at: end, by: node)
-    case .received(let message): leadership.receive(message, at: node)
+    case .wrote(let ballot, let slot, let end):
+      try synod.write(ballot, slot: slot, at: end, by: node)
     case .local, .executed, .restored: deeds.append(deed)
     }
   }
 
   /// Judges in causal order: the acceptor's answers, the server's own steps, what those have sent.
-  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition)
+  mutating func observe(_ server: PaxosServer, at node: NodeID, synced: JournalPosition)
     throws(InvariantViolation)
   {
-    guard let standing = machine.first?.standing else { return }
     defer {
-      sends.removeAll(keepingCapacity: true)
-      deeds.removeAll(keepingCapacity: true)
+      while !sends.isEmpty { sends.removeLast() }
+      while !deeds.isEmpty { deeds.removeLast() }
     }
-    synod.sync(through: synced, at: node)
-    if !running.contains(node), let server = machine.first {
+    if !running.contains(node) {
       running.insert(node)
       leadership.start(server)
       try synod.judgeRecovery(of: server)
     }
-    if !machine.isLeading { leading.remove(node) }
+    try synod.judgePromise(of: server)
+    if !server.isLeading { leading.remove(node) }
     for send in sends { try synod.judgeAnswer(send.message, by: node) }
     for deed in deeds { try judge(deed, by: node) }
-    if machine.isLeading { leading.insert(node) }
+    if server.isLeading { leading.insert(node) }
     for (message, recipient) in sends {
       if case .accept(let accept) = message { try synod.judge(accept, by: node) }
       if case .reply(let reply) = message { try order.reply(reply, from: node, to: recipient) }
       try leadership.judge(message, from: node, to: recipient)
     }
-    try leadership.judge(standing, of: node)
-  }
-
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings)
-    throws(InvariantViolation)
-  {
-    guard running.contains(node) else { return }
-    try leadership.judgeTimes(of: node, at: clocks.monotonic(of: node))
+    try leadership.judge(server)
   }
 
   private mutating func judge(_ deed: PaxosMessage.Observation, by node: NodeID)
     throws(InvariantViolation)
   {
     switch deed {
-    case .wrote, .received: break  // Recorded when it was observed.
+    case .wrote: break  // Recorded when it was observed.
     case .local(.accept(let accept)):
       try synod.judge(accept, by: node)
       try leadership.judge(.accept(accept), from: node, to: node)
@@ -99,7 +98,6 @@ struct PaxosRules: Invariants {
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    guard members.nodes.contains(node) else { return }
     running.remove(node)
     leading.remove(node)
     synod.crash(of: node, journalEnd: journalEnd)
@@ -107,7 +105,6 @@ struct PaxosRules: Invariants {
   }
 
   mutating func observeWipe(of node: NodeID) {
-    guard members.nodes.contains(node) else { return }
     observeCrash(of: node, journalEnd: .start)
     synod.wipe(node)
   }

@@ -29,24 +29,28 @@ struct SynodGhost: RuleKeeper, Sendable {
     /// The highest ballot of its promises, and of its promises and votes.
     var promised: Ballot = .zero
     var answered: Ballot = .zero
-    var unsynced: [(position: JournalPosition, ballot: Ballot, slot: Int?)] = []
+    var unsynced: DurableGhost<(ballot: Ballot, slot: Int?)> = DurableGhost()
     /// The highest ballot that it has prepared as a proposer.
     var prepared: Ballot = .zero
   }
 
-  var counts: RuleCounts<PaxosRule> = RuleCounts()
+  var counts: RuleCounts<PaxosRule>
   private let members: Membership
   private let acceptQuorum: Int
   private var acceptors: MemberMap<Acceptor>
   /// The ballot of each proposer's latest accept.
   private var latestBallots: MemberMap<Ballot>
+  /// The latest promise that each server has logged, or has found in its log.
+  private var logged: [Ballot]
   private var promisers: ChunkedMap<Ballot, NodeSet> = ChunkedMap()
   /// The rounds of each slot, from slot 1.
   private var slots: ChunkedLog<[Round]> = []
 
   init(_ configuration: PaxosConfiguration) {
+    counts = RuleCounts(waivedBy: configuration.defects)
     members = configuration.members
     acceptQuorum = configuration.replicationQuorum ?? members.majority
+    logged = Array(repeating: .zero, count: members.count)
     latestBallots = MemberMap(repeating: .zero, of: members)
     acceptors = MemberMap(repeating: Acceptor(), of: members)
   }
@@ -56,17 +60,34 @@ struct SynodGhost: RuleKeeper, Sendable {
 
 /// Acceptors and their disks.
 extension SynodGhost {
-  mutating func write(_ ballot: Ballot, slot: Int?, at position: JournalPosition, by node: NodeID) {
-    acceptors[node].unsynced.append((position, ballot, slot))
+  mutating func write(_ ballot: Ballot, slot: Int?, at position: JournalPosition, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    acceptors[node].unsynced.write((ballot, slot), at: position)
+    let promise: Ballot = logged[node.denseIndex]
+    guard let slot else { return logged[node.denseIndex] = ballot }
+    try require(
+      .promiseCoversVotes, that: ballot <= promise,
+      otherwise: "an acceptor voted above its logged promise",
+      detail:
+        "\(node) votes for slot \(Subject.slot(slot)) in ballot \(ballot); its log promises \(promise)"
+    )
+  }
+
+  mutating func judgePromise(of server: PaxosServer) throws(InvariantViolation) {
+    let promise: Ballot = logged[server.id.denseIndex]
+    try require(
+      .promiseCoversVotes, counting: false, that: server.promised >= promise,
+      otherwise: "an acceptor lowered its promise",
+      detail: "\(server.id) holds ballot \(server.promised) after it promised \(promise)")
   }
 
   mutating func sync(through position: JournalPosition, at node: NodeID) {
-    guard let first = acceptors[node].unsynced.first, first.position <= position else { return }
-    acceptors[node].unsynced.removeAll { $0.position <= position }
+    while acceptors[node].unsynced.takeDurable(through: position) != nil {}
   }
 
   mutating func crash(of node: NodeID, journalEnd: JournalPosition) {
-    acceptors[node].unsynced.removeAll { $0.position > journalEnd }
+    acceptors[node].unsynced.crash(journalEnd: journalEnd)
   }
 
   /// A replaced disk owes no earlier votes; the loss shows in what the cluster then chooses.
@@ -80,6 +101,7 @@ extension SynodGhost {
   mutating func judgeRecovery(of server: PaxosServer) throws(InvariantViolation) {
     // A vote binds like a promise, and a ballot that was prepared must not be used again.
     let node = server.id
+    logged[node.denseIndex] = server.promised
     let promised = max(acceptors[node].answered, acceptors[node].prepared)
     guard promised > .zero else { return }
     try require(
@@ -147,7 +169,7 @@ extension SynodGhost {
   private mutating func requireDurable(_ ballot: Ballot, slots: Range<Int>?, at node: NodeID)
     throws(InvariantViolation)
   {
-    let isAtRisk = acceptors[node].unsynced.contains { record in
+    let isAtRisk = acceptors[node].unsynced.pending.contains { record, _ in
       record.ballot == ballot && record.slot.map { slots?.contains($0) == true } ?? (slots == nil)
     }
     try require(

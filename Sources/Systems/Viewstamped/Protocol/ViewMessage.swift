@@ -11,12 +11,12 @@ enum ViewMessage: Sendable {
   /// The heartbeat; `op` lets a backup notice a lost Prepare.
   case commit(ViewNumber, op: Int, commit: Int)
   case startViewChange(ViewNumber, nonces: [UInt64])
-  case doViewChange(ViewNumber, LogOffer)
+  indirect case doViewChange(ViewNumber, LogOffer)
   case startView(ViewNumber, LogSegment, commit: Int)
   case getState(ViewNumber, after: Int)
   case newState(ViewNumber, LogSegment, commit: Int)
   case recovery(nonce: UInt64)
-  case recoveryResponse(RecoveryResponse)
+  indirect case recoveryResponse(RecoveryResponse)
   case request(ServiceRequest<KeyValueStore>)
   case reply(ServiceReply<KeyValueStore>)
 }
@@ -40,17 +40,15 @@ struct RecoveryResponse: Sendable {
 
 /// What a replica tells the rules.
 enum ViewDeed: Sendable {
-  /// It read this from a journal that ends at a position.
-  case started(ViewState, op: Int, journalEnd: JournalPosition, at: LocalTime)
-  /// A message from another replica reached it.
-  case received(ViewMessage, from: NodeID, at: LocalTime)
+  /// It read this from its journal.
+  case started(ViewState, op: Int)
   /// It moved to a view, or to another status in its view.
-  case entered(ViewNumber, at: LocalTime)
+  case entered(ViewNumber)
   case wrote(ViewRecord, at: JournalPosition)
-  case restored(ReplicatedStore.Snapshot)
+  indirect case restored(ReplicatedStore.Snapshot)
   case executed(Proposal, op: Int, view: ViewNumber)
   /// As the new primary it chose this log.
-  case chose(LogOffer, view: ViewNumber)
+  indirect case chose(LogOffer, view: ViewNumber)
   case beganRecovery
   case recovered(ViewNumber)
 }

@@ -6,11 +6,10 @@ import ProtocolKit
 extension ZabRules {
   mutating func judge(_ deed: ZabMessage.Observation, by node: NodeID) throws(InvariantViolation) {
     switch deed {
-    case .took: break  // judged with the clocks
-    case .received(let request, let client): order.request(request, from: client)
+    case .took: break  // only the tenure hears it
     case .wrote(let record, let position):
       let disk = try disk(of: node, after: record)
-      ghosts[node].unsynced.append((position, disk))
+      ghosts[node].unsynced.write(disk, at: position)
     case .discovered(let epoch): try judgeDiscovery(of: epoch, by: node)
     case .established(let epoch):
       var holders = lineage.branches[epoch]?.synchronized ?? NodeSet()
@@ -48,10 +47,15 @@ extension ZabRules {
       }
       try judgeRemoval(leaving: disk.last, at: node)
     }
-    let promised = ghosts[node].written.accepted
+    let old: Disk = ghosts[node].written
     try keeper.require(
-      .epochPromise, that: disk.accepted >= promised, otherwise: "an acceptedEpoch went back",
-      detail: "\(node) writes acceptedEpoch \(disk.accepted) after \(promised)")
+      .epochPromise, that: disk.accepted >= old.accepted, otherwise: "an acceptedEpoch went back",
+      detail: "\(node) writes acceptedEpoch \(disk.accepted) after \(old.accepted)")
+    try keeper.require(
+      .epochPromise, counting: false,
+      that: old.current <= disk.current && max(disk.current, disk.last.epoch) <= disk.accepted,
+      otherwise: "a log has an epoch that was not accepted, or a currentEpoch that went back",
+      detail: "\(node) writes \(disk.words) over \(old.words)")
     return disk
   }
 
@@ -66,6 +70,11 @@ extension ZabRules {
     if lineage.branches[zxid.epoch].map({ $0.leader == node && $0.isEstablished }) == true,
       lineage.tip(of: zxid.epoch) == last
     {
+      let accepted: ZabEpoch = ghosts[node].written.accepted
+      try keeper.require(
+        .epochPromise, counting: false, that: zxid.epoch == accepted,
+        otherwise: "a leader proposed after it had accepted a later epoch",
+        detail: "\(node) proposes zxid \(zxid) with acceptedEpoch \(accepted)")
       lineage.branches[existing: zxid.epoch].proposals.append(transaction.proposal)
     }
     try keeper.require(
