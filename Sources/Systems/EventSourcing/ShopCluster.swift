@@ -9,7 +9,7 @@ import Text
 
 /// The database, the log, and the application on top of them.
 typealias ShopCluster = Roles6<
-  Embedded<DatabaseLink<ReplicatedDatabase>>, Embedded<LogLink<ReplicatedLog>>,
+  Embedded<DatabaseLink<ReplicatedDatabase, ShopMessage>>, Embedded<LogLink<ReplicatedLog>>,
   Indirect<Projector>, Indirect<CommandHandler>, Indirect<OutboxRelay>,
   Roles4<Indirect<ShopClient>, Indirect<Reconciler>, Indirect<Auditor>, Indirect<Tamperer>>
 >

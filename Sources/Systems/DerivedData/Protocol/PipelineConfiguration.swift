@@ -75,7 +75,7 @@ final class PipelineConfiguration: Sendable {
   }
 }
 
-typealias Session = Embedded<DatabaseLink<DatabaseSession>>
+typealias Session = Embedded<DatabaseLink<DatabaseSession, PipelineMessage>>
 typealias Writer = Embedded<LogLink<LogWriter>>
 
 /// How a change gets from the database to the derived stores.

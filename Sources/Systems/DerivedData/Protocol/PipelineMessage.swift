@@ -4,17 +4,25 @@ import ProtocolKit
 import Replication
 
 /// What travels in a cluster of a database, a log and the stores that derive from them.
-enum PipelineMessage: WireMessage {
+enum PipelineMessage: WireMessage, DatabaseCarrier {
   /// What the nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, DatabaseCarrier {
     case database(ReplicatedDatabase.Message.Observation)
     case log(ReplicatedLog.Message.Observation)
     case application(ApplicationDeed)
+
+    var asDatabase: ReplicatedDatabase.Message.Observation? {
+      if case .database(let observation) = self { observation } else { nil }
+    }
   }
 
   case database(ReplicatedDatabase.Message)
   case log(ReplicatedLog.Message)
   case store(StoreMessage)
+
+  var asDatabase: ReplicatedDatabase.Message? {
+    if case .database(let message) = self { message } else { nil }
+  }
 
   var wireSize: Int {
     switch self {
@@ -69,26 +77,6 @@ enum ApplicationDeed: Sendable {
   case read(RowVersion, from: NodeID)
   case failedRead(from: NodeID)
   case notified(RowVersion)
-}
-
-/// Embeds a machine that speaks to the database: one of its nodes, a session or a change stream.
-enum DatabaseLink<Inner: StateMachine>: Embedding
-where Inner.Message == ReplicatedDatabase.Message {
-  static var rulePrefix: String { "database-" }
-
-  static func wrap(_ message: Inner.Message) -> PipelineMessage { .database(message) }
-
-  static func unwrap(_ message: PipelineMessage) -> Inner.Message? {
-    if case .database(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> PipelineMessage.Observation {
-    .database(observation)
-  }
-
-  static func unwrap(observation: PipelineMessage.Observation) -> Inner.Message.Observation? {
-    if case .database(let observation) = observation { observation } else { nil }
-  }
 }
 
 /// Embeds a machine that speaks to the log: one of its nodes, a producer or a consumer.

@@ -4,15 +4,19 @@ import ProtocolKit
 import Replication
 
 /// What travels in a cluster of clients, gateways, services, a database and a log.
-enum ApplicationMessage: WireMessage {
+enum ApplicationMessage: WireMessage, DatabaseCarrier {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, DatabaseCarrier {
     case database(ReplicatedDatabase.Message.Observation)
     case log(ReplicatedLog.Message.Observation)
     /// A client takes a reply as the answer to its call.
     case answered(Call, Answer, by: NodeID)
     /// A processor writes where it resumes in each partition.
     case stored(offsets: [UInt64])
+
+    var asDatabase: ReplicatedDatabase.Message.Observation? {
+      if case .database(let observation) = self { observation } else { nil }
+    }
   }
 
   case database(ReplicatedDatabase.Message)
@@ -21,6 +25,10 @@ enum ApplicationMessage: WireMessage {
   case reply(hop: Token, Answer)
   /// An item in the result of a cart's program; it cannot be taken back.
   case output(cart: Token, item: Int64)
+
+  var asDatabase: ReplicatedDatabase.Message? {
+    if case .database(let message) = self { message } else { nil }
+  }
 
   var wireSize: Int {
     switch self {
@@ -73,26 +81,6 @@ enum ApplicationMessage: WireMessage {
       message.absorb(into: &digest)
     case .call, .reply, .output: visitFields(&digest)
     }
-  }
-}
-
-/// Embeds a machine that speaks to the database: one of its nodes, or a service's session.
-enum DatabaseLink<Inner: StateMachine>: Embedding
-where Inner.Message == ReplicatedDatabase.Message {
-  static var rulePrefix: String { "database-" }
-
-  static func wrap(_ message: Inner.Message) -> ApplicationMessage { .database(message) }
-
-  static func unwrap(_ message: ApplicationMessage) -> Inner.Message? {
-    if case .database(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> ApplicationMessage.Observation {
-    .database(observation)
-  }
-
-  static func unwrap(observation: ApplicationMessage.Observation) -> Inner.Message.Observation? {
-    if case .database(let observation) = observation { observation } else { nil }
   }
 }
 

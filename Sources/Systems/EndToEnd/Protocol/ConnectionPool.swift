@@ -10,7 +10,7 @@ struct ConnectionPool: Sendable {
   }
 
   private struct Connection: Sendable {
-    var session: Embedded<DatabaseLink<DatabaseSession>>
+    var session: Embedded<DatabaseLink<DatabaseSession, ApplicationMessage>>
     var job: Int?
   }
 

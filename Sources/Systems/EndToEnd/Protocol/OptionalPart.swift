@@ -1,9 +1,8 @@
 import ProtocolKit
 
 /// A node of an embedded family that a cluster may lack; reports then leave that family's rules out.
-struct OptionalPart<Link: Embedding>: EmbeddingHost {
+struct OptionalPart<Link: Embedding>: EmbeddingHost, ClusterFacade {
   typealias Message = Link.Outer
-  typealias Timer = Embedded<Link>.Timer
   typealias Configuration = Link.Inner.Configuration?
   typealias Rules = EmbeddedRules<Self>
 
@@ -18,29 +17,14 @@ struct OptionalPart<Link: Embedding>: EmbeddingHost {
     embedded = try Embedded(id: id, configuration: configuration, recovery: recovery)
   }
 
-  mutating func start(_ effects: inout Effects<Message>) throws(InvariantViolation) {
-    try embedded.start(&effects)
+  @inline(__always)
+  mutating func forward(
+    input: MachineInput<Message>, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try embedded.handle(input: input, &effects)
   }
 
-  mutating func receive(
-    _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try embedded.receive(message, from: sender, &effects)
-  }
-
-  mutating func timerFired(
-    _ timer: Timer, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try embedded.timerFired(timer, &effects)
-  }
-
-  mutating func journalSynced(
-    _ position: JournalPosition, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try embedded.journalSynced(position, &effects)
-  }
-
-  func name(of timer: Timer) -> String { embedded.name(of: timer) }
+  func name(of timer: RawTimer) -> String { embedded.name(ofRaw: timer) }
 
   var isLeading: Bool { embedded.isLeading }
 }

@@ -1,27 +1,5 @@
 import LogBroker
 import ProtocolKit
-import Replication
-
-/// Embeds a machine that speaks to the database: one of its nodes, or a session.
-enum DatabaseLink<Inner: StateMachine>: Embedding
-where Inner.Message == ReplicatedDatabase.Message {
-  static var rulePrefix: String { "database-" }
-  static var population: ClientPopulation { ClientPopulation(0, of: 3) }
-
-  static func wrap(_ message: Inner.Message) -> ShopMessage { .database(message) }
-
-  static func unwrap(_ message: ShopMessage) -> Inner.Message? {
-    if case .database(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> ShopMessage.Observation {
-    .database(observation)
-  }
-
-  static func unwrap(observation: ShopMessage.Observation) -> Inner.Message.Observation? {
-    if case .database(let observation) = observation { observation } else { nil }
-  }
-}
 
 /// Embeds a machine that speaks to the log: one of its nodes, a consumer or a producer.
 enum LogLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {

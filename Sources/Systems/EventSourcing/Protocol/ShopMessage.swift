@@ -4,9 +4,9 @@ import ProtocolKit
 import Replication
 
 /// What travels in a cluster of a database, a log and the application.
-enum ShopMessage: WireMessage {
+enum ShopMessage: WireMessage, DatabaseCarrier {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, DatabaseCarrier {
     case database(ReplicatedDatabase.Message.Observation)
     case log(ReplicatedLog.Message.Observation)
     /// An injected bit flip has left this payload of an event in a relay.
@@ -19,6 +19,10 @@ enum ShopMessage: WireMessage {
     case journal(JournalRequest, end: JournalPosition)
     /// A reconciler has acted on a list, and now runs these jobs.
     case reconciled(StreamVersions, jobs: [EventKey])
+
+    var asDatabase: ReplicatedDatabase.Message.Observation? {
+      if case .database(let observation) = self { observation } else { nil }
+    }
   }
 
   case database(ReplicatedDatabase.Message)
@@ -30,6 +34,10 @@ enum ShopMessage: WireMessage {
   case query(RequestID, floor: StreamVersions)
   /// The view; nil if it is behind the floor.
   case view(RequestID, ReadModel?)
+
+  var asDatabase: ReplicatedDatabase.Message? {
+    if case .database(let message) = self { message } else { nil }
+  }
 
   var wireSize: Int {
     switch self {

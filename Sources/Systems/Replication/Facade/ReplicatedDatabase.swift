@@ -2,7 +2,7 @@ public import Determinism
 public import ProtocolKit
 
 /// A node of the `replication` family, for clusters that embed the database: a server, coordinator, monitor or client.
-public struct ReplicatedDatabase: Facade {
+public struct ReplicatedDatabase: ClusterFacade {
   /// A message between its nodes, opaque to the host.
   public struct Message: WireMessage {
     /// What a node tells the rules, opaque to the host.
@@ -26,7 +26,7 @@ public struct ReplicatedDatabase: Facade {
   }
 
   /// The rules of all its roles.
-  public struct Rules: FacadeRules {
+  public struct Rules: CompositeRules {
     /// The nodes that are judged.
     public typealias Machine = ReplicatedDatabase
 
@@ -46,13 +46,15 @@ public struct ReplicatedDatabase: Facade {
       inner = .init(configuration: configuration.cluster, nodeCount: nodeCount)
     }
 
-    /// Judges an input.
-    public mutating func forward(_ input: RuleInput<Message>) throws(InvariantViolation) {
-      try inner.handle(input)
+    /// Whether the rules of any role ask for a kind of event.
+    public static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+      ReplicationMachine.Rules.watches(interest)
     }
 
-    /// Takes note of a fault.
-    public mutating func forward(_ notice: FaultNotice) { inner.handle(notice) }
+    /// Judges an event.
+    public mutating func forward(event: RuleEvent<Message>) throws(InvariantViolation) {
+      try inner.observe(event: event)
+    }
   }
 
   var node: Embedded<DatabaseFacadeLink>
@@ -65,10 +67,11 @@ public struct ReplicatedDatabase: Facade {
   }
 
   /// Handles an input.
+  @discardableResult
   public mutating func forward(
-    _ input: NodeInput<Message>, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try node.handle(input, &effects)
+    input: MachineInput<Message>, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try node.handle(input: input, &effects)
   }
 
   /// Shows the node to the rules.

@@ -34,7 +34,7 @@ struct Connector: StateMachine {
   let configuration: Configuration
   let epoch: UInt64
   var phase: Phase = .starting
-  var stream: Embedded<DatabaseLink<ChangeStream>>
+  var stream: Embedded<DatabaseLink<ChangeStream, PipelineMessage>>
   var session: Session
   private(set) var writer: Writer
   /// What has been handed to the writer.

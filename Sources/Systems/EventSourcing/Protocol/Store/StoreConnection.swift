@@ -17,7 +17,7 @@ struct StoreConnection: Sendable {
   }
 
   private let retryInterval: Nanoseconds
-  private var session: Embedded<DatabaseLink<DatabaseSession>>
+  private var session: Embedded<DatabaseLink<DatabaseSession, ShopMessage>>
 
   init(id: NodeID, settings: ShopSettings, recovery: Recovery) {
     retryInterval = settings.retryInterval
