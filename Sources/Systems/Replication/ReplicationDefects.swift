@@ -108,4 +108,11 @@ struct ReplicationDefects: DefectSet {
     ("repl-appointment-ignored", .ignoredAppointment),
     ("repl-reads-before-catch-up", .readsBeforeCatchUp),
   ]
+
+  /// These rules would end a run before the split brain, the lost write or the divergent log.
+  static let waivers: [DefectWaiver<ReplicationDefects>] = [
+    DefectWaiver(.noFence, waives: [ReplicationRule.leaseIsOver]),
+    DefectWaiver(.newestClockWins, waives: [ReplicationRule.electedByQuorum]),
+    DefectWaiver(.noRewind, waives: [ReplicationRule.counted]),
+  ]
 }

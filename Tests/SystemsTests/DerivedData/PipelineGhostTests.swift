@@ -177,4 +177,18 @@ struct PushGhostTests {
     }
     #expect(found == rule)
   }
+
+  @Test(arguments: [false, true])
+  func `a write commits only while the store has it prepared`(isPrepared: Bool) {
+    let found = pipelineVerdict { promises in
+      var (state, ghost) = (PushedState(), PushGhost())
+      if isPrepared { state.prepared[7] = RowVersion(0, version: 0, value: 7) }
+      var checkpoint = try Checkpoint(initially: PushedState(), recovery: .firstStart)
+      var effects = Effects<PipelineMessage>(isNarrated: false)
+      checkpoint.store(state, &effects)
+      try ghost.observe(checkpoint, state: state, showing: [], at: n1, synced: .start, &promises)
+      try ghost.judge(decision: [1], of: 7, &promises)
+    }
+    #expect(found == (isPrepared ? nil : "two-phase-atomic"))
+  }
 }

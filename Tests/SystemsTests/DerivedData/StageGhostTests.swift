@@ -10,9 +10,11 @@ struct StageGhostTests {
   private let row = RowVersion(0, version: 1, value: 7)
 
   @Test(
-    arguments: [(0, nil, nil), (0, 4, nil), (1, 4, nil), (1, nil, "checkpoint-recovered")]
+    arguments: [
+      (0, nil, nil), (1, 4, nil), (0, 4, "checkpoint-recovered"), (1, nil, "checkpoint-recovered"),
+    ]
       as [(UInt64, UInt64?, String?)])
-  func `a restart may lose only what is not synced`(synced: UInt64, chunk: UInt64?, rule: String?) {
+  func `a restart finds what the journal has kept`(kept: UInt64, chunk: UInt64?, rule: String?) {
     let found = pipelineVerdict { promises in
       var checkpoint = try Checkpoint(initially: ConnectorProgress(), recovery: .firstStart)
       var (effects, ghost) = (Effects<PipelineMessage>(isNarrated: false), PublisherGhost().journal)
@@ -20,8 +22,8 @@ struct StageGhostTests {
       for next in [4, chunk] {
         _ = try ghost.observe(
           checkpoint, state: ConnectorProgress(nextChunk: next), at: n1,
-          synced: JournalPosition(synced), &promises)
-        ghost.observeCrash()
+          synced: .start, &promises)
+        ghost.observeCrash(journalEnd: JournalPosition(kept))
       }
     }
     #expect(found == rule)

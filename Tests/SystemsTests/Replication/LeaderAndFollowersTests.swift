@@ -163,16 +163,18 @@ struct ReplicationRuleTests {
   @Test func `a leader that takes up its office after the next has answered need not know more`()
     throws
   {
-    var cluster = try ReplicaCluster.led()
-    let asleep = cluster.servers[n1]
-    cluster.servers.rules?.observeCrash(of: n1, journalEnd: .start)
-    try cluster.pass(.milliseconds(400), among: [n2, n3])
+    var cluster = try ReplicaCluster(.coordinated)
+    try cluster.serve(cluster.servers.takeOutgoing()[0])
+    try cluster.servers.settle()
+    // The claim of n1 is entered, and the answer is held back.
+    let claim = try #require(cluster.servers.takeOutgoing().first)
+    let late = cluster.reply(to: claim)
+    try cluster.pass(.milliseconds(500), among: [n2, n3])
     let write = try cluster.ask(.write(key: 1, value: 7), of: #require(cluster.leaders().last))
     try cluster.settle([n2, n3])
     #expect(cluster.answer(to: write)?.body == .done)
-    // Its log passes; only its commit, which the rules see anew and without a lease, does not.
-    let property = try broken { try cluster.servers.rules?.observe(asleep, at: n1, synced: .start) }
-    #expect(property == "lease-is-over")
+    try cluster.servers.hand(#require(late), from: claim.recipient, to: n1)
+    #expect(cluster.leaders().first == n1)
   }
 
   @Test func `a follower that never catches up is noticed`() throws {

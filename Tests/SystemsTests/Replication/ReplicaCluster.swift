@@ -57,16 +57,24 @@ struct ReplicaCluster {
       for letter in servers.takeOutgoing() {
         switch letter.message {
         case .reply(let reply): replies.append(reply)
-        case .directory(.request(let request)) where group.contains(letter.sender):
+        case .directory(.request) where group.contains(letter.sender):
           isBusy = true
-          try servers.hand(answer(to: request), from: letter.recipient, to: letter.sender)
+          try serve(letter)
         default: break
         }
       }
     }
   }
 
-  private mutating func answer(to request: ServiceRequest<Directory>) -> ReplicationMessage {
+  /// Lets the coordination service carry out a request and answer it.
+  mutating func serve(_ letter: ScriptedCluster<Replica>.Letter) throws {
+    guard let reply = reply(to: letter) else { return }
+    try servers.hand(reply, from: letter.recipient, to: letter.sender)
+  }
+
+  /// Lets it carry out a request, and returns its answer.
+  mutating func reply(to letter: ScriptedCluster<Replica>.Letter) -> ReplicationMessage? {
+    guard case .directory(.request(let request)) = letter.message else { return nil }
     let response =
       switch request.body {
       case .command(_, _, let command): directory.apply(command)

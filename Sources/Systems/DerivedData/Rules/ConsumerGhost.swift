@@ -61,10 +61,9 @@ struct ConsumerGhost: Sendable {
   /// The furthest offset of each partition that it has served from, in all its lives.
   private var served: [UInt64]
 
-  init(_ node: NodeID, of configuration: PipelineConfiguration) {
-    let partitions = configuration.log.partitionCount
-    (self.node, isPolled) = (node, configuration.publishing == .polledOutbox)
-    journal = JournalGhost(initially: Materialization.Image(of: configuration))
+  init(_ node: NodeID, partitions: Int, isPolled: Bool) {
+    (self.node, self.isPolled) = (node, isPolled)
+    journal = JournalGhost(initially: .init(partitions: partitions, isPolled: isPolled))
     folds = Array(repeating: PartitionFold(), count: partitions)
     served = Array(repeating: 0, count: partitions)
   }

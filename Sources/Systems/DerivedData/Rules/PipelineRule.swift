@@ -127,7 +127,7 @@ enum PipelineRule: Int, RuleName {
     case .recovers:
       Rule(
         "checkpoint-recovered",
-        "a connector or a store restarts with its last synced checkpoint, or a later one",
+        "a connector or a store restarts with the last checkpoint that its journal has kept",
         because: "Offsets, locks and versions protect nothing if a restart drops one of them.")
     case .atomic:
       Rule(

@@ -4,8 +4,6 @@ import ProtocolKit
 import Replication
 
 /// The pipeline's rules: the topic, the stores and the clients, compared with what the database has committed.
-///
-/// All that an event shows is judged together, once its instant is known.
 struct PipelineRules: Invariants {
   typealias Machine = PipelineCluster
 
@@ -25,15 +23,13 @@ struct PipelineRules: Invariants {
   private var consumers: [ConsumerGhost]
   private var dead: [NodeID] = []
   private var hasEnded: Bool = false
-  /// What the current event has shown.
-  private var news: DatabaseGhost.News?
-  private var shown: (store: Int, rows: SortedMap<UInt64, RowVersion>?)?
-  private var view: (state: Materialization, isServed: Bool)?
+  /// The true instant of the event that is judged.
+  private var instant: Instant = .start
+  /// What a store has answered in it, which is judged by the rows that it shows afterwards.
   private var answers: [(row: RowVersion, derived: [Int64])] = []
-  private var deeds: [ApplicationDeed] = []
 
   static var rules: [Rule] { Promises.rules }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   /// Every rule is about rows, so all are vacuous until one has changed.
   var exercised: [Int] {
@@ -78,9 +74,12 @@ struct PipelineRules: Invariants {
         $0.node, kind: $0.kind, isLookAside: $0.node == configuration.lookAsideCache, of: source)
     }
     consumers = configuration.stores.filter { _ in configuration.publishing.usesTopic }.map {
-      ConsumerGhost($0.node, of: configuration)
+      ConsumerGhost(
+        $0.node, partitions: partitions, isPolled: configuration.publishing == .polledOutbox)
     }
   }
+
+  mutating func observe(step: MachineStep<PipelineMessage>) { instant = step.instant }
 
   mutating func observeSend(of message: PipelineMessage, from sender: NodeID, to recipient: NodeID)
   {
@@ -94,7 +93,9 @@ struct PipelineRules: Invariants {
   ) throws(InvariantViolation) {
     switch deed {
     case .database: break
-    case .application(let deed): deeds.append(deed)
+    case .application(let deed):
+      try clients.observe(
+        deed, by: node, at: instant, isStoreDown: !downStores.isEmpty, of: source, &promises)
     case .log(let deed):
       for (offset, record) in records.observe(deed, by: node) {
         try topic.judge(record, at: offset, by: source, &promises)
@@ -112,11 +113,11 @@ struct PipelineRules: Invariants {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     if let store = stores.firstIndex(where: { $0.node == node }) {
-      downStores.removeAll { $0 == node }
-      shown = (store, machine.store?.shownRows)
+      if !downStores.isEmpty { downStores.removeAll { $0 == node } }
       if let machine = machine.store { try observe(machine, as: store, synced: synced) }
     } else if configuration.database.servers.nodes.contains(node), let server = machine.first {
-      news = try database.observe(server.inner, at: node, keys: source.keys, &promises)
+      let news = try database.observe(server.inner, at: node, keys: source.keys, &promises)
+      if let news { try judge(news) }
     } else if node == connector, let connector = machine.connector {
       // On a database that may lose writes a restart discards the offset.
       let resumes = configuration.lossySetting == nil
@@ -135,7 +136,6 @@ struct PipelineRules: Invariants {
       _ = try consumers[store].journal.observe(
         view.checkpoint, state: view.state.image, at: node, synced: synced, &promises)
       consumers[store].follow(view.state.partitions, in: topic)
-      self.view = (view.state, view.served != nil)
     } else if let cache = machine.cache {
       _ = try consumers[store].journal.observe(
         cache.checkpoint, state: cache.image, at: node, synced: synced, &promises)
@@ -145,6 +145,16 @@ struct PipelineRules: Invariants {
         pushed.checkpoint, state: pushed.state, showing: pushed.served?.rows.values ?? [], at: node,
         synced: synced, &promises)
     }
+    try stores[store].show(
+      machine.shownRows,
+      committedThrough: configuration.decodesEarly ? database.head.position : .max,
+      at: instant, by: source, &promises)
+    while let (row, derived) = answers.popLast() {
+      try stores[store].judge(answer: row, derived: derived, &promises)
+      if stores[store].isLookAside { try consumers[store].judge(hit: row, of: source, &promises) }
+    }
+    guard let view = machine.view else { return }
+    try consumers[store].judge(view.state, isServed: view.isServing, of: source, &promises)
   }
 
   /// Judges a committed change of the slot, the outbox or the decisions.
@@ -159,48 +169,25 @@ struct PipelineRules: Invariants {
     }
   }
 
-  mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    if let news = news.take() {
-      if let fork = news.fork {
-        for place in stores.indices { try stores[place].lose(after: fork, of: source, &promises) }
-        source.truncate(after: fork)
-      }
-      for row in news.rows { source.commit(row, at: clocks.instant) }
-      for change in news.others { try judge(change) }
-      for place in stores.indices {
-        try stores[place].settle(
-          through: database.head.position, at: clocks.instant, by: source, &promises)
-      }
+  private mutating func judge(_ news: DatabaseGhost.News) throws(InvariantViolation) {
+    if let fork = news.fork {
+      for place in stores.indices { try stores[place].lose(after: fork, of: source, &promises) }
+      source.truncate(after: fork)
     }
-    if let (store, rows) = shown.take() {
-      try stores[store].show(
-        rows, committedThrough: configuration.decodesEarly ? database.head.position : .max,
-        at: clocks.instant, by: source, &promises)
-      while let (row, derived) = answers.popLast() {
-        try stores[store].judge(answer: row, derived: derived, &promises)
-        guard stores[store].isLookAside else { continue }
-        try consumers[store].judge(hit: row, of: source, &promises)
-      }
-      if let (state, isServed) = view.take() {
-        try consumers[store].judge(state, isServed: isServed, of: source, &promises)
-      }
-    }
-    while !deeds.isEmpty {
-      try clients.observe(
-        deeds.removeFirst(), by: node, at: clocks.instant, isStoreDown: !downStores.isEmpty,
-        of: source, &promises)
+    for row in news.rows { source.commit(row, at: instant) }
+    for change in news.others { try judge(change) }
+    for place in stores.indices {
+      try stores[place].settle(through: database.head.position, at: instant, by: source, &promises)
     }
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     database.observeCrash(of: node)
     clients.observeCrash(of: node)
-    if node == connector { publisher.journal.observeCrash() }
-    pushes.journals[node]?.observeCrash()
+    if node == connector { publisher.journal.observeCrash(journalEnd: journalEnd) }
+    pushes.journals[node]?.observeCrash(journalEnd: journalEnd)
     guard let store = stores.firstIndex(where: { $0.node == node }) else { return }
-    if !consumers.isEmpty { consumers[store].journal.observeCrash() }
+    if !consumers.isEmpty { consumers[store].journal.observeCrash(journalEnd: journalEnd) }
     if !downStores.contains(node) { downStores.append(node) }
   }
 

@@ -67,6 +67,8 @@ struct Replica: StateMachine {
   var directory: DirectoryClient?
   /// The latest entry of the directory, and since when it has not changed.
   var tenure: (entry: Tenure?, since: LocalTime)?
+  /// When it last asked for the entry, while a claim of an earlier life could still replace that.
+  var claimableAt: LocalTime?
   var gate = PromiseGate<Message>()
   var requests: RequestCounter
 
@@ -105,7 +107,6 @@ struct Replica: StateMachine {
   var isLeading: Bool { leadership != nil }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.observe(.recovered(log.last))
     // Later records must not be taken for the rest of that rewrite.
     if isRewriteTorn { writeSnapshot(&effects) }
     effects.setTimer(Timer.tick, after: configuration.heartbeat)
@@ -169,9 +170,6 @@ struct Replica: StateMachine {
 
   /// Ends every step: what was written gets synced.
   private mutating func finishStep(_ effects: inout Effects<Message>) {
-    if leadership?.leaseEnd != nil, !defects.contains(.noFence), mayLead(at: effects.now) {
-      effects.observe(.leased)
-    }
     guard effects.journalEnd > syncRequested else { return }
     syncRequested = effects.journalEnd
     unsynced.append((until: syncRequested, end: log.end))

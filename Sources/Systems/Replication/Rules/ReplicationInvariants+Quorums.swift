@@ -110,7 +110,7 @@ extension ReplicationInvariants {
       let epochs = ServerGhost.Epochs(ofLeader: replica.epoch, ofRecord: place.epoch)
       let reported = ghosts[node].reported[epochs] ?? .start
       try require(
-        .counted, that: position <= reported || yields(.counted),
+        .counted, that: position <= reported,
         otherwise: "a leader counts a copy that was not reported to it",
         detail: """
           \(leader) counts \(place) as fsynced on \(node), which has not reported it in epoch \
@@ -139,6 +139,13 @@ extension ReplicationInvariants {
     if expired.map({ $0.version < version }) ?? true { expired = (version, replica.id) }
   }
 
+  /// Whether a leader's lease lasts, by its own clock; nil without a lease or a clock.
+  @inline(__always)
+  func isLeased(_ replica: Replica) -> Bool? {
+    guard let now, let end = replica.leadership?.leaseEnd else { return nil }
+    return now < end
+  }
+
   mutating func judgeLease(of replica: Replica) throws(InvariantViolation) {
     guard let version = replica.tenure?.entry?.version else { return }
     let latest = leaders.keys.last ?? .zero
@@ -146,7 +153,7 @@ extension ReplicationInvariants {
       .leaseIsOver, that: latest <= replica.epoch,
       otherwise: "a leader uses its lease after a successor has taken office",
       detail: "\(replica.id) uses its lease for epoch \(replica.epoch) in epoch \(latest)")
-    guard let expired, version <= expired.version else { return }
+    guard let expired, version <= expired.version, !counts.waives(.leaseIsOver) else { return }
     throw ReplicationRule.leaseIsOver.broken(
       "a leader uses a lease that a candidate has taken to be over",
       detail: """
@@ -155,13 +162,11 @@ extension ReplicationInvariants {
         """)
   }
 
-  /// Whatever a leader vouches for needs its lease; one that ignores leases is judged by its answers.
+  /// Whatever a leader vouches for needs its lease.
   mutating func requireLease(
     of replica: Replica, to deed: @autoclosure () -> String
   ) throws(InvariantViolation) {
-    guard configuration.failover == .coordinated, replica.isLeading, !isLeased,
-      !yields(.leaseIsOver)
-    else { return }
+    guard isLeased(replica) == false, !counts.waives(.leaseIsOver) else { return }
     throw ReplicationRule.leaseIsOver.broken(
       "a leader acted after its lease had ended",
       detail: "\(replica.id) \(deed()) without a valid lease for epoch \(replica.epoch)")
@@ -186,7 +191,7 @@ extension ReplicationInvariants {
       return standing.id == candidacy.request && standing.last <= replica.log.last
     }
     try require(
-      .electedByQuorum, that: found >= needed || yields(.electedByQuorum),
+      .electedByQuorum, that: found >= needed,
       otherwise: "a candidate claimed the lease without a quorum of logs behind its own",
       detail: """
         \(node) claimed epoch \(claim.epoch) with its log ending at \(replica.log.last); only \

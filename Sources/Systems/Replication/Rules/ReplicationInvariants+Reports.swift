@@ -78,13 +78,13 @@ extension ReplicationInvariants {
 
   /// Follows the disk, and checks that the journal and the log in memory say the same.
   mutating func judgeJournal(
-    of replica: Replica, at node: NodeID, deeds: [ReplicationObservation], synced: JournalPosition
+    of replica: Replica, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    if case .recovered(let last) = deeds.first { try judgeRecovery(upTo: last, of: replica) }
-    ghosts[node].isUp = true
+    if !ghosts[node].isUp { try judgeRecovery(of: replica) }
     ghosts[node].history = replica.log.history
     ghosts[node].watchDisk(of: replica, synced: synced)
-    if let journaled = ghosts[node].steps.last?.last, journaled != replica.log.last {
+    let journaled: LogPlace = ghosts[node].journaled
+    if journaled != replica.log.last {
       throw ReplicationRule.recovers.broken(
         "a server changed its log without writing to its journal",
         detail: "the log of \(node) ends at \(replica.log.last), and its journal at \(journaled)")
@@ -99,12 +99,14 @@ extension ReplicationInvariants {
   }
 
   /// A journal that ends within a step must yield what the log had both before and after that step.
-  private mutating func judgeRecovery(
-    upTo last: LogPlace, of replica: Replica
-  ) throws(InvariantViolation) {
+  private mutating func judgeRecovery(of replica: Replica) throws(InvariantViolation) {
     let node = replica.id
+    // A fixed leader opens its epoch as it starts, with a record that is not recovered.
+    let last: LogPlace =
+      replica.leadership.map { replica.log.place(at: LogPosition($0.start.number - 1)) }
+      ?? replica.log.last
     let (steps, end) = (ghosts[node].steps, ghosts[node].journalEnd)
-    ghosts[node].steps = steps.filter { $0.until < end } + [(end, last)]
+    ghosts[node].recover(upTo: last)
     guard let place = steps.lastIndex(where: { $0.until <= end }) else { return }
     let isWhole = steps[place].until == end || place == steps.count - 1
     let (before, after) = (steps[place].last, steps[isWhole ? place : place + 1].last)

@@ -24,8 +24,8 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   var committed: (end: LogPosition, history: EpochHistory) = (.start, EpochHistory())
   /// The latest lease that a candidate has taken to be over.
   var expired: (version: Tenure.Version, by: NodeID)?
-  /// Whether the server of the event that is judged takes its lease to be valid.
-  private(set) var isLeased: Bool = false
+  /// The monotonic clock of the server that is judged; nil if a host shows no steps, which leaves leases unjudged.
+  private(set) var now: LocalTime?
   private(set) var isHealed: Bool = false
   /// The latest record that users were told of or shown, and which has to survive.
   private var latest = LogPlace.start
@@ -41,18 +41,12 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   private var acknowledgements: (all: Int, compared: Int) = (0, 0)
   /// An acknowledged record that the last leader lacks.
   private var loss: (place: LogPlace, leader: NodeID)?
-  var counts = RuleCounts<ReplicationRule>()
+  var counts: RuleCounts<ReplicationRule>
 
-  /// Whether a rule stands back for a known bug, whose released run goes on to a later violation.
-  func yields(_ rule: ReplicationRule) -> Bool {
-    rule == .electedByQuorum && configuration.defects.contains(.newestClockWins)
-      || rule == .counted && configuration.defects.contains(.noRewind)
-      || rule == .leaseIsOver && configuration.defects.contains(.noFence)
-  }
+  static var watchesSteps: Bool { true }
 
   var caveats: Caveats {
-    var caveats = Caveats()
-    caveats.waive(ReplicationRule.allCases.filter(yields), by: "system.defects")
+    var caveats = counts.caveats
     if let setting = configuration.lossySetting {
       caveats.waive([ReplicationRule.survives, .caughtUp], by: setting)
       caveats.waive(
@@ -77,7 +71,10 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     self.configuration = configuration
     electorate = configuration.electorate
     ghosts = MemberMap(repeating: ServerGhost(), of: configuration.members)
+    counts = RuleCounts(waivedBy: configuration.defects)
   }
+
+  mutating func observe(step: MachineStep<ReplicationMessage>) { now = step.now }
 
   mutating func observe(_ deed: ReplicationObservation, by node: NodeID) {
     deeds.append(deed)
@@ -86,18 +83,18 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
   mutating func observe(
     _ replica: Replica, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    try judgeJournal(of: replica, at: node, deeds: deeds, synced: synced)
+    try judgeJournal(of: replica, at: node, synced: synced)
     let leads = replica.isLeading ? replica.epoch : nil
     if leads != ghosts[node].leads {
       (ghosts[node].leads, ghosts[node].counted) = (leads, SortedMap())
       if let leads { try judge(leader: node, of: leads, log: replica.log) }
     }
     if replica.log.end != ghosts[node].compared { try compareRecords(of: replica, at: node) }
-    if case .leased = deeds.last { isLeased = true } else { isLeased = false }
     for place in deeds.indices { try judge(deeds[place], by: replica) }
-    deeds.removeAll(keepingCapacity: true)
+    if !deeds.isEmpty { deeds.removeAll(keepingCapacity: true) }
+    if isLeased(replica) == true { try judgeLease(of: replica) }
     for place in reports.indices { try judge(reports[place], by: replica) }
-    reports.removeAll(keepingCapacity: true)
+    if !reports.isEmpty { reports.removeAll(keepingCapacity: true) }
     if replica.committed != ghosts[node].committed {
       let isAdvance = replica.committed > ghosts[node].committed
       ghosts[node].committed = replica.committed
@@ -152,13 +149,15 @@ extension ReplicationInvariants {
   private mutating func judge(
     leader node: NodeID, of epoch: Epoch, log: ReplicationLog
   ) throws(InvariantViolation) {
-    counts[.oneLeader] += 1
-    let other = leaders[epoch] ?? node
+    let other: NodeID? = leaders[epoch]
     leaders[epoch] = node
-    if other != node {
-      throw ReplicationRule.oneLeader.broken(
-        "two servers lead one epoch", detail: "\(other) and \(node) both lead epoch \(epoch)")
-    }
+    // A second term in one epoch could write other records under the places of the first.
+    try require(
+      .oneLeader, that: other == nil,
+      otherwise: other == node ? "a server leads one epoch twice" : "two servers lead one epoch",
+      detail: other == node
+        ? "\(node) leads epoch \(epoch) again"
+        : "\(other ?? node) and \(node) both lead epoch \(epoch)")
     // A leader that takes up its office late, after the next has answered users, leads no follower any more.
     guard latest > .start, epoch >= answering else { return }
     counts[.survives] += 1
@@ -176,8 +175,6 @@ extension ReplicationInvariants {
   ) throws(InvariantViolation) {
     let node = replica.id
     switch deed {
-    case .recovered: break  // judged with the journal
-    case .leased: try judgeLease(of: replica)
     case .read(let position): try judgeRead(at: position, by: node)
     case .rewound(let first, let last):
       dropped.append((first, last, node))

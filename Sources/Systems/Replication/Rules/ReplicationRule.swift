@@ -9,12 +9,8 @@ enum ReplicationObservation: Sendable {
   case shown(LogPlace, in: Epoch)
   /// A server dropped the end of its log and said so.
   case rewound(from: LogPlace, through: LogPlace)
-  /// A server started with a log that ends here.
-  case recovered(LogPlace)
   /// Where followers serve reads: a server answered one from its database up to a position.
   case read(LogPosition)
-  /// A leader takes its lease to be valid at this instant.
-  case leased
 }
 
 /// The rules of a replicated database.
@@ -27,7 +23,7 @@ enum ReplicationRule: Int, RuleName {
     switch self {
     case .oneLeader:
       Rule(
-        "one-leader-per-epoch", "an epoch has one leader",
+        "one-leader-per-epoch", "an epoch has one leader, which takes office once",
         because: """
           Epoch and LSN identify a record. Two leaders in one epoch write different records \
           under the same identity, and no replica can detect the divergence.

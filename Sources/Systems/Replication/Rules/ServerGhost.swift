@@ -13,15 +13,17 @@ struct ServerGhost: Sendable {
     }
   }
 
+  /// The end of the journal and the last record of the log, after a step that wrote.
+  typealias Step = (until: JournalPosition, last: LogPlace)
+
   var history: EpochHistory = EpochHistory()
   /// Up to where its log is on its disk, whatever the server believes.
   private(set) var durable: LogPosition = .start
-  /// Where its log ended at places of the journal that are not on the disk yet.
-  private var unsynced: [(until: JournalPosition, end: LogPosition)] = []
+  /// The last step that wrote and is on its disk, and those behind it.
+  private var synced: Step = (.start, .start)
+  private var unsynced: DurableGhost<Step> = DurableGhost()
   /// Up to where it wanted its journal synced.
   private var syncRequested: JournalPosition = .start
-  /// Its last record after each step that wrote, from the last synced step on.
-  var steps: [(until: JournalPosition, last: LogPlace)] = [(.start, .start)]
   /// Where its journal ended when it last went down.
   private(set) var journalEnd: JournalPosition = .start
   /// Up to where its log was compared with the others.
@@ -29,7 +31,7 @@ struct ServerGhost: Sendable {
   var committed: LogPosition = .start
   /// The epoch that it led when last seen.
   var leads: Epoch?
-  var isUp: Bool = false
+  private(set) var isUp: Bool = false
   /// The furthest positions that its fetches have reported.
   var reported: SortedMap<Epochs, LogPosition> = SortedMap()
   /// The positions of followers that were judged while it leads.
@@ -50,26 +52,36 @@ struct ServerGhost: Sendable {
     place.position <= durable && history.epoch(at: place.position) == place.epoch
   }
 
-  mutating func watchDisk(of replica: Replica, synced: JournalPosition) {
-    let end = replica.log.end
-    durable = min(durable, end)
+  var steps: [Step] { [synced] + unsynced.pending.map(\.entry) }
+
+  /// Its last record, according to its journal.
+  var journaled: LogPlace { (unsynced.pending.last?.entry ?? synced).last }
+
+  mutating func watchDisk(of replica: Replica, synced position: JournalPosition) {
+    durable = min(durable, replica.log.end)
     if replica.syncRequested != syncRequested {
       syncRequested = replica.syncRequested
-      for place in unsynced.indices { unsynced[place].end = min(unsynced[place].end, end) }
-      unsynced.append((until: syncRequested, end: end))
-      steps.append((until: syncRequested, last: replica.log.last))
+      unsynced.write((syncRequested, replica.log.last), at: syncRequested)
     }
-    while let first = unsynced.first, first.until <= synced {
-      durable = max(durable, first.end)
-      unsynced.removeFirst()
+    while let step = unsynced.takeDurable(through: position) {
+      synced = step
+      // What a later step has rewound is on the disk, but not in the log.
+      durable = max(
+        durable, unsynced.pending.reduce(step.last.position) { min($0, $1.entry.last.position) })
     }
-    while steps.count > 1, steps[1].until <= synced { steps.removeFirst() }
   }
 
+  /// Keeps the steps behind the journal's end until `recover`: the journal may end within one.
   mutating func crash(journalEnd: JournalPosition) {
-    self.journalEnd = journalEnd
+    (self.journalEnd, syncRequested) = (journalEnd, .start)
     (leads, compared, committed, isUp) = (nil, .start, .start, false)
-    (unsynced, syncRequested) = ([], .start)
     (claim, fetch, freshAt) = (nil, nil, nil)
+  }
+
+  mutating func recover(upTo last: LogPlace) {
+    isUp = true
+    unsynced.crash(journalEnd: journalEnd)
+    guard synced.until < journalEnd else { return synced = (journalEnd, last) }
+    unsynced.write((journalEnd, last), at: journalEnd)
   }
 }

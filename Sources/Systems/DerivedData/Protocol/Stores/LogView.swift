@@ -59,10 +59,10 @@ struct LogView: StateMachine {
   /// The fold that it serves, or will once it has caught up.
   var state: Materialization { blue.state }
 
+  var isServing: Bool { restoring.isEmpty && blue.state.isComplete }
+
   /// What readers get; nil while it serves nothing.
-  var served: Projection? {
-    restoring.isEmpty && blue.state.isComplete ? blue.state.projection : nil
-  }
+  var served: Projection? { isServing ? blue.state.projection : nil }
 
   private var name: Sentence { "the \(blue.state.projection.kind.rawValue) \(id)" }
 

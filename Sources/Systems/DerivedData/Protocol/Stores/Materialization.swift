@@ -20,9 +20,14 @@ struct Materialization: Equatable, Sendable {
     var partitions: [Partition]
 
     init(of configuration: PipelineConfiguration) {
+      self.init(
+        partitions: configuration.log.partitionCount,
+        isPolled: configuration.publishing == .polledOutbox)
+    }
+
+    init(partitions count: Int, isPolled: Bool) {
       // A polled outbox has every change from the first on.
-      let first = Partition(snapshot: configuration.publishing == .polledOutbox ? 0 : nil)
-      partitions = Array(repeating: first, count: configuration.log.partitionCount)
+      partitions = Array(repeating: Partition(snapshot: isPolled ? 0 : nil), count: count)
     }
 
     fileprivate init(rows: [RowVersion], partitions: [Partition]) {
