@@ -72,6 +72,28 @@ struct ReplicationRecoveryTests {
       })
   }
 
+  @Test func `a late claim of an earlier life does not lengthen a lease`() throws {
+    var cluster = try ReplicaCluster(.coordinated)
+    let looks = cluster.servers.takeOutgoing()
+    try cluster.serve(looks[0])
+    try cluster.servers.settle()
+    let straggler = try #require(cluster.servers.takeOutgoing().first)
+    cluster.servers.crash(n1)
+    try cluster.servers.restart(n1)
+    // The new life finds no entry and polls; then the old claim is entered, and the others see it.
+    for letter in cluster.servers.takeOutgoing() + [straggler] + looks.dropFirst() {
+      try cluster.serve(letter)
+    }
+    cluster.servers.now = .milliseconds(150)
+    try cluster.settle()
+    #expect(cluster.leaders() == [n1])
+    try cluster.pass(.milliseconds(150), among: [n2, n3])
+    #expect(cluster.leaders(among: [n2, n3]).count == 1)
+    let read = try cluster.ask(.read(key: 1), of: n1)
+    try cluster.settle([n1])
+    #expect(cluster.answer(to: read) == nil)
+  }
+
   @Test(arguments: [false, true])
   func `a server hears of its epoch before its appointment`(isPlanted: Bool) throws {
     var cluster = try ReplicaCluster(.monitor) { $0.defects = isPlanted ? .ignoredAppointment : [] }

@@ -75,13 +75,18 @@ extension Replica {
   }
 
   private mutating func learn(_ answer: DirectoryClient.Answer, _ effects: inout Effects<Message>) {
+    // The lease counts from before it was entered, which is before any rival saw it. An earlier life may have sent
+    // the same claim against the first entry that this one finds, and that may be entered right after any read.
+    let askedAt: LocalTime = claimableAt ?? answer.askedAt
     if tenure == nil || tenure?.entry?.version != answer.tenure?.version {
+      claimableAt = tenure == nil && incarnation > 0 ? answer.askedAt : nil
       tenure = (answer.tenure, effects.now)
+    } else if claimableAt != nil {
+      claimableAt = answer.askedAt
     }
     if answer.claim != nil, !answer.isClaimed { candidacy = nil }
     guard let entry = answer.tenure else { return stand(&effects) }
-    // The lease counts from when it was asked for: a server that waits for its end saw it entered later.
-    let leaseEnd = answer.askedAt + configuration.lease.shortened(by: configuration.driftBound)
+    let leaseEnd = askedAt + configuration.lease.shortened(by: configuration.driftBound)
     if answer.isClaimed, isLeading, entry.epoch == epoch {
       leadership?.leaseEnd = leaseEnd
       leadership?.rule = entry.rule
