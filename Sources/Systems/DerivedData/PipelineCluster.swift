@@ -10,7 +10,8 @@ typealias Stores = Roles3<Indirect<LookAsideCache>, Indirect<LogView>, Indirect<
 
 /// The database, the log, the publisher between them, the derived stores and the application.
 typealias PipelineCluster = Roles5<
-  Embedded<DatabaseLink<ReplicatedDatabase, PipelineMessage>>, Embedded<LogLink<ReplicatedLog>>, Publishers, Stores,
+  Embedded<DatabaseLink<ReplicatedDatabase, PipelineMessage>>, Embedded<LogLink<ReplicatedLog>>,
+  Publishers, Stores,
   Indirect<Application>
 >
 

@@ -10,7 +10,8 @@ import Text
 
 /// The database, the log, gateways, services and clients; an application has only the parts that it needs.
 typealias ApplicationCluster = Roles5<
-  OptionalPart<DatabaseLink<ReplicatedDatabase, ApplicationMessage>>, OptionalPart<LogLink<ReplicatedLog>>,
+  OptionalPart<DatabaseLink<ReplicatedDatabase, ApplicationMessage>>,
+  OptionalPart<LogLink<ReplicatedLog>>,
   Indirect<Gateway>, Indirect<Service>, Indirect<ApplicationClient>
 >
 

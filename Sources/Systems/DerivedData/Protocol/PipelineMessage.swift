@@ -17,7 +17,7 @@ enum PipelineMessage: WireMessage, DatabaseCarrier {
   }
 
   case database(ReplicatedDatabase.Message)
-  case log(ReplicatedLog.Message)
+  indirect case log(ReplicatedLog.Message)
   case store(StoreMessage)
 
   var asDatabase: ReplicatedDatabase.Message? {

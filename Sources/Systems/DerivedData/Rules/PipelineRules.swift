@@ -9,6 +9,7 @@ struct PipelineRules: Invariants {
 
   private let configuration: PipelineConfiguration
   private let connector: NodeID?
+  private let servers: [NodeID]
   private var promises: Promises
   private var source: SourceHistory
   private var database: DatabaseGhost
@@ -64,7 +65,7 @@ struct PipelineRules: Invariants {
     (self.configuration, self.source, promises) = (
       configuration, source, Promises(of: configuration)
     )
-    connector = configuration.publisher
+    (connector, servers) = (configuration.publisher, configuration.database.servers.nodes)
     database = DatabaseGhost(maxSlotRetained: configuration.connector.maxSlotRetained)
     records = CommittedRecords(of: configuration.log)
     topic = TopicGhost(
@@ -115,8 +116,8 @@ struct PipelineRules: Invariants {
     if let store = stores.firstIndex(where: { $0.node == node }) {
       if !downStores.isEmpty { downStores.removeAll { $0 == node } }
       if let machine = machine.store { try observe(machine, as: store, synced: synced) }
-    } else if configuration.database.servers.nodes.contains(node), let server = machine.first {
-      let news = try database.observe(server.inner, at: node, keys: source.keys, &promises)
+    } else if servers.contains(node), let server = machine.first?.inner {
+      let news = try database.observe(server, at: node, keys: source.keys, &promises)
       if let news { try judge(news) }
     } else if node == connector, let connector = machine.connector {
       // On a database that may lose writes a restart discards the offset.
@@ -131,11 +132,13 @@ struct PipelineRules: Invariants {
   private mutating func observe(
     _ machine: Stores, as store: Int, synced: JournalPosition
   ) throws(InvariantViolation) {
-    let node = stores[store].node
-    if let view = machine.view {
+    // Single fields are read, because a whole view would be copied after every event.
+    let (node, rows) = (stores[store].node, machine.shownRows)
+    let (fold, isServed) = (machine.view?.state, machine.view?.isServing == true)
+    if let fold, let checkpoint = machine.view?.checkpoint {
       _ = try consumers[store].journal.observe(
-        view.checkpoint, state: view.state.image, at: node, synced: synced, &promises)
-      consumers[store].follow(view.state.partitions, in: topic)
+        checkpoint, state: fold.image, at: node, synced: synced, &promises)
+      consumers[store].follow(fold.partitions, in: topic)
     } else if let cache = machine.cache {
       _ = try consumers[store].journal.observe(
         cache.checkpoint, state: cache.image, at: node, synced: synced, &promises)
@@ -146,15 +149,14 @@ struct PipelineRules: Invariants {
         synced: synced, &promises)
     }
     try stores[store].show(
-      machine.shownRows,
+      rows,
       committedThrough: configuration.decodesEarly ? database.head.position : .max,
       at: instant, by: source, &promises)
     while let (row, derived) = answers.popLast() {
       try stores[store].judge(answer: row, derived: derived, &promises)
       if stores[store].isLookAside { try consumers[store].judge(hit: row, of: source, &promises) }
     }
-    guard let view = machine.view else { return }
-    try consumers[store].judge(view.state, isServed: view.isServing, of: source, &promises)
+    if let fold { try consumers[store].judge(fold, isServed: isServed, of: source, &promises) }
   }
 
   /// Judges a committed change of the slot, the outbox or the decisions.

@@ -57,7 +57,7 @@ struct StoreGhost: Sendable {
     through head: UInt64, at instant: Instant, by source: SourceHistory, _ promises: inout Promises
   ) throws(InvariantViolation) {
     while let place = early.firstIndex(where: { $0.version <= head }) {
-      let (row, name) = (early.remove(at: place), name)
+      let row: RowVersion = early.remove(at: place)
       let isKept: Bool =
         source[row.key, source.index(of: row.key, at: row.version)].value == row.value
       try promises.check(
@@ -80,7 +80,6 @@ struct StoreGhost: Sendable {
       source.find(value, of: key, from: floor), { RowVersion.words(key, value: value) }
     )
     let earlier = index == nil ? source.find(value, of: key, from: 0) : nil
-    let name = name
     try promises.check(
       .viewCommitted, that: index ?? earlier != nil,
       otherwise: "a store shows a value that the database does not have",
@@ -104,7 +103,7 @@ struct StoreGhost: Sendable {
     _ partition: Int, of shown: SortedMap<UInt64, RowVersion>, by source: SourceHistory,
     _ promises: inout Promises
   ) throws(InvariantViolation) {
-    let keys = source.keys.filter { source.partition(of: $0) == partition }
+    let keys = source.keys.lazy.filter { source.partition(of: $0) == partition }
     let changes = source.changes[partition]
     var wrong = keys.count { shown[$0]?.value != folded[Int($0)] }
     guard wrong > 0 else { return }
@@ -117,7 +116,7 @@ struct StoreGhost: Sendable {
     }
     try promises.check(
       .prefix, that: wrong == 0, otherwise: "a view shows rows that never existed together",
-      detail: mismatch(among: keys, by: source))
+      detail: mismatch(among: Array(keys), by: source))
   }
 
   /// Names the newest row that it shows, and one that the database had replaced by then.

@@ -30,12 +30,12 @@ struct TopicGhost: Sendable {
   mutating func judge(
     _ record: TopicRecord, at offset: UInt64, by source: SourceHistory, _ promises: inout Promises
   ) throws(InvariantViolation) {
-    let place: Sentence = "offset \(offset) of partition \(record.partition)"
+    let place: () -> Sentence = { "offset \(offset) of partition \(record.partition)" }
     guard let event = ChangeEvent(record) else {
       return try promises.check(
         .tombstone, that: owed[record.key]?.popLast() != nil,
         otherwise: "the log has a tombstone without a delete",
-        detail: "\(place) is a tombstone for key \(Subject("key", name: record.key))")
+        detail: "\(place()) is a tombstone for key \(Subject("key", name: record.key))")
     }
     let row = event.row
     epoch = max(epoch, event.epoch)
@@ -54,7 +54,7 @@ struct TopicGhost: Sendable {
       try promises.check(
         .exactSnapshot, that: version.value == row.value,
         otherwise: "a snapshot row differs from the database",
-        detail: "\(place) has \(event.words), but the database had "
+        detail: "\(place()) has \(event.words), but the database had "
           + "\(RowVersion.words(row.key, value: version.value)) since LSN \(version.position)")
     case .begin:
       let covered = source.count(in: record.partition, through: row.version)
@@ -74,7 +74,8 @@ struct TopicGhost: Sendable {
   }
 
   private mutating func judge(
-    change row: RowVersion, at place: Sentence, by source: SourceHistory, _ promises: inout Promises
+    change row: RowVersion, at place: () -> Sentence, by source: SourceHistory,
+    _ promises: inout Promises
   ) throws(InvariantViolation) {
     let index = isOrdered ? source.index(of: row.key, at: row.version) : Int(row.version)
     let isCommitted =
@@ -83,13 +84,14 @@ struct TopicGhost: Sendable {
     try promises.check(
       .eventCommitted, that: isCommitted, otherwise: "the log has an uncommitted change",
       detail:
-        "\(place) has \(row.words) (version \(row.version)), which the database has not committed")
+        "\(place()) has \(row.words) (version \(row.version)), which the database has not committed"
+    )
     guard isOrdered, isCommitted else { return }
     let home = source.partition(of: row.key)
     let (count, next) = (source.count(in: home, through: row.version), published[home])
     try promises.check(
       .noGap, that: count <= next + 1, otherwise: "the log skips a committed change",
-      detail: "the topic went on to LSN \(row.version) at \(place), but the committed change "
+      detail: "the topic went on to LSN \(row.version) at \(place()), but the committed change "
         + "\(source.changes[home][next].words) at LSN \(source.changes[home][next].version) "
         + "was never published\(about: Subject.stream)"
         + "\(about: Subject.change(at: source.changes[home][next].version))")

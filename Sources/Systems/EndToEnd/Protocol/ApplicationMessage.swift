@@ -20,7 +20,7 @@ enum ApplicationMessage: WireMessage, DatabaseCarrier {
   }
 
   case database(ReplicatedDatabase.Message)
-  case log(ReplicatedLog.Message)
+  indirect case log(ReplicatedLog.Message)
   case call(Call)
   case reply(hop: Token, Answer)
   /// An item in the result of a cart's program; it cannot be taken back.

@@ -147,19 +147,19 @@ extension Service {
         publisher?.publish(records, for: number, &effects)
         return
       case .reply(let call, let answer):
-        jobs[number]?.plan.removeFirst()
+        jobs[existing: number].plan.removeFirst()
         effects.send(.reply(hop: call.hop, answer), to: call.hop.node)
       case .spawn(let work):
-        jobs[number]?.plan.removeFirst()
+        jobs[existing: number].plan.removeFirst()
         admit(work, &effects)
       case .replan:
         guard !isSuperseded(job.work) else { return jobs[number] = nil }
         let planner = Planner(id: id, design: design, rows: job.rows)
         do throws(Unread) {
           let plan = try planner.plan(job.work, &effects)
-          jobs[number]?.plan = plan
+          jobs[existing: number].plan = plan
         } catch {
-          jobs[number]?.query = error
+          jobs[existing: number].query = error
           return pool.submit(.select(error.keys), to: error.shard, for: number, &effects)
         }
       }

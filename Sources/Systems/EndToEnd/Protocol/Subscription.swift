@@ -57,31 +57,32 @@ struct Subscription: Sendable {
     _ message: ReplicatedLog.Message, from sender: NodeID,
     _ effects: inout Effects<ApplicationMessage>
   ) {
-    for partition in partitions where feeds[partition]?.backlog.isEmpty == true {
-      let items = feeds[partition]?.reader.act(&effects) { reader, sink in
+    for partition in partitions where feeds[existing: partition].backlog.isEmpty {
+      let items = feeds[existing: partition].reader.act(&effects) { reader, sink in
         reader.receive(message, from: sender, &sink)
         return reader.takeRecords()
       }
-      feeds[partition]?.backlog = items?.reversed() ?? []
+      feeds[existing: partition].backlog = items.reversed()
     }
   }
 
   /// Fetches for every partition without a backlog.
   mutating func poll(_ effects: inout Effects<ApplicationMessage>) {
-    for partition in partitions where feeds[partition]?.backlog.isEmpty == true {
-      feeds[partition]?.reader.act(&effects) { $0.poll(&$1) }
+    for partition in partitions where feeds[existing: partition].backlog.isEmpty {
+      feeds[existing: partition].reader.act(&effects) { $0.poll(&$1) }
     }
   }
 
   /// Begins to process a partition's next record, unless the last one is unfinished.
   mutating func next(in partition: Int, _ effects: inout Effects<ApplicationMessage>) -> LogEvent? {
-    guard feeds[partition]?.current == nil, let item = feeds[partition]?.backlog.popLast()
+    guard feeds[existing: partition].current == nil,
+      let item = feeds[existing: partition].backlog.popLast()
     else { return nil }
     guard let event = LogEvent(item.record) else { preconditionFailure("only services write") }
-    feeds[partition]?.current = item.next
-    feeds[partition]?.operation = event.operation
-    if feeds[partition]?.backlog.isEmpty == true {
-      feeds[partition]?.reader.act(&effects) { $0.poll(&$1) }
+    feeds[existing: partition].current = item.next
+    feeds[existing: partition].operation = event.operation
+    if feeds[existing: partition].backlog.isEmpty {
+      feeds[existing: partition].reader.act(&effects) { $0.poll(&$1) }
     }
     return event
   }
@@ -101,13 +102,13 @@ struct Subscription: Sendable {
 
   /// Lets the offset pass the record that is being processed.
   mutating func acknowledge(_ partition: Int) {
-    guard let position = feeds[partition]?.current else { return }
+    guard let position = feeds[existing: partition].current else { return }
     processed.positions[partition] = position
   }
 
   mutating func finish(_ partition: Int) {
     acknowledge(partition)
-    feeds[partition]?.current = nil
+    feeds[existing: partition].current = nil
   }
 
   mutating func storeOffsets(_ effects: inout Effects<ApplicationMessage>) {

@@ -26,7 +26,7 @@ enum ShopMessage: WireMessage, DatabaseCarrier {
   }
 
   case database(ReplicatedDatabase.Message)
-  case log(ReplicatedLog.Message)
+  indirect case log(ReplicatedLog.Message)
   /// The words of a `ShopCommand`, with the client's checksum.
   case command(Checksummed)
   case answer(sequence: Int, EventKey, ShopEvent.Kind)

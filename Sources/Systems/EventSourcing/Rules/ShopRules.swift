@@ -16,6 +16,8 @@ struct ShopRules: Invariants {
   /// The last position that the database has committed.
   private var position: UInt64 = 0
   private var watched: [Watched?]
+  /// The cache of each handler as it was last scanned, and after how many erasures.
+  private var scanned: SortedMap<NodeID, (Int, ContiguousArray<Aggregate>)> = SortedMap()
   private let auditor: NodeID?
 
   static var rules: [Rule] { ShopGhost.rules }
@@ -75,9 +77,13 @@ struct ShopRules: Invariants {
       try ghost.judgeProjector(model, keys: keys.values.flatMap(\.words), at: node)
     case .handler:
       guard let cache = machine.rest?.rest?.rest?.first?.wrapped.cache else { return }
+      let erasures: Int = ghost.streams[EventKey.erasures].events.count
+      guard erasures > 0, scanned[node].map({ $0 == (erasures, cache.values) }) != true else {
+        return
+      }
+      scanned[node] = (erasures, cache.values)
       try ghost.judgeMemory(
-        cache.values.flatMap(\.words), called: "aggregate cache", at: node,
-        erasures: ghost.streams[EventKey.erasures].events.count)
+        cache.values.flatMap(\.words), called: "aggregate cache", at: node, erasures: erasures)
     case nil: break
     }
   }

@@ -30,7 +30,9 @@ where
     .database(observation)
   }
 
-  @inlinable package static func unwrap(observation: Outer.Observation) -> Inner.Message.Observation? {
+  @inlinable package static func unwrap(observation: Outer.Observation) -> Inner.Message
+    .Observation?
+  {
     observation.asDatabase
   }
 }

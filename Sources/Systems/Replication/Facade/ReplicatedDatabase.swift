@@ -55,15 +55,33 @@ public struct ReplicatedDatabase: ClusterFacade {
     public mutating func forward(event: RuleEvent<Message>) throws(InvariantViolation) {
       try inner.observe(event: event)
     }
+
+    /// Passes on a step without a copy.
+    public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
+      try inner.observe(step: step)
+    }
+
+    /// Passes on a message without a copy.
+    public mutating func observeSend(
+      of message: Message, from sender: NodeID, to recipient: NodeID
+    ) throws(InvariantViolation) {
+      try inner.observeSend(of: message, from: sender, to: recipient)
+    }
   }
 
-  var node: Embedded<DatabaseFacadeLink>
+  /// One element, on the heap: every node of a host has room for this role, and its rules copy whole nodes.
+  private var storage: ContiguousArray<Embedded<DatabaseFacadeLink>>
+
+  var node: Embedded<DatabaseFacadeLink> {
+    _read { yield storage.span[0] }
+    _modify { yield &storage[0] }
+  }
 
   /// Creates a node in the role that the configuration gives it.
   public init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
-    node = try Embedded(id: id, configuration: configuration.cluster, recovery: recovery)
+    storage = [try Embedded(id: id, configuration: configuration.cluster, recovery: recovery)]
   }
 
   /// Handles an input.
@@ -85,7 +103,12 @@ public struct ReplicatedDatabase: ClusterFacade {
   public func name(of timer: RawTimer) -> String { node.name(ofRaw: timer) }
 
   /// Whether the node claims to lead.
-  public var isLeading: Bool { node.isLeading }
+  public var isLeading: Bool { node.inner.first?.wrapped.isLeading ?? node.isLeading }
+}
+
+extension ReplicatedDatabase: CustomReflectable {
+  /// The node, without its box.
+  public var customMirror: Mirror { Mirror(self, children: ["node": node]) }
 }
 
 /// Hides the family's message types behind the public ones.

@@ -62,7 +62,7 @@ extension Replica {
       effects.note("\(id) learns of epoch \(fetch.epoch) from \(node)")
       stepDown(&effects)
     }
-    var follower = followers[node, default: Follower(heardAt: effects.now)]
+    var follower = followers[node] ?? Follower(heardAt: effects.now)
     guard fetch.id > follower.latest else { return }
     (follower.latest, follower.heardAt, follower.parked) = (fetch.id, effects.now, fetch)
     if isLeading, fetch.epoch == epoch, shared(with: fetch) == fetch.end {
@@ -100,7 +100,7 @@ extension Replica {
     let bound = knowsBound ? committed : nil
     let isNews = !content.isEmpty || epoch > fetch.epoch || bound ?? .start > fetch.committed
     guard isNews || isDue else { return }
-    followers[node]?.parked = nil
+    followers[existing: node].parked = nil
     let shipment = Shipment(
       id: fetch.id, epoch: epoch, committed: bound, age: age(at: effects.now), content: content)
     effects.send(.shipment(shipment), to: node)

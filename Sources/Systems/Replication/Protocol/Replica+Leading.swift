@@ -71,8 +71,8 @@ extension Replica {
 
   /// Whether its lease lets it lead now, by its own clock.
   func mayLead(at now: LocalTime) -> Bool {
-    guard let leadership else { return false }
-    guard let end = leadership.leaseEnd, !defects.contains(.noFence) else { return true }
+    guard isLeading else { return false }
+    guard let end = leadership?.leaseEnd, !defects.contains(.noFence) else { return true }
     return now < end
   }
 
@@ -131,16 +131,17 @@ extension Replica {
 
   /// Up to where a writer who asks for so many copies can be answered.
   private func settled(at level: ConsistencyLevel?) -> LogPosition {
-    guard let level, let leadership else { return committed }
+    guard let level, let start = leadership?.start else { return committed }
     guard level != .one else { return max(committed, durable) }
     let copies = level == .all ? configuration.electorate.count : configuration.majority
     let rule = CopyRule(copies, of: configuration.electorate)
     let reached = rule.reached { copied(by: $0) }
-    return reached < leadership.start ? .start : min(committed, reached)
+    return reached < start ? .start : min(committed, reached)
   }
 
   /// Answers everyone whose record has the copies that it takes.
   mutating func answerWriters(_ effects: inout Effects<Message>) {
+    guard leadership?.writers.isEmpty == false else { return }
     let answered = leadership?.writers.filter { $0.position <= settled(at: $0.level) } ?? []
     guard !answered.isEmpty else { return }
     // Requests are numbered by each client for itself.

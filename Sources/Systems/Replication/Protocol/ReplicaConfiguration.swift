@@ -95,7 +95,7 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   }
 
   /// The servers that may lead, and count as copies: all but those that follow followers.
-  var electorate: [NodeID] { members.nodes.dropLast(cascading) }
+  var electorate: [NodeID] { cascading == 0 ? members.nodes : members.nodes.dropLast(cascading) }
 
   /// How many copies it takes where some servers keep synchronous ones.
   func rule(of members: [NodeID]) -> CopyRule {

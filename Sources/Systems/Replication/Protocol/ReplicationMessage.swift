@@ -4,7 +4,9 @@ import ProtocolKit
 import Workloads
 
 /// What the nodes of a replicated database send each other.
-enum ReplicationMessage: Sendable {
+///
+/// It is one word: a message is copied at every layer of a host, and again for the rules.
+indirect enum ReplicationMessage: Sendable {
   /// A user asks for something.
   case request(DatabaseRequest<ReplicationToken>)
   /// A user wants a row with an identifier of its own.

@@ -101,10 +101,13 @@ extension ReplicationInvariants {
     if isHealed, configuration.onLostFollower == .degrade {
       for node in replica.leadership?.rule.members ?? [] { ghosts[node].isInQuorum = true }
     }
-    for node in electorate {
-      guard let position = replica.followers[node]?.position,
-        position != ghosts[leader].counted[node] ?? .start
-      else { continue }
+    for index in replica.followers.keys.indices {
+      let (node, position) = (
+        replica.followers.keys[index], replica.followers.values[index].position
+      )
+      guard position != ghosts[leader].counted[node] ?? .start, electorate.contains(node) else {
+        continue
+      }
       ghosts[leader].counted[node] = position
       let place = replica.log.place(at: position)
       let epochs = ServerGhost.Epochs(ofLeader: replica.epoch, ofRecord: place.epoch)

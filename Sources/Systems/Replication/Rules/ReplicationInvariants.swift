@@ -91,10 +91,10 @@ struct ReplicationInvariants: Invariants, RuleKeeper {
     }
     if replica.log.end != ghosts[node].compared { try compareRecords(of: replica, at: node) }
     for place in deeds.indices { try judge(deeds[place], by: replica) }
-    if !deeds.isEmpty { deeds.removeAll(keepingCapacity: true) }
+    while !deeds.isEmpty { deeds.removeLast() }
     if isLeased(replica) == true { try judgeLease(of: replica) }
     for place in reports.indices { try judge(reports[place], by: replica) }
-    if !reports.isEmpty { reports.removeAll(keepingCapacity: true) }
+    while !reports.isEmpty { reports.removeLast() }
     if replica.committed != ghosts[node].committed {
       let isAdvance = replica.committed > ghosts[node].committed
       ghosts[node].committed = replica.committed
@@ -201,9 +201,9 @@ extension ReplicationInvariants {
     // Where a leader may do without followers, the policy names no number; elections will tell.
     guard level != nil || configuration.onLostFollower == .block else { return }
     counts[.copied] += 1
-    let owners = electorate.filter { isCopy(of: place, on: $0) }
     let needed = copies(for: level, among: electorate)
-    guard owners.count < needed else { return }
+    guard electorate.count(where: { isCopy(of: place, on: $0) }) < needed else { return }
+    let owners = electorate.filter { isCopy(of: place, on: $0) }
     throw ReplicationRule.copied.broken(
       "a leader acknowledged a record of which there were too few copies",
       detail: """

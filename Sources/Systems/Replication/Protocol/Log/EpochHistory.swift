@@ -38,12 +38,13 @@ struct EpochHistory: Hashable, Sendable {
   func shared(
     upTo end: LogPosition, with other: EpochHistory, upTo otherEnd: LogPosition
   ) -> LogPosition {
-    let common = zip(starts, other.starts).prefix { $0 == $1 }.count
-    let ends = [(self, end), (other, otherEnd)].map { history, end in
+    let most: Int = min(starts.count, other.starts.count)
+    let common: Int = (0..<most).first { starts[$0] != other.starts[$0] } ?? most
+    let bound = { (history: EpochHistory, end: LogPosition) in
       common < history.starts.count
         ? LogPosition(history.starts[common].position.number - 1) : end
     }
-    return common == 0 ? .start : min(ends[0], ends[1])
+    return common == 0 ? .start : min(bound(self, end), bound(other, otherEnd))
   }
 }
 
