@@ -2,7 +2,7 @@ public import Determinism
 public import ProtocolKit
 
 /// A node of the `replication` family, for clusters that embed the database: a server, coordinator, monitor or client.
-public struct ReplicatedDatabase: Facade {
+public struct ReplicatedDatabase: ClusterFacade {
   /// A message between its nodes, opaque to the host.
   public struct Message: WireMessage {
     /// What a node tells the rules, opaque to the host.
@@ -26,7 +26,7 @@ public struct ReplicatedDatabase: Facade {
   }
 
   /// The rules of all its roles.
-  public struct Rules: FacadeRules {
+  public struct Rules: CompositeRules {
     /// The nodes that are judged.
     public typealias Machine = ReplicatedDatabase
 
@@ -46,29 +46,50 @@ public struct ReplicatedDatabase: Facade {
       inner = .init(configuration: configuration.cluster, nodeCount: nodeCount)
     }
 
-    /// Judges an input.
-    public mutating func forward(_ input: RuleInput<Message>) throws(InvariantViolation) {
-      try inner.handle(input)
+    /// Whether the rules of any role ask for a kind of event.
+    public static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+      ReplicationMachine.Rules.watches(interest)
     }
 
-    /// Takes note of a fault.
-    public mutating func forward(_ notice: FaultNotice) { inner.handle(notice) }
+    /// Judges an event.
+    public mutating func forward(event: RuleEvent<Message>) throws(InvariantViolation) {
+      try inner.observe(event: event)
+    }
+
+    /// Passes on a step without a copy.
+    public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
+      try inner.observe(step: step)
+    }
+
+    /// Passes on a message without a copy.
+    public mutating func observeSend(
+      of message: Message, from sender: NodeID, to recipient: NodeID
+    ) throws(InvariantViolation) {
+      try inner.observeSend(of: message, from: sender, to: recipient)
+    }
   }
 
-  var node: Embedded<DatabaseFacadeLink>
+  /// One element, on the heap: every node of a host has room for this role, and its rules copy whole nodes.
+  private var storage: ContiguousArray<Embedded<DatabaseFacadeLink>>
+
+  var node: Embedded<DatabaseFacadeLink> {
+    _read { yield storage.span[0] }
+    _modify { yield &storage[0] }
+  }
 
   /// Creates a node in the role that the configuration gives it.
   public init(
     id: NodeID, configuration: Configuration, recovery: Recovery
   ) throws(RecoveryFailure) {
-    node = try Embedded(id: id, configuration: configuration.cluster, recovery: recovery)
+    storage = [try Embedded(id: id, configuration: configuration.cluster, recovery: recovery)]
   }
 
   /// Handles an input.
+  @discardableResult
   public mutating func forward(
-    _ input: NodeInput<Message>, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try node.handle(input, &effects)
+    input: MachineInput<Message>, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try node.handle(input: input, &effects)
   }
 
   /// Shows the node to the rules.
@@ -82,7 +103,12 @@ public struct ReplicatedDatabase: Facade {
   public func name(of timer: RawTimer) -> String { node.name(ofRaw: timer) }
 
   /// Whether the node claims to lead.
-  public var isLeading: Bool { node.isLeading }
+  public var isLeading: Bool { node.inner.first?.wrapped.isLeading ?? node.isLeading }
+}
+
+extension ReplicatedDatabase: CustomReflectable {
+  /// The node, without its box.
+  public var customMirror: Mirror { Mirror(self, children: ["node": node]) }
 }
 
 /// Hides the family's message types behind the public ones.
