@@ -107,7 +107,7 @@ extension Invariants {
   }
 
   /// Shows what a handler has asked of a journal that ended at `start`.
-  @inline(never)
+  @inlinable
   package mutating func observeJournal(
     _ requests: ContiguousArray<JournalRequest>, from start: JournalPosition, at node: NodeID
   ) throws(InvariantViolation) {
