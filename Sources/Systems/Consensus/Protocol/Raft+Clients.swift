@@ -14,8 +14,7 @@ extension Raft {
       if features.followerReads, let hint, case .query(let query) = request.body {
         return forward(query, of: client, request: request.id, to: hint, &effects)
       }
-      reply(.notLeader(hint: hint), to: client, request: request.id, &effects)
-      return
+      return reply(.notLeader(hint: hint), to: client, request: request.id, &effects)
     }
     switch request.body {
     case .openSession: propose(.openSession, for: client, request: request.id, &effects)
@@ -32,8 +31,7 @@ extension Raft {
   /// Puts a command of the leader's own behind the log; no client waits for its response.
   public mutating func propose(_ command: Application.Command, _ effects: inout Effects<Message>) {
     guard role.isLeader else { return }
-    append(
-      RaftEntry(term: term, payload: .command(.none, sequence: 0, command)), &effects)
+    append(RaftEntry(term: term, payload: .command(.none, sequence: 0, command)), &effects)
     replicate(&effects)
     finishStep(&effects)
   }
@@ -42,6 +40,7 @@ extension Raft {
     _ payload: RaftEntry<Application>.Payload, for client: NodeID, request: RequestID,
     _ effects: inout Effects<Message>
   ) {
+    // The target of a transfer must catch up with a log that stands still.
     guard tenure.transfer == nil else {
       return reply(.notLeader(hint: nil), to: client, request: request, &effects)
     }
@@ -111,18 +110,6 @@ extension Raft {
     case .sessionExpired:
       reply(.sessionExpired, to: waiting.client, request: waiting.request, &effects)
     }
-  }
-
-  /// Sends clients whose reads wait elsewhere; the fate of waiting commands is unknown, so those
-  /// clients hear nothing.
-  mutating func abandonLeadership(because reason: String, _ effects: inout Effects<Message>) {
-    effects.mark("leader-stepped-down")
-    effects.note("\(id) \(reason) and steps down as leader of term \(term)")
-    effects.cancelTimer(Timer.heartbeat)
-    for read in pendingReads where read.query != nil {
-      reply(.notLeader(hint: nil), to: read.client, request: read.request, &effects)
-    }
-    pendingReads.removeAll()
   }
 
   func reply(

@@ -1,7 +1,10 @@
 import Determinism
 import ProtocolKit
 
-/// How a server keeps its promises.
+/// How a server keeps its promises: dissertation, section 3.8.
+///
+/// Others act on a vote or an acknowledgement at once, and a loss of power takes back what is not synced. So whatever
+/// a message promises is in the journal and synced before the message leaves.
 extension Raft {
   /// Sends a message as soon as everything written so far is on the disk.
   mutating func promise(
@@ -21,15 +24,20 @@ extension Raft {
   }
 
   /// Drops entries that conflict with the leader's; the next entry written replaces them on disk.
-  mutating func truncate(from index: LogIndex) {
+  mutating func truncate(from index: LogIndex, _ effects: inout Effects<Message>) {
+    assert(index > log.start, "a snapshot stands for committed entries")
     if durableIndex < log.lastIndex, log.start < log.lastIndex,
-      configuration.defects.contains(.asyncAppendABA)
+      defects.contains(.asyncAppendABA)
     {
       staleSync = (log.position(at: log.lastIndex), log.lastIndex)
     }
-    if !configuration.defects.contains(.configurationNoRollback) { roster?.truncate(from: index) }
     log.truncate(from: index)
+    // The entries that take these places are not on the disk yet.
     durableIndex = min(durableIndex, index.previous)
+    if let kept = roster?.latest.index, kept >= index, defects.contains(.configurationNoRollback) {
+      return effects.note("\(id) keeps the configuration of the truncated entry \(kept) in force")
+    }
+    roster?.truncate(from: index)
   }
 
   /// The known bug that identifies a completed write by its index alone.
@@ -46,6 +54,8 @@ extension Raft {
 
   /// Ends every step: term and vote are written if they changed, and what was written gets synced.
   mutating func finishStep(_ effects: inout Effects<Message>) {
+    assert(log.start <= appliedIndex && appliedIndex == commitIndex, "what commits is applied")
+    assert(max(commitIndex, durableIndex) <= log.lastIndex, "both count entries of our log")
     writeHardState(&effects)
     guard effects.journalEnd > syncRequested else { return }
     syncRequested = effects.journalEnd
@@ -66,7 +76,8 @@ extension Raft {
   mutating func writeHardState(_ effects: inout Effects<Message>, isCopy: Bool = false) {
     guard isHardStateDirty else { return }
     isHardStateDirty = false
-    let vote = configuration.defects.contains(.lostVotedFor) ? nil : votedFor
+    var vote = votedFor
+    if defects.contains(.lostVotedFor) { vote = nil }
     if votedFor != nil, !isCopy {
       effects.note(
         "\(id) persists term \(term) with \(vote.map { "its vote for \($0)" } ?? "no vote")")

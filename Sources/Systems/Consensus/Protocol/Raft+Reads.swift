@@ -2,7 +2,20 @@ import Determinism
 import ProtocolKit
 
 /// How reads see the latest state without a log entry: ReadIndex, dissertation, section 6.4.
+///
+/// A leader may have been deposed without knowing it. If a quorum still follows it in a round that began after a read
+/// arrived, nobody else had committed anything by then, and its commit index covers every acknowledged write.
 extension Raft {
+  /// A query that waits for proof that we still lead, and for its index to be applied.
+  struct PendingRead: Sendable {
+    let client: NodeID
+    let request: RequestID
+    /// Nil for a follower's request for a read index.
+    let query: Application.Query?
+    let round: UInt64
+    var readIndex: LogIndex
+  }
+
   /// Answers a query once a majority has confirmed that we lead and its index is applied.
   ///
   /// Until the no-op of our term commits we may not know the latest commit index, so the read waits
@@ -11,7 +24,7 @@ extension Raft {
     _ query: Application.Query?, for client: NodeID, request: RequestID,
     _ effects: inout Effects<Message>
   ) {
-    if let query, configuration.defects.contains(.localLeaderRead) {
+    if let query, defects.contains(.localLeaderRead) {
       return answer(
         query, to: client, request: request, basis: "without a heartbeat round", &effects)
     }
@@ -20,17 +33,12 @@ extension Raft {
     var read = PendingRead(
       client: client, request: request, query: query, round: leadership.round + 1,
       readIndex: max(commitIndex, leadership.firstIndex))
-    if commitIndex < read.readIndex, configuration.defects.contains(.readIndexNoNoop) {
+    if commitIndex < read.readIndex, defects.contains(.readIndexNoNoop) {
       effects.note("\(id) takes \(commitIndex) as read index before its no-op has committed")
       read.readIndex = commitIndex
     }
-    if features.leaseReads, read.readIndex <= appliedIndex, holdsLease(at: effects.now) {
+    if features.leaseReads, read.readIndex <= appliedIndex, holdsLease(&effects) {
       effects.mark("lease-read")
-      if configuration.defects.contains(.leaseFromReply) {
-        effects.note("\(id) counts its lease from the arrival of replies, not from its heartbeat")
-      } else if configuration.defects.contains(.leaseNoDriftBound) {
-        effects.note("\(id) counts its lease as a whole election timeout, with no margin for drift")
-      }
       return serve(read, basis: "under its lease", &effects)
     }
     pendingReads.append(read)
@@ -41,10 +49,7 @@ extension Raft {
   /// Finds the latest round in which a majority agreed that we lead.
   mutating func confirmRound(_ effects: inout Effects<Message>) {
     guard !pendingReads.isEmpty, let leadership = role.leadership else { return }
-    let rounds = configuration.members.nodes.map {
-      $0 == id ? leadership.round : leadership.followers[$0].round
-    }
-    let confirmed = reached(rounds)
+    let confirmed = reachedByQuorum(own: leadership.round) { leadership.followers[$0].round }
     role.updateLeadership { $0.confirmedRound = max($0.confirmedRound, confirmed) }
     answerReads(&effects)
     let isNextRoundWanted = pendingReads.contains { $0.round > leadership.round }
@@ -66,25 +71,13 @@ extension Raft {
   private func serve(
     _ read: PendingRead, basis: @autoclosure () -> String, _ effects: inout Effects<Message>
   ) {
-    if let query = read.query {
-      return answer(query, to: read.client, request: read.request, basis: basis(), &effects)
-    }
-    send(
-      .readIndexReply(read: read.request.number), about: read.readIndex, to: read.client, &effects)
-    // Otherwise the follower would wait a heartbeat interval for the commit index.
-    guard let match = role.leadership?.followers[read.client].matchIndex,
-      let matchTerm = log.term(at: match)
-    else { return }
-    let append = AppendEntries<Application>(
-      term: term, previousIndex: match, previousTerm: matchTerm, entries: [],
-      commitIndex: commitIndex, round: 0, addressee: generation(of: read.client))
-    if match >= read.readIndex { effects.send(.append(append), to: read.client) }
+    guard let query = read.query else { return tellReadIndex(of: read, &effects) }
+    answer(query, to: read.client, request: read.request, basis: basis(), &effects)
   }
 
   func answer(
     _ query: Application.Query, to client: NodeID, request: RequestID,
-    basis: @autoclosure () -> String,
-    _ effects: inout Effects<Message>
+    basis: @autoclosure () -> String, _ effects: inout Effects<Message>
   ) {
     let response = state.application.answer(query)
     effects.note(

@@ -2,6 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// How entries reach a majority: dissertation, section 3.5, with its faster back-off.
+///
+/// A follower takes entries only behind one that it shares with the leader, so logs that agree on an entry agree on
+/// all before it. The leader's `nextIndex` is a guess that costs time if wrong; its `matchIndex` is knowledge.
 extension Raft {
   /// Tells every follower that we lead, and asks whether they agree.
   mutating func sendHeartbeats(_ effects: inout Effects<Message>) {
@@ -15,6 +18,7 @@ extension Raft {
   mutating func startRound(_ effects: inout Effects<Message>) {
     role.leadership?.round += 1
     if features.leaseReads { recordRound(at: effects.now) }
+    // Also to a follower whose window is full: if all of that was lost, only an answer to this one reopens it.
     for peer in peers { sendAppend(to: peer, mayBeEmpty: true, &effects) }
     // Where a server alone is a quorum, no follower's answer will end its round.
     if configuration.quorums.deciding == 1 || roster != nil { confirmRound(&effects) }
@@ -34,36 +38,44 @@ extension Raft {
     role.leadership?.followers[peer].inFlight = 0
   }
 
+  /// Sends a follower the entries that it is thought to lack, as far as its window allows.
   private mutating func sendAppend(
     to peer: NodeID, mayBeEmpty: Bool, _ effects: inout Effects<Message>
   ) {
-    guard let (round, progress) = role.leadership.map({ ($0.round, $0.followers[peer]) })
+    guard let (round, progress) = role.leadership.map({ ($0.round, $0.followers[peer]) }),
+      isReplica(peer)
     else { return }
-    guard roster == nil || isReplica(peer) else { return }
-    let hasRoom = progress.inFlight < configuration.maxAppendsInFlight
-    let previous = progress.nextIndex.previous
-    let isOffByOne = previous.next == log.start && configuration.defects.contains(.snapBoundary)
-    if isOffByOne { effects.note("\(id) sends \(peer) no snapshot for entry \(log.start)") }
-    if previous < log.start, !isOffByOne, let snapshot = log.snapshot {
-      guard features.snapshotChunkSize == nil else {
-        return sendInChunks(snapshot, to: peer, mayRepeat: mayBeEmpty, &effects)
-      }
-      if mayBeEmpty || hasRoom { send(snapshot, to: peer, in: round, &effects) }
+    assert(progress.matchIndex < progress.nextIndex, "what a follower has is not sent again")
+    let (next, hasRoom) = (progress.nextIndex, progress.inFlight < configuration.maxAppendsInFlight)
+    if next == log.start, defects.contains(.snapBoundary) {
+      effects.note("\(id) sends \(peer) no snapshot for entry \(log.start)")
+      if mayBeEmpty { send([], after: next.previous, to: peer, in: round, &effects) }
       return
     }
-    let entries =
-      hasRoom && !isOffByOne
-      ? log.entries(from: progress.nextIndex, atMost: configuration.maxEntriesPerAppend) : []
+    guard next > log.start else {
+      return sendSnapshot(to: peer, hasRoom: hasRoom, mayRepeat: mayBeEmpty, &effects)
+    }
+    let entries = hasRoom ? log.entries(from: next, atMost: configuration.maxEntriesPerAppend) : []
     guard mayBeEmpty || !entries.isEmpty else { return }
+    send(entries, after: next.previous, to: peer, in: round, &effects)
+    guard !entries.isEmpty else { return }
+    // The next batch does not wait for the answer (section 10.2.2).
+    role.updateLeadership {
+      $0.followers[peer].nextIndex = next.advanced(by: entries.count)
+      $0.followers[peer].inFlight += 1
+    }
+  }
+
+  /// Entries need not wait for our own disk: `advanceCommit` counts our copy only once it is there (section 10.2.1).
+  @inline(__always)
+  func send(
+    _ entries: [RaftEntry<Application>], after previous: LogIndex, to peer: NodeID,
+    in round: UInt64, _ effects: inout Effects<Message>
+  ) {
     let append = AppendEntries(
       term: term, previousIndex: previous, previousTerm: log.term(at: previous) ?? .zero,
       entries: entries, commitIndex: commitIndex, round: round, addressee: generation(of: peer))
     effects.send(.append(append), to: peer)
-    guard !entries.isEmpty else { return }
-    role.updateLeadership {
-      $0.followers[peer].nextIndex = progress.nextIndex.advanced(by: entries.count)
-      $0.followers[peer].inFlight += 1
-    }
   }
 
   /// Accepts a leader's entries if our log agrees with what comes before them.
@@ -80,54 +92,47 @@ extension Raft {
         outcome = .matched(commit(after: append, &effects))
       }
     }
+    // A deposed leader is refused, and learns our term. Rounds begin anew with every leadership, so its round is not
+    // echoed: the same server may lead again when the reply arrives.
     let previous = append.previousIndex
-    // Rounds begin anew with every leadership, so one of an earlier term proves nothing.
     var reply = AppendReply(
       term: term, round: append.term == term ? append.round : 0,
-      outcome: outcome ?? .conflict(at: previous, term: nil, first: previous))
+      outcome: outcome ?? .conflict(at: previous, term: nil, first: previous),
+      generation: generation)
     if version >= RaftRelease.tellsCommitInConflicts, case .conflict = reply.outcome {
       reply.committed = commitIndex
     }
-    reply.generation = generation
-    let isAtOnce = configuration.defects.contains(.ackBeforeFsync)
-    if effects.isNarrated, case .matched(let last) = reply.outcome, last > durableIndex {
-      effects.note(note(ofAcknowledging: last, isAtOnce: isAtOnce))
+    if defects.contains(.ackBeforeFsync) {
+      note(reply, deed: "acknowledges them at once", &effects)
+      return effects.send(.appendReply(reply), to: leader)
     }
-    if isAtOnce {
-      effects.send(.appendReply(reply), to: leader)
-    } else {
-      promise(.appendReply(reply), to: leader, &effects)
-    }
+    note(reply, deed: "will acknowledge them after its fsync", &effects)
+    promise(.appendReply(reply), to: leader, &effects)
   }
 
-  /// Commits as far as an append has verified our log, and returns that index; entries behind it may be stale.
+  /// Commits as far as an append has verified our log, and returns that index.
+  ///
+  /// Entries behind it may be those of a deposed leader, so they are neither committed nor acknowledged.
   private mutating func commit(
     after append: AppendEntries<Application>, _ effects: inout Effects<Message>
   ) -> LogIndex {
     let last = append.previousIndex.advanced(by: append.entries.count)
-    let hasMore = last < log.lastIndex
-    let commitsAll = hasMore && configuration.defects.contains(.commitMinLastIndex)
-    let acknowledgesAll = hasMore && configuration.defects.contains(.ackWholeLog)
-    if commitsAll || acknowledgesAll {
-      effects.note(
-        "\(id) takes its log up to entry \(log.lastIndex) for the leader's, verified up to \(last)")
+    commit(upTo: min(append.commitIndex, last), &effects)
+    if last < log.lastIndex, defects.contains(.commitMinLastIndex) {
+      effects.note(overreach(beyond: last))
+      commit(upTo: min(append.commitIndex, log.lastIndex), &effects)
     }
-    commit(upTo: min(append.commitIndex, commitsAll ? log.lastIndex : last), &effects)
-    return acknowledgesAll ? log.lastIndex : last
-  }
-
-  private func note(ofAcknowledging last: LogIndex, isAtOnce: Bool) -> Sentence {
-    let unsynced = (durableIndex.number..<last.number).suffix(64).map { LogIndex($0 + 1).subject }
-    let deed = isAtOnce ? "acknowledges them at once" : "will acknowledge them after its fsync"
-    return Sentence(
-      "\(id) has entries up to \(last), fsynced up to \(durableIndex), and \(deed)",
-      about: [id.subject] + unsynced)
+    if last < log.lastIndex, defects.contains(.ackWholeLog) {
+      effects.note(overreach(beyond: last))
+      return log.lastIndex
+    }
+    return last
   }
 
   /// Follows the leader of our term; false if we do, which makes two: the invariants report it.
   mutating func follow(_ leader: NodeID, _ effects: inout Effects<Message>) -> Bool {
     if case .leader = role { return false }
-    if isExtended { (leaderContact, preVotes) = (effects.now, nil) }
+    (leaderContact, preVotes) = (effects.now, nil)
     role = .follower(leader: leader)
     resetElectionTimer(&effects)
     return true
@@ -146,15 +151,16 @@ extension Raft {
   }
 
   /// Adds the entries that we lack; only a real conflict removes entries of ours.
+  ///
+  /// An append may be older than one that we have acknowledged, and the leader counts on those entries.
   private mutating func store(
     _ append: AppendEntries<Application>, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
     var index = append.previousIndex
-    if configuration.defects.contains(.truncateOnAnyAppend), max(index, commitIndex) < log.lastIndex
-    {
+    if defects.contains(.truncateOnAnyAppend), max(index, commitIndex) < log.lastIndex {
       let first = max(index, commitIndex).next
       effects.note("\(id) truncates its log from entry \(first) without looking for a conflict")
-      truncate(from: first)
+      truncate(from: first, &effects)
     }
     for entry in append.entries {
       index = index.next
@@ -173,10 +179,7 @@ extension Raft {
           \(id) truncates its log from entry \(index), which conflicts with the leader's entry \
           of term \(entry.term.number)
           """)
-        truncate(from: index)
-        if effects.isNarrated, let kept = roster?.latest.index, kept >= index {
-          effects.note("\(id) keeps the configuration of the truncated entry \(kept) in force")
-        }
+        truncate(from: index, &effects)
       }
       self.append(entry, &effects)
     }
@@ -187,11 +190,12 @@ extension Raft {
     _ reply: AppendReply, from follower: NodeID, _ effects: inout Effects<Message>
   ) {
     stepDownIfBehind(reply.term, &effects)
-    guard reply.term == term, var progress = role.leadership?.followers[follower] else { return }
-    if isExtended {
-      guard reply.generation == generation(of: follower) else { return }
-      hear(from: follower, round: reply.round, at: effects.now)
-    }
+    // An answer of an earlier term is about a log that either of us may have replaced since.
+    guard reply.term == term, var progress = role.leadership?.followers[follower],
+      reply.generation == generation(of: follower)
+    else { return }
+    if isExtended { hear(from: follower, round: reply.round, at: effects.now) }
+    // Replies arrive late, twice and out of order, so what is known only grows.
     progress.isResponsive = true
     progress.round = max(progress.round, reply.round)
     progress.inFlight = max(0, progress.inFlight - 1)
@@ -203,12 +207,13 @@ extension Raft {
     case .conflict(let index, let conflictTerm, let first):
       if index > progress.matchIndex {
         effects.mark("log-conflict")
+        // Skip the follower's whole term at once, but keep what we have of that term too.
         let sameTerm = conflictTerm.flatMap { log.lastIndex(of: $0, atMost: index) }
         let candidate = max(min(sameTerm?.next ?? first, index), noEarlier(than: reply.committed))
         progress.nextIndex = max(candidate, progress.matchIndex.next)
         progress.resendIndex = progress.nextIndex
         progress.inFlight = 0
-        if configuration.defects.contains(.nackHintAsMatch) {
+        if defects.contains(.nackHintAsMatch) {
           effects.note(
             "\(id) takes the rejection by \(follower) for a match up to \(candidate.previous)")
           progress.matchIndex = progress.nextIndex.previous
@@ -231,16 +236,30 @@ extension Raft {
 
   /// Commits what a majority has on disk, provided that it ends with an entry of our own term.
   ///
-  /// Entries of earlier terms are committed along with it, never by counting alone (figure 8).
+  /// An entry of an earlier term can be on a majority and still be overwritten, by a leader whose log ends in a later
+  /// term (figure 3.7). It is committed along with one of ours, which outranks every such log.
   mutating func advanceCommit(_ effects: inout Effects<Message>) {
     guard log.lastIndex > commitIndex, let followers = role.leadership?.followers else { return }
-    let copies = configuration.members.nodes.map {
-      $0 == id ? durableIndex : followers[$0].matchIndex
+    let agreed = reachedByQuorum(own: durableIndex) { followers[$0].matchIndex }
+    guard agreed > commitIndex else { return }
+    if defects.contains(.commitPriorTerm) {
+      return commit(upTo: min(agreed, log.lastIndex), &effects)
     }
-    let agreed = reached(copies)
-    let isOfOurTerm =
-      log.term(at: agreed) == term || configuration.defects.contains(.commitPriorTerm)
-    guard agreed > commitIndex, isOfOurTerm else { return }
-    commit(upTo: agreed, &effects)
+    if log.term(at: agreed) == term { commit(upTo: agreed, &effects) }
+  }
+
+  @inline(__always)
+  private func note(_ reply: AppendReply, deed: StaticString, _ effects: inout Effects<Message>) {
+    guard effects.isNarrated, case .matched(let last) = reply.outcome, last > durableIndex
+    else { return }
+    let unsynced = (durableIndex.number..<last.number).suffix(64).map { LogIndex($0 + 1).subject }
+    effects.note(
+      Sentence(
+        "\(id) has entries up to \(last), fsynced up to \(durableIndex), and \(deed)",
+        about: [id.subject] + unsynced))
+  }
+
+  private func overreach(beyond last: LogIndex) -> Sentence {
+    "\(id) takes its log up to entry \(log.lastIndex) for the leader's, verified up to \(last)"
   }
 }

@@ -2,6 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// How a log is kept short: dissertation, chapter 5.
+///
+/// A snapshot holds all that its entries have decided: the application, the sessions and the configuration.
 extension Raft {
   /// Replaces the entries that were applied by what they add up to, when there are many.
   mutating func shorten(_ effects: inout Effects<Message>) {
@@ -12,18 +14,19 @@ extension Raft {
     else { return }
     effects.mark("snapshot-taken")
     var complete = snapshot
-    if let roster {
-      let isLatest = configuration.defects.contains(.snapWrongConfiguration)
-      complete.configurations = [isLatest ? roster.latest : roster.version(at: appliedIndex)]
-      if isLatest, roster.latest.index > appliedIndex {
-        effects.note(
-          """
-          \(id) takes a snapshot up to entry \(appliedIndex) with the configuration of the later \
-          entry \(roster.latest.index)
-          """)
-      }
+    // A later configuration may still be truncated, and then this one is in force again.
+    if let roster { complete.configurations = [roster.version(at: appliedIndex)] }
+    if let latest = roster?.latest, latest.index > appliedIndex,
+      defects.contains(.snapWrongConfiguration)
+    {
+      effects.note(
+        """
+        \(id) takes a snapshot up to entry \(appliedIndex) with the configuration of the later \
+        entry \(latest.index)
+        """)
+      complete.configurations = [latest]
     }
-    if configuration.defects.contains(.snapDropsSessions) {
+    if defects.contains(.snapDropsSessions) {
       effects.note(
         "\(id) takes a snapshot up to entry \(appliedIndex) without its sessions"
           + "\(about: Subject.sessions(of: id))")
@@ -61,10 +64,15 @@ extension Raft {
   }
 
   /// Sends a follower what it cannot get entry by entry any more.
-  mutating func send(
-    _ snapshot: LogSnapshot<Application>, to peer: NodeID, in round: UInt64,
-    _ effects: inout Effects<Message>
+  @inline(never)
+  mutating func sendSnapshot(
+    to peer: NodeID, hasRoom: Bool, mayRepeat: Bool, _ effects: inout Effects<Message>
   ) {
+    guard let snapshot = log.snapshot, let round = role.leadership?.round else { return }
+    guard features.snapshotChunkSize == nil else {
+      return sendInChunks(snapshot, to: peer, mayRepeat: mayRepeat, &effects)
+    }
+    guard hasRoom || mayRepeat else { return }
     let message = InstallSnapshot(
       term: term, snapshot: snapshot, round: round, addressee: generation(of: peer))
     effects.send(.snapshot(message), to: peer)
@@ -88,7 +96,7 @@ extension Raft {
     }
     guard follow(leader, &effects), let snapshot = assemble(message, from: leader, &effects)
     else { return }
-    if snapshot.index < appliedIndex, configuration.defects.contains(.snapInstallOlder) {
+    if snapshot.index < appliedIndex, defects.contains(.snapInstallOlder) {
       effects.note(
         "\(id) restores a snapshot up to entry \(snapshot.index), which it has passed"
           + "\(about: Subject.sessions(of: id))")
@@ -100,8 +108,11 @@ extension Raft {
         "\(id) installs the snapshot of \(leader) up to entry \(snapshot.index)"
           + "\(about: Subject.sessions(of: id))")
       // Entries behind another one than the leader's are not the leader's either.
-      if log.term(at: snapshot.index) != snapshot.term { truncate(from: log.start.next) }
-      if configuration.defects.contains(.snapTermRegress) { term = snapshot.term }
+      if log.term(at: snapshot.index) != snapshot.term { truncate(from: log.start.next, &effects) }
+      if snapshot.term != term, defects.contains(.snapTermRegress) {
+        effects.note("\(id) goes back from term \(term) to the snapshot's term \(snapshot.term)")
+        term = snapshot.term
+      }
       state.restore(snapshot)
       write(snapshot, &effects)
     }

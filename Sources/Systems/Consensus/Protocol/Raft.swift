@@ -3,8 +3,9 @@ public import ProtocolKit
 
 /// A server of a replicated state machine, after Ongaro's dissertation (chapters 3 and 6).
 ///
-/// One rule governs persistence: whatever a message promises is in the journal and synced before
-/// the message leaves. `promise` enforces it by holding messages back until the sync is reported.
+/// Read the handlers below, then `Raft+Election`, `Raft+Replication` and `Raft+Persistence`: they are basic Raft.
+/// Each call into `Extensions` or `Membership` does nothing unless its option is on. An `if` that tests `defects` is
+/// a known bug, and the algorithm is what remains without it.
 public struct Raft<Application: ReplicatedApplication>: StateMachine {
   /// What servers and clients send each other.
   public typealias Message = RaftMessage<Application>
@@ -21,16 +22,6 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
     case heartbeat = 2
   }
 
-  /// A query that waits for proof that we still lead, and for its index to be applied.
-  struct PendingRead: Sendable {
-    let client: NodeID
-    let request: RequestID
-    /// Nil for a follower's request for a read index.
-    let query: Application.Query?
-    let round: UInt64
-    var readIndex: LogIndex
-  }
-
   /// This server.
   public let id: NodeID
   let configuration: RaftConfiguration
@@ -39,23 +30,23 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   /// The other servers.
   let peers: [NodeID]
 
-  /// The latest term this server has seen.
+  /// The latest term this server has seen; it never goes back, not even in a restart.
   public internal(set) var term = RaftTerm.zero
-  /// The candidate this server voted for in that term.
+  /// The candidate this server voted for in that term; it is durable before anyone hears of it.
   public internal(set) var votedFor: NodeID?
   /// The replicated log as this server has it.
   public internal(set) var log = RaftLog<Application>()
   /// Follower, candidate or leader.
   public internal(set) var role = RaftRole.follower(leader: nil)
-  /// The last entry known to be committed.
+  /// The last entry known to be committed; a restarted server learns it again from the leader.
   public internal(set) var commitIndex = LogIndex.zero
   /// The last entry that was applied.
   public internal(set) var appliedIndex = LogIndex.zero
-
-  /// Whether this server takes itself for the leader; another one may know better.
-  public var isLeading: Bool { role.isLeader }
-
   var state: SessionedApplication<Application>
+  var pendingReads: [PendingRead] = []
+  /// The shortest election timeout, where it adapts.
+  var electionTimeout: AdaptiveTimeout?
+
   /// The last entry that is on this server's disk.
   var durableIndex = LogIndex.zero
   /// What waits for the disk before it is told.
@@ -64,18 +55,15 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   var compaction = JournalCompaction()
   var syncRequested = JournalPosition.start
   var isHardStateDirty = false
-  var pendingReads: [PendingRead] = []
-  /// The shortest election timeout, where it adapts.
-  var electionTimeout: AdaptiveTimeout?
+  /// For a known bug: the fsync that was under way for entries that were truncated since.
+  var staleSync: (position: JournalPosition, index: LogIndex)?
 
-  /// Whether any of `features` is on; basic Raft pays for nothing but this test.
+  /// Whether any of `features` is on; the stored properties from here on serve them alone.
   let isExtended: Bool
-  var features: RaftFeatures { _read { yield configuration.features } }
   /// Nil where membership is fixed.
   var roster: Roster?
   /// Which disk this server runs on: zero for its first, else the incarnation that found it empty.
   var generation: UInt16 = 0
-  var input: RaftInput = RaftInput()
   var leaderContact: LocalTime?
   /// Who has granted a pre-vote; nil unless we are asking.
   var preVotes: NodeSet?
@@ -85,8 +73,11 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   var lastRead: UInt64
   /// The chunks of a snapshot that have arrived, and the term of their sender.
   var incoming: (term: RaftTerm, index: LogIndex, parts: [LogSnapshot<Application>])?
-  /// For a known bug: the fsync that was under way for entries that were truncated since.
-  var staleSync: (position: JournalPosition, index: LogIndex)?
+
+  /// Whether this server takes itself for the leader; another one may know better.
+  public var isLeading: Bool { role.isLeader }
+  var features: RaftFeatures { _read { yield configuration.features } }
+  @inline(__always) var defects: RaftDefects { configuration.defects }
 
   /// Creates a server from what survived in its journal.
   public init(
@@ -108,17 +99,12 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
     if configuration.adaptsElectionTimeout {
       electionTimeout = AdaptiveTimeout(atLeast: configuration.electionTimeout)
     }
-    let reusesNumbers = configuration.defects.contains(.readIndexIDReuse)
-    lastRead = reusesNumbers ? 0 : UInt64(recovery.incarnation) << 32
-    if let seats = configuration.initialSeats {
-      let generations = configuration.members.nodes.map { _ in UInt64(0) }
-      roster = Roster(Roster.Version(index: .zero, seats: seats, generations: generations))
-    }
+    lastRead = UInt64(recovery.incarnation) << 32
+    roster = configuration.initialSeats.map { Roster($0, of: configuration.members.count) }
     if features.replacesWiped, recovery.records.isEmpty {
       // The first record tells a later restart from a wipe.
       isHardStateDirty = true
-      let keepsIdentity = configuration.defects.contains(.reincarnateWipedMember)
-      generation = keepsIdentity ? 0 : UInt16(clamping: recovery.incarnation)
+      generation = UInt16(clamping: recovery.incarnation)
     }
     try recovery.replay(VersionedRaftRecord<Application>.self) { content, position in
       guard content.version <= recovery.version else {
@@ -156,11 +142,7 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   /// Records that a crashed process wrote may not be on the disk yet, so the journal is synced
   /// first; until then nothing is promised on their strength.
   public mutating func start(_ effects: inout Effects<Message>) {
-    // We may have promised a lease just before the restart.
-    if features.leaseReads { leaderContact = effects.now }
-    if configuration.defects.contains(.readIndexIDReuse), term > .zero {
-      effects.note("\(id) numbers its follower reads from 1 again")
-    }
+    startExtensions(&effects)
     if term > .zero {
       effects.note(
         """
@@ -176,11 +158,10 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   public mutating func receive(
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    if isExtended { input = message.input(from: sender, at: effects.now, generation: generation) }
     switch message {
     case .requestVote(let request):
-      if let signal = request.signal {
-        receive(signal, in: request, from: sender, &effects)
+      if request.isSignal {
+        receive(signal: request, from: sender, &effects)
       } else {
         receive(request, from: sender, &effects)
       }
@@ -200,11 +181,8 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
 
   /// Handles a timer.
   public mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
-    if isExtended {
-      input = RaftInput(kind: timer == .heartbeat ? .heartbeatTimer : .other, time: effects.now)
-    }
     switch timer {
-    case .election: if isExtended { campaign(&effects) } else { startElection(&effects) }
+    case .election: if features.preVote { campaign(&effects) } else { startElection(&effects) }
     case .heartbeat:
       if features.checkQuorum { checkQuorum(&effects) }
       sendHeartbeats(&effects)
@@ -217,7 +195,6 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
   public mutating func journalSynced(
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) {
-    if isExtended { input = RaftInput(time: effects.now) }
     gate.open(through: position, &effects)
     compaction.synced(position, &effects)
     shorten(&effects)

@@ -18,7 +18,7 @@ extension RaftMessage {
   /// Raft promises nothing on links that deliver such messages.
   public func corrupted(_ draw: Draw) -> RaftMessage? {
     switch self {
-    case .requestVote(let request) where request.signal != nil: nil
+    case .requestVote(let request) where request.isSignal: nil
     case .requestVote(let request):
       .requestVote(
         RequestVote(

@@ -48,8 +48,8 @@ public struct Candidacy: Sendable {
   var votes = NodeSet()
   /// The journal record that holds this server's vote for itself.
   var ownVote: JournalPosition
-  /// For a known bug: how many duplicates were counted.
-  var repeatedVotes: Int = 0
+  /// How many votes elect where membership is fixed.
+  var quorum: Int
 }
 
 /// What a leader keeps in mind.

@@ -50,6 +50,8 @@ struct ExtensionRules: Invariants {
 
   static var rules: [Rule] { Keeper.rules + TotalOrder.rules }
 
+  static var watchesSteps: Bool { true }
+
   var exercised: [Int] { keeper.exercised + order.exercised }
 
   var caveats: Caveats {
@@ -75,6 +77,8 @@ struct ExtensionRules: Invariants {
     if let seats = configuration.initialSeats { configurations = [(.zero, seats)] }
   }
 
+  mutating func observe(step: MachineStep<Server.Message>) { inputs.step = step }
+
   mutating func observeSend(of message: Server.Message, from sender: NodeID, to node: NodeID) {
     switch message {
     case .request(let request):
@@ -84,11 +88,11 @@ struct ExtensionRules: Invariants {
     case .reply(let reply): replies.append((reply, node))
     case .voteReply(let term, let isGranted):
       if isGranted { support[node][term, default: Support()].votes.insert(sender) }
-    case .requestVote(let envelope):
-      if envelope.signal == .preVoteReply(isGranted: true) {
-        support[node][envelope.term, default: Support()].preVotes.insert(sender)
-      } else if envelope.signal == .timeoutNow {
-        support[node][envelope.term.next, default: Support()].isHeir = true
+    case .requestVote(let signal):
+      if let reply = signal.asPreVoteReply, reply.isGranted {
+        support[node][reply.term, default: Support()].preVotes.insert(sender)
+      } else if let order = signal.asTimeoutNow {
+        support[node][order.term.next, default: Support()].isHeir = true
       }
     case .appendReply(let reply):
       guard !configurations.isEmpty, case .matched(let index) = reply.outcome else { return }

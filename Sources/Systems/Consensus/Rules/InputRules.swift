@@ -3,6 +3,8 @@ import ProtocolKit
 
 /// The rules about how a server reacts to what it has received, on its own clock.
 struct InputRules: Sendable {
+  /// The step that is being judged.
+  var step: MachineStep<ExtensionRules.Server.Message> = MachineStep(.start, at: NodeID(0))
   /// When each server last accepted a leader's message.
   private var followed: MemberMap<LocalTime?>
   /// When a leader last got an append reply from a follower, and when any sign of life.
@@ -20,48 +22,63 @@ struct InputRules: Sendable {
     by keeper: inout ExtensionRules.Keeper
   ) throws(InvariantViolation) {
     if server.isLeading, !before.isLeader {
-      let time = server.input.time
-      contacts[server.id] = MemberMap(repeating: (time, time), of: server.configuration.members)
+      contacts[server.id] = MemberMap(
+        repeating: (step.now, step.now), of: server.configuration.members)
     }
-    try judgeInput(of: server, before: before, by: &keeper)
+    if case .message(let message, let sender) = step.input {
+      try judge(message, from: sender, at: server, termBefore: before.term, by: &keeper)
+    } else if case .timer(let timer) = step.input, before.isLeader, server.features.checkQuorum,
+      ExtensionRules.Server.Timer(rawValue: timer.rawValue) == .heartbeat
+    {
+      try checkQuorum(of: server, in: before.seats, by: &keeper)
+    }
     if before.isLeader, server.isLeading, let earlier = before.seats, let seats = server.seats {
       let demoted = (earlier.voters & seats.staging) - seats.replaced
       if !demoted.isEmpty { try checkDemotion(of: demoted, to: seats, at: server, by: &keeper) }
     }
   }
 
-  private mutating func judgeInput(
-    of server: ExtensionRules.Server, before: ExtensionRules.Ghost,
-    by keeper: inout ExtensionRules.Keeper
+  /// A message for an earlier disk, and a signal that names no term of its sender, oblige a server to nothing.
+  @inline(__always)
+  private mutating func judge(
+    _ message: ExtensionRules.Server.Message, from sender: NodeID,
+    at server: ExtensionRules.Server, termBefore: RaftTerm, by keeper: inout ExtensionRules.Keeper
   ) throws(InvariantViolation) {
-    let (node, input, features) = (server.id, server.input, server.features)
-    switch input.kind {
-    case .other: return
-    case .heartbeatTimer:
-      guard features.checkQuorum, before.isLeader else { return }
-      return try checkQuorum(of: server, in: before.seats, by: &keeper)
-    case .voteRequest:
-      guard features.leaseReads, let since = followed[node],
-        input.time - since < server.configuration.electionTimeout
+    let (node, now): (NodeID, LocalTime) = (server.id, step.now)
+    var told: RaftTerm = .zero
+    switch message {
+    case .append(let append) where append.addressee == server.generation:
+      told = append.term
+      if told == server.term { followed[node] = now }
+    case .snapshot(let part) where part.addressee == server.generation:
+      told = part.term
+      if told == server.term { followed[node] = now }
+    case .appendReply(let reply):
+      told = reply.term
+      if told == server.term { contacts[node][sender] = (now, now) }
+    case .voteReply(let term, _): told = term
+    case .requestVote(let signal) where signal.isSignal:
+      if let reply = signal.asPreVoteReply, !reply.isGranted { told = reply.term }
+      if let wanted = signal.asChunkWanted {
+        (told, contacts[node][sender].any) = (wanted.term, now)
+      }
+    case .requestVote(let request):
+      guard server.features.leaseReads, !request.isTransfer, let since = followed[node],
+        now - since < server.configuration.electionTimeout
       else { return }
-      return try keeper.require(
-        .leasePromise, that: server.term == before.term,
+      try keeper.require(
+        .leasePromise, that: server.term == termBefore,
         otherwise: "a server joined an election while a lease may rest on it",
         detail: """
-          \(node) enters term \(server.term) for \(input.sender), \(input.time - since) after it \
-          last followed a leader
+          \(node) enters term \(server.term) for \(sender), \(now - since) after it last followed a \
+          leader
           """)
-    case .fromLeader: if input.term == server.term { followed[node] = input.time }
-    case .appendReply:
-      if input.term == server.term { contacts[node][input.sender] = (input.time, input.time) }
-    case .chunkRequest: contacts[node][input.sender].any = input.time
-    case .voteReply: break
+    case .append, .snapshot, .request, .reply: return
     }
-    guard input.term > before.term else { return }
+    guard told > termBefore else { return }
     try keeper.require(
-      .termAdoption, that: server.term >= input.term,
-      otherwise: "a server ignored a later term",
-      detail: "\(node) stays in term \(server.term), but \(input.sender) told it of \(input.term)")
+      .termAdoption, that: server.term >= told, otherwise: "a server ignored a later term",
+      detail: "\(node) stays in term \(server.term), but \(sender) told it of \(told)")
   }
 
   private func checkDemotion(
@@ -78,7 +95,7 @@ struct InputRules: Sendable {
         """)
     // Replies of a wiped disk do not count.
     for node in demoted.nodes where !features.replacesWiped {
-      let silence = server.input.time - contacts[server.id][node].reply
+      let silence = step.now - contacts[server.id][node].reply
       try keeper.require(
         .deadServerCleanup, that: features.deadServerThreshold.map { silence > $0 } ?? false,
         otherwise: "a voter that is in contact was demoted",
@@ -95,7 +112,7 @@ struct InputRules: Sendable {
     func isInContact(_ peer: NodeID) -> Bool {
       let contact = contacts[node][peer]
       return peer == node
-        || server.input.time - (server.isLeading ? contact.any : contact.reply) <= limit
+        || step.now - (server.isLeading ? contact.any : contact.reply) <= limit
     }
     let hasQuorum =
       seats?.isQuorum(isInContact)

@@ -121,7 +121,7 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   ) throws(InvariantViolation) {
     switch message {
     case .requestVote(let request):
-      guard request.signal == nil else { return }
+      guard !request.isSignal else { return }
       try tell(term: request.term, by: sender)
       try tell(voteFor: sender, in: request.term, by: sender)
       try checkClaim(request, by: sender)

@@ -21,10 +21,14 @@ extension Raft {
     let server = ServerSet([dead])
     (next.voters, next.learners) = (seats.voters - server, seats.learners | server)
     next.staging = seats.staging | server
-    let hasFloor = !configuration.defects.contains(.autopilotBreaksQuorum)
-    guard !hasFloor || next.voters.count >= features.minQuorum,
-      next.voters.count(where: { isActive($0, at: now) }) > next.voters.count / 2
+    guard next.voters.count(where: { isActive($0, at: now) }) > next.voters.count / 2
     else { return nil }
+    var fewest: Int = features.minQuorum
+    if next.voters.count < fewest, defects.contains(.autopilotBreaksQuorum) {
+      effects.note("\(id) lets the voters shrink below min_quorum")
+      fewest = 0
+    }
+    guard next.voters.count >= fewest else { return nil }
     // What it has acknowledged so far must not count as having caught up.
     role.leadership?.followers[dead].matchIndex = .zero
     effects.mark("dead-server-demoted")

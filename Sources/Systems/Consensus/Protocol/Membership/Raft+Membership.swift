@@ -2,6 +2,10 @@ import Determinism
 import ProtocolKit
 
 /// How the set of servers changes: dissertation, chapter 4.
+///
+/// Every quorum of a configuration meets every quorum of the next: they differ in one voter, or one of them is joint.
+/// Only the configuration of the leader or candidate counts, so a server takes entries and grants votes whatever its
+/// own says: it may lack the very entry that makes it a voter.
 extension Raft {
   /// The configuration in force; nil where membership is fixed.
   var seats: Seats? { roster?.latest.seats }
@@ -12,17 +16,20 @@ extension Raft {
     UInt16(truncatingIfNeeded: roster?.latest.generations[node.denseIndex] ?? 0)
   }
 
-  /// The highest of the servers' values that a replication quorum has reached.
+  /// The highest value that a replication quorum has reached; our own counts only while we are a voter.
   @inline(__always)
-  func reached<Value: Comparable>(_ values: [Value]) -> Value {
-    seats?.reached(values, defects: configuration.defects) ?? configuration.quorums.reached(values)
+  func reachedByQuorum<Value: Comparable>(own: Value, others: (NodeID) -> Value) -> Value {
+    let values: [Value] = configuration.members.nodes.map { $0 == id ? own : others($0) }
+    return seats?.reached(values, defects: defects) ?? configuration.quorums.reached(values)
   }
 
-  /// Whether some servers elect a leader in the configuration in force; nil where membership is fixed.
-  func isMajority(_ nodes: NodeSet) -> Bool? {
-    guard seats != nil else { return nil }
-    return reached(configuration.members.nodes.map { nodes.contains($0) ? 1 : 0 }) == 1
+  /// Whether some votes elect a leader: so many where membership is fixed, else a majority of the voters.
+  func elects(_ votes: NodeSet, quorum: Int) -> Bool {
+    guard seats != nil else { return votes.count >= quorum }
+    return reachedByQuorum(own: votes.contains(id) ? 1 : 0) { votes.contains($0) ? 1 : 0 } == 1
   }
+
+  func isVoter(_ node: NodeID) -> Bool { seats?.allVoters.contains(node) ?? true }
 
   /// Whether we vote, or may still be needed to commit our own removal (section 4.2.2).
   var mayCampaign: Bool {
@@ -36,10 +43,11 @@ extension Raft {
   }
 
   /// Whether a server gets our entries; a removed one does until its removal commits.
+  @inline(__always)
   func isReplica(_ node: NodeID) -> Bool {
-    guard let roster else { return true }
-    return (roster.latest.seats.members | roster.version(at: commitIndex).seats.members)
-      .contains(node)
+    guard let seats else { return true }
+    return seats.members.contains(node)
+      || roster?.version(at: commitIndex).seats.members.contains(node) == true
   }
 
   /// Whether a message is for an earlier disk of ours; if it is a leader's, we say who we are now.
@@ -55,12 +63,14 @@ extension Raft {
 
   /// One change at a time, and none before an entry of our term has committed.
   ///
-  /// Without the latter, an earlier leader's uncommitted change could compete with ours.
+  /// The latter is Ongaro's correction of 2015. An earlier leader's uncommitted change and ours can be two voters
+  /// apart, with disjoint quorums; once a quorum of the common configuration has our no-op, that leader's log loses.
   private var mayReconfigure: Bool {
     guard let roster, roster.latest.index <= commitIndex, let first = role.leadership?.firstIndex,
       tenure.transfer == nil
     else { return false }
-    return commitIndex >= first || configuration.defects.contains(.memberNoTermCommit)
+    if defects.contains(.memberNoTermCommit) { return true }
+    return commitIndex >= first
   }
 
   /// Takes the next step that the configuration or the script asks of a leader.
@@ -139,6 +149,7 @@ extension Raft {
   }
 
   private mutating func propose(_ seats: Seats, _ effects: inout Effects<Message>) {
+    assert(roster?.latest.index ?? .zero <= commitIndex, "changes do not overlap")
     append(RaftEntry(term: term, payload: .noop, seats: seats), &effects)
     effects.mark("configuration-appended")
     if seats.isJoint { effects.mark("joint-consensus-entered") }
@@ -150,7 +161,7 @@ extension Raft {
     replicate(&effects)
   }
 
-  /// A leader whose removal has committed hands over to the voter with the longest log.
+  /// A leader that is no voter in the committed configuration hands over to the voter with the longest log.
   private mutating func retire(among voters: ServerSet, _ effects: inout Effects<Message>) {
     guard let followers = role.leadership?.followers,
       let heir = voters.nodes.max(by: { followers[$0].matchIndex < followers[$1].matchIndex })

@@ -17,6 +17,11 @@ struct Roster: Sendable {
 
   init(_ first: Version) { latest = first }
 
+  /// The configuration before the first entry, with every server on its first disk.
+  init(_ seats: Seats, of servers: Int) {
+    latest = Version(index: .zero, seats: seats, generations: Array(repeating: 0, count: servers))
+  }
+
   /// The configuration in force at an index from the snapshot's on.
   @inline(__always)
   func version(at index: LogIndex) -> Version {

@@ -4,7 +4,6 @@ import ProtocolKit
 /// How a snapshot travels in chunks, one at a time: dissertation, figure 5.3.
 extension Raft {
   /// Begins a transfer to a follower, or repeats its current chunk.
-  @inline(never)
   mutating func sendInChunks(
     _ snapshot: LogSnapshot<Application>, to peer: NodeID, mayRepeat: Bool,
     _ effects: inout Effects<Message>
@@ -20,8 +19,11 @@ extension Raft {
 
   /// Goes on where a follower says; going back waits for the heartbeat, so that duplicates do not multiply.
   mutating func sendChunk(
-    _ wanted: Int, of index: LogIndex, wantedBy peer: NodeID, _ effects: inout Effects<Message>
+    _ wanted: Int, of index: LogIndex, wantedBy peer: NodeID, in peerTerm: RaftTerm,
+    _ effects: inout Effects<Message>
   ) {
+    stepDownIfBehind(peerTerm, &effects)
+    guard peerTerm == term, role.isLeader else { return }
     guard let (snapshot, chunk) = tenure.snapshots[peer], snapshot.index == index else { return }
     hear(from: peer, round: 0, at: effects.now)
     tenure.snapshots[peer] = (snapshot, wanted)
@@ -51,6 +53,7 @@ extension Raft {
   ) -> LogSnapshot<Application>? {
     let part = message.snapshot
     guard let (number, isLast) = message.chunk, part.index > commitIndex else { return part }
+    // Two leaders' snapshots of one index need not list their contents alike, so their chunks are not mixed.
     if incoming?.term != term || incoming?.index != part.index { incoming = (term, part.index, []) }
     if incoming?.parts.count == Int(number) {
       incoming?.parts.append(part)

@@ -28,6 +28,17 @@ extension Raft {
     send(.readIndex(read: lastRead), to: leader, &effects)
   }
 
+  /// Gives a follower its read index, and our commit index, for which it would otherwise wait a heartbeat interval.
+  func tellReadIndex(of read: PendingRead, _ effects: inout Effects<Message>) {
+    let follower: NodeID = read.client
+    send(.readIndexReply(read: read.request.number), about: read.readIndex, to: follower, &effects)
+    guard let match = role.leadership?.followers[follower].matchIndex, match >= read.readIndex,
+      log.term(at: match) != nil
+    else { return }
+    send([], after: match, to: follower, in: 0, &effects)
+  }
+
+  /// An index holds only for the read that asked for it: a later read may have to see later commits.
   mutating func learn(readIndex: LogIndex, of number: UInt64) {
     guard let place = followerReads.firstIndex(where: { $0.number == number }) else { return }
     followerReads[place].index = followerReads[place].index ?? readIndex

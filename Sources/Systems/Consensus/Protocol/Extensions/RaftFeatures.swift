@@ -43,12 +43,6 @@ extension RaftConfiguration {
     return Seats(voters: ServerSet(members.nodes.prefix(features.initialVoters ?? members.count)))
   }
 
-  /// How long a lease lasts on the leader's clock: it may be the slowest, and a follower's the fastest.
-  var leaseDuration: Nanoseconds {
-    let drift = defects.contains(.leaseNoDriftBound) ? 0 : (features.maxClockDrift + 999) / 1_000
-    return electionTimeout / (1_000_000 + drift) * (1_000_000 - drift)
-  }
-
   /// What is wrong with the extensions.
   var featureComplaint: ConfigurationComplaint? {
     if features.leaseReads, !features.checkQuorum {

@@ -1,23 +1,18 @@
 import Determinism
 import ProtocolKit
 
-/// The messages of Raft's extensions; each travels in a `RequestVote`, whose other fields it may use.
+/// The kinds of the extensions' messages.
+///
+/// `RaftMessage` is released and gets no cases, so each travels in a `RequestVote` and borrows its term and index.
+/// The accessors below give them back under their own names.
 enum RaftSignal: Hashable, Sendable {
-  /// Whether the recipient would vote for the sender in the envelope's term.
   case preVote
-  /// A grant has the term that was asked about, a refusal the voter's own.
   case preVoteReply(isGranted: Bool)
-  /// The leader tells its successor to start an election.
   case timeoutNow
-  /// A follower asks for a read index.
   case readIndex(read: UInt64)
-  /// The leader confirms the envelope's index for a follower's read.
   case readIndexReply(read: UInt64)
-  /// Which chunk of the snapshot at the envelope's index a follower needs next.
   case chunkWanted(Int)
-  /// The sender has a newer disk than the one that the leader has addressed.
   case wiped(generation: UInt16)
-  /// An operator's request.
   case change(ChangeRequest)
 
   func visitFields(_ visitor: inout some FieldVisitor) {
@@ -59,6 +54,43 @@ enum RaftSignal: Hashable, Sendable {
   }
 }
 
+extension RequestVote {
+  /// Whether this is the envelope of a signal, and asks for no vote.
+  var isSignal: Bool { if case .some = signal { true } else { false } }
+
+  /// The request that the sender would make if it started an election.
+  var asPreVote: RequestVote? { if case .preVote = signal { self } else { nil } }
+
+  /// A grant has the term that was asked about, a refusal the voter's own.
+  var asPreVoteReply: (term: RaftTerm, isGranted: Bool)? {
+    if case .preVoteReply(let isGranted) = signal { (term, isGranted) } else { nil }
+  }
+
+  /// The leader of a term tells its successor to start an election.
+  var asTimeoutNow: (term: RaftTerm, addressee: UInt16)? {
+    if case .timeoutNow = signal { (term, addressee) } else { nil }
+  }
+
+  /// The number of a follower's read that needs a read index.
+  var asReadIndex: UInt64? { if case .readIndex(let read) = signal { read } else { nil } }
+
+  /// The index that the leader has confirmed for such a read.
+  var asReadIndexReply: (read: UInt64, index: LogIndex)? {
+    if case .readIndexReply(let read) = signal { (read, lastIndex) } else { nil }
+  }
+
+  /// The chunk that a follower needs next, of the snapshot up to an index.
+  var asChunkWanted: (term: RaftTerm, chunk: Int, snapshot: LogIndex)? {
+    if case .chunkWanted(let chunk) = signal { (term, chunk, lastIndex) } else { nil }
+  }
+
+  /// The generation of the sender's disk, which is not the one that the leader has addressed.
+  var asWiped: UInt16? { if case .wiped(let generation) = signal { generation } else { nil } }
+
+  /// An operator's request.
+  var asChange: ChangeRequest? { if case .change(let request) = signal { request } else { nil } }
+}
+
 extension Raft {
   /// Sends a signal; none promises anything about the disk.
   func send(
@@ -68,38 +100,5 @@ extension Raft {
     var envelope = RequestVote(term: term ?? self.term, lastIndex: index, lastTerm: log.lastTerm)
     (envelope.signal, envelope.addressee) = (signal, generation(of: node))
     effects.send(.requestVote(envelope), to: node)
-  }
-
-  @inline(never)
-  mutating func receive(
-    _ signal: RaftSignal, in envelope: RequestVote, from sender: NodeID,
-    _ effects: inout Effects<Message>
-  ) {
-    switch signal {
-    case .preVote: answerPreVote(envelope, from: sender, &effects)
-    case .preVoteReply(let isGranted):
-      countPreVote(term: envelope.term, isGranted: isGranted, from: sender, &effects)
-    case .timeoutNow:
-      guard envelope.term == term, envelope.addressee == generation, mayCampaign else { return }
-      startElection(isTransfer: true, &effects)
-    case .readIndex(let number): read(nil, for: sender, request: RequestID(number), &effects)
-    case .readIndexReply(let number): learn(readIndex: envelope.lastIndex, of: number)
-    case .chunkWanted(let chunk):
-      stepDownIfBehind(envelope.term, &effects)
-      guard envelope.term == term, role.isLeader else { return }
-      sendChunk(chunk, of: envelope.lastIndex, wantedBy: sender, &effects)
-    case .wiped(let newest):
-      if role.isLeader, newest > generation(of: sender) { tenure.wiped = (sender, newest) }
-    case .change(let request): receive(request, &effects)
-    }
-  }
-
-  /// Ends a step with what the extensions have been waiting for.
-  @inline(never)
-  mutating func advanceExtensions(_ effects: inout Effects<Message>) {
-    answerFollowerReads(&effects)
-    guard role.isLeader else { return }
-    advanceTransfer(&effects)
-    reconfigure(&effects)
   }
 }

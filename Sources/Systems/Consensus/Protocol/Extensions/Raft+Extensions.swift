@@ -1,0 +1,70 @@
+import Determinism
+import ProtocolKit
+
+/// What a leader keeps in mind for the extensions; every term begins with a new one.
+struct Tenure<Application: ReplicatedApplication>: Sendable {
+  struct Contact: Sendable {
+    var heard: LocalTime
+    /// When the latest round that the follower answered was sent, and when an answer last arrived.
+    var lease: (sent: LocalTime, answered: LocalTime)?
+  }
+
+  var start: LocalTime = LocalTime(nanoseconds: 0)
+  var contacts: SortedMap<NodeID, Contact> = SortedMap()
+  /// When the latest rounds began, oldest first.
+  var rounds: [(number: UInt64, start: LocalTime)] = []
+  var transfer: (target: NodeID, deadline: LocalTime, isTold: Bool)?
+  /// A TimeoutNow may arrive at any later time, so it ends leases for the rest of the term.
+  var hasSentTimeoutNow: Bool = false
+  /// The snapshots on their way in chunks; each outlives newer ones, or its transfer might never end.
+  var snapshots: SortedMap<NodeID, (snapshot: LogSnapshot<Application>, chunk: Int)> = SortedMap()
+  /// A server that waits to be replaced.
+  var wiped: (node: NodeID, generation: UInt16)?
+}
+
+/// Where the extensions join a step of basic Raft: at the start, for their messages, and at the end.
+extension Raft {
+  mutating func startExtensions(_ effects: inout Effects<Message>) {
+    // We may have promised a lease just before the restart.
+    if features.leaseReads { leaderContact = effects.now }
+    if defects.contains(.readIndexIDReuse) {
+      if term > .zero { effects.note("\(id) numbers its follower reads from 1 again") }
+      lastRead = 0
+    }
+    if effects.journalEnd == .start, generation > 0, defects.contains(.reincarnateWipedMember) {
+      effects.note("\(id) has lost its disk, and returns as the member that it was")
+      generation = 0
+    }
+  }
+
+  @inline(never)
+  mutating func receive(signal: RequestVote, from sender: NodeID, _ effects: inout Effects<Message>)
+  {
+    if let request = signal.asPreVote {
+      answerPreVote(request, from: sender, &effects)
+    } else if let (term, isGranted) = signal.asPreVoteReply {
+      countPreVote(term: term, isGranted: isGranted, from: sender, &effects)
+    } else if let (term, addressee) = signal.asTimeoutNow {
+      takeOver(from: term, as: addressee, &effects)
+    } else if let number = signal.asReadIndex {
+      read(nil, for: sender, request: RequestID(number), &effects)
+    } else if let (number, index) = signal.asReadIndexReply {
+      learn(readIndex: index, of: number)
+    } else if let (term, chunk, index) = signal.asChunkWanted {
+      sendChunk(chunk, of: index, wantedBy: sender, in: term, &effects)
+    } else if let newest = signal.asWiped {
+      if role.isLeader, newest > generation(of: sender) { tenure.wiped = (sender, newest) }
+    } else if let request = signal.asChange {
+      receive(request, &effects)
+    }
+  }
+
+  /// Ends a step with what the extensions have been waiting for.
+  @inline(never)
+  mutating func advanceExtensions(_ effects: inout Effects<Message>) {
+    answerFollowerReads(&effects)
+    guard role.isLeader else { return }
+    advanceTransfer(&effects)
+    reconfigure(&effects)
+  }
+}

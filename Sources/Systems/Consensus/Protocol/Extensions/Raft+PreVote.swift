@@ -1,0 +1,55 @@
+import Determinism
+import ProtocolKit
+
+/// How a server that cannot win is kept from deposing a leader: dissertation, section 9.6.
+///
+/// Asking and granting change no term and no vote, so neither waits for the disk.
+extension Raft {
+  /// Handles the election timer.
+  @inline(never)
+  mutating func campaign(_ effects: inout Effects<Message>) {
+    guard !role.isLeader else { return }
+    role = .follower(leader: nil)
+    guard mayCampaign else { return resetElectionTimer(&effects) }
+    if defects.contains(.termInflation) {
+      effects.note("\(id) asks for no pre-votes")
+      return startElection(&effects)
+    }
+    askForPreVotes(because: "times out", &effects)
+  }
+
+  mutating func askForPreVotes(because reason: String, _ effects: inout Effects<Message>) {
+    resetElectionTimer(&effects)
+    effects.mark("pre-vote-started")
+    effects.note("\(id) \(reason) and asks for pre-votes for term \(term.next)")
+    preVotes = NodeSet()
+    for peer in peers where isVoter(peer) {
+      send(.preVote, about: log.lastIndex, in: term.next, to: peer, &effects)
+    }
+    countPreVote(term: term.next, isGranted: true, from: id, &effects)
+  }
+
+  /// Says whether we would vote.
+  mutating func answerPreVote(
+    _ request: RequestVote, from candidate: NodeID, _ effects: inout Effects<Message>
+  ) {
+    guard request.addressee == generation else { return }
+    let isOpen = request.term > term && !isLoyal(at: effects.now)
+    let isGranted = isOpen && isUpToDate(request, &effects)
+    send(
+      .preVoteReply(isGranted: isGranted), in: isGranted ? request.term : term, to: candidate,
+      &effects)
+  }
+
+  /// Starts the election once a quorum would vote for us.
+  mutating func countPreVote(
+    term replyTerm: RaftTerm, isGranted: Bool, from voter: NodeID, _ effects: inout Effects<Message>
+  ) {
+    // With no election under way, a refusal may be all that tells us of a later term.
+    guard isGranted else { return stepDownIfBehind(replyTerm, &effects) }
+    guard replyTerm == term.next, var votes = preVotes else { return }
+    votes.insert(voter)
+    preVotes = votes
+    if elects(votes, quorum: configuration.electionQuorum) { startElection(&effects) }
+  }
+}
