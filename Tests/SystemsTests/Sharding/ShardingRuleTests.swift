@@ -4,7 +4,7 @@ import Testing
 
 @testable import Sharding
 
-/// The rules that no known bug breaks.
+/// The rules that no known bug breaks alone.
 struct ShardingRuleTests: ShardingFixtures {
   @Test func `uneven, needless and uncalled-for maps are found`() {
     var shared = configuration(groups: 3)
@@ -97,6 +97,35 @@ struct ShardingRuleTests: ShardingFixtures {
     #expect(broken { try ghost.compare(early, of: 1) } == "shard-installed-before-serving")
     let stuck = broken { try ghost.judgeEnd(under: placement, deadline: .start) }
     #expect(stuck == "shard-migrations-finish")
+  }
+
+  @Test func `a group that serves the slots of another is found`() {
+    let shared = configuration()
+    var ghost = GroupGhost(shared.layout, shares: shared.firstMap.shares(among: 2))
+    let ownership = Ownership(map: shared.firstMap, serving: .all)
+    #expect(broken { try ghost.compare(ownership, of: 0) } == nil)
+    #expect(broken { try ghost.compare(ownership, of: 1) } == "shard-single-owner")
+    let rule = { (group: Int) in
+      broken { try ghost.judge(.rows([], in: .all), by: NodeID(1), of: group, applying: 0..<0) }
+    }
+    #expect(rule(0) == nil)
+    #expect(rule(1) == "shard-owner-serves")
+  }
+
+  @Test func `a lost write and a reply that no entry gave are found`() throws {
+    let shared = configuration()
+    let placement = PlacementGhost(shared)
+    var ghost = GroupGhost(shared.layout, shares: placement.shares[0])
+    var store = ShardStore(group: 0, configuration: shared)
+    try ghost.commit(.write(write(1)), in: 0, under: placement, at: .start)
+    #expect(broken { try ghost.compare(contentsOf: store, of: 0) } == "shard-rows-match")
+    _ = store.apply(.write(write(1)))
+    #expect(broken { try ghost.compare(contentsOf: store, of: 0) } == nil)
+    let rule = { (outcome: Outcome) in
+      broken { try ghost.judge(.outcome(outcome), by: NodeID(1), of: 0, applying: 0..<1) }
+    }
+    #expect(rule(.applied) == nil)
+    #expect(rule(.mismatch) == "shard-exactly-once")
   }
 
   @Test func `an index update that is dropped or never delivered is found`() throws {

@@ -14,17 +14,17 @@ struct ShardingRules: Invariants {
   private var results: ResultGhost = ResultGhost()
   private let configuration: ShardingConfiguration
   private let groupOfNode: [Int?]
+  private let isPlacement: [Bool]
   /// How many entries each shard server has applied.
   private var applied: [Int]
   /// What the node of the current event has answered; sends are shown before the machine.
   private var replies: [GroupResponse] = []
-  private var deeds: [ShardingMessage.Observation] = []
   private var now: Instant = .start
   private var heal: (time: Instant, filled: SlotSet)?
   private var dead: [NodeID] = []
 
   static var rules: [Rule] { PlacementGhost.rules + GroupGhost.rules + ResultGhost.rules }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   var exercised: [Int] { placement.exercised + groups.exercised + results.exercised }
 
@@ -72,8 +72,14 @@ struct ShardingRules: Invariants {
     placement = PlacementGhost(shared)
     groups = GroupGhost(shared.layout, shares: placement.shares[0])
     groupOfNode = (0..<nodeCount).map { shared.group(of: NodeID($0)) }
+    isPlacement = (0..<nodeCount).map { shared.placement.nodes.contains(NodeID($0)) }
     self.configuration = shared
     applied = Array(repeating: 0, count: nodeCount)
+  }
+
+  mutating func observe(step: MachineStep<ShardingMessage>) {
+    now = step.instant
+    if isPlacement[step.node.denseIndex] { placement.observe(clock: step.now) }
   }
 
   mutating func observeSend(of message: ShardingMessage, from sender: NodeID, to: NodeID) {
@@ -82,7 +88,16 @@ struct ShardingRules: Invariants {
     replies.append(response)
   }
 
-  mutating func observe(_ deed: ShardingMessage.Observation, by node: NodeID) { deeds.append(deed) }
+  mutating func observe(
+    _ deed: ShardingMessage.Observation, by node: NodeID
+  ) throws(InvariantViolation) {
+    switch deed {
+    case .began(let operation):
+      results.begin(operation, by: node, tick: groups.reference.tick, at: now)
+    case .ended(let response):
+      try results.end(with: response, by: node, in: groups.reference, at: now)
+    }
+  }
 
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
@@ -97,7 +112,9 @@ struct ShardingRules: Invariants {
       while let response = replies.popLast() {
         try groups.judge(response, by: node, of: group, applying: before..<count)
       }
-    } else if let maps = machine.rest?.first?.embedded.inner.application.maps {
+    } else if isPlacement[node.denseIndex] {
+      // Looking into a machine copies it, so the role is asked first.
+      let maps: [ShardMap] = machine.rest?.first?.embedded.inner.application.maps ?? []
       for map in maps where map.epoch >= placement.maps.count {
         try placement.judgeLead(of: map, over: groups.groups.map(\.epoch))
         try placement.publish(map, filled: groups.reference.filled, at: now)
@@ -122,23 +139,6 @@ struct ShardingRules: Invariants {
     else { return }
     try groups.compare(store.ownership, of: group)
     try groups.compare(contentsOf: store, of: group)
-  }
-
-  mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    now = clocks.instant
-    if !configuration.script.isEmpty, configuration.placement.nodes.contains(node) {
-      placement.observe(clock: clocks.monotonic(of: node))
-    }
-    while !deeds.isEmpty {
-      switch deeds.removeFirst() {
-      case .began(let operation):
-        results.begin(operation, by: node, tick: groups.reference.tick, at: now)
-      case .ended(let response):
-        try results.end(with: response, by: node, in: groups.reference, at: now)
-      }
-    }
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
