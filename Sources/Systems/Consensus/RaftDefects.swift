@@ -114,6 +114,11 @@ public struct RaftDefects: DefectSet {
   /// hashicorp/consul issue 5922.
   public static let autopilotBreaksQuorum: RaftDefects = RaftDefects(rawValue: 1 << 30)
 
+  /// The rule that would end a run before the stale read that the bug's scenario shows.
+  public static var waivers: [DefectWaiver<RaftDefects>] {
+    [DefectWaiver(.leaseKeptOnTransfer, waives: [ExtensionRule.leaseForfeit])]
+  }
+
   /// Every defect with the name that scenarios use, in the order of introduction.
   public static let catalogue: [(slug: String, defect: RaftDefects)] = [
     ("raft-commit-prior-term", .commitPriorTerm),

@@ -149,6 +149,9 @@ struct Contradiction: Sendable, CustomStringConvertible {
       observer.rules.observeCrash(of: n1, journalEnd: .start)
       try observer.see(n1, term: 1)
     },
+    Contradiction("monotone-term", "a server restarts with an entry but not its term") {
+      try $0.see(n1, term: 1, log: [2])
+    },
     Contradiction("monotone-commit", "a running server's commit index goes back") { observer in
       try observer.see(n1, log: [1], synced: 1)
       try observer.see(n2, log: [1], synced: 1, commit: 1)

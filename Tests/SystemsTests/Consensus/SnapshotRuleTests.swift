@@ -89,7 +89,7 @@ struct SnapshotRuleTests {
   @Test mutating func `a candidate that hides the term of its snapshot is a violation`() throws {
     var candidate = try server(n2, entries: 7, commit: 5)
     candidate.term = RaftTerm(2)
-    candidate.role = .candidate(Candidacy(ownVote: JournalPosition(8)))
+    candidate.role = .candidate(Candidacy(ownVote: JournalPosition(8), quorum: 2))
     try see(candidate, synced: 7)
     let request = RequestVote(term: RaftTerm(2), lastIndex: LogIndex(7), lastTerm: .zero)
     let violation = #expect(throws: InvariantViolation.self) {

@@ -4,6 +4,7 @@ import ProtocolKit
 enum ExtensionRule: Int, RuleName {
   case electionQuorum, undisturbedLeader, freshReads, configurationInForce, configurationChange
   case configurationProgress, termAdoption, checkQuorum, leasePromise, deadServerCleanup
+  case leaseForfeit
 
   var rule: Rule {
     switch self {
@@ -31,6 +32,10 @@ enum ExtensionRule: Int, RuleName {
         "lease-promise",
         "for an election timeout after a leader's message a server joins no election, restarted or not",
         because: "The leader serves reads on the strength of that promise.")
+    case .leaseForfeit:
+      Rule(
+        "lease-forfeit", "a leader that has sent TimeoutNow answers no read under its lease",
+        because: "Its successor's voters are released from the promise on which the lease rests.")
     case .deadServerCleanup:
       Rule(
         "dead-server-cleanup", "only a silent voter is demoted, and min_quorum voters remain",

@@ -8,7 +8,7 @@ struct ExtensionRules: Invariants {
   typealias Server = Raft<KeyValueStore>
 
   struct Keeper: RuleKeeper, Sendable {
-    var counts: RuleCounts<ExtensionRule> = RuleCounts()
+    var counts: RuleCounts<ExtensionRule>
   }
 
   /// What the observer remembers of one server in its present life.
@@ -30,7 +30,7 @@ struct ExtensionRules: Invariants {
   }
 
   let configuration: RaftConfiguration
-  var keeper: Keeper = Keeper()
+  var keeper: Keeper
   var ghosts: MemberMap<Ghost>
   /// The committed configurations, in order.
   var configurations: [(index: LogIndex, seats: Seats)] = []
@@ -41,6 +41,8 @@ struct ExtensionRules: Invariants {
   private var order: TotalOrder
   private var inputs: InputRules
   private var support: MemberMap<SortedMap<RaftTerm, Support>>
+  /// The end of each server's log when it last sent TimeoutNow; it stands still while the transfer lasts.
+  private var handovers: MemberMap<(index: LogIndex, term: RaftTerm)>
   private var latestLed: RaftTerm = .zero
   /// For each read what had happened when its client sent it.
   private var reads: SortedMap<NodeID, ChunkedMap<RequestID, (commits: Int, led: RaftTerm)>> =
@@ -59,15 +61,17 @@ struct ExtensionRules: Invariants {
     if configurations.isEmpty { absent += [.configurationInForce, .configurationChange] }
     if configuration.features.script.isEmpty { absent.append(.configurationProgress) }
     if !configuration.features.checkQuorum { absent.append(.checkQuorum) }
-    if !configuration.features.leaseReads { absent.append(.leasePromise) }
+    if !configuration.features.leaseReads { absent += [.leasePromise, .leaseForfeit] }
     if configuration.features.deadServerThreshold == nil { absent.append(.deadServerCleanup) }
-    var caveats = Caveats()
+    var caveats = keeper.counts.caveats
     caveats.absent = absent.map(\.rule.slug)
     return caveats
   }
 
   init(configuration cluster: Machine.Configuration, nodeCount: Int) {
     configuration = cluster.first
+    keeper = Keeper(counts: RuleCounts(waivedBy: configuration.defects))
+    handovers = MemberMap(repeating: (.zero, .zero), of: configuration.members)
     ghosts = MemberMap(repeating: Ghost(), of: configuration.members)
     acknowledged = MemberMap(repeating: (0, .zero), of: configuration.members)
     inputs = InputRules(members: configuration.members)
@@ -93,6 +97,7 @@ struct ExtensionRules: Invariants {
         support[node][reply.term, default: Support()].preVotes.insert(sender)
       } else if let order = signal.asTimeoutNow {
         support[node][order.term.next, default: Support()].isHeir = true
+        handovers[sender] = ghosts[sender].end
       }
     case .appendReply(let reply):
       guard !configurations.isEmpty, case .matched(let index) = reply.outcome else { return }
@@ -177,6 +182,16 @@ struct ExtensionRules: Invariants {
       return try order.reply(reply, from: server.id, to: client)
     }
     guard case .response = reply.body else { return }
+    // Unless a leader is a quorum alone, only a lease lets it answer in the step in which it is asked.
+    if configuration.features.leaseReads, server.isLeading, configuration.quorums.deciding > 1,
+      case .message(.request(let request), client) = inputs.step.input, request.id == reply.id
+    {
+      try keeper.require(
+        .leaseForfeit, that: handovers[server.id] != (server.log.lastIndex, server.term),
+        otherwise: "a leader used a lease that it had given up",
+        detail:
+          "\(server.id) answers a read of \(client) under its lease after it has sent TimeoutNow")
+    }
     try keeper.require(
       .freshReads, that: !server.isLeading || server.term >= past.led,
       otherwise: "a deposed leader answered a read",

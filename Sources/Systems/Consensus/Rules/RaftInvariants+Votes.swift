@@ -68,6 +68,13 @@ extension RaftInvariants {
         "a server's term went back",
         detail: "\(node) is in term \(server.term) after term \(latest)")
     }
+    // A server whose journal has an entry but not its term could take part in that term anew.
+    if !ghosts[node].isUp, server.term < server.log.lastTerm {
+      throw RaftRule.monotoneTerm.broken(
+        "a server restarted in a term before that of its last entry",
+        detail:
+          "\(node) restarts in term \(server.term) with an entry of term \(server.log.lastTerm)")
+    }
     let known = (commit: ghosts[node].commitIndex, applied: ghosts[node].appliedIndex)
     if server.commitIndex < known.commit {
       throw RaftRule.monotoneCommit.broken(
