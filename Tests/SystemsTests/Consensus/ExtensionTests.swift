@@ -70,6 +70,58 @@ struct ExtensionTests {
     #expect(cluster[d].seats?.voters == ServerSet([a, b, d]))
   }
 
+  /// `a` needs the vote of `d`, whose log is ahead, and `c` needs that of `a`, whose log is ahead too.
+  @Test func `a learner stands for election when its log blocks every voter`() throws {
+    var cluster = try led(servers: 4) {
+      ($0.checkQuorum, $0.initialVoters) = (false, 3)
+      $0.script = script(ChangeRequest(add: ServerSet([d])))
+    }
+    var promotion = RequestVote(term: .zero, lastIndex: .zero, lastTerm: .zero)
+    promotion.signal = .change(ChangeRequest(promote: ServerSet([d])))
+    try cluster.hand(.requestVote(promotion), from: client, to: a)
+    cluster.crash(a)
+    cluster.dropAll()
+    cluster.now = .seconds(1)
+    try cluster.fire(.election, at: b)
+    try cluster.deliver(from: b, to: c)
+    try cluster.deliver(from: c, to: b)
+    try cluster.sync(b)
+    try cluster.vote(c, for: b)
+    try cluster.settle([b, d])
+    cluster.crash(b)
+    cluster.dropAll()
+    try cluster.restart(a)
+    #expect(cluster[a].isVoter(d) && !cluster[d].mayCampaign)
+    #expect([a, c, d].map(cluster.terms(of:)) == [[1, 1, 1], [1, 1], [1, 1, 2]])
+    cluster.now = .seconds(2)
+    for node in [a, c, d, a, c, d] {
+      try cluster.fire(.election, at: node)
+      try cluster.settle()
+    }
+    #expect(cluster[a].isLeading || cluster[c].isLeading)
+    #expect(cluster[c].seats?.learners == ServerSet([d]))
+  }
+
+  @Test(arguments: [false, true])
+  func `a new leader changes nothing before its no-op commits`(isPlanted: Bool) throws {
+    var cluster = try RaftCluster(servers: 4) {
+      ($0.features.preVote, $0.defects) = (true, isPlanted ? .memberNoTermCommit : [])
+      $0.features.script = script(ChangeRequest(remove: ServerSet([d])))
+    }
+    try cluster.fire(.election, at: a)
+    for _ in 1...2 {
+      for voter in [b, c] {
+        try cluster.deliver(from: a, to: voter, where: \.isVoteRequest)
+        try cluster.sync(voter)
+        try cluster.deliver(from: voter, to: a)
+      }
+      try cluster.sync(a)
+    }
+    #expect(cluster[a].isLeading && cluster[a].isVoter(d) != isPlanted)
+    try cluster.settle()
+    #expect(!cluster[a].isVoter(d))
+  }
+
   @Test func `a wiped server votes again as a new member`() throws {
     var cluster = try led { $0.replacesWiped = true }
     cluster.wipe(c)

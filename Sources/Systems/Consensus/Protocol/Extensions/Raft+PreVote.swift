@@ -39,6 +39,9 @@ extension Raft {
     send(
       .preVoteReply(isGranted: isGranted), in: isGranted ? request.term : term, to: candidate,
       &effects)
+    if isOpen, !isGranted, mustStand(insteadOf: request) {
+      askForPreVotes(because: "is a learner whose log holds up \(candidate),", &effects)
+    }
   }
 
   /// Starts the election once a quorum would vote for us.

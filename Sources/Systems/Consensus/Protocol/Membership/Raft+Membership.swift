@@ -42,6 +42,15 @@ extension Raft {
       || index > commitIndex && isSeated(roster.version(at: index.previous))
   }
 
+  /// Whether we are a learner that a candidate, whose log we must refuse, has promoted in an entry that we lack.
+  ///
+  /// It may need our vote while the others need its own, and then only the most up-to-date log can win: ours
+  /// (section 4.2.4). Elected without a vote of our own, we overwrite the promotion and `retire`.
+  func mustStand(insteadOf request: RequestVote) -> Bool {
+    guard case .follower = role, seats?.learners.contains(id) == true else { return false }
+    return request.lastIndex >= log.start && log.term(at: request.lastIndex) != request.lastTerm
+  }
+
   /// Whether a server gets our entries; a removed one does until its removal commits.
   @inline(__always)
   func isReplica(_ node: NodeID) -> Bool {
