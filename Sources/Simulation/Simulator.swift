@@ -113,9 +113,8 @@ public struct Simulator: Sendable {
     _ node: NodeID, configuration: WorldConfiguration, randomness: Randomness
   ) -> SimulatedNode {
     let draw = randomness.draw(.clock, UInt64(node.index))
-    let agree: Bool = configuration.adversary == .lockstep
-    let most = agree ? .zero : configuration.wallOffsetMost
-    let driftMost = Nanoseconds(agree ? 0 : configuration.driftMost)
+    let most = configuration.wallOffsetMost
+    let driftMost = Nanoseconds(configuration.driftMost)
     let isExtreme = draw.purpose(3).happens(configuration.driftExtremes)
     let isFast = draw.purpose(1).happens(.percent(50))
     let drift =

@@ -51,6 +51,9 @@ extension Scenario {
     configuration.wallOffsetMost = world.wallOffsetMost
     configuration.clockSync = world.clockSync
     configuration.driftMost = world.driftMost
+    if world.adversary == .lockstep {
+      (configuration.wallOffsetMost, configuration.driftMost) = (.zero, 0)
+    }
     configuration.driftExtremes = world.driftExtremes
     configuration.eventLimit = world.eventLimit
     configuration.checksInvariants = checks.invariants

@@ -23,6 +23,20 @@ import Text
     try OrreryCatalog.systems.experiment(for: scenario).run(seed: seed, recording: .events)
   }
 
+  @Test func `in lockstep the clocks agree, and no drift is owed`() throws {
+    let (usual, lockstep) = try (experiment(with: "none"), experiment(with: "lockstep"))
+    let worlds = [usual, lockstep].map { $0.run(seed: 1).world }
+    #expect(worlds.map { $0.driftMost > 0 } == [true, false])
+    #expect(worlds.map { $0.wallOffsetMost > .zero } == [true, false])
+    #expect([usual, lockstep].map { $0.owedEvidence.contains("timers-shifted") } == [true, false])
+  }
+
+  private func experiment(with adversary: String) throws -> Experiment {
+    let settings = [ScenarioSetting(name: "network.adversary", text: adversary), .events(1)]
+    return try OrreryCatalog.systems.experiment(
+      for: Repository.scenario("raft/swarm.json5", settings: settings))
+  }
+
   private let rare = #"{ every: "1000s", lasts: ["1ms", "2ms"] }"#
   private let links = #"loss: 0.001, duplication: 0.001, reordering: 0.001, hold_back: "1ms""#
 

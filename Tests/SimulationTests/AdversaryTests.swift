@@ -42,10 +42,7 @@ private struct Talker: StateMachine {
     try World(
       .talk, faults: faults, links: links, quiet: .milliseconds(30), beat: .microseconds(130),
       beats: 700
-    ) {
-      $0.adversary = adversary
-      ($0.wallOffsetMost, $0.driftMost) = (.milliseconds(5), adversary == .lockstep ? 1_000 : 0)
-    }.finished()
+    ) { $0.adversary = adversary }.finished()
   }
 
   @Test(arguments: [NetworkAdversary.rareMessages, .stragglers])
@@ -91,12 +88,11 @@ private struct Talker: StateMachine {
     #expect(old.count >= 3)
   }
 
-  @Test func `in lockstep clocks agree and messages arrive on a grid`() throws {
+  @Test func `in lockstep messages arrive on a grid`() throws {
     let links = LinkConditions(delay: .exponential(shortest: .zero, mean: .microseconds(300)))
     let world = try talk(.lockstep, links: links)
     let heard = try world.probe(1).heard
     #expect(heard.count == 700)
     #expect(heard.allSatisfy { $0.at.nanoseconds % 1_000_000 == 0 })
-    #expect(try world.probe(0).wallClocks == world.probe(1).wallClocks)
   }
 }

@@ -52,7 +52,8 @@ struct Adversary: Sendable {
     case .stragglers:
       if draw.happens(.percent(4)) { delay(&fate, on: link, at: now, by: draw) }
     case .rareMessages:
-      guard let shape = shape(), isRare(shape), draw.happens(.percent(40)) else { return }
+      // Telling a type is slow, so only the messages that the draw picks are counted.
+      guard draw.happens(.percent(40)), let shape = shape(), isRare(shape) else { return }
       let isLost: Bool = link.loss.numerator > 0 && draw.purpose(1).below(3) == 0
       if isLost { fate.lose(.chance) } else { delay(&fate, on: link, at: now, by: draw) }
     }
