@@ -67,7 +67,8 @@ import Testing
   }
 
   @Test func `a refusal of whoever comes last is a violation`() throws {
-    #expect(throws: InvariantViolation.self) { try refuse(becauseOf: 1) }
+    let violation = #expect(throws: InvariantViolation.self) { try refuse(becauseOf: 1) }
+    #expect(violation?.property == "refusal-has-reason")
     for later in [UInt64(2), 3] { try refuse(becauseOf: later) }
     try refuse(becauseOf: 1, request: 7)
   }

@@ -37,9 +37,10 @@ struct LockQueuesTests {
     queues.look(at: fair)
     try queues.judge(lock, grantedTo: LockSessionID(2), in: release(fair), &counts)
     let unfair = release(service(asked: [1, 3, 2]))
-    #expect(throws: InvariantViolation.self) {
+    let violation = #expect(throws: InvariantViolation.self) {
       try queues.judge(lock, grantedTo: LockSessionID(3), in: unfair, &counts)
     }
+    #expect(violation?.property == "lock-in-turn")
     #expect(counts[.inTurn] == 2)
   }
 }

@@ -19,12 +19,11 @@ struct SessionTimesTests {
     var counts = RuleCounts<LocksRule>()
     _ = service.apply(command(.open(.milliseconds(300))))
     times.look(at: service)
-    try times.settle(at: .start, &counts)
     _ = service.apply(command(.keepAlive(.milliseconds(300))))
+    times.step(at: .start + .milliseconds(200))
     times.look(at: service)
-    try times.settle(at: .start + .milliseconds(200), &counts)
-    times.end(id)
-    try times.settle(at: instant, &counts)
+    times.step(at: instant)
+    try times.end(id, &counts)
     #expect(counts[.fullTime] == 1)
   }
 
@@ -37,15 +36,23 @@ struct SessionTimesTests {
     times.look(at: service)
     let (zero, end) = (LocalTime(nanoseconds: 0), Instant.start + .milliseconds(300))
     times.read(zero, of: NodeID(0), at: .start, driftBound: 60_000_000)
-    try times.settle(at: .start, &counts)
-    times.end(id)
     times.read(zero + .milliseconds(shown), of: NodeID(0), at: end, driftBound: 60_000_000)
-    let passes = (try? times.settle(at: end, &counts)) != nil
+    let passes = (try? times.end(id, &counts)) != nil
     #expect(passes == isExcused && times.isWaived == isExcused)
   }
 
   @Test func `a session has its time from its last keep-alive on`() throws {
     try expire(at: .start + .milliseconds(500))
-    #expect(throws: InvariantViolation.self) { try expire(at: .start + .milliseconds(499)) }
+    let early = #expect(throws: InvariantViolation.self) {
+      try expire(at: .start + .milliseconds(499))
+    }
+    #expect(early?.property == "session-has-its-time")
+  }
+}
+
+extension SessionTimes {
+  /// A step of a server whose clock is right.
+  fileprivate mutating func step(at instant: Instant) {
+    read(LocalTime(nanoseconds: 0) + (instant - .start), of: NodeID(0), at: instant, driftBound: 0)
   }
 }

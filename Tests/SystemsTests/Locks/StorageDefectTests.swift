@@ -96,9 +96,10 @@ struct StorageOrderTests {
     guard promised == .strict else {
       return try rules.observe(storage.machine, at: n1, synced: JournalPosition(9))
     }
-    #expect(throws: InvariantViolation.self) {
+    let violation = #expect(throws: InvariantViolation.self) {
       try rules.observe(storage.machine, at: n1, synced: JournalPosition(9))
     }
+    #expect(violation?.property == "writes-once-in-order")
   }
 }
 

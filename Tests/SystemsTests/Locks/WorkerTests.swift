@@ -99,7 +99,7 @@ private struct ScriptedHolder: LockHolder {
 
   init(id: NodeID, configuration: Void, incarnation: Int) {}
 
-  static func margin(in configuration: Void) -> Nanoseconds? { nil }
+  static func terms(in configuration: Void) -> HolderTerms { (.zero, RedlockDefects()) }
 
   mutating func acquire(_ lock: LockName, _ effects: inout Effects<Message>) {}
 

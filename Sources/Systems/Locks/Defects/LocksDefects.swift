@@ -71,4 +71,16 @@ struct LocksDefects: DefectSet {
     ("session-forgotten-at-election", .forgetsInherited),
     ("config-read-then-watch", .readThenWatch),
   ]
+
+  /// The rules that would end a run at the first step of a bug, before its harm shows.
+  static let waivers: [DefectWaiver<LocksDefects>] = [
+    DefectWaiver(
+      [.grantAfterExpiry, .reviveExpired, .releaseNotOwner, .reissuedToken, .expiryRace],
+      waives: [LocksRule.asSpecified]),
+    DefectWaiver(
+      [.grantAfterExpiry, .expiryFromReply, .wallClock], waives: [TokenRule.leaseFromRequest]),
+    DefectWaiver(.checkThenAct, waives: [WorkerRule.margin]),
+    DefectWaiver([.expiryRace, .shortTimeAfterElection], waives: [LocksRule.fullTime]),
+    DefectWaiver(.forgetsInherited, waives: [LocksRule.silenceEnds]),
+  ]
 }

@@ -31,4 +31,12 @@ struct RedlockDefects: DefectSet {
     ("redlock-deletes-any", .deletesAny),
     ("redlock-half-is-enough", .halfIsEnough),
   ]
+
+  /// The rules that would end a run at the first step of a bug, before its harm shows.
+  static let waivers: [DefectWaiver<RedlockDefects>] = [
+    DefectWaiver(.restartWithoutDelay, waives: [RedlockRule.restartDelay]),
+    DefectWaiver(.ignoresElapsed, waives: [AttemptRule.validity]),
+    DefectWaiver(.deletesAny, waives: [RedlockRule.contents, RedlockRule.response]),
+    DefectWaiver(.halfIsEnough, waives: [AttemptRule.majority]),
+  ]
 }

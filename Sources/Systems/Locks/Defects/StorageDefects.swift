@@ -33,4 +33,9 @@ struct StorageDefects: DefectSet {
     ("fence-check-not-atomic", .checkNotAtomic),
     ("fence-ignores-reads", .ignoresReads),
   ]
+
+  /// The rules that would end a run at the first step of a bug, before its harm shows.
+  static let waivers: [DefectWaiver<StorageDefects>] = [
+    DefectWaiver([.tokenNotPersisted, .ignoresReads], waives: [StorageRule.contents])
+  ]
 }

@@ -30,7 +30,6 @@ struct BarrierRules: RuleKeeper {
   init(_ workload: RecipeWorkload) {
     isBarrier = workload.recipe == .barrier
     bound = workload.bound + workload.thinkLongest
-    if workload.defects != [] { excuse = "system.defects" }
   }
 
   var caveats: Caveats {

@@ -42,26 +42,23 @@ struct GrantedTokens<Client: LockServiceUser>: Invariants, RuleKeeper {
   private var highest = SortedMap<LockName, FencingToken>()
   /// How many events of the service are in the map.
   private var seen = 0
-  var counts = RuleCounts<TokenRule>()
+  var counts: RuleCounts<TokenRule>
   /// What each client asked of a storage last.
   private var asked = SortedMap<NodeID, StorageRequest>()
   private var leases: SessionLeases = SessionLeases()
-  /// False with a known bug, which is there to show what comes of it.
-  private let judgesLeases: Bool
 
   /// True: leases are about time.
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
-  var caveats: Caveats {
-    var caveats = Caveats()
-    if !judgesLeases { caveats.waive([TokenRule.leaseFromRequest], by: "system.defects") }
-    return caveats
-  }
+  var caveats: Caveats { counts.caveats }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    judgesLeases = configuration.first.defects == []
+    counts = RuleCounts(waivedBy: configuration.first.defects)
   }
+
+  /// Notes the time at which a client may ask for a renewal.
+  mutating func observe(step: MachineStep<LocksMessage>) { leases.now = step.now }
 
   /// Judges refusals by what was asked.
   mutating func observeSend(
@@ -95,13 +92,8 @@ struct GrantedTokens<Client: LockServiceUser>: Invariants, RuleKeeper {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     if let server = machine.first { return remember(server.service) }
-    guard judgesLeases, let client = machine.rest?.rest else { return }
+    guard let client = machine.rest?.rest else { return }
     try leases.judge(client.lockClient, at: node, &counts)
-  }
-
-  /// Notes when a client asked for a renewal.
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    leases.stamp(node, clocks: clocks)
   }
 
   /// A client that restarts has no session.

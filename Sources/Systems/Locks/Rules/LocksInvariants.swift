@@ -59,7 +59,7 @@ enum LocksRule: Int, RuleName {
 }
 
 /// What must hold among the servers of a lock service: Raft's rules, and those of locks.
-struct LocksInvariants: Invariants {
+struct LocksInvariants: CompositeRules, RuleKeeper {
   /// The servers that are judged.
   typealias Machine = LockServer
 
@@ -69,14 +69,12 @@ struct LocksInvariants: Invariants {
   /// The events of the service that were judged already, whichever server applied them first.
   private var judged = 0
   private var tokens = SortedMap<LockName, FencingToken>()
-  private var counts = RuleCounts<LocksRule>()
+  var counts: RuleCounts<LocksRule>
   private var times = SessionTimes()
   private var queues = LockQueues()
   private var model: ServiceModel = ServiceModel()
   /// The last entry that any server had applied when it was seen.
   private var latest = LogIndex.zero
-  /// Whether times and single commands are judged: a known bug is there to show what comes of them.
-  private let judgesTimes: Bool
   /// Time to commit an expiry; the floor covers the disk, which an election timeout need not.
   private let grace: Nanoseconds
   private let driftBound: Int64
@@ -88,10 +86,7 @@ struct LocksInvariants: Invariants {
   var exercised: [Int] { raft.exercised + counts.values }
 
   var caveats: Caveats {
-    var caveats = raft.caveats
-    if !judgesTimes {
-      caveats.waive([LocksRule.fullTime, .asSpecified, .silenceEnds], by: "system.defects")
-    }
+    var caveats = raft.caveats + counts.caveats
     if times.isWaived {
       caveats.waive([LocksRule.fullTime], by: "a clock that drifts beyond drift_bound_ppb")
     }
@@ -102,28 +97,47 @@ struct LocksInvariants: Invariants {
   init(configuration: LockServer.Configuration, nodeCount: Int) {
     raft = EmbeddedRules(configuration: configuration, nodeCount: nodeCount)
     seen = MemberMap(repeating: 0, of: configuration.raft.members)
-    judgesTimes = configuration.defects == []
+    counts = RuleCounts(waivedBy: configuration.defects)
     driftBound = configuration.driftBound
     grace = max(configuration.raft.electionTimeout * 2, .milliseconds(300))
   }
 
-  /// True: sessions have a time to live.
-  static var watchesClocks: Bool { true }
-
-  /// Looks at how long sessions have lived.
-  mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    guard judgesTimes else { return }
-    times.read(clocks.monotonic(of: node), of: node, at: clocks.instant, driftBound: driftBound)
-    try times.settle(at: clocks.instant, &counts)
+  /// Steps, since sessions have a time to live, and whatever Raft's rules watch.
+  @inline(__always)
+  static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+    interest == .steps || EmbeddedRules<LockServer>.watches(interest)
   }
 
-  /// Shows Raft's messages to Raft's rules.
+  /// Shows every event to Raft's rules, and then to those of locks.
+  mutating func forward(event: RuleEvent<LocksMessage>) throws(InvariantViolation) {
+    if case .step(let step) = event { return try observe(step: step) }
+    try raft.observe(event: event)
+    switch event {
+    case .fault(.crash(let node, _)), .fault(.wipe(let node)): seen[node] = 0
+    case .fault(.heal): times.heal()
+    case .end: try times.judgeSilence(of: model.liveSessions, grace: grace, &counts)
+    default: break
+    }
+  }
+
+  /// Passes on a step without a copy, and reads the server's clock.
+  mutating func observe(step: MachineStep<LocksMessage>) throws(InvariantViolation) {
+    try raft.observe(step: step)
+    times.read(step.now, of: step.node, at: step.instant, driftBound: driftBound)
+  }
+
+  /// Passes on a message without a copy.
   mutating func observeSend(
     of message: LocksMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
     try raft.observeSend(of: message, from: sender, to: recipient)
+  }
+
+  /// Passes on the clocks without a copy.
+  mutating func observeClocks(
+    after node: NodeID, clocks: some ClockReadings
+  ) throws(InvariantViolation) {
+    try raft.observeClocks(after: node, clocks: clocks)
   }
 
   /// Looks at a server after an event.
@@ -131,7 +145,7 @@ struct LocksInvariants: Invariants {
     _ server: LockServer, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     try raft.observe(server, at: node, synced: synced)
-    if judgesTimes { times.look(at: server.service) }
+    times.look(at: server.service)
     if server.isLeading { times.lead(in: server.raft.term.number) }
     let count = server.service.events.count
     if count != seen[node] {
@@ -141,33 +155,9 @@ struct LocksInvariants: Invariants {
       try judgeOwners(of: server.service)
     }
     guard server.raft.appliedIndex > latest else { return }
-    if judgesTimes { try judgeCommands(of: server, at: node) }
+    try judgeCommands(of: server, at: node)
     latest = server.raft.appliedIndex
     queues.look(at: server.service)
-  }
-
-  /// Forgets what a server had in memory only.
-  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    raft.observeCrash(of: node, journalEnd: journalEnd)
-    seen[node] = 0
-  }
-
-  /// Forgets what a server had promised.
-  mutating func observeWipe(of node: NodeID) {
-    raft.observeWipe(of: node)
-    seen[node] = 0
-  }
-
-  /// Tells Raft's rules that all faults have ended.
-  mutating func observeHeal() {
-    raft.observeHeal()
-    times.heal()
-  }
-
-  /// Judges the end by Raft's rules, and the sessions that are left.
-  mutating func observeEnd() throws(InvariantViolation) {
-    try raft.observeEnd()
-    if judgesTimes { try times.judgeSilence(of: model.liveSessions, grace: grace, &counts) }
   }
 }
 
@@ -181,11 +171,10 @@ extension LocksInvariants {
       let payload = server.raft.log[LogIndex(number + 1)].payload
       if case .command(_, _, let command) = payload { model.apply(command) }
     }
-    counts[.asSpecified] += 1
-    guard let part = model.difference(from: server.service) else { return }
-    throw LocksRule.asSpecified.broken(
-      "a command did not do what it is specified to do",
-      detail: "after entry \(applied), \(node) has other \(part) than the commands give")
+    let part: String? = model.difference(from: server.service)
+    try require(
+      .asSpecified, that: part == nil, otherwise: "a command did not do what it is specified to do",
+      detail: "after entry \(applied), \(node) has other \(part ?? "") than the commands give")
   }
 
   /// Every grant has a token above all earlier ones of its lock.
@@ -193,7 +182,7 @@ extension LocksInvariants {
     while judged < service.events.count {
       let event = service.events[judged]
       judged += 1
-      if case .expired(let session) = event { times.end(session) }
+      if case .expired(let session) = event { try times.end(session, &counts) }
       guard case .granted(let lock, let holder, let token) = event else { continue }
       counts[.tokenOrder] += 1
       try queues.judge(lock, grantedTo: holder, in: service, &counts)

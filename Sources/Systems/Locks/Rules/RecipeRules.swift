@@ -43,11 +43,6 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
     watchers = workload.recipe == .configWatch ? Array(clients.dropFirst(workload.publishers)) : []
   }
 
-  /// Messages say nothing about beliefs.
-  mutating func observeSend(
-    of message: Holder.Message, from sender: NodeID, to recipient: NodeID
-  ) {}
-
   /// Judges what a watcher took over.
   mutating func observe(
     _ deed: Holder.Message.Observation, by node: NodeID
@@ -110,8 +105,6 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   }
 
   private func lasts(_ belief: Belief, at node: NodeID, clocks: some ClockReadings) -> Bool {
-    guard let lease = belief.lease else { return true }
-    let now = lease.clock == .monotonic ? clocks.monotonic(of: node) : clocks.wall(of: node)
-    return now < lease.end
+    belief.lease.map { $0.remaining(at: node, clocks: clocks) > .zero } ?? true
   }
 }

@@ -35,7 +35,7 @@ struct RedlockAttempts: Invariants, RuleKeeper {
 
   private struct Attempt: Sendable {
     let request: StoreRequest
-    var sentAt: LocalTime?
+    let sentAt: LocalTime
     /// The stores that were asked to set the key, that were told to delete it, and that set it.
     var asked: NodeSet = NodeSet()
     var deleted: NodeSet = NodeSet()
@@ -43,25 +43,24 @@ struct RedlockAttempts: Invariants, RuleKeeper {
   }
 
   private var attempts: SortedMap<NodeID, Attempt> = SortedMap()
-  /// False with a known bug, which is there to show what comes of it.
-  private let isJudging: Bool
   private let client: RedlockClient.Configuration
-  var counts: RuleCounts<AttemptRule> = RuleCounts()
+  /// The monotonic clock of the node whose step is judged.
+  private var now: LocalTime = LocalTime(nanoseconds: 0)
+  var counts: RuleCounts<AttemptRule>
 
   /// True: a validity is a time.
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
-  var caveats: Caveats {
-    var caveats = Caveats()
-    if !isJudging { caveats.waive(AttemptRule.allCases, by: "system.defects") }
-    return caveats
-  }
+  var caveats: Caveats { counts.caveats }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Machine.Configuration, nodeCount: Int) {
     client = configuration.rest.rest.holder
-    isJudging = client.defects == []
+    counts = RuleCounts(waivedBy: client.defects)
   }
+
+  /// Notes the time at which an attempt may begin.
+  mutating func observe(step: MachineStep<RedlockMessage>) { now = step.now }
 
   /// Follows each client's latest attempt.
   mutating func observeSend(
@@ -70,7 +69,7 @@ struct RedlockAttempts: Invariants, RuleKeeper {
     if case .stored(let id, true) = message, attempts[recipient]?.request.id == id {
       attempts[recipient]?.agreed.insert(sender)
     }
-    guard isJudging, case .store(let request) = message else { return }
+    guard case .store(let request) = message else { return }
     let known = attempts[sender]?.request
     if request.action == .delete {
       let isOwn = known?.value == request.value && known?.lock == request.lock
@@ -96,14 +95,14 @@ struct RedlockAttempts: Invariants, RuleKeeper {
           \(last.deleted.count)
           """)
     }
-    attempts[node] = Attempt(request: request)
+    attempts[node] = Attempt(request: request, sentAt: now)
   }
 
   /// Judges the lock that a worker holds.
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    guard isJudging, let grant = machine.rest?.rest?.holder.grant else { return }
+    guard let grant = machine.rest?.rest?.holder.grant else { return }
     let (attempt, stores) = (attempts[node], client.stores.count)
     let agreed = attempt?.request.lock == grant.lock ? attempt?.agreed.count ?? 0 : 0
     try require(
@@ -120,12 +119,6 @@ struct RedlockAttempts: Invariants, RuleKeeper {
       otherwise: "a client trusts its lock for too long",
       detail: "\(node) trusts \(grant.lock.words) for \(span.inWords) with a TTL of \(life.inWords)"
     )
-  }
-
-  /// Notes when an attempt began.
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    guard let attempt = attempts[node], attempt.sentAt == nil else { return }
-    attempts[node]?.sentAt = clocks.monotonic(of: node)
   }
 
   /// A client that crashed cannot clean up.

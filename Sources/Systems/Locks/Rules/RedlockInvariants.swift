@@ -37,90 +37,96 @@ struct RedlockInvariants: Invariants, RuleKeeper {
   /// The stores that are judged.
   typealias Machine = RedlockStore
 
-  var counts = RuleCounts<RedlockRule>()
-  private var shadows: SortedMap<NodeID, RedlockShadow> = SortedMap()
-  private let configuration: RedlockStore.Configuration
-  /// False with a known bug, which is there to show what comes of it.
-  private var followsStores: Bool { configuration.defects == [] }
+  var counts: RuleCounts<RedlockRule>
+  private var shadows: [RedlockShadow]
+  private let isPersistent: Bool
+  private let restartDelay: Nanoseconds
+  /// The step that is judged.
+  private var step: MachineStep<RedlockMessage> = MachineStep(.start, at: NodeID(0))
 
-  /// True: the restart delay is a time.
-  static var watchesClocks: Bool { true }
+  /// True: commands are inputs, and keys expire by the clock that they meet.
+  static var watchesSteps: Bool { true }
 
   var caveats: Caveats {
-    var caveats = Caveats()
-    guard followsStores else {
-      caveats.waive([RedlockRule.contents, .response, .restartDelay], by: "system.defects")
-      return caveats
-    }
-    if configuration.persistence == .always {
-      caveats.absent = [RedlockRule.restartDelay.rule.slug]
-    }
+    var caveats = counts.caveats
+    if isPersistent { caveats.absent = [RedlockRule.restartDelay.rule.slug] }
     return caveats
   }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: RedlockStore.Configuration, nodeCount: Int) {
-    self.configuration = configuration
+    counts = RuleCounts(waivedBy: configuration.defects)
+    shadows = Array(repeating: RedlockShadow(), count: nodeCount)
+    (isPersistent, restartDelay) = (
+      configuration.persistence == .always, configuration.restartDelay
+    )
   }
 
-  /// Notes a reply.
-  mutating func observeSend(of message: RedlockMessage, from sender: NodeID, to recipient: NodeID) {
-    guard followsStores, case .stored(let id, let isDone) = message else { return }
-    shadows[sender, default: RedlockShadow()].respond(to: recipient, id: id, isDone: isDone)
+  /// Follows a persistent store, which takes every command; any other shows by its reply that it took one.
+  mutating func observe(step: MachineStep<RedlockMessage>) {
+    self.step = step
+    let place: Int = step.node.denseIndex
+    if case .start = step.input { shadows[place].start(at: step.now) }
+    guard isPersistent else { return }
+    shadows[place].sync(through: step.synced)
+    shadows[place].take(step, isPersistent: true)
+  }
+
+  /// Compares a reply with what its command gives.
+  mutating func observeSend(
+    of message: RedlockMessage, from sender: NodeID, to client: NodeID
+  ) throws(InvariantViolation) {
+    guard case .stored(let id, let isDone) = message else { return }
+    let place: Int = sender.denseIndex
+    if !isPersistent { shadows[place].take(step, isPersistent: false) }
+    if !isPersistent, let restart = shadows[place].restartedAt {
+      let age: Nanoseconds = step.now - restart
+      try require(
+        .restartDelay, that: age >= restartDelay,
+        otherwise: "a store served too soon after it lost its keys",
+        detail: "\(sender) served \(client) \(age.inWords) after its restart")
+    }
+    let due: RedlockShadow.Response? = shadows[place].takeResponse(to: client, id: id)
+    try require(
+      .response, that: due?.isDone == isDone, otherwise: "a store misreported what a command did",
+      detail: "\(sender) gave \(client) a wrong reply to request \(id.number)")
+    guard let due, isDone else { return }
+    try require(
+      .response, counting: false, that: due.until <= step.synced,
+      otherwise: "a store acknowledged a command before it was on the disk",
+      detail: "\(sender) acknowledged request \(id.number) of \(client) before its fsync")
   }
 
   /// Judges a key that went: deleted by its owner, or expired by the store's clock.
   mutating func observe(
     _ deed: RedlockObservation, by node: NodeID
   ) throws(InvariantViolation) {
-    if followsStores, case .took(let command) = deed { return try follow(command, at: node) }
     guard case .removed(let removal) = deed else { return }
-    counts[.ownership] += 1
-    guard removal.by != removal.owner, removal.at < removal.end else { return }
-    throw RedlockRule.ownership.broken(
-      "a store gave a key away that was not expired",
+    let left: Nanoseconds = removal.end - step.wallClock
+    try require(
+      .ownership, that: removal.by == removal.owner || left <= .zero,
+      otherwise: "a store gave a key away that was not expired",
       detail: """
         \(node) deleted lock/\(removal.lock), which held \(removal.owner) and had \
-        \((removal.end - removal.at).inWords) left, for a client with the value \(removal.by)
+        \(left.inWords) left, for a client with the value \(removal.by)
         """)
   }
 
-  private mutating func follow(
-    _ command: StoreCommand, at node: NodeID
-  ) throws(InvariantViolation) {
-    let (isPersistent, delay) = (configuration.persistence == .always, configuration.restartDelay)
-    shadows[node, default: RedlockShadow()].take(command, isPersistent: isPersistent)
-    guard let restart = shadows[node]?.restartedAt else { return }
-    try require(
-      .restartDelay, that: command.now - restart >= delay,
-      otherwise: "a store served too soon after it lost its keys",
-      detail:
-        "\(node) served \(command.client) \((command.now - restart).inWords) after its restart")
-  }
-
-  /// Compares a store and its replies with what its commands give.
+  /// Compares a store with what its commands give.
   mutating func observe(
     _ store: RedlockStore, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    try shadows[node]?.judge(store, at: node, synced: synced, &counts)
-  }
-
-  /// Notes when a store came back without its keys.
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    guard shadows[node]?.hasForgotten == true else { return }
-    shadows[node]?.hasForgotten = false
-    shadows[node]?.restartedAt = clocks.monotonic(of: node)
+    try require(
+      .contents, that: shadows[node.denseIndex].keys == store.keys,
+      otherwise: "a store does not hold what its commands left",
+      detail: "\(node) has other keys, values or expiry times than its commands left")
   }
 
   /// Forgets what a store had in memory only.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    shadows[node]?.keep(through: journalEnd)
-    shadows[node]?.hasForgotten = configuration.persistence == .none
+    shadows[node.denseIndex].keep(through: journalEnd)
   }
 
-  /// Forgets all that a store had.
-  mutating func observeWipe(of node: NodeID) {
-    if shadows[node] != nil { shadows[node] = RedlockShadow() }
-    observeCrash(of: node, journalEnd: .start)
-  }
+  /// Forgets all keys of a store.
+  mutating func observeWipe(of node: NodeID) { shadows[node.denseIndex].wipe() }
 }

@@ -3,87 +3,68 @@ import ProtocolKit
 
 /// What a Redlock store must hold and answer, given the commands that it took and its restarts.
 struct RedlockShadow: Sendable {
-  private typealias Keys = SortedMap<LockName, RedlockStore.Key>
+  typealias Keys = SortedMap<LockName, RedlockStore.Key>
 
-  private struct Change: Sendable {
-    let lock: LockName
-    let key: RedlockStore.Key?
-    let until: JournalPosition
-  }
-
-  private struct Response: Sendable {
+  /// A reply that is due, and the record that it must wait for.
+  struct Response: Sendable {
     let client: NodeID
     let id: RequestID
     let isDone: Bool
-    var until: JournalPosition = .start
+    let until: JournalPosition
   }
 
-  private var keys: Keys = SortedMap()
+  private(set) var keys: Keys = SortedMap()
   private var durable: Keys = SortedMap()
-  private var unsynced: [Change] = []
-  /// The responses that are due, in order, and those of the event that is being judged.
+  private var unsynced: DurableGhost<(lock: LockName, key: RedlockStore.Key?)> = DurableGhost()
   private var owed: [Response] = []
-  private var sent: [Response] = []
-  /// Whether it has lost its keys and was not seen since.
-  var hasForgotten: Bool = false
-  /// When it came back without its keys, on its monotonic clock.
-  var restartedAt: LocalTime?
+  private var hasStarted: Bool = false
+  /// When it last came back, on its monotonic clock; nil in its first life.
+  private(set) var restartedAt: LocalTime?
 
-  mutating func take(_ command: StoreCommand, isPersistent: Bool) {
-    let (request, earlier) = (command.request, keys[command.request.lock])
+  mutating func start(at now: LocalTime) {
+    (restartedAt, hasStarted) = (hasStarted ? now : nil, true)
+  }
+
+  /// Carries out the command of a step; a persistent store writes one record for a change.
+  mutating func take(_ step: MachineStep<RedlockMessage>, isPersistent: Bool) {
+    guard case .message(.store(let request), let client) = step.input else { return }
+    let earlier = keys[request.lock]
     var isDone = earlier?.value == request.value
     switch request.action {
     case .set(let timeToLive):
-      guard !isDone, earlier?.end ?? command.wallClock <= command.wallClock else { break }
-      keys[request.lock] = .init(value: request.value, end: command.wallClock + timeToLive)
+      guard !isDone, earlier?.end ?? step.wallClock <= step.wallClock else { break }
+      keys[request.lock] = .init(value: request.value, end: step.wallClock + timeToLive)
       isDone = true
     case .delete: if isDone { keys[request.lock] = nil }
     }
+    var until: JournalPosition = step.journalEnd
     if isPersistent, keys[request.lock] != earlier {
-      unsynced.append(Change(lock: request.lock, key: keys[request.lock], until: command.until))
+      until = JournalPosition(until.count + 1)
+      unsynced.write((request.lock, keys[request.lock]), at: until)
     }
-    owed.append(
-      Response(client: command.client, id: request.id, isDone: isDone, until: command.until))
+    owed.append(Response(client: client, id: request.id, isDone: isDone, until: until))
   }
 
-  mutating func respond(to client: NodeID, id: RequestID, isDone: Bool) {
-    sent.append(Response(client: client, id: id, isDone: isDone))
+  mutating func takeResponse(to client: NodeID, id: RequestID) -> Response? {
+    guard let place = owed.firstIndex(where: { $0.client == client && $0.id == id }) else {
+      return nil
+    }
+    return owed.remove(at: place)
+  }
+
+  mutating func sync(through synced: JournalPosition) {
+    while let (lock, key) = unsynced.takeDurable(through: synced) { durable[lock] = key }
   }
 
   /// Takes back what did not survive a crash.
   mutating func keep(through journalEnd: JournalPosition) {
-    unsynced.removeAll { $0.until > journalEnd }
-    (keys, owed, sent) = (durable, [], [])
-    for change in unsynced { keys[change.lock] = change.key }
+    unsynced.crash(journalEnd: journalEnd)
+    (keys, owed) = (durable, [])
+    for (change, _) in unsynced.pending { keys[change.lock] = change.key }
   }
 
-  mutating func judge(
-    _ store: RedlockStore, at node: NodeID, synced: JournalPosition,
-    _ counts: inout RuleCounts<RedlockRule>
-  ) throws(InvariantViolation) {
-    while let change = unsynced.first, change.until <= synced {
-      durable[change.lock] = change.key
-      unsynced.removeFirst()
-    }
-    counts[.contents] += 1
-    guard keys.keys == store.keys.keys, keys.values == store.keys.values else {
-      throw RedlockRule.contents.broken(
-        "a store does not hold what its commands left",
-        detail: "\(node) has other keys, values or expiry times than its commands left")
-    }
-    defer { sent.removeAll(keepingCapacity: true) }
-    for response in sent {
-      counts[.response] += 1
-      let place = owed.firstIndex { $0.client == response.client && $0.id == response.id }
-      guard let due = place.map({ owed.remove(at: $0) }), due.isDone == response.isDone else {
-        throw RedlockRule.response.broken(
-          "a store misreported what a command did",
-          detail: "\(node) gave \(response.client) a wrong reply to request \(response.id.number)")
-      }
-      guard due.isDone, due.until > synced else { continue }
-      throw RedlockRule.response.broken(
-        "a store acknowledged a command before it was on the disk",
-        detail: "\(node) acknowledged request \(due.id.number) of \(due.client) before its fsync")
-    }
+  mutating func wipe() {
+    durable.removeAll()
+    keep(through: .start)
   }
 }

@@ -19,23 +19,24 @@ extension Participant: LockServiceUser where Holder == LockClient {
 /// How long each client may trust its session, by its own clock and the renewals that servers confirmed.
 struct SessionLeases: Sendable {
   private struct Renewals: Sendable {
-    /// The latest request that opens or renews a session, and when it was sent, once that is known.
-    var request: RequestID?
-    var sentAt: LocalTime?
+    /// The latest request that opens or renews a session, and when it was sent.
+    let request: RequestID
+    let sentAt: LocalTime
     /// When the latest confirmed one was sent.
     var confirmed: LocalTime?
   }
 
   private var clients: SortedMap<NodeID, Renewals> = SortedMap()
-  private var hasUnstamped: Bool = false
+  /// The monotonic clock of the node whose step is judged.
+  var now: LocalTime = LocalTime(nanoseconds: 0)
 
   mutating func observeSend(of message: LocksMessage, from sender: NodeID, to recipient: NodeID) {
     if case .raft(.request(let request)) = message, case .command(_, _, let command) = request.body
     {
       switch command.body {
       case .open, .keepAlive:
-        clients[sender] = Renewals(request: request.id, confirmed: clients[sender]?.confirmed)
-        hasUnstamped = true
+        clients[sender] = Renewals(
+          request: request.id, sentAt: now, confirmed: clients[sender]?.confirmed)
       case .expire, .close, .acquire, .put, .release: break
       }
     }
@@ -45,18 +46,12 @@ struct SessionLeases: Sendable {
     clients[recipient]?.confirmed = known.sentAt
   }
 
-  mutating func stamp(_ node: NodeID, clocks: some ClockReadings) {
-    guard hasUnstamped else { return }
-    hasUnstamped = false
-    clients[node]?.sentAt = clocks.monotonic(of: node)
-  }
-
   mutating func forget(_ node: NodeID) { clients[node] = nil }
 
   func judge(
     _ client: LockClient, at node: NodeID, _ counts: inout RuleCounts<TokenRule>
   ) throws(InvariantViolation) {
-    guard let session = client.session else { return }
+    guard let session = client.session, !counts.waives(.leaseFromRequest) else { return }
     counts[.leaseFromRequest] += 1
     let (life, bound) = (client.configuration.timeToLive, client.configuration.driftBound)
     let drift = Nanoseconds(Int64(Int128(life.count) * Int128(bound) / 1_000_000_000))

@@ -9,14 +9,12 @@ struct SessionTimes: Sendable {
   private struct Life: Sendable {
     let timeToLive: Nanoseconds
     var epoch: UInt64
-    /// When a server first applied the last keep-alive; nil until the instant is known.
+    /// When a server first applied the last keep-alive; nil once the session has expired.
     var since: Instant?
   }
 
   private var lives = SortedMap<LockSessionID, Life>()
-  private var ended: [LockSessionID] = []
-  /// The lives whose instant is not known yet.
-  private var renewed: [LockSessionID] = []
+  /// The instant of the latest step of a server.
   private var latest: Instant = .start
   /// The latest term that had a leader.
   private var term: UInt64 = 0
@@ -30,7 +28,7 @@ struct SessionTimes: Sendable {
   /// Whether a session expired early while a clock did that, which the service does not promise to survive.
   private(set) var isWaived: Bool = false
 
-  /// Takes note of a server's clock; overlapping faults can make it faster than any one of them.
+  /// Takes note of a server's step; overlapping faults can make its clock faster than any one of them.
   mutating func read(_ local: LocalTime, of server: NodeID, at now: Instant, driftBound: Int64) {
     // A nanosecond more, since both readings are rounded.
     if let last = readings[server],
@@ -39,6 +37,7 @@ struct SessionTimes: Sendable {
       lastExcess = now
     }
     readings[server] = (local, now)
+    latest = now
   }
 
   /// Takes note that a server leads.
@@ -55,7 +54,7 @@ struct SessionTimes: Sendable {
     of sessions: some Sequence<LockSessionID>, grace: Nanoseconds,
     _ counts: inout RuleCounts<LocksRule>
   ) throws(InvariantViolation) {
-    guard let calmSince else { return }
+    guard let calmSince, !counts.waives(.silenceEnds) else { return }
     for id in sessions {
       guard let life = lives[id], let since = life.since else { continue }
       counts[.silenceEnds] += 1
@@ -69,36 +68,23 @@ struct SessionTimes: Sendable {
   /// Takes note of sessions that began or were kept alive, whichever server applied it first.
   mutating func look(at service: LockService) {
     for (id, session) in service.sessions {
-      if let known = lives[id], known.epoch >= session.epoch { continue }
-      lives[id] = Life(timeToLive: session.timeToLive, epoch: session.epoch)
-      renewed.append(id)
+      if let known = lives[id], known.epoch >= session.epoch || known.since == nil { continue }
+      lives[id] = Life(timeToLive: session.timeToLive, epoch: session.epoch, since: latest)
     }
   }
 
-  /// Takes note that a session expired.
-  mutating func end(_ id: LockSessionID) { ended.append(id) }
-
-  /// Learns the instant of what was noted since the last event.
-  mutating func settle(at now: Instant, _ counts: inout RuleCounts<LocksRule>)
-    throws(InvariantViolation)
-  {
-    latest = now
-    defer { ended.removeAll() }
-    for id in ended {
-      guard let life = lives[id], let since = life.since else { continue }
-      counts[.fullTime] += 1
-      guard now - since < life.timeToLive else { continue }
-      if let lastExcess, lastExcess > since {
-        isWaived = true
-        continue
-      }
-      throw LocksRule.fullTime.broken(
-        "a session expired before its time to live was over",
-        detail:
-          "session \(id) expired \(now - since) after its last keep-alive, within its TTL of \(life.timeToLive)"
-      )
-    }
-    for id in renewed { lives[id]?.since = now }
-    renewed.removeAll(keepingCapacity: true)
+  /// Judges the expiry of a session.
+  mutating func end(
+    _ id: LockSessionID, _ counts: inout RuleCounts<LocksRule>
+  ) throws(InvariantViolation) {
+    guard let since = lives[id]?.since.take(), let life = lives[id]?.timeToLive else { return }
+    counts[.fullTime] += 1
+    guard latest - since < life, !counts.waives(.fullTime) else { return }
+    if let lastExcess, lastExcess > since { return isWaived = true }
+    throw LocksRule.fullTime.broken(
+      "a session expired before its time to live was over",
+      detail:
+        "session \(id) expired \(latest - since) after its last keep-alive, within its TTL of \(life)"
+    )
   }
 }

@@ -71,25 +71,16 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
   }
 
   private var ghosts = SortedMap<LockName, Ghost>()
-  /// What was served and is not on the disk yet.
-  private var pending = SortedMap<NodeID, [ServedRequest]>()
-  var counts = RuleCounts<StorageRule>()
+  var counts: RuleCounts<StorageRule>
   private let fencing: Storage<Message>.Fencing
   private var shadows: SortedMap<NodeID, StorageShadow> = SortedMap()
-  /// False with a known bug, which is there to show what comes of it.
-  private let followsContents: Bool
 
-  var caveats: Caveats {
-    var caveats = Caveats()
-    guard !followsContents else { return caveats }
-    caveats.waive([StorageRule.contents, .durableResponse], by: "system.defects")
-    return caveats
-  }
+  var caveats: Caveats { counts.caveats }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Storage<Message>.Configuration, nodeCount: Int) {
     fencing = configuration.fencing
-    followsContents = configuration.defects == []
+    counts = RuleCounts(waivedBy: configuration.defects)
   }
 
   /// Notes a response.
@@ -99,9 +90,7 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
 
   /// Remembers what a storage served until it is on the disk.
   mutating func observe(_ deed: Message.Observation, by node: NodeID) {
-    guard let served = deed.asServed else { return }
-    pending[node, default: []].append(served)
-    if followsContents { shadows[node, default: StorageShadow()].serve(served) }
+    if let served = deed.asServed { shadows[node, default: StorageShadow()].serve(served) }
   }
 
   /// Judges what a storage served, once it is on the disk and may be known to somebody, and what it
@@ -112,15 +101,14 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
     for (resource, ghost) in ghosts where ghost.keeper == node {
       try judge(mark: storage.resources[resource]?.mark ?? .start, of: resource, ghost: ghost)
     }
-    while let served = pending[node]?.first, served.until <= synced {
-      pending[node]?.removeFirst()
-      let resource = served.request.resource
+    while let request = shadows[node]?.takeDurable(through: synced) {
+      let resource = request.resource
       var ghost = ghosts[resource, default: Ghost()]
-      try judge(served.request, &ghost)
+      try judge(request, &ghost)
       let mark = storage.resources[resource]?.mark ?? .start
       try judge(mark: mark, of: resource, ghost: ghost)
       // What came after this request raised the mark, too, and may not be on the disk yet.
-      ghost.mark = min(mark, max(ghost.mark, served.request.point))
+      ghost.mark = min(mark, max(ghost.mark, request.point))
       ghost.keeper = node
       ghosts[resource] = ghost
     }
@@ -129,13 +117,11 @@ struct StorageInvariants<Message: StorageMessage>: Invariants, RuleKeeper {
 
   /// Forgets what no client was told of and nothing remembers.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    pending[node]?.removeAll { $0.until > journalEnd }
     shadows[node]?.keep(through: journalEnd)
   }
 
   /// Forgets what a storage had: its tokens, too, went with its disk.
   mutating func observeWipe(of node: NodeID) {
-    pending[node] = nil
     shadows[node] = nil
     for resource in ghosts.keys where ghosts[resource]?.keeper == node {
       ghosts[resource]?.mark = .start

@@ -15,16 +15,16 @@ struct StorageShadow: Sendable {
 
   private var durable: SortedMap<LockName, Contents> = SortedMap()
   private var current: SortedMap<LockName, Contents> = SortedMap()
-  private var unsynced: [ServedRequest] = []
+  private var unsynced: DurableGhost<StorageRequest> = DurableGhost()
   /// The first time that the latest request of each client was served.
   private var latest: SortedMap<NodeID, ServedRequest> = SortedMap()
-  /// The responses of the event that is being judged.
+  /// The responses of the step that is judged, which are shown before what it served.
   private var responses: [(client: NodeID, id: RequestID)] = []
 
   mutating func serve(_ served: ServedRequest) {
     let request = served.request
     current[request.resource, default: Contents()].take(request)
-    unsynced.append(served)
+    unsynced.write(request, at: served.until)
     if let known = latest[request.grant.holder], known.request.id >= request.id { return }
     latest[request.grant.holder] = served
   }
@@ -36,23 +36,26 @@ struct StorageShadow: Sendable {
 
   /// Takes back what did not survive a crash.
   mutating func keep(through journalEnd: JournalPosition) {
-    unsynced.removeAll { $0.until > journalEnd }
+    unsynced.crash(journalEnd: journalEnd)
     for (client, served) in latest where served.until > journalEnd { latest[client] = nil }
     responses.removeAll()
     current = durable
-    for served in unsynced {
-      current[served.request.resource, default: Contents()].take(served.request)
+    for (request, _) in unsynced.pending {
+      current[request.resource, default: Contents()].take(request)
     }
+  }
+
+  /// The next request whose record has reached the disk.
+  mutating func takeDurable(through synced: JournalPosition) -> StorageRequest? {
+    guard let request = unsynced.takeDurable(through: synced) else { return nil }
+    durable[request.resource, default: Contents()].take(request)
+    return request
   }
 
   mutating func judge(
     _ resources: SortedMap<LockName, StoredResource>, at node: NodeID, synced: JournalPosition,
     _ counts: inout RuleCounts<StorageRule>
   ) throws(InvariantViolation) {
-    while let request = unsynced.first?.request, unsynced[0].until <= synced {
-      durable[request.resource, default: Contents()].take(request)
-      unsynced.removeFirst()
-    }
     while let (client, id) = responses.popLast() {
       guard let served = latest[client], served.request.id == id else { continue }
       counts[.durableResponse] += 1
@@ -61,7 +64,7 @@ struct StorageShadow: Sendable {
         "a storage responded before its record was on the disk",
         detail: "\(node) answered \(client) about \(served.request.resource.file) before its fsync")
     }
-    for (name, owed) in current {
+    for (name, owed) in current where !counts.waives(.contents) {
       counts[.contents] += 1
       let held = resources[name] ?? StoredResource()
       guard Contents(value: held.value, mark: held.mark) != owed else { continue }

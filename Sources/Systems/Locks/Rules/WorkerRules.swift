@@ -20,7 +20,7 @@ enum WorkerRule: Int, RuleName {
     case .margin:
       Rule(
         "acts-within-lease",
-        "a worker begins to read or compute only with the margin of its lease left",
+        "a worker begins to read or compute only with the margin of its lease left, and writes only under its lock",
         because: "Without fencing, only the margin keeps a request from arriving after the lease.")
     }
   }
@@ -36,24 +36,32 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
   typealias Machine = Worker<Holder>
 
   private var beliefs = SortedMap<NodeID, LockGrant>()
-  var counts = RuleCounts<WorkerRule>()
+  var counts: RuleCounts<WorkerRule>
   private var stages: SortedMap<NodeID, Worker<Holder>.Stage> = SortedMap()
   /// Whether the event that is being judged began a step that needs the lease.
   private var hasBegunStep: Bool = false
-  private let margin: Nanoseconds?
+  private let margin: Nanoseconds
 
-  var caveats: Caveats {
-    var caveats = Caveats()
-    if margin == nil { caveats.waive([WorkerRule.margin], by: "system.defects") }
-    return caveats
-  }
+  var caveats: Caveats { counts.caveats }
 
   /// True: beliefs are about time.
   static var watchesClocks: Bool { true }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: Worker<Holder>.Configuration, nodeCount: Int) {
-    margin = Holder.margin(in: configuration.holder)
+    let terms: HolderTerms = Holder.terms(in: configuration.holder)
+    (margin, counts) = (terms.margin, RuleCounts(waivedBy: terms.defects))
+  }
+
+  /// A lease may run out during the work before a write, but a worker that has let go of its lock knows it.
+  mutating func observeSend(
+    of message: Holder.Message, from sender: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    guard let request = message.asStorageRequest, case .write = request.action else { return }
+    try require(
+      .margin, that: beliefs[sender]?.lock == request.resource,
+      otherwise: "a worker wrote without its lock",
+      detail: "\(sender) writes \(request.resource.file) after it has released or lost the lock")
   }
 
   /// Notes what a worker believes; one that gives its lock back believes nothing any more.
@@ -85,10 +93,12 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     if hasBegunStep { try judgeMargin(of: node, clocks: clocks) }
-    guard let own = beliefs[node], isRunning(own, at: node, clocks: clocks) else { return }
+    guard let own = beliefs[node], own.lease.remaining(at: node, clocks: clocks) > .zero else {
+      return
+    }
     for (other, grant) in beliefs where other != node && grant.lock == own.lock {
       counts[.exclusivity] += 1
-      guard isRunning(grant, at: other, clocks: clocks) else { continue }
+      guard grant.lease.remaining(at: other, clocks: clocks) > .zero else { continue }
       throw WorkerRule.exclusivity.broken(
         "two holders believed in their leases of one lock at the same time",
         detail: """
@@ -103,8 +113,8 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
     of node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
     hasBegunStep = false
-    guard let margin else { return }
-    let left = beliefs[node].map { $0.lease.end - clocks.monotonic(of: node) } ?? .zero
+    let left = beliefs[node].map { $0.lease.remaining(at: node, clocks: clocks) } ?? .zero
+    let margin: Nanoseconds = margin
     try require(
       .margin, that: left > margin, otherwise: "a worker went on without enough of its lease",
       detail: "\(node) goes on although its lease \(left.asLease); the margin is \(margin.inWords)")
@@ -113,23 +123,21 @@ struct WorkerRules<Holder: LockHolder>: Invariants, RuleKeeper {
   /// By what right a lock is held and for how long, for a reader who follows the grant back.
   private func belief(of node: NodeID, in grant: LockGrant, clocks: some ClockReadings) -> Sentence
   {
-    let now = grant.lease.clock == .monotonic ? clocks.monotonic(of: node) : clocks.wall(of: node)
-    return
-      """
-      \(node) holds it\(grant.title) for \((grant.lease.end - now).inWords) more by its \
-      \(grant.lease.clock) clock
-      """
+    """
+    \(node) holds it\(grant.title) for \(grant.lease.remaining(at: node, clocks: clocks).inWords) \
+    more by its \(grant.lease.clock) clock
+    """
   }
 
   /// Forgets the belief of a worker that is gone.
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     beliefs[node] = nil
   }
+}
 
-  private func isRunning(
-    _ grant: LockGrant, at node: NodeID, clocks: some ClockReadings
-  ) -> Bool {
-    let now = grant.lease.clock == .monotonic ? clocks.monotonic(of: node) : clocks.wall(of: node)
-    return now < grant.lease.end
+extension Lease {
+  /// How much of it is left by the clock of its holder.
+  func remaining(at holder: NodeID, clocks: some ClockReadings) -> Nanoseconds {
+    end - (clock == .monotonic ? clocks.monotonic(of: holder) : clocks.wall(of: holder))
   }
 }

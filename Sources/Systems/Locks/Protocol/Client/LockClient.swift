@@ -100,9 +100,9 @@ struct LockClient: Coordinator {
     requests = RequestCounter(incarnation: incarnation)
   }
 
-  /// The configured margin, unless there is a known bug.
-  static func margin(in configuration: Configuration) -> Nanoseconds? {
-    configuration.defects == [] ? configuration.margin : nil
+  /// The configured margin and known bugs.
+  static func terms(in configuration: Configuration) -> HolderTerms {
+    (configuration.margin, configuration.defects)
   }
 
   /// The lock in its hands.

@@ -154,8 +154,8 @@ protocol LockHolder: Sendable {
   /// Creates a holder; it remembers nothing of an earlier life.
   init(id: NodeID, configuration: Configuration, incarnation: Int)
 
-  /// How much of a lease must be left when the resource is used; nil if a known bug ignores it.
-  static func margin(in configuration: Configuration) -> Nanoseconds?
+  /// What rules need of its configuration.
+  static func terms(in configuration: Configuration) -> HolderTerms
 
   /// The lock in its hands; an expired lease is still named here.
   var grant: LockGrant? { get }
@@ -191,3 +191,6 @@ extension Nanoseconds {
     self < .zero ? "ended \((.zero - self).inWords) ago" : "has \(inWords) left"
   }
 }
+
+/// How much of a lease must be left when the resource is used, and the holder's known bugs.
+typealias HolderTerms = (margin: Nanoseconds, defects: any DefectSet)

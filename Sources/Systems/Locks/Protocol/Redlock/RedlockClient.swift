@@ -73,9 +73,9 @@ struct RedlockClient: LockHolder {
     requests = RequestCounter(incarnation: incarnation)
   }
 
-  /// The configured margin.
-  static func margin(in configuration: Configuration) -> Nanoseconds? {
-    configuration.margin
+  /// The configured margin and known bugs.
+  static func terms(in configuration: Configuration) -> HolderTerms {
+    (configuration.margin, configuration.defects)
   }
 
   /// The lock in its hands.

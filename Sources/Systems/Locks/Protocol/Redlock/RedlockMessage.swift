@@ -51,24 +51,13 @@ enum RedlockMessage: Sendable {
   case storageReply(StorageReply)
 }
 
-/// A key that went from a store: whose it was and how long it had, at whose wish and when.
+/// A key that went from a store: whose it was and how long it had, and at whose wish.
 struct KeyRemoval: Hashable, Sendable {
   let lock: LockName
   let owner: LockValue
   /// When it would have expired, on the store's wall clock.
   let end: LocalTime
   let by: LockValue
-  /// When it went, on that clock.
-  let at: LocalTime
-}
-
-/// A command that a store took, with its clocks and the end of its journal afterwards.
-struct StoreCommand: Sendable {
-  let request: StoreRequest
-  let client: NodeID
-  let now: LocalTime
-  let wallClock: LocalTime
-  let until: JournalPosition
 }
 
 /// What the machines of such a cluster tell rules.
@@ -77,8 +66,6 @@ enum RedlockObservation: StorageObservation {
   case served(ServedRequest)
   /// A store let go of a key.
   case removed(KeyRemoval)
-  /// A store took a command.
-  case took(StoreCommand)
 
   /// The request that a storage served, if it is one.
   var asServed: ServedRequest? {

@@ -87,11 +87,6 @@ struct RedlockStore: StateMachine {
       case .set(let timeToLive): set(request, timeToLive: timeToLive, &effects)
       case .delete: delete(request, &effects)
       }
-    effects.observe(
-      .took(
-        StoreCommand(
-          request: request, client: sender, now: effects.now, wallClock: effects.wallClock,
-          until: effects.journalEnd)))
     if isDone { effects.note(serving(request, of: sender, replacing: earlier)) }
     gate.promise(.stored(request.id, isDone: isDone), to: sender, &effects)
   }
@@ -151,10 +146,7 @@ extension RedlockStore {
     _ key: Key, request: StoreRequest, _ effects: inout Effects<Message>
   ) {
     effects.observe(
-      .removed(
-        KeyRemoval(
-          lock: request.lock, owner: key.value, end: key.end, by: request.value,
-          at: effects.wallClock)))
+      .removed(KeyRemoval(lock: request.lock, owner: key.value, end: key.end, by: request.value)))
   }
 
   private mutating func keep(
