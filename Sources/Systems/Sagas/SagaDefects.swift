@@ -49,4 +49,10 @@ struct SagaDefects: DefectSet {
     ("saga-ignores-pivot", .ignoresPivot),
     ("saga-gives-up-compensating", .givesUpCompensating),
   ]
+
+  /// The rules that would end a run at the first step of a bug, before its harm shows.
+  static let waivers: [DefectWaiver<SagaDefects>] = [
+    DefectWaiver(.asksBeforeLogged, waives: [SagaRule.saidIsDurable]),
+    DefectWaiver(.ignoresPivot, waives: [SagaRule.consistentLog]),
+  ]
 }

@@ -73,8 +73,8 @@ struct SagaDeed: Hashable, Sendable {
 enum SagaObservation: Sendable {
   /// A service changed a reservation.
   case served(SagaDeed)
-  /// An orchestrator wrote a record at a time of its monotonic clock; its log ends at `until`.
-  case logged(SagaRecord, at: LocalTime, until: JournalPosition)
+  /// An orchestrator wrote a record.
+  case logged(SagaRecord, at: JournalPosition)
 }
 
 extension SagaMessage: WireMessage {

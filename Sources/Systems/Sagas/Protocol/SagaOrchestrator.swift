@@ -194,9 +194,8 @@ extension SagaOrchestrator {
     var saga = saga
     saga.waited = 0
     sagas[id] = saga
-    effects.append(SagaRecord(id: id, saga: saga))
-    effects.observe(
-      .logged(SagaRecord(id: id, saga: saga), at: effects.now, until: effects.journalEnd))
+    let record: SagaRecord = SagaRecord(id: id, saga: saga)
+    effects.observe(.logged(record, at: effects.append(record)))
     effects.syncJournal()
     if let answer = saga.answer, !wasAnswered {
       gate.promise(.answer(id, answer), to: id.customer, &effects)

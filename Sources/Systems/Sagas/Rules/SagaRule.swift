@@ -4,7 +4,7 @@ import ProtocolKit
 enum SagaRule: Int, RuleName {
   case stepOnce, compensationOnce, hasStep, staysCompensated, inReverse, pivotDecides
   case answerStands, notOversold, addsUp, endsWhole
-  case saidIsDurable, recoversAll, refusalStands, rollbackHasCause, startsOnce
+  case saidIsDurable, recoversAll, refusalStands, rollbackHasCause, startsOnce, consistentLog
 
   var rule: Rule {
     switch self {
@@ -120,6 +120,10 @@ enum SagaRule: Int, RuleName {
           A late copy of a request must not run a saga again after services have dropped their \
           records of it.
           """)
+    case .consistentLog:
+      Rule(
+        "log-is-consistent", "the outcome in a saga's record fits its phase, and never changes",
+        because: "Recovery goes on by the phase, and customers are told the outcome.")
     }
   }
 }

@@ -4,9 +4,14 @@ import ProtocolKit
 /// What one orchestrator has in its saga log, by the records that it wrote: rewrites play no part in it.
 struct LogGhost: Sendable {
   /// What it wrote and is not on its disk yet.
-  var pending: [(record: SagaRecord, until: JournalPosition)] = []
+  var unsynced: DurableGhost<SagaRecord> = DurableGhost()
   /// On its disk: the sagas under way, and the last one of every customer.
   var sagas: SortedMap<SagaID, Saga> = SortedMap()
+
+  /// The last that it wrote of a saga.
+  func latest(of id: SagaID) -> Saga? {
+    unsynced.pending.last { $0.entry.id == id }?.entry.saga ?? sagas[id]
+  }
 
   mutating func apply(_ record: SagaRecord) {
     sagas[record.id] = record.saga
@@ -15,12 +20,21 @@ struct LogGhost: Sendable {
   }
 }
 
+extension Saga {
+  /// The outcome is open up to the pivot, booked behind it, and a failure on the way back.
+  fileprivate var isConsistent: Bool {
+    switch phase {
+    case .performing(let step): answer == (step > .pivot ? .booked : nil)
+    case .compensating: answer != nil && answer != .booked
+    case .ended: answer != nil
+    }
+  }
+}
+
 /// How orchestrators are judged.
 extension SagaRules {
   /// Judges a record when it is written: a saga starts once, and rolls back for a reason.
-  mutating func judge(
-    _ record: SagaRecord, at now: LocalTime, by node: NodeID
-  ) throws(InvariantViolation) {
+  mutating func judge(_ record: SagaRecord, by node: NodeID) throws(InvariantViolation) {
     let (id, saga, ghost) = (record.id, record.saga, ghosts[record.id] ?? Ghost())
     ghosts[id, default: Ghost()].loggedAt = now
     let isAgain = saga.phase == .performing(.charge) && !ghost.phases.isEmpty
@@ -29,7 +43,12 @@ extension SagaRules {
       otherwise: "an orchestrator runs a saga that was not asked for",
       detail:
         "\(node) runs saga \(id) \(isAgain ? "a second time" : "for another trip, \(saga.trip)")")
-    let last = logs[node]?.pending.last { $0.record.id == id }?.record.saga ?? logs[node]?.sagas[id]
+    let last: Saga? = logs[node.denseIndex].latest(of: id)
+    try require(
+      .consistentLog, that: saga.isConsistent && last?.answer ?? saga.answer == saga.answer,
+      otherwise: "an orchestrator logged an outcome that contradicts its log",
+      detail:
+        "\(node) logs saga \(id) with an outcome that its phase or an earlier record rules out")
     guard last?.answer == nil, let answer = saga.answer, answer != .booked else { return }
     // Half an interval allows for the rounding of timers.
     let patience = options.timeout * Int64(options.patience) - options.timeout / 2
@@ -45,19 +64,13 @@ extension SagaRules {
     )
   }
 
-  /// Notes what has reached the disk, and judges an orchestrator that has just started.
-  mutating func judge(
-    _ orchestrator: SagaOrchestrator, at node: NodeID, synced: JournalPosition
+  /// An orchestrator restarts with the sagas of the records that have survived.
+  mutating func judgeRecovery(
+    of orchestrator: SagaOrchestrator, at node: NodeID
   ) throws(InvariantViolation) {
-    while let (record, until) = logs[node]?.pending.first, until <= synced {
-      logs[node]?.pending.removeFirst()
-      logs[node]?.apply(record)
-      ghosts[record.id, default: Ghost()].phases.append(record.saga.phase)
-    }
-    guard crashed.contains(node) else { return }
     crashed.remove(node)
-    var log = logs[node] ?? LogGhost()
-    for (record, _) in log.pending { log.apply(record) }
+    var log = logs[node.denseIndex]
+    for (record, _) in log.unsynced.pending { log.apply(record) }
     let open = orchestrator.sagas.filter { $0.value.phase != .ended }.map(\.key)
     for id in log.sagas.keys + open {
       try require(
@@ -75,7 +88,7 @@ extension SagaRules {
       .saidIsDurable, that: ghosts[task.saga]?.phases.contains(phase) == true,
       otherwise: "an orchestrator requested something that is not in its log",
       detail: "\(node) requests \(task.words) before its log has that on disk")
-    let open = logs[node]?.sagas.first { id, saga in
+    let open = logs[node.denseIndex].sagas.first { id, saga in
       id.customer == task.saga.customer && id.number < order.settled && saga.phase != .ended
     }
     try require(
@@ -88,7 +101,7 @@ extension SagaRules {
   mutating func judge(
     _ answer: BookingAnswer, to id: SagaID, from node: NodeID
   ) throws(InvariantViolation) {
-    let logged = logs[node]?.sagas[id].map { $0.answer == answer }
+    let logged = logs[node.denseIndex].sagas[id].map { $0.answer == answer }
     try require(
       .saidIsDurable, that: logged ?? (ghosts[id]?.phases.last == .ended),
       otherwise: "an orchestrator gave an answer that is not in its log",

@@ -10,7 +10,7 @@ struct ServiceGhost: Sendable {
   }
 
   /// What it did and is not on its disk yet.
-  var pending: [SagaDeed] = []
+  var unsynced: DurableGhost<SagaDeed> = DurableGhost()
   var tallies: ChunkedMap<StockID, Tally> = ChunkedMap()
   /// The reservations that are on its disk, or have been.
   var reservations: ChunkedMap<SagaID, Reservation> = ChunkedMap()
@@ -38,19 +38,11 @@ struct ServiceGhost: Sendable {
 
 /// How services are judged.
 extension SagaRules {
-  /// Judges what has reached the disk and, once all has, the service's ledger.
-  mutating func judge(
-    _ service: TravelService, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    while let deed = services[node]?.pending.first, deed.until <= synced {
-      services[node]?.pending.removeFirst()
-      try judge(deed)
-      try judgeStock(after: deed, of: service.kind, at: node)
-    }
-    guard services[node]?.pending.isEmpty == true else { return }
+  /// Judges the ledger of a service, once all that it did is on its disk.
+  mutating func judge(_ service: TravelService, at node: NodeID) throws(InvariantViolation) {
     if crashed.contains(node) { try judgeRecovery(of: service, at: node) }
-    while let stock = services[node]?.changed.popLast() {
-      let tally = services[node]?.tallies[stock] ?? ServiceGhost.Tally()
+    while let stock = services[node.denseIndex].changed.popLast() {
+      let tally = services[node.denseIndex].tallies[stock] ?? ServiceGhost.Tally()
       let (free, pending) = (service.ledger.free(stock), service.ledger.pending(stock))
       try require(
         .addsUp,
@@ -63,12 +55,11 @@ extension SagaRules {
     }
   }
 
-  private mutating func judgeStock(
-    after deed: SagaDeed, of kind: ServiceKind, at node: NodeID
-  ) throws(InvariantViolation) {
+  mutating func judgeStock(after deed: SagaDeed, at node: NodeID) throws(InvariantViolation) {
+    let kind: ServiceKind = deed.task.step.service
     let (stock, amount) = kind.goods(for: SagaOrder(task: deed.task, trip: deed.trip, settled: 0))
-    services[node]?.count(deed, stock: stock, amount: amount)
-    let tally = services[node]?.tallies[stock] ?? ServiceGhost.Tally()
+    services[node.denseIndex].count(deed, stock: stock, amount: amount)
+    let tally = services[node.denseIndex].tallies[stock] ?? ServiceGhost.Tally()
     let free = options.capacity(of: kind) - tally.taken
     try require(
       .notOversold, that: free >= 0, otherwise: "more was taken than there is",
@@ -87,7 +78,7 @@ extension SagaRules {
     of service: TravelService, at node: NodeID
   ) throws(InvariantViolation) {
     crashed.remove(node)
-    for (saga, had) in services[node]?.reservations ?? ChunkedMap() {
+    for (saga, had) in services[node.denseIndex].reservations {
       let has = service.ledger.reservations[saga]
       let isOver = had.taken == 0 && saga.number < service.ledger.settled[saga.customer] ?? 0
       try require(

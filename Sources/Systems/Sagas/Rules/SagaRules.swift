@@ -27,61 +27,83 @@ struct SagaRules: Invariants, RuleKeeper {
   }
 
   var ghosts = ChunkedMap<SagaID, Ghost>()
-  var services: SortedMap<NodeID, ServiceGhost> = SortedMap()
-  var logs: SortedMap<NodeID, LogGhost> = SortedMap()
+  /// By the index of the node.
+  var services: [ServiceGhost]
+  var logs: [LogGhost]
   /// The nodes that have crashed, and whose recovery has not been judged since.
   var crashed: NodeSet = NodeSet()
-  /// What the event under way has sent, to be judged once the disk of the sender is known.
-  private var sent: [SagaMessage] = []
-  var counts = RuleCounts<SagaRule>()
+  /// The monotonic clock of the node whose step is judged.
+  private(set) var now: LocalTime = LocalTime(nanoseconds: 0)
+  var counts: RuleCounts<SagaRule>
   let options: SagaOptions
 
+  static var watchesSteps: Bool { true }
+
   var caveats: Caveats {
-    var caveats = Caveats()
-    // The run of that known bug goes on to the damage that it does.
-    if options.defects.contains(.asksBeforeLogged) {
-      caveats.waive([SagaRule.saidIsDurable], by: "defects")
-    }
+    var caveats = counts.caveats
     caveats.watch(.loss, .duplication, among: counts[.stepOnce])
     return caveats
   }
 
   init(configuration: SagaCluster.Configuration, nodeCount: Int) {
     options = configuration.first.options
+    counts = RuleCounts(waivedBy: options.defects)
+    services = Array(repeating: ServiceGhost(), count: nodeCount)
+    logs = Array(repeating: LogGhost(), count: nodeCount)
+  }
+
+  /// Takes in what has reached the node's disk: only that counts as done, and only that may be said.
+  mutating func observe(step: MachineStep<SagaMessage>) throws(InvariantViolation) {
+    let place: Int = step.node.denseIndex
+    now = step.now
+    while let record = logs[place].unsynced.takeDurable(through: step.synced) {
+      logs[place].apply(record)
+      ghosts[record.id, default: Ghost()].phases.append(record.saga.phase)
+    }
+    while let deed = services[place].unsynced.takeDurable(through: step.synced) {
+      try judge(deed)
+      try judgeStock(after: deed, at: step.node)
+    }
   }
 
   mutating func observe(_ observation: SagaObservation, by node: NodeID) throws(InvariantViolation)
   {
     switch observation {
-    case .served(let deed): services[node, default: ServiceGhost()].pending.append(deed)
-    case .logged(let record, let now, let until):
-      try judge(record, at: now, by: node)
-      logs[node, default: LogGhost()].pending.append((record, until))
+    case .served(let deed): services[node.denseIndex].unsynced.write(deed, at: deed.until)
+    case .logged(let record, let position):
+      try judge(record, by: node)
+      logs[node.denseIndex].unsynced.write(record, at: position)
     }
   }
 
   mutating func observe(
     _ machine: SagaCluster, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    if let orchestrator = machine.first {
-      try judge(orchestrator, at: node, synced: synced)
-    } else if let service = machine.rest?.first {
-      try judge(service, at: node, synced: synced)
-    }
-    while let message = sent.popLast() {
-      guard !options.defects.contains(.asksBeforeLogged) else { continue }
-      if case .order(let order) = message { try judge(order, from: node) }
-      if case .outcome(let task, let outcome) = message { try judge(outcome, of: task, from: node) }
-      if case .answer(let saga, let answer) = message { try judge(answer, to: saga, from: node) }
+    if crashed.contains(node), let orchestrator = machine.first {
+      try judgeRecovery(of: orchestrator, at: node)
+    } else if services[node.denseIndex].unsynced.isSynced,
+      crashed.contains(node) || !services[node.denseIndex].changed.isEmpty,
+      let service = machine.rest?.first
+    {
+      try judge(service, at: node)
     }
   }
 
   mutating func observeSend(
     of message: SagaMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
-    sent.append(message)
-    if case .book(let saga, let trip) = message { ghosts[saga, default: Ghost()].trip = trip }
-    guard case .answer(let saga, let answer) = message else { return }
+    switch message {
+    case .book(let saga, let trip): ghosts[saga, default: Ghost()].trip = trip
+    case .order(let order): try judge(order, from: sender)
+    case .outcome(let task, let outcome): try judge(outcome, of: task, from: sender)
+    case .answer(let saga, let answer):
+      try judge(answer, to: saga)
+      try judge(answer, to: saga, from: sender)
+    case .look, .passengers: break  // The history's judge sees these.
+    }
+  }
+
+  private mutating func judge(_ answer: BookingAnswer, to saga: SagaID) throws(InvariantViolation) {
     let told = ghosts[saga]?.told ?? answer
     let isDecided = ghosts[saga]?.fates[.pivot] == .done
     ghosts[saga, default: Ghost()].told = told
@@ -97,8 +119,8 @@ struct SagaRules: Invariants, RuleKeeper {
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     crashed.insert(node)
-    services[node]?.pending.removeAll { $0.until > journalEnd }
-    logs[node]?.pending.removeAll { $0.until > journalEnd }
+    services[node.denseIndex].unsynced.crash(journalEnd: journalEnd)
+    logs[node.denseIndex].unsynced.crash(journalEnd: journalEnd)
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
