@@ -26,4 +26,11 @@ struct LedgerDefects: DefectSet {
     ("bk-deferred-ensemble-change", .deferredChange),
     ("bk-amnesia-negative", .trustedAmnesia),
   ]
+
+  /// The rules that would end a run at the first step of a bug, before its harm shows.
+  static let waivers: [DefectWaiver<LedgerDefects>] = [
+    DefectWaiver(.unfencedRead, waives: [LedgerRule.stages]),
+    DefectWaiver(.deferredChange, waives: [LedgerRule.versions]),
+    DefectWaiver(.trustedAmnesia, waives: [LedgerRule.answers]),
+  ]
 }

@@ -45,7 +45,7 @@ struct Bookie: StateMachine {
     var isFenced = false
 
     /// How many entries are confirmed, as the author said last.
-    var confirmed: EntryNumber { entries.values.map(\.confirmed).max() ?? .zero }
+    var confirmed: EntryNumber { entries.values.lazy.map(\.confirmed).max() ?? .zero }
   }
 
   private let id: NodeID
@@ -77,7 +77,6 @@ struct Bookie: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.observe(.recoveredShelves(shelves, from: effects.journalEnd))
     if hasForgotten { effects.note("\(id) restarts with an empty disk") }
     if !isFormatted, !hasForgotten { append(.formatted, &effects) }
     // What an earlier life wrote may not have been on the disk when it ended.
@@ -88,7 +87,6 @@ struct Bookie: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .request(let request) = message else { return }
-    effects.observe(.askedBookie(request, by: sender))
     if hasForgotten, !defects.contains(.trustedAmnesia) { return }
     let answer = answer(request, &effects)
     let reply = BookieReply(id: request.id, ledger: request.ledger, body: answer)

@@ -68,14 +68,6 @@ struct BookieReply: Sendable {
 
 /// What clients, bookies and the metadata tell the rules.
 enum LedgerDeed: Sendable {
-  /// A bookie starts with this, from a journal that ends at a position.
-  case recoveredShelves(SortedMap<LedgerID, Bookie.Shelf>, from: JournalPosition)
-  /// The metadata store does.
-  case recoveredLedgers([Ledger], from: JournalPosition)
-  /// A request has reached a bookie.
-  case askedBookie(BookieRequest, by: NodeID)
-  /// A request has reached the metadata store.
-  case askedMetadata(MetadataRequest, by: NodeID)
   /// A bookie has appended a record to its journal.
   case wrote(BookieRecord, at: JournalPosition)
   /// The metadata store has appended a version of a ledger to its journal.

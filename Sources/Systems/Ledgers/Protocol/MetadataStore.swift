@@ -24,7 +24,6 @@ struct MetadataStore: StateMachine {
   }
 
   mutating func start(_ effects: inout Effects<Message>) {
-    effects.observe(.recoveredLedgers(ledgers, from: effects.journalEnd))
     guard effects.journalEnd > .start else { return }
     // What an earlier life wrote may not have been on the disk when it ended.
     effects.syncJournal()
@@ -34,7 +33,6 @@ struct MetadataStore: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     guard case .ask(let request) = message else { return }
-    effects.observe(.askedMetadata(request, by: sender))
     if let change = request.change, Self.enter(change, in: &ledgers) {
       let position = effects.append(change)
       effects.syncJournal()

@@ -120,9 +120,7 @@ struct MetadataGhost: Sendable {
   struct Question: Sendable {
     let request: MetadataRequest
     let client: NodeID
-    let count: Int
-    let last: Ledger?
-    let position: JournalPosition
+    var end: (count: Int, last: Ledger?, position: JournalPosition)
   }
 
   private(set) var journal: ChunkedLog<(ledger: Ledger, at: JournalPosition)> = []
@@ -131,8 +129,8 @@ struct MetadataGhost: Sendable {
   /// How many records the ghosts of ledgers know to be on the disk.
   var syncedCount: Int = 0
   var questions: [Question] = []
-  /// The request of the present event.
-  var arrived: (request: MetadataRequest, client: NodeID)?
+  /// The change of the present step, if its compare-and-set must succeed and it is not recorded yet.
+  var owed: (change: Ledger, client: NodeID)?
 
   var end: JournalPosition { journal.last?.at ?? .start }
 
@@ -148,10 +146,19 @@ struct MetadataGhost: Sendable {
     return change.version == old.version + 1
   }
 
+  mutating func receive(_ request: MetadataRequest, from client: NodeID) {
+    questions.append(
+      Question(request: request, client: client, end: (ledgers.count, ledgers.last, end)))
+    if let change = request.change, admits(change) { owed = (change, client) }
+  }
+
   mutating func append(_ ledger: Ledger, at position: JournalPosition) {
     journal.append((ledger, position))
     let place = Int(ledger.id.number)
     if place < ledgers.count { ledgers[place] = ledger } else { ledgers.append(ledger) }
+    if owed?.change == ledger { owed = nil }
+    guard let asked = questions.indices.last else { return }
+    questions[asked].end = (ledgers.count, ledgers.last, position)
   }
 
   /// Forgets what did not survive; O(journal), like the restart itself.

@@ -22,6 +22,10 @@ extension LedgerRules {
   private mutating func judge(
     sent entry: Entry, of id: LedgerID, by client: NodeID
   ) throws(InvariantViolation) {
+    try require(
+      .entries, counting: false, that: clients[client.denseIndex].busySince != nil,
+      otherwise: "a writer adds to a ledger that it has given up",
+      detail: "\(client) sends \(id.words(entry)) after it has left the log to others")
     let place = Int(entry.number.number)
     if place == ghosts[id]?.entries.count, entry.confirmed == ghosts[id]?.confirmed {
       ghosts[id, default: .init()].entries.append(entry)
@@ -61,13 +65,12 @@ extension LedgerRules {
       .stages, that: ledger.map { $0.state != .open && $0.bookies.contains(bookie) } == true,
       otherwise: "a recovery asks before its claim is stored, or outside the last ensemble",
       detail: detail())
-    var isSound: Bool
+    let isSound: Bool
     switch request.body {
     case .confirmed(let isFencing): isSound = isFencing
     case .add(let entry, _): isSound = isSent(entry, in: id)
     case .read(let number, let isFencing):
-      isSound = isFencing || configuration.defects.contains(.unfencedRead)
-      isSound = isSound && number >= ledger?.fragments.last?.first ?? .zero
+      isSound = isFencing && number >= ledger?.fragments.last?.first ?? .zero
       try require(
         .stages, that: count(ghosts[id]?.fenced, in: id) >= coverage,
         otherwise: "a recovery reads while the writer can still reach an ack quorum",

@@ -1,27 +1,40 @@
 import Determinism
 import ProtocolKit
 
+/// Restarts.
+extension LedgerRules {
+  mutating func restart(_ node: NodeID, from end: JournalPosition) {
+    if node == configuration.metadata {
+      metadata.restart(from: end)
+    } else if configuration.bookies.nodes.contains(node) {
+      bookies[node.denseIndex].restart(from: end)
+      if end == .start, started.contains(node), !configuration.formatsEmptyDisks {
+        blank.insert(node)
+      }
+      started.insert(node)
+    }
+    if !blank.contains(node) { absent.remove(node) }
+  }
+
+  mutating func judgeRecovery(
+    of machine: Machine, at node: NodeID, from end: JournalPosition
+  ) throws(InvariantViolation) {
+    if let shelves = machine.first?.shelves {
+      try require(
+        .recovers, counting: end > .start, that: bookies[node.denseIndex].matches(shelves),
+        otherwise: "a bookie restarts with other entries or fences than it wrote",
+        detail: "what \(node) has after its restart differs from its \(end.count) journal records")
+    } else if let ledgers = machine.rest?.first?.ledgers {
+      try require(
+        .recovers, counting: end > .start, that: ledgers == metadata.ledgers,
+        otherwise: "the metadata store restarts with other ledgers than it wrote",
+        detail: "its \(ledgers.count) ledgers differ from its \(end.count) journal records")
+    }
+  }
+}
+
 /// Bookies.
 extension LedgerRules {
-  /// Whether a bookie is to answer: not after it has started without the disk that it had.
-  func serves(_ bookie: NodeID) -> Bool {
-    !blank.contains(bookie) || configuration.defects.contains(.trustedAmnesia)
-  }
-
-  mutating func judgeStart(
-    of node: NodeID, with shelves: SortedMap<LedgerID, Bookie.Shelf>, from end: JournalPosition
-  ) throws(InvariantViolation) {
-    bookies[node.denseIndex].restart(from: end)
-    let isRestart = started.contains(node)
-    started.insert(node)
-    if end == .start, isRestart, !configuration.formatsEmptyDisks { blank.insert(node) }
-    if !blank.contains(node) { absent.remove(node) }
-    try require(
-      .recovers, counting: end > .start, that: bookies[node.denseIndex].matches(shelves),
-      otherwise: "a bookie restarts with other entries or fences than it wrote",
-      detail: "what \(node) has after its restart differs from its \(end.count) journal records")
-  }
-
   mutating func judge(
     _ record: BookieRecord, at position: JournalPosition, of node: NodeID
   ) throws(InvariantViolation) {
@@ -36,7 +49,7 @@ extension LedgerRules {
       detail: "\(node) fences \(ledger), which is open")
   }
 
-  mutating func judgeBookie(_ node: NodeID, synced: JournalPosition) throws(InvariantViolation) {
+  mutating func syncBookie(_ node: NodeID) {
     let place = node.denseIndex
     while bookies[place].syncedCount < bookies[place].journal.count {
       let (record, position) = bookies[place].journal[bookies[place].syncedCount]
@@ -49,23 +62,23 @@ extension LedgerRules {
       case .fenced(let ledger): ghosts[ledger, default: .init()].fenced.insert(node)
       }
     }
-    while !replies.isEmpty {
-      let (reply, client) = replies.removeFirst()
-      try judge(reply, to: client, of: node, synced: synced)
-    }
   }
 
-  private mutating func judge(
-    _ reply: BookieReply, to client: NodeID, of node: NodeID, synced: JournalPosition
+  /// A bookie answers in the order of asking; one that has lost its disk has no questions to answer.
+  mutating func judge(
+    _ reply: BookieReply, to client: NodeID, of node: NodeID
   ) throws(InvariantViolation) {
-    let place = node.denseIndex
-    let question = bookies[place].questions.first
-    guard let question, question.client == client, question.request.id == reply.id else {
-      throw LedgerRule.answers.broken(
-        "a bookie skips a request, or answers after the loss of its disk",
-        detail: "\(node) tells \(client) of \(reply.ledger): \(reply.body.description)")
+    if case .missing(let number) = reply.body, !readers.contains(client) {
+      ghosts[reply.ledger, default: .init()].deniers[number, default: NodeSet()].insert(node)
     }
-    bookies[place].questions.removeFirst()
+    let place = node.denseIndex
+    let question = bookies[place].questions.isEmpty ? nil : bookies[place].questions.removeFirst()
+    try require(
+      .answers, counting: false,
+      that: question?.client == client && question?.request.id == reply.id,
+      otherwise: "a bookie skips a request, or answers after the loss of its disk",
+      detail: "\(node) tells \(client) of \(reply.ledger): \(reply.body.description)")
+    guard let question else { return }
     let isTrue = bookies[place].supports(reply.body, to: question, synced: synced)
     try require(
       .answers, that: isTrue && reply.ledger == question.request.ledger,
@@ -74,24 +87,11 @@ extension LedgerRules {
         \(node) answers "\(question.request.body.description)" for \(reply.ledger) with \
         "\(reply.body.description)", which its synced journal does not support
         """)
-    guard case .missing(let number) = reply.body, !readers.contains(client) else { return }
-    ghosts[reply.ledger, default: .init()].deniers[number, default: NodeSet()].insert(node)
   }
 }
 
 /// The metadata store.
 extension LedgerRules {
-  mutating func judgeStart(
-    with ledgers: [Ledger], from end: JournalPosition
-  ) throws(InvariantViolation) {
-    metadata.restart(from: end)
-    absent.remove(configuration.metadata)
-    try require(
-      .recovers, counting: end > .start, that: ledgers == metadata.ledgers,
-      otherwise: "the metadata store restarts with other ledgers than it wrote",
-      detail: "its \(ledgers.count) ledgers differ from its \(end.count) journal records")
-  }
-
   mutating func judge(change: Ledger, at position: JournalPosition) throws(InvariantViolation) {
     let old = metadata.version(of: change.id)
     try require(
@@ -125,35 +125,25 @@ extension LedgerRules {
     }
     guard old.state == .open, let first = change.fragments.last?.first else { return false }
     return change.fragments.dropLast().elementsEqual(old.fragments.filter { $0.first < first })
-      && (first == confirmed || configuration.defects.contains(.deferredChange))
+      && first == confirmed
   }
 
-  mutating func judgeMetadata(synced: JournalPosition) throws(InvariantViolation) {
-    if let (request, client) = metadata.arrived.take() {
-      try require(
-        .versions, that: request.change.map(metadata.admits) != true,
-        otherwise: "the metadata store refuses a change of its own version",
-        detail: "it does not record for \(client) that \(request.change?.description ?? "")")
-      metadata.questions.append(
-        .init(
-          request: request, client: client, count: metadata.ledgers.count,
-          last: metadata.ledgers.last, position: metadata.end))
-    }
+  mutating func syncMetadata() throws(InvariantViolation) {
     while metadata.syncedCount < metadata.journal.count {
       let (ledger, position) = metadata.journal[metadata.syncedCount]
       guard position <= synced else { break }
       metadata.syncedCount += 1
       try judge(durable: ledger)
     }
-    while !lists.isEmpty {
-      let (reply, client) = lists.removeFirst()
-      let question = metadata.questions.isEmpty ? nil : metadata.questions.removeFirst()
-      let isTrue = question.map { $0.client == client && $0.position <= synced && $0.has(reply) }
-      try require(
-        .answers, that: isTrue == true,
-        otherwise: "the metadata store's answer is not what its disk says",
-        detail: "it tells \(client): \(LedgerMessage.told(reply).description)")
-    }
+  }
+
+  mutating func judge(_ reply: MetadataReply, to client: NodeID) throws(InvariantViolation) {
+    let question = metadata.questions.isEmpty ? nil : metadata.questions.removeFirst()
+    let isTrue = question.map { $0.client == client && $0.end.position <= synced && $0.has(reply) }
+    try require(
+      .answers, that: isTrue == true,
+      otherwise: "the metadata store's answer is not what its disk says",
+      detail: "it tells \(client): \(LedgerMessage.told(reply).description)")
   }
 
   private mutating func judge(durable ledger: Ledger) throws(InvariantViolation) {
@@ -168,8 +158,8 @@ extension LedgerRules {
 extension MetadataGhost.Question {
   /// Whether a reply has the right length and last ledger; the others are closed and never change.
   fileprivate func has(_ reply: MetadataReply) -> Bool {
-    let length = max(0, count - Int(request.first?.number ?? 0))
+    let length = max(0, end.count - Int(request.first?.number ?? 0))
     return reply.id == request.id && reply.first == request.first && reply.ledgers.count == length
-      && (length == 0 || reply.ledgers.last == last)
+      && (length == 0 || reply.ledgers.last == end.last)
   }
 }

@@ -13,9 +13,9 @@ struct LedgerRules: Invariants, RuleKeeper {
   var bookies: [BookieGhost]
   var clients: [LedgerClientGhost]
   var metadata: MetadataGhost = MetadataGhost()
-  /// What a server has answered in this event; it is judged when the disk's state is known.
-  var replies: [(reply: BookieReply, client: NodeID)] = []
-  var lists: [(reply: MetadataReply, client: NodeID)] = []
+  /// The step that is judged: how far its node's journal is synced, and where it ended if the node starts.
+  private(set) var synced: JournalPosition = .start
+  private var startsFrom: JournalPosition?
   /// The bookies that have started; one that is down at time zero has no disk to lose yet.
   var started: NodeSet = NodeSet()
   /// The bookies that have restarted with an empty disk, and must stay silent.
@@ -26,13 +26,14 @@ struct LedgerRules: Invariants, RuleKeeper {
   private(set) var healedAt: Instant?
   /// When an entry was last confirmed, or a ledger changed.
   var advancedAt: Instant = .start
-  var counts: RuleCounts<LedgerRule> = RuleCounts()
+  var counts: RuleCounts<LedgerRule>
 
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     let client = configuration.rest.rest.first
     (self.configuration, workload) = (configuration.first, client.workload)
+    counts = RuleCounts(waivedBy: configuration.first.defects)
     readers = Array(client.clients.nodes.suffix(workload.consumers))
     bookies = Array(repeating: BookieGhost(), count: nodeCount)
     clients = Array(repeating: LedgerClientGhost(), count: nodeCount)
@@ -48,18 +49,28 @@ struct LedgerRules: Invariants, RuleKeeper {
   }
 
   var caveats: Caveats {
-    var caveats = Caveats()
-    // These known bugs are judged by what they lose, as in their released runs.
-    for (defect, rule) in [
-      (LedgerDefects.unfencedRead, LedgerRule.stages), (.deferredChange, .versions),
-    ]
-    where configuration.defects.contains(defect) {
-      caveats.waive([rule], by: "system.defects")
-    }
+    var caveats = counts.caveats
     if healedAt != nil, !hasQuorums {
       caveats.waive([LedgerRule.finishes], by: "servers that never return")
     }
     return caveats
+  }
+
+  /// Takes in what has reached a server's disk, and then the request that it is to answer from there.
+  mutating func observe(step: MachineStep<LedgerMessage>) throws(InvariantViolation) {
+    let node: NodeID = step.node
+    (now, synced) = (step.instant, step.synced)
+    if case .start = step.input {
+      startsFrom = step.journalEnd
+      restart(node, from: step.journalEnd)
+    }
+    if node == configuration.metadata { try syncMetadata() } else { syncBookie(node) }
+    switch step.input {
+    case .message(.request(let request), let client) where !blank.contains(node):
+      bookies[node.denseIndex].receive(request, from: client)
+    case .message(.ask(let request), let client): metadata.receive(request, from: client)
+    default: break
+    }
   }
 
   mutating func observeSend(
@@ -68,19 +79,14 @@ struct LedgerRules: Invariants, RuleKeeper {
     switch message {
     case .ask(let request):
       if let change = request.change { try judge(proposal: change, by: sender) }
-    case .told(let reply): lists.append((reply, recipient))
+    case .told(let reply): try judge(reply, to: recipient)
     case .request(let request): try judge(request, of: sender, to: recipient)
-    case .reply(let reply): replies.append((reply, recipient))
+    case .reply(let reply): try judge(reply, to: recipient, of: sender)
     }
   }
 
   mutating func observe(_ deed: LedgerDeed, by node: NodeID) throws(InvariantViolation) {
     switch deed {
-    case .recoveredShelves(let shelves, let end): try judgeStart(of: node, with: shelves, from: end)
-    case .recoveredLedgers(let ledgers, let end): try judgeStart(with: ledgers, from: end)
-    case .askedBookie(let request, let client):
-      if serves(node) { bookies[node.denseIndex].receive(request, from: client) }
-    case .askedMetadata(let request, let client): metadata.arrived = (request, client)
     case .wrote(let record, let position): try judge(record, at: position, of: node)
     case .decided(let ledger, let position): try judge(change: ledger, at: position)
     case .began: clients[node.denseIndex].busySince = now
@@ -93,15 +99,12 @@ struct LedgerRules: Invariants, RuleKeeper {
   mutating func observe(
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    if node == configuration.metadata {
-      try judgeMetadata(synced: synced)
-    } else if configuration.bookies.nodes.contains(node) {
-      try judgeBookie(node, synced: synced)
-    }
-  }
-
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    now = clocks.instant
+    if let end = startsFrom.take() { try judgeRecovery(of: machine, at: node, from: end) }
+    guard let (change, client) = metadata.owed else { return }
+    metadata.owed = nil
+    try require(
+      .versions, that: false, otherwise: "the metadata store refuses a change of its own version",
+      detail: "it does not record for \(client) that \(change.description)")
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
