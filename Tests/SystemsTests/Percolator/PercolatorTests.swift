@@ -168,7 +168,7 @@ struct PercolatorRuleTests {
     for record in records {
       try rules.observe(.wrote(record, at: JournalPosition(1)), by: n2)
     }
-    try rules.judge(at: n2, synced: JournalPosition(1))
+    try rules.observe(step: MachineStep(.ofHost, at: n2, synced: JournalPosition(1)))
   }
 
   @Test func `a commitment without a lock is found`() throws {
@@ -185,7 +185,6 @@ struct PercolatorRuleTests {
   @Test func `a promise that is not on the disk is found`() throws {
     let property = try broken { rules throws(InvariantViolation) in
       try rules.observeSend(of: .transaction(start, Key(0), .locked(nil)), from: n2, to: n4)
-      try show([], to: &rules)
     }
     #expect(property == "promises-are-durable")
   }
@@ -195,7 +194,6 @@ struct PercolatorRuleTests {
     let property = try broken { rules throws(InvariantViolation) in
       try show([.locked(Key(0), lock), .ended(Key(0), start, end)], to: &rules)
       try rules.observeSend(of: .transaction(start, Key(1), .ended(end)), from: n3, to: n4)
-      try rules.judge(at: n3, synced: .start)
     }
     #expect(property == "promises-are-durable")
   }
@@ -206,7 +204,6 @@ struct PercolatorRuleTests {
         [.locked(Key(0), lock), .ended(Key(0), start, .committed(at: Timestamp(2)))], to: &rules)
       try rules.observeSend(
         of: .transaction(Timestamp(3), Key(0), .found(nil)), from: n2, to: n4)
-      try show([], to: &rules)
     }
     #expect(property == "reads-see-their-snapshot")
   }

@@ -3,22 +3,15 @@ import ProtocolKit
 import Workloads
 
 /// What needs a cause: rollbacks, failures and giving up.
+///
+/// Timeouts get half their length as slack, since the clocks that measure them may run fast.
 extension PercolatorRules {
   /// The latest operation of a user: no user waits for the reply to an earlier one.
   struct Attempt: Sendable {
     let client: NodeID
     let request: DatabaseRequest<NoToken>
-    /// An instant before its first request.
+    /// The instant of its first request.
     let since: Instant
-  }
-
-  /// Something that may happen only after some time, to be held against the clocks after its event.
-  enum Wait: Sendable {
-    /// A shard rolled back a transaction for no other reason than its age.
-    case expiry(Timestamp, Key, since: Instant)
-    case timeout(Attempt)
-    /// A shard committed a transaction before its coordinator asked for that.
-    case recovery(Timestamp, at: Timestamp)
   }
 
   mutating func note(_ request: DatabaseRequest<NoToken>, of client: NodeID) {
@@ -36,7 +29,11 @@ extension PercolatorRules {
     else { return }
     let request = attempt.request
     if reply.body == (request.action.isRead ? .failed : .unknown) {
-      waits.append(.timeout(attempt))
+      let age: Nanoseconds = now - attempt.since
+      try require(
+        .justified, that: age >= configuration.patience / 2,
+        otherwise: "a coordinator gave up without cause",
+        detail: "\(node) gave up \(request.action) after at most \(age)")
     } else if !request.action.isRead {
       let receipt = Receipt(sequence: request.sequence, isDone: reply.body == .done)
       try observe(.told(receipt, to: request.user), by: node)
@@ -77,50 +74,41 @@ extension PercolatorRules {
   }
 
   /// Judges the first record of how a transaction ended, before it takes effect.
-  mutating func judgeCause(of fate: Fate, for start: Timestamp, at key: Key) {
+  mutating func judgeCause(
+    of fate: Fate, for start: Timestamp, at key: Key, by node: NodeID
+  ) throws(InvariantViolation) {
     guard let transaction = transactions[start], transaction.ended.isEmpty else { return }
     if case .committed(let time) = fate {
-      if !transaction.isAnnounced { waits.append(.recovery(start, at: time)) }
+      if !transaction.isAnnounced { recoveries.append((start, time)) }
       return
     }
     guard let since = transaction.since, !transaction.isGivenUp else { return }
     let isLocked = locks[key].map { $0 != start } ?? false
     guard !isLocked, versions[key]?.last?.time ?? start <= start else { return }
-    waits.append(.expiry(start, key, since: since))
+    let age: Nanoseconds = now - since
+    try require(
+      .justified, that: age >= configuration.lockLife / 2,
+      otherwise: "a shard rolled back a transaction without cause",
+      detail: """
+        \(node) rolled back transaction \(start) on \(key.description) without a conflict, at \
+        most \(age) after its first prewrite
+        """)
   }
 
-  /// Timeouts get half their length as slack, since the clocks that measure them may run fast.
+  /// Commit wait is about the clocks of all coordinators, which a shard's step does not show.
   mutating func observeClocks(
     after node: NodeID, clocks: some ClockReadings
   ) throws(InvariantViolation) {
-    let now = clocks.instant
-    self.now = now
-    while let wait = waits.popLast() {
-      switch wait {
-      case .expiry(let start, let key, let since):
-        try require(
-          .justified, that: now - since >= configuration.lockLife / 2,
-          otherwise: "a shard rolled back a transaction without cause",
-          detail: """
-            \(node) rolled back transaction \(start) on \(key.description) without a conflict, at \
-            most \(now - since) after its first prewrite
-            """)
-      case .timeout(let attempt):
-        try require(
-          .justified, that: now - attempt.since >= configuration.patience / 2,
-          otherwise: "a coordinator gave up without cause",
-          detail: "\(node) gave up \(attempt.request.action) after at most \(now - attempt.since)")
-      case .recovery(let start, let time):
-        guard let clock = configuration.clock else { continue }
-        let slow = coordinators.first { clock.latest(at: clocks.wall(of: $0), of: $0) < time }
-        try require(
-          .commitWait, that: slow == nil,
-          otherwise: "a shard committed a transaction before its timestamp had passed",
-          detail: """
-            \(node) committed transaction \(start) at \(time), but \(slow ?? node) can still begin \
-            a transaction below that
-            """)
-      }
+    while let (start, time) = recoveries.popLast() {
+      guard let clock = configuration.clock else { continue }
+      let slow = coordinators.first { clock.latest(at: clocks.wall(of: $0), of: $0) < time }
+      try require(
+        .commitWait, that: slow == nil,
+        otherwise: "a shard committed a transaction before its timestamp had passed",
+        detail: """
+          \(node) committed transaction \(start) at \(time), but \(slow ?? node) can still begin \
+          a transaction below that
+          """)
     }
   }
 }

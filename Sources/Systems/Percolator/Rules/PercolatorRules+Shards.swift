@@ -18,7 +18,7 @@ extension PercolatorRules {
       }
       if let earliest = lock.earliest { try judgeLock(of: lock.start, on: key, earliest: earliest) }
     case .ended(let key, let transaction, let fate):
-      judgeCause(of: fate, for: transaction, at: key)
+      try judgeCause(of: fate, for: transaction, at: key, by: node)
       if locks[key] == transaction { locks[key] = nil }
       transactions[transaction, default: Transaction()].ended.append(key)
       let end = transactions[transaction]?.end

@@ -25,13 +25,20 @@ struct PercolatorRules: Invariants, RuleKeeper {
     var end: (fate: Fate, key: Key)?
     /// What it tells a user.
     var receipt: (user: UserID, receipt: Receipt)?
-    /// An instant before its first prewrite.
+    /// The instant of its first prewrite.
     var since: Instant?
     /// What it writes under its primary key.
     var primary: Mutation?
     /// Whether its coordinator has asked for a rollback, and whether for a commit.
     var isGivenUp: Bool = false
     var isAnnounced: Bool = false
+
+    mutating func want(_ key: Key, with lock: Lock, at now: Instant) {
+      guard !wanted.contains(key) else { return }
+      wanted.append(key)
+      since = since ?? now
+      if key == lock.primary { primary = Mutation(key: key, value: lock.value) }
+    }
   }
 
   let configuration: PercolatorConfiguration
@@ -46,19 +53,18 @@ struct PercolatorRules: Invariants, RuleKeeper {
   var locks = SortedMap<Key, Timestamp>()
   var locksAtHeal = SortedMap<Key, Timestamp>()
   /// What shards wrote and is not on their disks yet.
-  var pending = SortedMap<NodeID, [(record: Columns.Record, until: JournalPosition)]>()
-  /// What was said in the event that is judged.
-  var claims: [Claim] = []
+  private var unsynced: [DurableGhost<Columns.Record>]
   var isolation: IsolationGhost = IsolationGhost()
   var storage: StorageGhost
   /// The value that the last lock on each key brings.
   var values: SortedMap<Key, Int64> = SortedMap()
   var attempts: SortedMap<UserID, Attempt> = SortedMap()
-  var waits: [Wait] = []
-  /// The instant of the last event that was judged.
-  var now: Instant = .start
+  /// The commits that shards have made durable in this step without their coordinator.
+  var recoveries: [(transaction: Timestamp, time: Timestamp)] = []
+  /// The instant of the step that is judged.
+  private(set) var now: Instant = .start
   /// The ends of the oracle's ranges that are not on its disk yet, and the highest that is.
-  private var ranges: [(end: Timestamp, until: JournalPosition)] = []
+  private var ranges: DurableGhost<Timestamp> = DurableGhost()
   private var reserved: Timestamp = Timestamp(0)
   /// The oldest operation of each coordinator.
   private var oldest: SortedMap<NodeID, RequestID> = SortedMap()
@@ -70,13 +76,28 @@ struct PercolatorRules: Invariants, RuleKeeper {
   private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<PercolatorRule>()
 
+  static var watchesSteps: Bool { true }
   static var watchesClocks: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     self.configuration = configuration.first
     storage = StorageGhost(configuration.first)
+    unsynced = Array(repeating: DurableGhost(), count: nodeCount)
     if configuration.first.overdraft == .joint, !configuration.first.requiresSerializability {
       caveats.waive([PercolatorRule.serializable], by: configuration.first.waiver)
+    }
+  }
+
+  /// Judges records once they are durable: until then nobody may have heard of them.
+  mutating func observe(step: MachineStep<PercolatorMessage>) throws(InvariantViolation) {
+    let node: NodeID = step.node
+    now = step.instant
+    while node == configuration.oracle, let end = ranges.takeDurable(through: step.synced) {
+      reserved = max(reserved, end)
+    }
+    while let record = unsynced[node.denseIndex].takeDurable(through: step.synced) {
+      try judge(record, at: node)
+      try storage.apply(record, at: node, counts: &counts)
     }
   }
 
@@ -85,50 +106,60 @@ struct PercolatorRules: Invariants, RuleKeeper {
   ) throws(InvariantViolation) {
     switch message {
     case .time(_, let time):
-      let last = lastTime
+      let (last, reserved) = (lastTime, reserved)
       lastTime = time
       try require(
         .timestampsGrow, that: time > last, otherwise: "the oracle went back",
         detail: "the timestamp oracle \(sender) issued \(time) after it had issued \(last)")
+      try require(
+        .durable, that: time <= reserved,
+        otherwise: "the oracle issued a timestamp that is not reserved on its disk",
+        detail: "\(sender) issued \(time), but its durable range ends at \(reserved)")
     case .transaction(let start, let key, let word):
       if configuration.shards.nodes.contains(sender) {
-        claims.append(Claim(transaction: start, key: key, word: word))
+        try judge(Claim(transaction: start, key: key, word: word), of: sender)
       } else {
         if !coordinators.contains(sender) { coordinators.append(sender) }
-        note(word, about: key, of: start)
+        try judge(word, about: key, of: start, by: sender)
       }
     case .request(let request): note(request, of: sender)
     case .reply(let reply): try judge(reply, from: sender, to: recipient)
-    case .closed(let time): storage.confirm(time)
+    case .closed(let time): try storage.judge(confirmationOf: time, by: sender, counts: &counts)
     case .collect(let time): try storage.judge(collectionBelow: time, by: sender, counts: &counts)
     case .question, .close: break  // promises nothing
     }
   }
 
-  /// Notes what a coordinator asks of a shard.
-  private mutating func note(_ word: PercolatorMessage.Word, about key: Key, of start: Timestamp) {
-    if case .prewrite(let lock) = word, transactions[start]?.wanted.contains(key) != true {
-      transactions[start, default: Transaction()].wanted.append(key)
-      if transactions[start]?.since == nil { transactions[start]?.since = now }
-      if key == lock.primary {
-        transactions[start]?.primary = Mutation(key: key, value: lock.value)
-      }
-    } else if word == .end(.rolledBack) {
-      transactions[start]?.isGivenUp = true
-    } else if case .end = word {
-      transactions[start]?.isAnnounced = true
+  /// Notes what a coordinator asks of a shard; after a rollback it may ask only for that.
+  private mutating func judge(
+    _ word: PercolatorMessage.Word, about key: Key, of start: Timestamp, by node: NodeID
+  ) throws(InvariantViolation) {
+    switch word {
+    case .prewrite(let lock):
+      transactions[start, default: Transaction()].want(key, with: lock, at: now)
+    case .end(.committed) where transactions.contains(key: start):
+      transactions[existing: start].isAnnounced = true
+    case .end(.rolledBack) where transactions.contains(key: start):
+      return transactions[existing: start].isGivenUp = true
+    default: return
     }
+    try require(
+      .oneFate, counting: false, that: !transactions[existing: start].isGivenUp,
+      otherwise: "a coordinator went on with a transaction that it had rolled back",
+      detail:
+        "\(node) sends \"\(word)\" for \(key.description) after its rollback of transaction \(start)"
+    )
   }
 
   mutating func observe(
     _ deed: PercolatorObservation, by node: NodeID
   ) throws(InvariantViolation) {
     switch deed {
-    case .wrote(let record, let position): pending[node, default: []].append((record, position))
-    case .reserved(let end, let position): ranges.append((end, position))
+    case .wrote(let record, let position): unsynced[node.denseIndex].write(record, at: position)
+    case .reserved(let end, let position): ranges.write(end, at: position)
     case .recovered(let columns):
       try storage.judge(
-        columns, at: node, after: pending[node]?.map(\.record) ?? [], counts: &counts)
+        columns, at: node, after: unsynced[node.denseIndex].pending.map(\.entry), counts: &counts)
     case .bounded(let bound):
       let missed = lastRead.first { $0.value > bound && configuration.owner(of: $0.key) == node }
       try require(
@@ -152,41 +183,15 @@ struct PercolatorRules: Invariants, RuleKeeper {
     }
   }
 
-  mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    if node == configuration.oracle { return try judgeOracle(synced: synced) }
-    if configuration.shards.nodes.contains(node) { return try judge(at: node, synced: synced) }
-    oldest[node] = machine.rest?.rest?.first?.open.keys.first
-  }
-
-  private mutating func judgeOracle(synced: JournalPosition) throws(InvariantViolation) {
-    while let first = ranges.first, first.until <= synced {
-      reserved = max(reserved, ranges.removeFirst().end)
+  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {
+    if machine.rest?.rest?.first != nil {
+      oldest[node] = machine.rest?.rest?.first?.open.keys.first
     }
-    let (node, issued, reserved) = (configuration.oracle, lastTime, reserved)
-    try require(
-      .durable, that: issued <= reserved,
-      otherwise: "the oracle issued a timestamp that is not reserved on its disk",
-      detail: "\(node) issued \(issued), but its durable range ends at \(reserved)")
-  }
-
-  /// Judges what is on the disk of a node by now, and then what it said.
-  mutating func judge(at node: NodeID, synced: JournalPosition) throws(InvariantViolation) {
-    while let first = pending[node]?.first, first.until <= synced {
-      pending[node]?.removeFirst()
-      try judge(first.record, at: node)
-      try storage.apply(first.record, at: node, counts: &counts)
-    }
-    try storage.judgeConfirmations(of: node, counts: &counts)
-    guard !claims.isEmpty else { return }
-    for claim in claims { try judge(claim, of: node) }
-    claims.removeAll(keepingCapacity: true)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    pending[node]?.removeAll { $0.until > journalEnd }
-    if node == configuration.oracle { ranges.removeAll { $0.until > journalEnd } }
+    unsynced[node.denseIndex].crash(journalEnd: journalEnd)
+    if node == configuration.oracle { ranges.crash(journalEnd: journalEnd) }
     oldest[node] = nil
   }
 

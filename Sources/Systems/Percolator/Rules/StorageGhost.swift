@@ -7,8 +7,6 @@ struct StorageGhost: Sendable {
   private(set) var columns: SortedMap<NodeID, Columns> = SortedMap()
   /// The highest safe point that each shard has confirmed.
   private var confirmed: SortedMap<NodeID, Timestamp> = SortedMap()
-  /// The confirmations of the event that is judged.
-  private var confirming: [Timestamp] = []
   private var hasRecords: Bool = false
 
   init(_ configuration: PercolatorConfiguration) {
@@ -47,23 +45,20 @@ struct StorageGhost: Sendable {
       detail: "the log of \(node) gives other \(part) than its records had made")
   }
 
-  mutating func confirm(_ time: Timestamp) { confirming.append(time) }
-
-  mutating func judgeConfirmations(
-    of node: NodeID, counts: inout RuleCounts<PercolatorRule>
+  mutating func judge(
+    confirmationOf time: Timestamp, by node: NodeID, counts: inout RuleCounts<PercolatorRule>
   ) throws(InvariantViolation) {
-    while let time = confirming.popLast(), let state = columns[node] {
-      counts[.safePoint] += 1
-      confirmed[node] = max(confirmed[node] ?? time, time)
-      guard state.horizon < time || state.locks.values.contains(where: { $0.start < time })
-      else { continue }
-      throw PercolatorRule.safePoint.broken(
-        "a shard confirmed a safe point too early",
-        detail: """
-          \(node) confirmed the safe point \(time), but on its disk \
-          \(state.horizon < time ? "the safe point is lower" : "an older transaction has a lock")
-          """)
-    }
+    guard let state = columns[node] else { return }
+    counts[.safePoint] += 1
+    confirmed[node] = max(confirmed[node] ?? time, time)
+    guard state.horizon < time || state.locks.values.contains(where: { $0.start < time })
+    else { return }
+    throw PercolatorRule.safePoint.broken(
+      "a shard confirmed a safe point too early",
+      detail: """
+        \(node) confirmed the safe point \(time), but on its disk \
+        \(state.horizon < time ? "the safe point is lower" : "an older transaction has a lock")
+        """)
   }
 
   func judge(
