@@ -33,6 +33,7 @@ struct SerializabilityTests {
   @Test func `an audit that sees half a transfer is a cycle`() throws {
     #expect(try judge(audit: [2, 2]) == 1)
     let violation = #expect(throws: InvariantViolation.self) { try judge(audit: [2, 1]) }
+    #expect(violation?.property == "serializable")
     #expect(
       violation?.detail.text.hasPrefix("G-single-item: t2 and t3 form a dependency cycle") == true)
   }

@@ -192,7 +192,7 @@ struct CommitConfiguration: ValidatedConfiguration {
       let own = Work(
         reads: work.reads.filter { owner(of: $0) == node },
         additions: work.additions.filter { owner(of: $0.account) == node })
-      return own == Work() ? nil : (node, own)
+      return own.reads.isEmpty && own.additions.isEmpty ? nil : (node, own)
     }
     guard let queue else { return parts }
     return parts + [(queue, Work(reads: work.reads, additions: messages))]

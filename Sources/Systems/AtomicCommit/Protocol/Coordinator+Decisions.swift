@@ -6,7 +6,7 @@ import Workloads
 extension Coordinator {
   mutating func commit(_ transaction: TransactionID, _ effects: inout Effects<Message>) {
     guard let voted = open[transaction] else { return }
-    let silent = voted.missing.map(\.participant.description)
+    var silent: [String] { voted.missing.map(\.participant.description) }
     effects.note(
       """
       \(id) decides to commit \(transaction): every participant voted \

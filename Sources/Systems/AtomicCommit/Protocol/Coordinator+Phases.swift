@@ -9,7 +9,7 @@ extension Coordinator {
   /// Where that is written down, no participant may vote before it is on the disk who was asked.
   mutating func ask(about transaction: TransactionID, _ effects: inout Effects<Message>) {
     guard let waiting = open[transaction] else { return }
-    for part in waiting.missing {
+    for part in waiting.parts where waiting.isMissing(part) {
       let question = Message.transaction(
         transaction, question(to: part, in: waiting, of: transaction))
       if waiting.phase == .votes, log.state.collecting[transaction] != nil {

@@ -103,10 +103,10 @@ extension Coordinator {
       guard answer.sequence == request.sequence else { return }
       return tell(asker, that: answer.isDone ? .done : .failed, &effects)
     }
-    let underWay = open.first {
-      $0.value.user == request.user && $0.value.sequence == request.sequence
+    let place = open.values.firstIndex {
+      $0.user == request.user && $0.sequence == request.sequence
     }
-    guard let underWay else {
+    guard let underWay = place.map({ (key: open.keys[$0], value: open.values[$0]) }) else {
       if !isSoughtAfter(request) { begin(request, for: asker, &effects) }
       return
     }

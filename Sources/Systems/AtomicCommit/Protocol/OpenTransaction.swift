@@ -60,7 +60,7 @@ struct OpenTransaction: Sendable {
   /// Whether all answers of this phase are there.
   var isAnswered: Bool { !parts.contains(where: isMissing) }
 
-  private func isMissing(_ part: Part) -> Bool {
+  func isMissing(_ part: Part) -> Bool {
     switch phase {
     case .work: part.branch == nil
     case .votes: part.vote == nil
@@ -74,7 +74,7 @@ struct OpenTransaction: Sendable {
   /// All balances that were read, in the order of the accounts, with what is on its way to them.
   var contents: [Int64] {
     var balances = SortedMap<UInt64, Int64>()
-    for (account, amount) in parts.flatMap({ zip($0.work.reads, $0.balances) }) {
+    for (account, amount) in parts.lazy.flatMap({ zip($0.work.reads, $0.balances) }) {
       balances[account, default: 0] += amount
     }
     return Array(balances.values)
@@ -86,7 +86,7 @@ struct OpenTransaction: Sendable {
   func commitment(as transaction: TransactionID) -> Commitment {
     Commitment(
       transaction: transaction,
-      participants: parts.filter { !$0.work.additions.isEmpty }.map(\.participant),
+      participants: parts.compactMap { $0.work.additions.isEmpty ? nil : $0.participant },
       answer: answer(true))
   }
 

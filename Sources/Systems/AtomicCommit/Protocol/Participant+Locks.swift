@@ -18,8 +18,14 @@ struct ActiveBranch: Sendable {
 extension Participant {
   /// What the transactions have locked that are at work or in doubt.
   var locked: [(transaction: TransactionID, work: Work)] {
-    let inDoubt = log.state.inDoubt.values.map { ($0.transaction, $0.locked) }
-    return inDoubt + active.filter { $0.value.isWorking }.map { ($0.key, $0.value.work) }
+    var locked: [(transaction: TransactionID, work: Work)] = []
+    for prepared in log.state.inDoubt.values {
+      locked.append((prepared.transaction, prepared.locked))
+    }
+    for place in active.keys.indices where active.values[place].isWorking {
+      locked.append((active.keys[place], active.values[place].work))
+    }
+    return locked
   }
 
   /// Gives locks to the transactions that wait and can have them now, oldest first.
@@ -33,7 +39,10 @@ extension Participant {
   private mutating func tryToWork(
     _ transaction: TransactionID, _ effects: inout Effects<Message>
   ) {
-    guard let branch = active[transaction], !branch.isWorking else { return }
+    guard active.contains(key: transaction), !active[existing: transaction].isWorking else {
+      return
+    }
+    var branch: ActiveBranch = active[existing: transaction]
     var holders = holders(of: branch.work)
     if defects.contains(.earlyRelease) { holders.removeAll { log.state.inDoubt[$0] != nil } }
     if defects.contains(.locksNotRebuilt) {
@@ -47,16 +56,17 @@ extension Participant {
     }
     if let holder = holders.first {
       if !branch.hasWaited { tell(of: transaction, waitingFor: holder, &effects) }
-      active[transaction]?.hasWaited = true
+      active[existing: transaction].hasWaited = true
       return
     }
     effects.note(granting(branch.work, to: transaction))
-    active[transaction]?.isWorking = true
-    let writers = log.state.writers
-    active[transaction]?.versions = branch.work.reads.compactMap { account in
-      writers[account].map { AccountVersion(account: account, writer: $0) }
+    branch.isWorking = true
+    for account in branch.work.reads {
+      guard let writer = log.state.writers[account] else { continue }
+      branch.versions.append(AccountVersion(account: account, writer: writer))
     }
-    if let branch = active[transaction] { report(branch, of: transaction, &effects) }
+    active[existing: transaction] = branch
+    report(branch, of: transaction, &effects)
   }
 
   /// Locks that are about to be granted, and the transactions that have touched the same accounts.
@@ -72,12 +82,12 @@ extension Participant {
   /// Who has locked something that this work needs, those in doubt first.
   private func holders(of work: Work) -> [TransactionID] {
     var holders: [TransactionID] = []
-    for (transaction, prepared) in log.state.inDoubt where prepared.locked.conflicts(with: work) {
-      holders.append(transaction)
+    for prepared in log.state.inDoubt.values where prepared.locked.conflicts(with: work) {
+      holders.append(prepared.transaction)
     }
-    for (transaction, branch) in active
-    where branch.isWorking && branch.work.conflicts(with: work) {
-      holders.append(transaction)
+    for place in active.keys.indices
+    where active.values[place].isWorking && active.values[place].work.conflicts(with: work) {
+      holders.append(active.keys[place])
     }
     return holders
   }

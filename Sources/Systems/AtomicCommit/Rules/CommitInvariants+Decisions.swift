@@ -10,6 +10,11 @@ extension CommitInvariants {
     transactions[transaction, default: .init()].committed = writing
     try judgeVotes(on: transaction, committedBy: writing.node)
     try judgeDecisions(on: transaction)
+    try require(
+      .finalDecision,
+      that: !transactions[existing: transaction].isAborted || !coordinators.contains(writing.node),
+      otherwise: "a coordinator decided otherwise than before",
+      detail: "\(writing.node) committed \(transaction) after it had aborted it")
     if hasThreePhases, coordinators.contains(writing.node) {
       let isReady = transactions[transaction]?.ready.isEmpty == false
       try require(
@@ -39,8 +44,7 @@ extension CommitInvariants {
   mutating func judgePrecommit(
     of transaction: TransactionID, at node: NodeID
   ) throws(InvariantViolation) {
-    guard let ghost = transactions[transaction] else { return }
-    let silent = ghost.changers.first { ghost.prepared[$0] == nil }
+    let silent = transactions[existing: transaction].silent
     try require(
       .precommitted, that: silent == nil,
       otherwise: "a transaction was pre-committed without the vote of a participant",
@@ -50,9 +54,8 @@ extension CommitInvariants {
   private mutating func judgeVotes(
     on transaction: TransactionID, committedBy node: NodeID
   ) throws(InvariantViolation) {
-    guard let ghost = transactions[transaction] else { return }
     counts[.unanimous] += 1
-    guard let silent = ghost.changers.first(where: { ghost.prepared[$0] == nil }) else { return }
+    guard let silent = transactions[existing: transaction].silent else { return }
     throw CommitRule.unanimous.broken(
       "a transaction committed without the vote of a participant",
       detail: "\(node) committed \(transaction) before participant \(silent) had voted")
@@ -82,26 +85,27 @@ extension CommitInvariants {
     at position: JournalPosition
   ) throws(InvariantViolation) {
     counts[.finalDecision] += 1
+    if !transactions.contains(key: transaction) { transactions[transaction] = TransactionGhost() }
+    let earlier: Decision? = transactions[existing: transaction].ended[node]?.decision
+    let isPrepared: Bool = transactions[existing: transaction].prepared.contains(key: node)
     // A late copy of a forgotten one-phase commit finds its operation done, and changes nothing.
-    let isVoid =
-      decision == .commit && transactions[transaction]?.isLone == true
-      && transactions[transaction]?.prepared[node] == nil
+    let isVoid = decision == .commit && !isPrepared && transactions[existing: transaction].isLone
     // Every member of a group shows each record, so a follower may show the abort after such a commit.
-    if decision == .abort, transactions[transaction]?.isAbortSuperseded == true { return }
-    if isVoid, transactions[transaction]?.ended[node]?.decision == .abort {
+    if decision == .abort, transactions[existing: transaction].isAbortSuperseded { return }
+    if isVoid, earlier == .abort {
       transactions[transaction]?.isAbortSuperseded = groups.contains { $0.nodes[0] == node }
     }
-    if !isVoid, let earlier = transactions[transaction]?.ended[node], earlier.decision != decision {
+    if !isVoid, let earlier, earlier != decision {
       throw CommitRule.finalDecision.broken(
         "a participant decided otherwise than before",
-        detail: "\(node) \(decision) \(transaction) after it had \(earlier.decision) it")
+        detail: "\(node) \(decision) \(transaction) after it had \(earlier) it")
     }
     // A one-phase commit of an operation that was done before ends without having prepared a change.
-    if decision == .commit, transactions[transaction]?.prepared[node] != nil {
+    if decision == .commit, isPrepared {
       serializability.commit(transaction, at: Writing(node: node, position: position))
     }
     // The first record of an outcome is the one that promises rest on.
-    if transactions[transaction]?.ended[node]?.decision != decision {
+    if earlier != decision {
       transactions[transaction, default: .init()].ended[node] = TransactionGhost.End(
         decision: decision, position: position)
     }
@@ -110,7 +114,7 @@ extension CommitInvariants {
       try messages.end(transaction, by: decision)
     }
     // Where participants can decide, they need all votes too.
-    if decision == .commit, transactions[transaction]?.changers.count ?? 0 > 1 {
+    if decision == .commit, transactions[existing: transaction].changers.count > 1 {
       try judgeVotes(on: transaction, committedBy: node)
     }
     try judgeDecisions(on: transaction)
@@ -119,13 +123,11 @@ extension CommitInvariants {
   private mutating func judgeDecisions(
     on transaction: TransactionID
   ) throws(InvariantViolation) {
-    guard let ghost = transactions[transaction] else { return }
     counts[.sameDecision] += 1
-    let aborted = ghost.ended.first { $0.value.decision == .abort }?.key
-    let committed =
-      ghost.ended.first { $0.value.decision == .commit }?.key
-      ?? ghost.committed?.node
-    guard let aborted, let committed else { return }
+    guard let aborted = transactions[existing: transaction].participant(having: .abort),
+      let ghost = transactions[transaction],
+      let committed = ghost.participant(having: .commit) ?? ghost.committed?.node
+    else { return }
     throw CommitRule.sameDecision.broken(
       "a transaction was committed by one node and aborted by another",
       detail: "\(committed) committed \(transaction), but \(aborted) aborted it")

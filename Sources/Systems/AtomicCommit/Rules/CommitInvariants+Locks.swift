@@ -16,7 +16,8 @@ extension CommitInvariants {
   mutating func judge(
     _ locked: [(transaction: TransactionID, work: Work)], at node: NodeID
   ) throws(InvariantViolation) {
-    for (place, holder) in locked.enumerated().dropFirst() {
+    for place in locked.indices.dropFirst() {
+      let holder = locked[place]
       counts[.locked] += 1
       guard let other = locked[..<place].first(where: { $0.work.conflicts(with: holder.work) })
       else { continue }

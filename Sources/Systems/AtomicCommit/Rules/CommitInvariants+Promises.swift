@@ -22,9 +22,11 @@ extension CommitInvariants {
     _ claim: Claim, by node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     counts[.durable] += 1
-    let ghost = transactions[claim.transaction] ?? TransactionGhost()
-    let written = place(of: claim.word, by: node, in: ghost)
+    let written =
+      transactions.contains(key: claim.transaction)
+      ? place(of: claim.word, by: node, in: transactions[existing: claim.transaction]) : nil
     if let written, written <= synced { return }
+    let ghost = transactions[claim.transaction] ?? TransactionGhost()
     // A node that never voted has nothing to forget, and a wrong presumption misleads no node that knows the end.
     if case .acknowledgement(.abort) = claim.word, ghost.prepared[node] == nil { return }
     if case .decision = claim.word, coordinators.contains(node), ghost.isOver { return }

@@ -21,10 +21,10 @@ struct CommitInvariants: Invariants, RuleKeeper {
   var messages = QueueGhost()
   var transactions = SortedMap<TransactionID, TransactionGhost>()
   var operations = SortedMap<UserOperation, OperationGhost>()
-  /// What was said in the event that is judged.
+  /// What was said in the step that is judged; it may rest on entries that a group applies in the same step.
   private var claims: [Claim] = []
   /// The transactions under way at each participant.
-  private var underWay = SortedMap<NodeID, [TransactionID]>()
+  private var underWay = SortedMap<NodeID, [(transaction: TransactionID, work: Work)]>()
   private var underWayAtHeal = SortedMap<NodeID, [TransactionID]>()
   /// The commitments that coordinators had to tell of when all faults had ended.
   private var owedAtHeal: [TransactionID] = []
@@ -32,18 +32,19 @@ struct CommitInvariants: Invariants, RuleKeeper {
   var attempts: SortedMap<UserID, Attempt> = SortedMap()
   /// What users were told in the event that is judged.
   var replies: [Answer] = []
-  private var decisions: JournalGhost<Decisions> = JournalGhost()
-  private var stores: JournalGhost<Store> = JournalGhost()
+  private var decisions: JournalGhost<Decisions>
+  private var stores: JournalGhost<Store>
   private var coordination: CoordinatorGhost
   /// The coordinator and participants that no other node stands in for.
   private let irreplaceable: [NodeID]
   private(set) var caveats: Caveats = Caveats()
   var counts = RuleCounts<CommitRule>()
 
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     coordinators = configuration.first.coordinators.nodes
+    (decisions, stores) = (JournalGhost(nodeCount: nodeCount), JournalGhost(nodeCount: nodeCount))
     doubtBound = configuration.first.doubtBound
     queue = configuration.first.queue
     groups = configuration.first.groups
@@ -54,6 +55,13 @@ struct CommitInvariants: Invariants, RuleKeeper {
       (configuration.first.variant == .consensus ? [] : [coordinators[0]])
       + (groups.isEmpty ? configuration.first.participants.nodes : []) + (queue.map { [$0] } ?? [])
     if !hasThreePhases { caveats.absent = [CommitRule.precommitted.rule.slug] }
+  }
+
+  mutating func observe(step: MachineStep<CommitMessage>) {
+    coordination.now = step.now
+    guard case .synced = step.input else { return }
+    decisions.sync(step.node, through: step.synced)
+    stores.sync(step.node, through: step.synced)
   }
 
   mutating func observeSend(of message: CommitMessage, from sender: NodeID, to recipient: NodeID) {
@@ -71,8 +79,7 @@ struct CommitInvariants: Invariants, RuleKeeper {
     case .work(let work) where !work.additions.isEmpty:
       let recipient = groups.participant(at: recipient)
       if recipient == queue { messages.begin(work, in: transaction) }
-      let known = transactions[transaction]?.changers.contains(recipient) ?? false
-      if !known { transactions[transaction, default: .init()].changers.append(recipient) }
+      transactions[transaction, default: .init()].ask(recipient)
     case .commitAlone: transactions[transaction]?.isLone = true
     case .work, .worked, .wounded, .idle, .release, .prepare, .vote, .precommit,
       .decision, .inquiry, .underWay, .inDoubt:
@@ -100,18 +107,20 @@ struct CommitInvariants: Invariants, RuleKeeper {
       try judge(answer, at: Writing(node: node, position: position))
     case .blocked(let waiting, let transaction, let span):
       try judge(waiting, blockedBy: transaction, at: node, for: span)
-    case .settled(let transaction): transactions[transaction]?.isSettled = true
+    case .settled(let transaction): transactions[transaction, default: .init()].isSettled = true
     case .gaveWay(let transaction, let other): try judge(transaction, givingWayTo: other, at: node)
     case .collected(let transaction, let position):
       transactions[transaction, default: .init()].collected = Writing(
         node: node, position: position)
-    case .aborted(let transaction): coordination.abort(transaction)
+    case .aborted(let transaction):
+      transactions[transaction]?.isAborted = true
+      try coordination.judge(abortOf: transaction, by: member, counts: &counts)
     case .refused(let transaction, let additions, let balances):
       try judge(refusalOf: transaction, adding: additions, to: balances, at: node)
     case .decisions(let event): try decisions.observe(event, at: member, counts: &counts)
     case .store(let event): try stores.observe(event, at: member, counts: &counts)
     case .locked(let locked):
-      underWay[node] = locked.map(\.transaction)
+      underWay[node, default: []] = locked
       try judge(locked, at: node)
     }
   }
@@ -120,23 +129,14 @@ struct CommitInvariants: Invariants, RuleKeeper {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     if coordinators.contains(node) {
-      decisions.sync(node, through: synced)
-      let open = machine.first?.open ?? machine.rest?.first?.machine?.open
-      coordination.note(oldest: open?.keys.first, at: node)
-    } else {
-      stores.sync(node, through: synced)
+      let oldest = machine.first?.open.keys.first
+      coordination.note(oldest: oldest ?? machine.rest?.first?.machine?.open.keys.first, at: node)
     }
     guard !claims.isEmpty || !replies.isEmpty else { return }
     let speaker = groups.participant(at: node)
     for claim in claims { try judge(claim, by: speaker, synced: synced) }
     claims.removeAll(keepingCapacity: true)
     while let reply = replies.popLast() { try judge(reply: reply, by: node, synced: synced) }
-  }
-
-  mutating func observeClocks(
-    after node: NodeID, clocks: some ClockReadings
-  ) throws(InvariantViolation) {
-    try coordination.observeClocks(after: node, clocks: clocks, counts: &counts)
   }
 
   mutating func observeWipe(of node: NodeID) {
@@ -157,17 +157,17 @@ struct CommitInvariants: Invariants, RuleKeeper {
     coordination.note(oldest: nil, at: node)
     serializability.forget(at: node, behind: journalEnd)
     for transaction in transactions.keys {
-      transactions[transaction]?.forget(at: node, behind: journalEnd)
+      transactions[existing: transaction].forget(at: node, behind: journalEnd)
     }
     for operation in operations.keys {
-      operations[operation]?.forget(at: node, behind: journalEnd)
+      operations[existing: operation].forget(at: node, behind: journalEnd)
     }
   }
 
   mutating func observeHeal() {
     guard caveats.waivers.isEmpty else { return }
     coordination.observeHeal()
-    underWayAtHeal = underWay
+    for (node, locked) in underWay { underWayAtHeal[node] = locked.map(\.transaction) }
     owedAtHeal = transactions.keys.filter(isOwed)
   }
 
@@ -181,9 +181,8 @@ struct CommitInvariants: Invariants, RuleKeeper {
   mutating func observeEnd() throws(InvariantViolation) {
     for (node, before) in underWayAtHeal {
       counts[.resolved] += before.count
-      guard let left = before.first(where: { underWay[node]?.contains($0) ?? false }) else {
-        continue
-      }
+      let still: [TransactionID] = underWay[node]?.map(\.transaction) ?? []
+      guard let left = before.first(where: still.contains) else { continue }
       throw CommitRule.resolved.broken(
         "a transaction is under way since before the faults healed",
         detail: "\(left) is still unresolved at \(node) long after the heal, and holds its locks")

@@ -51,7 +51,7 @@ enum CommitRule: Int, RuleName {
           """)
     case .finalDecision:
       Rule(
-        "decisions-are-final", "a participant never reverses its decision",
+        "decisions-are-final", "a participant or coordinator never reverses its decision",
         because: "The decision releases the locks, and other transactions build on the result."
       )
     case .unanimous:

@@ -13,66 +13,50 @@ enum JournalEvent<State: DurableState>: Sendable {
 
 /// The state that the records of each node add up to, without encoding or rewriting them.
 struct JournalGhost<State: DurableState>: Sendable {
-  /// Records are applied only when a node recovers, because rules look after every event.
   private struct Journal: Sendable {
-    /// What the records before `records` add up to.
-    var base: State
-    var records: [(record: State.Record, position: JournalPosition)] = []
-    /// How many of `records` are durable.
-    var synced: Int = 0
-
-    mutating func sync(through position: JournalPosition) {
-      while synced < records.count, records[synced].position <= position { synced += 1 }
-    }
-
-    mutating func forget(behind end: JournalPosition) {
-      records[synced...].removeAll { $0.position > end }
-    }
+    /// What the durable records add up to, but for those in `synced`; nil before the node's first start.
+    var base: State?
+    /// Applied only when the node recovers, which most never do.
+    var synced: [State.Record] = []
+    var unsynced: DurableGhost<State.Record> = DurableGhost()
 
     /// What all records add up to.
-    mutating func replay() -> State {
-      for entry in records[..<synced] { base.apply(entry.record) }
-      records.removeFirst(synced)
-      synced = 0
-      return records.reduce(into: base) { $0.apply($1.record) }
+    mutating func replay() -> State? {
+      for record in synced { base?.apply(record) }
+      synced.removeAll()
+      return unsynced.pending.reduce(into: base) { $0?.apply($1.entry) }
     }
   }
 
-  private var storage: ContiguousArray<Journal?> = []
+  /// By the index of the node.
+  private var journals: ContiguousArray<Journal>
 
-  /// The journal of a node, changed in place: a map's accessors would copy its records.
-  private subscript(node: NodeID) -> Journal? {
-    get { storage.indices.contains(node.denseIndex) ? storage[node.denseIndex] : nil }
-    _modify {
-      while storage.count <= node.denseIndex { storage.append(nil) }
-      yield &storage[node.denseIndex]
-    }
-  }
+  init(nodeCount: Int) { journals = ContiguousArray(repeating: Journal(), count: nodeCount) }
 
   mutating func observe(
     _ event: JournalEvent<State>, at node: NodeID, counts: inout RuleCounts<CommitRule>
   ) throws(InvariantViolation) {
+    let place: Int = node.denseIndex
     switch event {
-    case .wrote(let record, let position): self[node]?.records.append((record, position))
+    case .wrote(let record, let position): journals[place].unsynced.write(record, at: position)
     case .tookOver(let state, let kept): try Self.compare(state, with: kept, at: node, &counts)
     case .recovered(let state):
-      guard let written = self[node]?.replay() else {
-        self[node] = Journal(base: state)
-        return
-      }
+      guard let written = journals[place].replay() else { return journals[place].base = state }
       try Self.compare(state, with: written, at: node, &counts)
     }
   }
 
   mutating func sync(_ node: NodeID, through position: JournalPosition) {
-    self[node]?.sync(through: position)
+    while let record = journals[node.denseIndex].unsynced.takeDurable(through: position) {
+      journals[node.denseIndex].synced.append(record)
+    }
   }
 
   mutating func forget(at node: NodeID, behind end: JournalPosition) {
-    self[node]?.forget(behind: end)
+    journals[node.denseIndex].unsynced.crash(journalEnd: end)
   }
 
-  mutating func wipe(_ node: NodeID) { self[node] = nil }
+  mutating func wipe(_ node: NodeID) { journals[node.denseIndex] = Journal() }
 
   private static func compare(
     _ state: State, with written: State, at node: NodeID, _ counts: inout RuleCounts<CommitRule>

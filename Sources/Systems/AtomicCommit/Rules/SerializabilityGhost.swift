@@ -40,7 +40,8 @@ struct SerializabilityGhost: Sendable {
     } else if word == .vote(.readOnly),
       let place = place(of: groups.participant(at: sender), in: transaction)
     {
-      parts[transaction]?[place].reads = validated[transaction]?.last { $0.node == sender }?.reads
+      parts[existing: transaction][place].reads =
+        validated[transaction]?.last { $0.node == sender }?.reads
     }
   }
 

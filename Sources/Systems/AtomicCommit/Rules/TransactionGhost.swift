@@ -25,6 +25,8 @@ struct TransactionGhost: Sendable {
   var committed: Writing?
   /// The record that lists its participants.
   var collected: Writing?
+  /// Whether its coordinator has aborted it, which needs no record and survives every crash.
+  var isAborted: Bool = false
   /// Whether its only participant was asked to decide.
   var isLone: Bool = false
   /// Whether a group aborted it, forgot that, and then found its operation done by another transaction.
@@ -36,6 +38,16 @@ struct TransactionGhost: Sendable {
 
   /// Whether everybody who promised has been told.
   var isOver: Bool { prepared.keys.allSatisfy { ended[$0] != nil } }
+
+  /// Someone who was asked to change something, and has not promised to.
+  var silent: NodeID? { changers.first { !prepared.contains(key: $0) } }
+
+  /// A participant that has carried out a decision.
+  func participant(having decision: Decision) -> NodeID? {
+    ended.values.firstIndex { $0.decision == decision }.map { ended.keys[$0] }
+  }
+
+  mutating func ask(_ node: NodeID) { if !changers.contains(node) { changers.append(node) } }
 
   struct End: Sendable {
     let decision: Decision
