@@ -98,4 +98,12 @@ struct LogBrokerDefects: DefectSet {
     ("broker-formats-before-registering", .formatsBeforeRegistering),
     ("follower-abandons-idle-fetch", .abandonsIdleFetch),
   ]
+
+  /// The rules that would end a run before the lost or withheld records show.
+  static var waivers: [DefectWaiver<LogBrokerDefects>] {
+    [
+      DefectWaiver(.uncleanElection, waives: [LogRule.electedWithCause]),
+      DefectWaiver(.unverifiedTransaction, waives: [LogRule.readComplete]),
+    ]
+  }
 }

@@ -31,6 +31,19 @@ struct ConsumerRulesTests {
     }
   }
 
+  @Test func `a group ends with an owner for every partition`() throws {
+    var rules = ConsumerRules(configuration: ConsumerScript.configuration(), nodeCount: 5)
+    rules.observeHeal()
+    let violation = #expect(throws: InvariantViolation.self) { try rules.observeEnd() }
+    #expect(violation?.property == "group-settles")
+    let members = [GroupAssignment(anna, owns: [PartitionID(.events, place: 0)])]
+    let record = GroupRecord.generation(.only, Generation(1), members)
+    let batch = RecordBatch(records: [Record(key: 0, intent: 0, value: .group(record))])
+    try rules.observe(.appended(.groups, batch), by: n1)
+    try rules.observe(.counts(.groups, upTo: batch.end, in: .zero), by: n1)
+    try rules.observeEnd()
+  }
+
   @Test func `nobody works on what another member has not given up`() throws {
     let first = PartitionID(.events, place: 0)
     var rules = ConsumerRules(configuration: ConsumerScript.configuration(), nodeCount: 5)

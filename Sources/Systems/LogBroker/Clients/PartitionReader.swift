@@ -124,7 +124,8 @@ struct PartitionReader: Sendable {
     let begin = begin ?? reply.highWatermark
     self.begin = begin
     let first = max(position, begin)
-    let items = batches.flatMap { take($0, leavingOut: reply.aborted) }
+    var items: [Item] = []
+    for batch in batches { take(batch, leavingOut: reply.aborted, into: &items) }
     if let first = items.first, first.offset < begin {
       let skipped = items.filter { $0.offset < begin }
       effects.note(
@@ -133,23 +134,27 @@ struct PartitionReader: Sendable {
         \(partition), below the latest offset \(begin) to which it was reset
         """)
       effects.observe(.consumer(.skips(skipped)))
+      items.removeAll { $0.offset < begin }
     }
-    let wanted = items.filter { $0.offset >= begin }
-    if first < position { effects.observe(.read(partition, first..<position, wanted, isolation)) }
-    return wanted
+    if first < position { effects.observe(.read(partition, first..<position, items, isolation)) }
+    return items
   }
 
-  /// Goes on behind a batch, and returns its records if they are for applications.
+  /// Goes on behind a batch, and adds its records if they are for applications.
   private mutating func take(
-    _ batch: RecordBatch, leavingOut aborted: [ProducerStamp]
-  ) -> [Item] {
-    let items = batch.items
+    _ batch: RecordBatch, leavingOut aborted: [ProducerStamp], into items: inout [Item]
+  ) {
     defer { (position, lastEpoch) = (batch.end, batch.epoch) }
     let isAborted = aborted.contains {
       $0.id == batch.producer?.id && $0.epoch == batch.producer?.epoch
     }
-    guard batch.marker == nil, !isAborted else { return [] }
-    return items.filter { $0.offset >= position && $0.record.value != .removed }
+    guard batch.marker == nil, !isAborted else { return }
+    items.reserveCapacity(batch.records.count)
+    for (place, record) in batch.records.enumerated()
+    where batch.base.advanced(by: place) >= position {
+      if case .removed = record.value { continue }
+      items.append(Item(offset: batch.base.advanced(by: place), epoch: batch.epoch, record: record))
+    }
   }
 }
 

@@ -2,15 +2,23 @@ public import Determinism
 public import ProtocolKit
 
 /// A node of the `log-broker` family, for clusters that embed the log: a broker, controller or reader.
-public struct ReplicatedLog: Facade {
+public struct ReplicatedLog: ClusterFacade {
   /// A message between its nodes, opaque to the host.
   public struct Message: WireMessage {
     /// What a node tells the rules, opaque to the host.
     public struct Observation: Sendable {
-      let content: LogObservation
+      private let box: Boxed<LogObservation>
+
+      var content: LogObservation { box.content }
+
+      init(content: LogObservation) { box = .of(content) }
     }
 
-    let content: LogMessage
+    private let box: Boxed<LogMessage>
+
+    var content: LogMessage { box.content }
+
+    init(content: LogMessage) { box = .of(content) }
 
     /// The size of the content.
     public var wireSize: Int { content.wireSize }
@@ -19,14 +27,14 @@ public struct ReplicatedLog: Facade {
     public var description: String { content.description }
 
     /// Shows every field of the content.
-    public func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(content) }
-
-    /// Adds the content to a digest; not generic, so that it is specialised in this module.
-    public func absorb(into digest: inout Digest) { content.absorb(into: &digest) }
+    @specialized(where Visitor == Digest)  // a host cannot specialise it
+    public func visitFields<Visitor: FieldVisitor>(_ visitor: inout Visitor) {
+      visitor.visit(content)
+    }
   }
 
   /// The rules of all its roles.
-  public struct Rules: FacadeRules {
+  public struct Rules: CompositeRules {
     /// The nodes that are judged.
     public typealias Machine = ReplicatedLog
 
@@ -46,13 +54,34 @@ public struct ReplicatedLog: Facade {
       inner = .init(configuration: configuration.cluster, nodeCount: nodeCount)
     }
 
-    /// Judges an input.
-    public mutating func forward(_ input: RuleInput<Message>) throws(InvariantViolation) {
-      try inner.handle(input)
+    /// Whether the rules of any role ask for a kind of event.
+    public static func anyPartWatches(_ interest: RuleInterest) -> Bool {
+      LogFacadeLink.Inner.Rules.watches(interest)
     }
 
-    /// Takes note of a fault.
-    public mutating func forward(_ notice: FaultNotice) { inner.handle(notice) }
+    /// Judges an event.
+    public mutating func forward(event: RuleEvent<Message>) throws(InvariantViolation) {
+      try inner.forward(event: event)
+    }
+
+    /// Passes on a step without a copy.
+    public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
+      try inner.observe(step: step)
+    }
+
+    /// Passes on a message without a copy.
+    public mutating func observeSend(of message: Message, from sender: NodeID, to recipient: NodeID)
+      throws(InvariantViolation)
+    {
+      try inner.observeSend(of: message, from: sender, to: recipient)
+    }
+
+    /// Passes on an observation without a copy.
+    public mutating func observe(_ deed: Message.Observation, by node: NodeID)
+      throws(InvariantViolation)
+    {
+      try inner.observe(deed, by: node)
+    }
   }
 
   var node: Embedded<LogFacadeLink>
@@ -65,10 +94,11 @@ public struct ReplicatedLog: Facade {
   }
 
   /// Handles an input.
+  @discardableResult
   public mutating func forward(
-    _ input: NodeInput<Message>, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try node.handle(input, &effects)
+    input: MachineInput<Message>, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try node.handle(input: input, &effects)
   }
 
   /// Shows the node to the rules.
@@ -83,6 +113,22 @@ public struct ReplicatedLog: Facade {
 
   /// Whether the node claims to lead.
   public var isLeading: Bool { node.isLeading }
+}
+
+/// A value on the heap.
+///
+/// On its way through a host a message is copied ten times; for a large enum of another module each is a call
+/// that switches over all cases, and for a box it is a retain.
+private enum Boxed<Content: Sendable>: Sendable, CustomReflectable {
+  indirect case of(Content)
+
+  @inline(__always) var content: Content {
+    switch self {
+    case .of(let content): content
+    }
+  }
+
+  var customMirror: Mirror { Mirror(reflecting: content) }
 }
 
 /// Hides the family's message types behind the public ones.

@@ -45,12 +45,13 @@ public struct CommittedRecords: Sendable {
   mutating func commit(
     _ observation: ReplicatedLog.Message.Observation, by node: NodeID
   ) -> [(partition: PartitionID, batch: RecordBatch)] {
-    guard case .counts(let partition, let end, _) = observation.content else {
-      logs.follow(observation.content, by: node)
+    let deed: LogObservation = observation.content
+    guard case .counts(let partition, let end, _) = deed, logs.contains(key: partition) else {
+      logs.follow(deed, by: node)
       return []
     }
     var batches: [(partition: PartitionID, batch: RecordBatch)] = []
-    while let batch = logs[partition]?.next(upTo: end, by: node) {
+    while let batch = logs[existing: partition].next(upTo: end, by: node) {
       batches.append((partition, batch))
     }
     return batches
@@ -67,8 +68,8 @@ extension Subject {
 extension RecordBatch {
   /// The records of a host, with their offsets.
   func records(in partition: PartitionID) -> [(offset: UInt64, record: TopicRecord)] {
-    items.compactMap { item in
-      TopicRecord(item.record, in: partition).map { (item.offset.number, $0) }
+    records.enumerated().compactMap { place, record in
+      TopicRecord(record, in: partition).map { (base.advanced(by: place).number, $0) }
     }
   }
 }

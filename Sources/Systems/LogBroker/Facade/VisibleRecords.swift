@@ -40,7 +40,11 @@ public struct VisibleRecords: Sendable {
           open[partition, default: SortedMap()][stamp.id, default: []].append(batch)
         }
       }
-      changes += batches.flatMap { $0.records(in: partition) }.map { (fate, $0.offset, $0.record) }
+      for batch in batches {
+        for (offset, record) in batch.records(in: partition) {
+          changes.append((fate, offset, record))
+        }
+      }
     }
     return changes
   }

@@ -123,8 +123,8 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private mutating func read(
     _ partition: PartitionID, upTo end: Offset, by node: NodeID
   ) throws(InvariantViolation) {
-    guard !isForfeited, logs[partition] != nil else { return }
-    while let batch = logs[partition]?.next(upTo: end, by: node) {
+    guard !isForfeited, logs.contains(key: partition) else { return }
+    while let batch = logs[existing: partition].next(upTo: end, by: node) {
       if partition.topic == .events {
         let visible = filters[partition, default: .init()].take(batch)
         for batch in visible { waiting[partition, default: []] += batch.items }

@@ -34,7 +34,8 @@ extension SortedMap<PartitionID, CountedLog> {
   /// Takes note of what a broker writes to, or drops from, one of these partitions.
   mutating func follow(_ deed: LogObservation, by node: NodeID) {
     switch deed {
-    case .appended(let partition, let batch): self[partition]?.append(batch, by: node)
+    case .appended(let partition, let batch):
+      if contains(key: partition) { self[existing: partition].append(batch, by: node) }
     case .truncated(let partition, let end): self[partition]?.epochs[node]?.truncate(to: end)
     case .opened(let partition, let epochs, _, _), .restarted(let partition, let epochs, _):
       self[partition]?.epochs[node] = epochs

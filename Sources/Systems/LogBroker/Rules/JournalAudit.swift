@@ -6,8 +6,8 @@ struct JournalAudit: Sendable {
   private struct Journal: Sendable {
     /// The logs as of the last sync.
     var flushed: SortedMap<PartitionID, LogOutline> = SortedMap()
-    /// The changes since then, oldest first.
-    var changes: [(partition: PartitionID, outline: LogOutline, position: JournalPosition)] = []
+    /// The changes since then.
+    var changes: DurableGhost<(partition: PartitionID, outline: LogOutline)> = DurableGhost()
   }
 
   /// A broker's word that it has a partition up to an offset.
@@ -41,33 +41,36 @@ struct JournalAudit: Sendable {
   mutating func change(
     _ partition: PartitionID, to outline: LogOutline, on node: NodeID, at position: JournalPosition
   ) {
-    journals[node, default: Journal()].changes.append((partition, outline, position))
+    journals[node, default: Journal()].changes.write((partition, outline), at: position)
   }
 
   /// Ends a step; returns how many claims it made, and one that no flushed state of the log backs.
   mutating func finishStep(of node: NodeID, synced: JournalPosition) -> (Int, unbacked: Claim?) {
     let count = claims.count
+    guard count > 0 || journals.contains(key: node) && !journals[existing: node].changes.isSynced
+    else { return (0, nil) }
     // A message that waited for the disk speaks of the log as it was then.
-    claims.removeAll { [journals] in
-      $0.end <= journals[node]?.flushed[$0.partition]?.end ?? .zero
+    for index in claims.indices.reversed() {
+      let flushed: LogOutline? = journals[node]?.flushed[claims[index].partition]
+      if claims[index].end <= flushed?.end ?? .zero { claims.remove(at: index) }
     }
-    while let change = journals[node]?.changes.first, change.position <= synced {
-      journals[node, default: Journal()].changes.removeFirst()
-      journals[node, default: Journal()].flushed[change.partition] = change.outline
+    while let change = journals[node, default: Journal()].changes.takeDurable(through: synced) {
+      journals[existing: node].flushed[change.partition] = change.outline
+      guard !claims.isEmpty else { continue }
       claims.removeAll { $0.partition == change.partition && $0.end <= change.outline.end }
     }
-    defer { claims.removeAll(keepingCapacity: true) }
+    defer { if !claims.isEmpty { claims = [] } }
     return (count, claims.first)
   }
 
   /// A log as a replay of the whole journal has to yield it.
   func outline(of partition: PartitionID, on node: NodeID) -> LogOutline {
-    journals[node]?.changes.last { $0.partition == partition }?.outline
+    journals[node]?.changes.pending.last { $0.entry.partition == partition }?.entry.outline
       ?? journals[node]?.flushed[partition] ?? LogOutline()
   }
 
   mutating func crash(_ node: NodeID, journalEnd: JournalPosition) {
-    journals[node]?.changes.removeAll { $0.position > journalEnd }
+    journals[node]?.changes.crash(journalEnd: journalEnd)
   }
 
   mutating func wipe(_ node: NodeID) { journals[node] = nil }

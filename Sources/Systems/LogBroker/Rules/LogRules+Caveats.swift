@@ -9,12 +9,8 @@ extension LogRules {
     .compactionSafe, .transactionStages,
   ]
 
-  /// Whether reads are judged at once: the released run of this known bug goes on to its history's verdict.
-  var judgesReads: Bool { !configuration.defects.contains(.unverifiedTransaction) }
-
   var caveats: Caveats {
-    var caveats = Caveats()
-    if !judgesReads { caveats.waive([LogRule.readComplete], by: "system.defects") }
+    var caveats = counts.caveats
     if partitions.values.contains(where: \.isForfeited) {
       caveats.waive(Self.forfeitable, by: configuration.electionWaiver ?? "the fault wipe")
     } else if let setting = configuration.electionWaiver {

@@ -62,7 +62,7 @@ extension LogRules {
   ) throws(InvariantViolation) {
     // What lies beyond the committed records is a matter for `shown-counts`.
     guard let ghost = partitions[partition], !ghost.isForfeited,
-      offsets.upperBound <= ghost.committed, judgesReads
+      offsets.upperBound <= ghost.committed
     else { return }
     var rest = items[...]
     for batch in ghost.committedBatches(in: offsets) where batch.marker == nil {

@@ -6,7 +6,9 @@ extension LogRules {
   /// Judges the metadata that a node has put together, if it is of the latest version.
   mutating func judge(adopted image: ClusterImage, by node: NodeID) throws(InvariantViolation) {
     guard image.version == cluster.version else { return }
-    let stale = cluster.partitions.keys.first { image.partitions[$0] != cluster.partitions[$0] }
+    let stale =
+      image.partitions == cluster.partitions
+      ? nil : cluster.partitions.keys.first { image.partitions[$0] != cluster.partitions[$0] }
     try require(
       .metadataAgrees,
       that: stale == nil && image.brokers.values.elementsEqual(cluster.brokers.values),
@@ -59,12 +61,8 @@ extension LogRules {
       if heirs.contains(where: cluster.isActive) {
         return "an election is unclean although a complete replica is live"
       }
-      // Under the known bug, `committed-survives` shows the harm.
-      let mayPassOver =
-        configuration.uncleanElection == .allowed
-        || configuration.defects.contains(.uncleanElection)
       let waiting = heirs.filter { cluster.brokers[$0]?.epoch == earlier.brokers[$0]?.epoch }
-      if !mayPassOver, !waiting.isEmpty {
+      if configuration.uncleanElection != .allowed, !waiting.isEmpty {
         return "an election is unclean although a complete replica may return"
       }
     }

@@ -23,10 +23,11 @@ struct LogRules: Invariants, RuleKeeper {
   var coordination: TransactionAudit = TransactionAudit()
   /// The nodes that never return.
   private var dead: [NodeID] = []
-  var counts = RuleCounts<LogRule>()
+  var counts: RuleCounts<LogRule>
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     self.configuration = configuration.first
+    counts = RuleCounts(waivedBy: self.configuration.defects)
     for partition in self.configuration.partitions {
       let isCompacted = self.configuration.cleaning.compacts(partition)
       partitions[partition] = PartitionGhost(isViewed: self.configuration.hasViews || isCompacted)
@@ -68,12 +69,14 @@ struct LogRules: Invariants, RuleKeeper {
       try judge(leader: node, of: partition, in: epoch)
       try judge(producers, of: partition, on: node)
     case .counts(let partition, let end, let epoch):
-      if configuration.flush == .beforeAnswer, partitions[partition]?.leaders[epoch] == node {
+      if configuration.flush == .beforeAnswer,
+        partitions[existing: partition].leaders[epoch] == node
+      {
         journals.claim(end, of: partition)
       }
       try judge(watermark: end, of: partition, by: node)
-    case .acknowledged(let partition, let end, _):
-      try judge(acknowledged: end, of: partition, by: node)
+    case .acknowledged(let partition, let end, let epoch):
+      try judge(acknowledged: end, of: partition, by: node, in: epoch)
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
@@ -98,26 +101,33 @@ struct LogRules: Invariants, RuleKeeper {
   }
 
   private mutating func judge(
-    acknowledged end: Offset, of partition: PartitionID, by node: NodeID
+    acknowledged end: Offset, of partition: PartitionID, by node: NodeID, in epoch: LeaderEpoch
   ) throws(InvariantViolation) {
-    let committed = partitions[partition]?.committed ?? .zero
+    let committed = partitions[existing: partition].committed
     try demand(
       .acknowledged, that: end <= committed || isForfeited(partition),
       otherwise: "a producer was told of copies that there were not", in: partition
     ) { $0.detail(ofAcknowledging: end, of: partition, by: node) }
+    // A broker that has adopted its successor's epoch has given up the right to acknowledge.
+    try require(
+      .oneLeader, that: partitions[existing: partition].leaders[epoch] == node,
+      otherwise: "a broker acknowledges in an epoch that it does not lead",
+      detail:
+        "\(node) acknowledges records of \(partition) in leader epoch \(epoch), which it does not lead"
+    )
   }
 
   /// Judges what a consumer sees.
   private mutating func judge(
     shown end: Offset, of partition: PartitionID, by node: NodeID, isolation: Isolation
   ) throws(InvariantViolation) {
-    let committed = partitions[partition]?.committed ?? .zero
+    let committed = partitions[existing: partition].committed
     try demand(
       .shown, that: end <= committed || isForfeited(partition),
       otherwise: "a consumer saw records that did not count", in: partition
     ) { $0.detail(ofShowing: end, of: partition, by: node) }
     guard isolation == .committed else { return }
-    let stable = partitions[partition]?.transactions.stableEnd(below: committed) ?? .zero
+    let stable = partitions[existing: partition].transactions.stableEnd(below: committed)
     try demand(
       .decided, that: end <= stable || isForfeited(partition),
       otherwise: "a consumer of committed records saw others", in: partition

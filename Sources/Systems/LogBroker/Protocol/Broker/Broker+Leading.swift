@@ -49,7 +49,7 @@ extension Broker {
     guard replicas[place].leadership != nil else { return }
     let inSync = replicas[place].state.inSync
     if inSync.count >= configuration.leastInSync {
-      let proposed = replicas[place].leadership?.proposal?.content.members ?? []
+      let proposed = replicas[place].withLeadership { $0.proposal?.content.members } ?? []
       var reached = replicas[place].log.end
       for node in inSync { reached = min(reached, end(of: node, at: place)) }
       for member in proposed { reached = min(reached, end(of: member.node, at: place)) }
@@ -75,10 +75,10 @@ extension Broker {
   /// Answers everyone whose records count by now.
   private mutating func tellWriters(_ place: Int, _ effects: inout Effects<Message>) {
     let watermark = replicas[place].highWatermark
-    guard let answers = replicas[place].leadership?.answers,
+    guard let answers = replicas[place].withLeadership({ $0.answers }),
       answers.contains(where: { $0.until <= watermark })
     else { return }
-    replicas[place].leadership?.answers.removeAll { $0.until <= watermark }
+    replicas[place].leadership?.answers = answers.filter { $0.until > watermark }
     for answer in answers where answer.until <= watermark {
       acknowledge(answer.until, with: answer.message, to: answer.recipient, at: place, &effects)
     }
@@ -115,7 +115,7 @@ extension Broker {
     _ request: FetchRequest, of node: NodeID, in epoch: BrokerEpoch, at place: Int,
     _ effects: inout Effects<Message>
   ) {
-    guard var follower = replicas[place].leadership?.followers[node] else { return }
+    guard var follower = replicas[place].withLeadership({ $0.followers[node] }) else { return }
     let logEnd = replicas[place].log.end
     // It is caught up as of when our log ended where its log ends now.
     if request.offset >= logEnd {
@@ -144,12 +144,12 @@ extension Broker {
   /// Does without replicas that are behind for too long, and asks again for what was not decided.
   mutating func review(_ place: Int, _ effects: inout Effects<Message>) {
     serve(place, &effects)
-    if let proposal = replicas[place].leadership?.proposal {
+    if let proposal = replicas[place].withLeadership({ $0.proposal }) {
       guard effects.now - proposal.askedAt > configuration.heartbeat * 2 else { return }
       replicas[place].leadership?.proposal?.askedAt = effects.now
       return askController(for: proposal.content, &effects)
     }
-    guard let followers = replicas[place].leadership?.followers else { return }
+    guard let followers = replicas[place].withLeadership({ $0.followers }) else { return }
     let inSync = replicas[place].state.inSync
     let present = inSync.filter { node in
       guard let follower = followers[node] else { return true }

@@ -65,6 +65,7 @@ extension Broker {
   mutating func write(
     _ batch: RecordBatch, to place: Int, _ effects: inout Effects<Message>
   ) -> Offset {
+    assert(replicas[place].leadership != nil, "only the leader of an epoch gives out its offsets")
     var batch = batch
     batch.base = replicas[place].log.end
     batch.epoch = replicas[place].state.epoch
@@ -149,16 +150,16 @@ extension Broker {
 
   /// Answers every fetch for which there is something new, or that has waited long enough.
   mutating func serve(_ place: Int, _ effects: inout Effects<Message>) {
-    let parked = replicas[place].parked
-    if parked.isEmpty { return }
-    replicas[place].parked.removeAll()
-    for fetch in parked {
+    var index: Int = 0
+    while index < replicas[place].parked.count {
+      let fetch = replicas[place].parked[index]
       let isDue = effects.now - fetch.since >= configuration.fetchWait
       guard let content = content(for: fetch.request, at: place) ?? (isDue ? .batches([]) : nil)
       else {
-        replicas[place].parked.append(fetch)
+        index += 1
         continue
       }
+      replicas[place].parked.remove(at: index)
       answer(fetch, with: content, at: place, &effects)
     }
   }

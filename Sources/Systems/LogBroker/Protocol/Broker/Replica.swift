@@ -34,6 +34,14 @@ struct Replica: Sendable {
     state = PartitionState(replicas: [])
   }
 
+  /// Reads something of the leadership; nil if it does not lead.
+  ///
+  /// It changes nothing. To read the optional out of a broker's array would copy the whole replica.
+  @inline(never)
+  mutating func withLeadership<Part>(_ read: (Leadership) -> Part?) -> Part? {
+    leadership.flatMap(read)
+  }
+
   /// Takes up what the journal holds.
   mutating func recover(_ record: BrokerRecord) {
     switch record {

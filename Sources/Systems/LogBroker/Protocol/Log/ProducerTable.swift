@@ -28,6 +28,13 @@ struct ProducerTable: Sendable {
     var recent: [Batch] = []
 
     var next: UInt64 { recent.last.map { $0.sequence + UInt64($0.count) } ?? 0 }
+
+    mutating func take(_ batch: RecordBatch, stamped stamp: ProducerStamp) {
+      if epoch != stamp.epoch { self = Producer(epoch: stamp.epoch) }
+      guard batch.marker == nil else { return }
+      if recent.count >= ProducerTable.remembered { recent.removeFirst() }
+      recent.append(Batch(sequence: stamp.sequence, count: batch.records.count, base: batch.base))
+    }
   }
 
   /// How many batches of a producer are recognised when they come again: as many as may be in flight.
@@ -80,13 +87,7 @@ struct ProducerTable: Sendable {
   /// Takes note of a batch that was written; a marker has no place in the order of a producer's batches.
   mutating func take(_ batch: RecordBatch) {
     guard let stamp = batch.producer else { return }
-    var producer = producers[stamp.id] ?? Producer(epoch: stamp.epoch)
-    if producer.epoch != stamp.epoch { producer = Producer(epoch: stamp.epoch) }
-    defer { producers[stamp.id] = producer }
-    guard batch.marker == nil else { return }
-    producer.recent.append(
-      Batch(sequence: stamp.sequence, count: batch.records.count, base: batch.base))
-    if producer.recent.count > Self.remembered { producer.recent.removeFirst() }
+    producers[stamp.id, default: Producer(epoch: stamp.epoch)].take(batch, stamped: stamp)
   }
 }
 

@@ -10,11 +10,11 @@ struct Record: Hashable, Sendable {
     /// What a system that embeds the log writes, in its own encoding.
     case bytes([UInt8])
     /// What the coordinator of transactions remembers.
-    case transaction(TransactionState)
+    indirect case transaction(TransactionState)
     /// How a transaction ended: for those who read, not for applications.
     case marker(TransactionEnd)
     /// What the coordinators of groups remember.
-    case group(GroupRecord)
+    indirect case group(GroupRecord)
     /// Nothing any more: compaction has taken the record, and its place stays empty.
     case removed
   }
