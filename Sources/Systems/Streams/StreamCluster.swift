@@ -8,7 +8,8 @@ import Text
 
 /// The log with its readers, the coordinator, workers and producers.
 typealias StreamCluster = Roles4<
-  Embedded<LogLink<ReplicatedLog>>, Coordinator, Worker, Embedded<LogLink<EventProducer>>
+  Embedded<LogLink<ReplicatedLog, JobMessage>>, Coordinator, Worker,
+  Embedded<LogLink<EventProducer, JobMessage>>
 >
 
 extension StreamCluster.Configuration {
@@ -28,13 +29,15 @@ extension StreamCluster.Configuration {
 }
 
 /// Shows a job's rules what all roles do.
-struct StreamClusterRules: Invariants {
+struct StreamClusterRules: CompositeRules {
   typealias Machine = StreamCluster
 
   private var job: JobRules
 
   static var rules: [Rule] { JobRules.rules }
-  static var watchesClocks: Bool { true }
+  static var watchesMachines: Bool { false }
+
+  static func anyPartWatches(_ interest: RuleInterest) -> Bool { interest == .steps }
 
   var exercised: [Int] { job.exercised }
   var caveats: Caveats { job.caveats + job.anomalies }
@@ -43,20 +46,17 @@ struct StreamClusterRules: Invariants {
     job = JobRules(configuration.shared)
   }
 
-  // Inlined, or the whole node is copied after every event.
-  @inline(__always)
-  mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    if node == job.configuration.coordinator { try job.observeSync(through: synced) }
+  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {}
+
+  mutating func observe(step: MachineStep<JobMessage>) throws(InvariantViolation) {
+    job.now = step.instant
+    try job.observe(step)
   }
 
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    job.now = clocks.instant
-  }
-
-  mutating func observeSend(of message: JobMessage, from sender: NodeID, to recipient: NodeID) {
-    job.observeSend(of: message, from: sender)
+  mutating func observeSend(of message: JobMessage, from sender: NodeID, to recipient: NodeID)
+    throws(InvariantViolation)
+  {
+    try job.observeSend(of: message, from: sender)
   }
 
   mutating func observe(_ deed: JobMessage.Observation, by node: NodeID) throws(InvariantViolation)
@@ -64,13 +64,12 @@ struct StreamClusterRules: Invariants {
     try job.observe(deed, by: node)
   }
 
-  mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
-    job.observeCrash(of: node, journalEnd: journalEnd)
+  mutating func forward(event: RuleEvent<JobMessage>) throws(InvariantViolation) {
+    switch event {
+    case .step, .send, .observation: try observe(event: event)
+    case .fault(let notice): job.handle(notice)
+    case .end: try job.observeEnd()
+    case .journal, .files, .clocks: return
+    }
   }
-
-  mutating func observeDeath(of node: NodeID) { job.progress.dead.append(node) }
-
-  mutating func observeHeal() { job.observeHeal() }
-
-  mutating func observeEnd() throws(InvariantViolation) { try job.observeEnd() }
 }

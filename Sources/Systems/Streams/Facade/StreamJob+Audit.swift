@@ -5,8 +5,9 @@ public import ProtocolKit
 extension StreamJob {
   /// The rules of one job, for a host's rules to keep.
   ///
-  /// It needs the sends and observations of the job's own nodes and of no other job's, the observations of the log,
-  /// every fault notice, and the synced position after each event.
+  /// It needs the steps, sends and observations of the job's own nodes and of no other job's, the observations of the
+  /// log, and every fault notice. Without steps it needs the synced position after each event, and the rules about
+  /// time and liveness decide nothing.
   public struct Audit: Sendable {
     private var job: JobRules
 
@@ -46,30 +47,28 @@ extension StreamJob {
     /// Takes note of the true time, which only the metrics need.
     public mutating func advance(to now: Instant) { job.now = now }
 
-    /// Judges what a node has sent in an event by what it has synced.
+    /// Judges what a node has sent in an event by what it has synced; steps make that needless.
     public mutating func observe(synced: JournalPosition, at node: NodeID)
       throws(InvariantViolation)
     {
       if node == job.configuration.coordinator { try job.observeSync(through: synced) }
     }
 
+    /// Takes note of an input that a node is about to handle.
+    public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
+      try job.observe(step.embedded(\.content))
+    }
+
     /// Judges an input.
     public mutating func handle(_ input: RuleInput<Message>) throws(InvariantViolation) {
       switch input {
-      case .send(let message, let sender, _): job.observeSend(of: message.content, from: sender)
+      case .send(let message, let sender, _): try job.observeSend(of: message.content, from: sender)
       case .observation(let deed, let node): try job.observe(deed.content, by: node)
-      case .end: if !job.hasLostInput && !job.hasSkippedInput { try job.observeEnd() }
+      case .end: try job.observeEnd()
       }
     }
 
     /// Takes note of a fault.
-    public mutating func handle(_ notice: FaultNotice) {
-      switch notice {
-      case .crash(let node, let journalEnd): job.observeCrash(of: node, journalEnd: journalEnd)
-      case .wipe: return
-      case .death(let node): job.progress.dead.append(node)
-      case .heal: job.observeHeal()
-      }
-    }
+    public mutating func handle(_ notice: FaultNotice) { job.handle(notice) }
   }
 }

@@ -78,7 +78,6 @@ struct Coordinator: StateMachine {
     case .heartbeat(let life, let attempt, let hasFailed):
       guard life >= workers[worker]?.life ?? 0 else { return }
       workers[worker] = (life, effects.now)
-      effects.observe(.heard(worker, at: effects.now))
       guard let deployment, isRunning else { return }
       let placed = deployment.placement.first { $0.node == worker }
       if let placed, placed.life != life { return restart(for: .workerRestarted(worker), &effects) }
@@ -127,7 +126,6 @@ struct Coordinator: StateMachine {
     guard let deployment, isRunning else { preconditionFailure("a restart cancels the timer") }
     let id = CheckpointID(attempt: record.attempt, number: record.checkpoint.number + 1)
     pending = PendingCheckpoint(id: id, triggeredAt: effects.now, missing: nodes(of: deployment))
-    effects.observe(.triggered(at: effects.now))
     effects.note("the coordinator triggers \(id)")
     for worker in nodes(of: deployment) { sendStatus(to: worker, &effects) }
   }
@@ -174,7 +172,7 @@ struct Coordinator: StateMachine {
   }
 
   private mutating func restart(for cause: RestartCause, _ effects: inout JobEffects) {
-    effects.observe(.restarts(cause, at: effects.now))
+    effects.observe(.restarts(cause))
     effects.note("the coordinator ends attempt \(record.attempt): \(cause.words)")
     (deployment, pending) = (nil, nil)
     effects.cancelTimer(Timer.checkpoint)

@@ -53,38 +53,46 @@ enum RestartCause: Sendable {
 }
 
 /// What travels between coordinator, workers and the log.
-enum JobMessage: WireMessage {
+enum JobMessage: LogHostMessage {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, LogCarrier {
     case log(ReplicatedLog.Message.Observation)
     /// The coordinator appends to its journal.
-    case recorded(JobRecord, at: JournalPosition)
-    case heard(NodeID, at: LocalTime)
-    case triggered(at: LocalTime)
-    case restarts(RestartCause, at: LocalTime)
+    indirect case recorded(JobRecord, at: JournalPosition)
+    case restarts(RestartCause)
     /// A source has the events of a partition below an offset.
     case fetched(partition: Int, until: UInt64, by: TaskID)
     /// Retention has deleted events that a source has not fetched.
     case outOfRange(partition: Int, logStart: UInt64)
-    case read(EventRecord, by: TaskID, at: LocalTime)
-    case idle(partition: Int, by: TaskID, at: LocalTime)
+    case read(EventRecord, by: TaskID)
+    case idle(partition: Int, by: TaskID)
     case drained(partition: Int, by: TaskID)
     case pushed(StreamElement, into: ChannelID)
     case popped(StreamElement, from: ChannelID)
-    case restored(Watermark, by: TaskID, at: LocalTime)
+    case restored(Watermark, by: TaskID)
     case advanced(Watermark, by: TaskID)
     case snapshot(CheckpointID, by: TaskID)
+
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let deed) = self { deed } else { nil }
+    }
   }
 
   case log(ReplicatedLog.Message)
   /// With the latest attempt that the worker has started or heard of.
   case heartbeat(life: Int, attempt: Int, hasFailed: Bool)
-  case deploy(Deployment)
+  indirect case deploy(Deployment)
   case status(JobStatus)
   /// The state of all subtasks of a worker.
-  case acknowledge(CheckpointID, Snapshot)
+  indirect case acknowledge(CheckpointID, Snapshot)
   case data(Segment)
   case credit(Credit)
+
+  static var populations: (readers: ClientPopulation, writers: ClientPopulation) {
+    (ClientPopulation(0, of: 2), ClientPopulation(1, of: 2))
+  }
+
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
 
   var wireSize: Int {
     switch self {
@@ -146,35 +154,5 @@ enum JobMessage: WireMessage {
       visitor.visit(credit.received)
       visitor.visit(credit.limit)
     }
-  }
-
-  /// The same as visiting the fields, through the facade's specialised code.
-  func absorb(into digest: inout Digest) {
-    guard case .log(let message) = self else { return visitFields(&digest) }
-    digest.visit(case: 1)
-    message.absorb(into: &digest)
-  }
-}
-
-/// Embeds a machine that speaks to the log: one of its nodes, or a client.
-enum LogLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  static var rulePrefix: String { "log-" }
-  /// The log's readers and all writers number their processes apart.
-  static var population: ClientPopulation {
-    ClientPopulation(Inner.self == ReplicatedLog.self ? 0 : 1, of: 2)
-  }
-
-  static func wrap(_ message: Inner.Message) -> JobMessage { .log(message) }
-
-  static func unwrap(_ message: JobMessage) -> Inner.Message? {
-    if case .log(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> JobMessage.Observation {
-    .log(observation)
-  }
-
-  static func unwrap(observation: JobMessage.Observation) -> Inner.Message.Observation? {
-    if case .log(let observation) = observation { observation } else { nil }
   }
 }

@@ -16,7 +16,7 @@ struct AttemptGhost: Sendable {
     var input: Input
     var position: UInt64
     var fetched: UInt64 = 0
-    var readAt: LocalTime = LocalTime(nanoseconds: 0)
+    var readAt: LocalTime?
   }
 
   struct Channel: Sendable {

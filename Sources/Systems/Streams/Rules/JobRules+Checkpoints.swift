@@ -10,26 +10,40 @@ struct ControlGhost: Sendable {
     var watermark: Watermark = .none
     /// Whether every operator had the final watermark.
     var isFinal: Bool = false
-    var position: JournalPosition = .start
   }
 
   var durable: Entry = Entry()
-  var unsynced: [Entry] = []
-  /// What the coordinator has sent in this event, to be judged by its disk.
+  var unsynced: DurableGhost<Entry> = DurableGhost()
+  /// What the coordinator has sent in this event; without steps, its disk is known only afterwards.
   var sent: [JobMessage] = []
-  var heardAt: SortedMap<NodeID, LocalTime> = SortedMap()
-  var triggeredAt: LocalTime?
+  /// The latest heartbeat of each worker that this life of the coordinator has had, by its clock.
+  var heard: SortedMap<NodeID, (life: Int, at: LocalTime)> = SortedMap()
+  var trigger: (id: CheckpointID, at: LocalTime)?
+  /// The attempt that this life of the coordinator has ended last.
+  var ended: Int?
   /// How often each worker has crashed.
   var crashes: SortedMap<NodeID, Int> = SortedMap()
 
-  var last: Entry { unsynced.last ?? durable }
+  var last: Entry { unsynced.pending.last?.entry ?? durable }
+  var lastHeardAt: LocalTime? { heard.values.lazy.map(\.at).max() }
 }
 
 /// Checkpoints, restores and restarts.
 extension JobRules {
-  mutating func observeSend(of message: JobMessage, from sender: NodeID) {
+  @inline(__always)
+  mutating func observe(_ step: MachineStep<JobMessage>) throws(InvariantViolation) {
+    clock = step.now
+    guard step.node == configuration.coordinator else { return }
+    try observeSync(through: step.synced)
+    guard case .message(.heartbeat(let life, _, _), let worker) = step.input else { return }
+    if life >= control.heard[worker]?.life ?? 0 { control.heard[worker] = (life, step.now) }
+  }
+
+  mutating func observeSend(of message: JobMessage, from sender: NodeID) throws(InvariantViolation)
+  {
     switch message {
-    case .deploy, .status: control.sent.append(message)
+    case .deploy, .status:
+      if clock == nil { control.sent.append(message) } else { try judge(announcement: message) }
     case .heartbeat(_, let attempt, true) where attempts[attempt]?.failed.contains(sender) == false:
       attempts[existing: attempt].failed.append(sender)
     case .acknowledge(let id, let state):
@@ -94,6 +108,10 @@ extension JobRules {
           \(entry.record.checkpoint) and attempt \(entry.record.attempt)
           """)
     } else {
+      try require(
+        .checkpointDurable, that: record.attempt != control.ended,
+        otherwise: "an attempt that was ended completes a checkpoint",
+        detail: "the coordinator stores \(record.checkpoint) after it has ended that attempt")
       let ghost = attempts[record.attempt]
       try require(
         .consistentCut, that: ghost.map { isWhole(record, in: $0) } ?? false,
@@ -102,10 +120,11 @@ extension JobRules {
       entry.watermark = ghost?.cut.watermark ?? .none
       entry.isFinal = ghost?.cut.isFinal ?? false
     }
-    (entry.record, entry.position) = (record, position)
-    control.unsynced.append(entry)
+    entry.record = record
+    control.unsynced.write(entry, at: position)
   }
 
+  /// Every subtask has taken its snapshot at this checkpoint's barrier, and the record holds exactly those.
   private func isWhole(_ record: JobRecord, in ghost: AttemptGhost) -> Bool {
     let (cut, state) = (ghost.cut, record.state)
     let parts = ghost.acknowledged.values.filter { $0.id == cut.id }.map(\.state)
@@ -116,29 +135,35 @@ extension JobRules {
       && parts.flatMap(\.transactions).allSatisfy(state.transactions.contains)
   }
 
-  /// Learns what the coordinator's disk has after an event, and judges what it has sent in it.
+  /// Learns what the coordinator's disk has, and judges what has waited for that.
   mutating func observeSync(through synced: JournalPosition) throws(InvariantViolation) {
-    while let entry = control.unsynced.first, entry.position <= synced {
-      control.durable = control.unsynced.removeFirst()
+    while let entry = control.unsynced.takeDurable(through: synced) {
+      control.durable = entry
       let id = entry.record.checkpoint
       guard id != .initial, attempts[existing: id.attempt].durable < id.number else { continue }
       attempts[existing: id.attempt].durable = id.number
       progress.completed(at: attempts[existing: id.attempt].parallelism)
     }
+    while let message = control.sent.popLast() { try judge(announcement: message) }
+  }
+
+  private mutating func judge(announcement message: JobMessage) throws(InvariantViolation) {
+    if case .deploy(let deployment) = message { try judge(deployment) }
+    guard case .status(let status) = message else { return }
     let stored = control.durable.record
-    while let message = control.sent.popLast() {
-      if case .deploy(let deployment) = message { try judge(deployment) }
-      guard case .status(let status) = message else { continue }
-      let id = CheckpointID(attempt: status.attempt, number: status.completed)
-      try require(
-        .checkpointDurable,
-        that: status.attempt == stored.attempt && status.completed <= stored.checkpoint.number,
-        otherwise: "a checkpoint was announced before it was durable",
-        detail: "the coordinator announces \(id), but has synced only \(stored.checkpoint)")
-      guard status.isDraining else { continue }
-      attempts[existing: status.attempt].isDraining = true
-      noteDrain()
+    let id = CheckpointID(attempt: status.attempt, number: status.completed)
+    try require(
+      .checkpointDurable,
+      that: status.attempt == stored.attempt && status.completed <= stored.checkpoint.number,
+      otherwise: "a checkpoint was announced before it was durable",
+      detail: "the coordinator announces \(id), but has synced only \(stored.checkpoint)")
+    let next = CheckpointID(attempt: status.attempt, number: status.triggered)
+    if let clock, status.triggered > 0, control.trigger?.id != next {
+      control.trigger = (next, clock)
     }
+    guard status.isDraining else { return }
+    attempts[existing: status.attempt].isDraining = true
+    noteDrain()
   }
 
   private mutating func judge(_ deployment: Deployment) throws(InvariantViolation) {
@@ -160,20 +185,23 @@ extension JobRules {
       placement: deployment.placement, partitions: partitions, restored: stored.watermark)
   }
 
-  mutating func judge(_ cause: RestartCause, at time: LocalTime) throws(InvariantViolation) {
+  mutating func judge(_ cause: RestartCause) throws(InvariantViolation) {
     let attempt = control.last.record.attempt
+    control.ended = attempt
+    if case .rescale = cause {} else { progress.fail(attempt, at: now) }
+    guard let time = clock else { return }
     let ghost = attempts[attempt]
-    let live = control.heardAt.values.count { time - $0 < runtime.heartbeatTimeout }
+    let live = control.heard.values.count { time - $0.at < runtime.heartbeatTimeout }
     let hasCause =
       switch cause {
       case .heartbeatTimeout(let node):
-        control.heardAt[node].map { time - $0 >= runtime.heartbeatTimeout } ?? true
+        control.heard[node].map { time - $0.at >= runtime.heartbeatTimeout } ?? true
       case .workerRestarted(let node):
         ghost?.placement.contains { $0.node == node && $0.life < control.crashes[node] ?? 0 }
           ?? false
       case .taskFailed(let node): ghost?.failed.contains(node) ?? false
       case .checkpointExpired:
-        control.triggeredAt.map { time - $0 >= runtime.checkpointTimeout } ?? false
+        control.trigger.map { time - $0.at >= runtime.checkpointTimeout } ?? false
       case .rescale(let parallelism):
         ghost?.parallelism != parallelism
           && parallelism == min(runtime.parallelism(at: time), live * runtime.slots)
@@ -182,16 +210,14 @@ extension JobRules {
       .restartHasCause, that: hasCause, otherwise: "a job was restarted without cause",
       detail: "the coordinator ends attempt \(attempt), and wrongly says that \(cause.words)")
     noteRestart(for: cause, at: time)
-    if case .rescale = cause { return }
-    progress.fail(attempt, at: now)
   }
 
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     control.crashes[node, default: 0] += 1
     let isCoordinator = node == configuration.coordinator
     if isCoordinator {
-      control.unsynced.removeAll { $0.position > journalEnd }
-      control.heardAt.removeAll()
+      control.unsynced.crash(journalEnd: journalEnd)
+      (control.heard, control.ended) = (SortedMap(), nil)
     }
     guard let attempt = attempts.keys.last,
       isCoordinator || attempts[existing: attempt].placement.contains(where: { $0.node == node })

@@ -51,7 +51,7 @@ extension JobRules {
     let place = EventRecord.ID(partition: change.record.partition, offset: change.offset)
     if outputs.pending[place].take() == nil {
       attempts[existing: output.attempt].subtasks[output.subtask].replicated += 1
-      progress.lastOutputAt = control.heardAt.values.max()
+      progress.lastOutputAt = control.lastHeardAt
     }
     guard change.fate != .pending else { return outputs.pending[place] = output }
     if runtime.sink == .twoPhaseCommit {

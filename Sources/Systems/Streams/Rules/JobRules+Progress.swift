@@ -50,6 +50,10 @@ extension JobRules {
   /// timeout is overload, as in Flink: each attempt repeats that output. One that waits while nothing moves is a bug.
   var strandedBy: String? {
     if progress.dead.contains(configuration.coordinator) || liveWorkers == 0 { return "death" }
+    // Only the coordinator's clock tells a slow job from a broken one.
+    if clock == nil, progress.heal != nil, !control.durable.isFinal || !outputs.pending.isEmpty {
+      return "a host that shows no steps"
+    }
     return progress.busyExpiries >= 2 && !control.durable.isFinal
       ? "runtime.checkpoint_timeout, which expires while the sink is still writing" : nil
   }
@@ -116,8 +120,6 @@ extension JobRules {
     progress.busyExpiries += 1
   }
 
-  mutating func observeHeal() { progress.heal = (now, inputs.map(\.count)) }
-
   /// The final watermark would hide a stall, so the watermarks are looked at just before it.
   mutating func noteDrain() {
     guard !progress.isDraining else { return }
@@ -132,14 +134,16 @@ extension JobRules {
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
-    guard strandedBy == nil, let healed = progress.heal?.at else { return }
+    guard !hasLostInput, !hasSkippedInput, strandedBy == nil, let healed = progress.heal?.at else {
+      return
+    }
     // The drain begins, and producers stop, by their own clocks.
     let grace = (now - healed) / 4
     let lastInput = inputs.compactMap(\.last?.at).max() ?? .start
-    let clock = control.heardAt.values.max()
     progress.isCutShort =
-      now - lastInput < grace || clock.map { $0 - configuration.drainsAt < grace } ?? false
-    try judgeRecovery(since: healed + grace)
+      now - lastInput < grace
+      || control.lastHeardAt.map { $0 - configuration.drainsAt < grace } ?? false
+    if clock != nil { try judgeRecovery(since: healed + grace) }
     guard !progress.isCutShort else { return }
     try judgeDrain()
     try judgeOutput()

@@ -9,11 +9,11 @@ extension JobRules {
     _modify { yield &attempts[existing: task.attempt].subtasks[task.index] }
   }
 
-  mutating func judge(idle partition: Int, by task: TaskID, at time: LocalTime)
+  mutating func judge(idle partition: Int, by task: TaskID)
     throws(InvariantViolation)
   {
     let ghost = attempts[existing: task.attempt].partitions[partition]
-    let silence = time - ghost.readAt
+    let silence = clock.map { $0 - (ghost.readAt ?? $0) } ?? job.idleTimeout
     let next = EventRecord.ID(partition: partition, offset: ghost.position)
     try require(
       .idleHasCause,
@@ -52,7 +52,7 @@ extension JobRules {
     self[source].sourceWatermark = watermark
   }
 
-  mutating func judge(restored watermark: Watermark, by task: TaskID, at time: LocalTime)
+  mutating func judge(restored watermark: Watermark, by task: TaskID)
     throws(InvariantViolation)
   {
     let stored = attempts[existing: task.attempt].restored
@@ -63,7 +63,7 @@ extension JobRules {
     // The source of the same slot starts now, and with it the idle timeouts.
     let parallelism = attempts[existing: task.attempt].parallelism
     for partition in stride(from: task.index, to: inputs.count, by: parallelism) {
-      attempts[existing: task.attempt].partitions[partition].readAt = time
+      attempts[existing: task.attempt].partitions[partition].readAt = clock
     }
     noteRecovery(of: task.attempt)
   }

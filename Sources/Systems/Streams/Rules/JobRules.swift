@@ -16,6 +16,8 @@ struct JobRules: RuleKeeper, Sendable {
   var counts: RuleCounts<StreamRule> = RuleCounts()
   /// The true time, for metrics.
   var now: Instant = .start
+  /// The clock of the node that takes the present step; nil if the host shows no steps.
+  var clock: LocalTime?
   private var records: VisibleRecords
   private(set) var inputs: [ChunkedLog<Logged>]
   var attempts: SortedMap<Int, AttemptGhost> = SortedMap()
@@ -58,15 +60,24 @@ struct JobRules: RuleKeeper, Sendable {
     return inputs[id.partition][Int(id.offset)]
   }
 
-  mutating func observe(_ deed: JobMessage.Observation, by node: NodeID) throws(InvariantViolation)
+  mutating func handle(_ notice: FaultNotice) {
+    switch notice {
+    case .crash(let node, let journalEnd): observeCrash(of: node, journalEnd: journalEnd)
+    // The crash before it has ended the node's life.
+    case .wipe(let node): if node == configuration.coordinator { control.unsynced.wipe() }
+    case .death(let node): progress.dead.append(node)
+    case .heal: progress.heal = (now, inputs.map(\.count))
+    }
+  }
+
+  mutating func observe(_ deed: JobMessage.Observation, by node: NodeID)
+    throws(InvariantViolation)
   {
     switch deed {
     case .log(let deed):
       for change in records.observe(deed, by: node) { try take(change) }
     case .recorded(let record, let position): try judge(record, at: position)
-    case .heard(let worker, let time): control.heardAt[worker] = time
-    case .triggered(let time): control.triggeredAt = time
-    case .restarts(let cause, let time): try judge(cause, at: time)
+    case .restarts(let cause): try judge(cause)
     case .fetched(let partition, let end, let task):
       attempts[existing: task.attempt].partitions[partition].fetched = end
     case .outOfRange(let partition, let start):
@@ -75,13 +86,13 @@ struct JobRules: RuleKeeper, Sendable {
         otherwise: "a source missed events that the log keeps",
         detail: "\(node) says that partition \(partition) starts at offset \(start)")
       logStarts[partition] = max(logStarts[partition] ?? 0, start)
-    case .read(let event, let task, let time): try judge(read: event, by: task, at: time)
-    case .idle(let partition, let task, let time): try judge(idle: partition, by: task, at: time)
+    case .read(let event, let task): try judge(read: event, by: task)
+    case .idle(let partition, let task): try judge(idle: partition, by: task)
     case .drained(let partition, let task): try judge(drained: partition, by: task)
     case .pushed(let element, let channel): try judge(pushed: element, into: channel)
     case .popped(let element, let channel): try judge(popped: element, from: channel)
-    case .restored(let watermark, let task, let time):
-      try judge(restored: watermark, by: task, at: time)
+    case .restored(let watermark, let task):
+      try judge(restored: watermark, by: task)
     case .advanced(let watermark, let task): try judge(advanced: watermark, by: task)
     case .snapshot(let checkpoint, let task): try judge(snapshotFor: checkpoint, by: task)
     }
@@ -100,7 +111,7 @@ struct JobRules: RuleKeeper, Sendable {
     }
   }
 
-  private mutating func judge(read event: EventRecord, by task: TaskID, at time: LocalTime)
+  private mutating func judge(read event: EventRecord, by task: TaskID)
     throws(InvariantViolation)
   {
     let partition = event.id.partition
@@ -114,7 +125,7 @@ struct JobRules: RuleKeeper, Sendable {
       otherwise: "a source skipped or repeated an event",
       detail: "\(task) reads \(event.id), but offset \(ghost.position) is next")
     try judgeRoom(of: task)
-    (ghost.position, ghost.readAt) = (ghost.position + 1, time)
+    (ghost.position, ghost.readAt) = (ghost.position + 1, clock)
     let bound = Watermark(event.time - job.outOfOrderness.milliseconds)
     ghost.input = .init(watermark: max(ghost.input.watermark, bound))
     attempts[existing: task.attempt].partitions[partition] = ghost

@@ -71,7 +71,8 @@ struct InputGate: Sendable {
     return nil
   }
 
-  private var readyChannel: Int? {
+  /// A channel with an element that may be taken.
+  var readyChannel: Int? {
     for step in channels.indices {
       let index = (turn + step) % channels.count
       guard !channels[index].queue.isEmpty else { continue }

@@ -8,7 +8,7 @@ struct LogClients: Sendable {
   private let log: ReplicatedLog.Configuration
   private let recovery: Recovery
   private var lane: Int = 0
-  private var writer: Embedded<LogLink<LogWriter>>
+  private var writer: Embedded<LogLink<LogWriter, JobMessage>>
   private var queued: [TopicRecord] = []
   private var inFlight: Int = 0
   /// How many records the producer has had acknowledged.
@@ -19,18 +19,20 @@ struct LogClients: Sendable {
     writer = Embedded(LogWriter(id: node, configuration: log, recovery: recovery))
   }
 
-  mutating func reader(of split: Split) -> Embedded<LogLink<LogReader>> {
+  mutating func reader(of split: Split) -> Embedded<LogLink<LogReader, JobMessage>> {
     let source = LogReader.Configuration(
       of: log, partition: split.partition, from: split.position, lane: nextLane())
     return Embedded(LogReader(id: node, configuration: source, recovery: recovery))
   }
 
-  mutating func transaction(_ handle: LogTransaction.Handle) -> Embedded<LogLink<LogTransaction>> {
+  mutating func transaction(_ handle: LogTransaction.Handle) -> Embedded<
+    LogLink<LogTransaction, JobMessage>
+  > {
     let named = LogTransaction.Configuration(of: log, handle: handle, lane: nextLane())
     return Embedded(LogTransaction(id: node, configuration: named, recovery: recovery))
   }
 
-  func lingering() -> Embedded<LogLink<LingeringTransactions>> {
+  func lingering() -> Embedded<LogLink<LingeringTransactions, JobMessage>> {
     Embedded(LingeringTransactions(id: node, configuration: log, recovery: recovery))
   }
 

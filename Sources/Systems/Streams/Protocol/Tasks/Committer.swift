@@ -30,7 +30,7 @@ extension TransactionalName {
 
 /// Two-phase commit into the log: a barrier pre-commits the open transaction, and its checkpoint decides it.
 struct Committer: Sendable {
-  private typealias Transaction = Embedded<LogLink<LogTransaction>>
+  private typealias Transaction = Embedded<LogLink<LogTransaction, JobMessage>>
 
   private let id: TaskID
   private let job: Int
@@ -45,7 +45,7 @@ struct Committer: Sendable {
   private var snapshotted: Int
   private var completed: Int
   /// Only the first sink of a later attempt has one.
-  private var lingering: Embedded<LogLink<LingeringTransactions>>?
+  private var lingering: Embedded<LogLink<LingeringTransactions, JobMessage>>?
   private var listedAt: LocalTime?
   private let restored: [LogTransaction.Handle]
 

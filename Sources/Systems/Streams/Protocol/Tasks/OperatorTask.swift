@@ -26,7 +26,7 @@ struct OperatorTask: Sendable {
       states[state.key] = state
     }
     if !defects.contains(.watermarkNotRestored) { watermark = deployment.record.state.watermark }
-    effects.observe(.restored(watermark, by: id, at: effects.now))
+    effects.observe(.restored(watermark, by: id))
     effects.note(
       "\(id) restores \(states.count) keys and \(watermark) from \(deployment.record.checkpoint)")
     // Some of these keys may come from a subtask that was behind.

@@ -44,6 +44,7 @@ struct SinkTask: Sendable {
   mutating func pump(
     with clients: inout LogClients, into pending: inout PendingSnapshot, _ effects: inout JobEffects
   ) -> Bool {
+    guard flushing != nil || input.readyChannel != nil else { return false }
     var hasWorked = false
     var records: [TopicRecord] = []
     while flushing == nil, backlog(in: clients) + records.count < capacity,

@@ -6,7 +6,7 @@ import ProtocolKit
 struct SourceTask: Sendable {
   private struct Input: Sendable {
     var split: Split
-    var reader: Embedded<LogLink<LogReader>>
+    var reader: Embedded<LogLink<LogReader, JobMessage>>
     var backlog: ArraySlice<LogReader.Item> = []
     var readAt: LocalTime
 
@@ -73,7 +73,7 @@ struct SourceTask: Sendable {
         effects.note(
           "\(id) marks partition \(partition) idle, with \(inputs[index].backlog.count) events waiting"
         )
-        effects.observe(.idle(partition: partition, by: id, at: effects.now))
+        effects.observe(.idle(partition: partition, by: id))
       }
     }
     if !output.isBackpressured { emitWatermark(&effects) }
@@ -90,7 +90,7 @@ struct SourceTask: Sendable {
       inputs[index].split.position = item.next
       inputs[index].split.watermark = max(inputs[index].split.watermark, bound)
       inputs[index].readAt = effects.now
-      effects.observe(.read(event, by: id, at: effects.now))
+      effects.observe(.read(event, by: id))
       // An idle source becomes active first, with a watermark that this event has not raised.
       if isIdle { output.broadcast(.watermark(watermark), &effects) }
       isIdle = false
