@@ -1,5 +1,5 @@
-import LogBroker
-import ProtocolKit
+public import LogBroker
+public import ProtocolKit
 import Scenarios
 import Simulation
 import SystemKit
@@ -7,7 +7,8 @@ import Text
 
 /// The log with its readers, the scheduler with its executors, and the producers; built from facades alone.
 typealias BatchHost = Roles3<
-  Embedded<HostLink<ReplicatedLog>>, BatchCluster, Embedded<HostLink<EventProducer>>
+  Embedded<LogLink<ReplicatedLog, BatchCluster.Message>>, BatchCluster,
+  Embedded<LogLink<EventProducer, BatchCluster.Message>>
 >
 
 extension BatchHost.Configuration {
@@ -32,36 +33,31 @@ extension BatchHost.Configuration {
   }
 }
 
-/// Embeds a node of the log, or a producer.
-enum HostLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  typealias Outer = BatchCluster.Message
-
-  static var rulePrefix: String { "log-" }
-  static var population: ClientPopulation {
-    ClientPopulation(Inner.self == EventProducer.self ? 0 : 1, of: 2)
+extension BatchCluster.Message: LogHostMessage {
+  @usableFromInline
+  package static var populations: (readers: ClientPopulation, writers: ClientPopulation) {
+    (ClientPopulation(1, of: 2), ClientPopulation(0, of: 2))
   }
 
-  static func wrap(_ message: Inner.Message) -> Outer { Outer(message) }
+  @usableFromInline
+  package static func log(_ message: ReplicatedLog.Message) -> Self { Self(message) }
+}
 
-  static func unwrap(_ message: Outer) -> Inner.Message? { message.log }
-
-  static func wrap(observation: Inner.Message.Observation) -> Outer.Observation {
-    Outer.Observation(observation)
-  }
-
-  static func unwrap(observation: Outer.Observation) -> Inner.Message.Observation? {
-    observation.log
-  }
+extension BatchCluster.Message.Observation: LogCarrier {
+  @usableFromInline
+  package static func log(_ deed: ReplicatedLog.Message.Observation) -> Self { Self(deed) }
 }
 
 /// Shows the audit all that happens in the cluster.
-struct BatchHostRules: FacadeRules {
+struct BatchHostRules: CompositeRules {
   typealias Machine = BatchHost
 
   private var audit: BatchCluster.Audit
 
   static var rules: [Rule] { BatchCluster.Audit.rules }
   static var watchesMachines: Bool { false }
+
+  static func anyPartWatches(_ interest: RuleInterest) -> Bool { interest == .steps }
 
   var exercised: [Int] { audit.exercised }
   var caveats: Caveats { audit.caveats }
@@ -72,9 +68,28 @@ struct BatchHostRules: FacadeRules {
 
   mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {}
 
-  mutating func forward(_ input: RuleInput<Machine.Message>) throws(InvariantViolation) {
-    try audit.handle(input)
+  mutating func observe(step: MachineStep<Machine.Message>) throws(InvariantViolation) {
+    try audit.observe(step: step)
   }
 
-  mutating func forward(_ notice: FaultNotice) { audit.handle(notice) }
+  mutating func observeSend(of message: Machine.Message, from sender: NodeID, to recipient: NodeID)
+    throws(InvariantViolation)
+  {
+    if message.log == nil { try audit.handle(.send(message, from: sender, to: recipient)) }
+  }
+
+  mutating func observe(_ deed: Machine.Message.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    try audit.handle(.observation(deed, by: node))
+  }
+
+  mutating func forward(event: RuleEvent<Machine.Message>) throws(InvariantViolation) {
+    switch event {
+    case .step, .send, .observation: try observe(event: event)
+    case .fault(let notice): audit.handle(notice)
+    case .end: try audit.handle(.end)
+    case .journal, .files, .clocks: return
+    }
+  }
 }

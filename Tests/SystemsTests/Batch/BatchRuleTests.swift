@@ -12,6 +12,10 @@ struct BatchRuleTests {
   private let job: JobID = JobID(1)
 
   private func configuration(_ options: String = "") throws -> BatchConfiguration {
+    try cluster(options).rest.first.shared
+  }
+
+  private func cluster(_ options: String) throws -> BatchHost.Configuration {
     let text = """
       {
         orrery: 1, name: "test", summary: "A test.",
@@ -24,7 +28,7 @@ struct BatchRuleTests {
       }
       """
     let scenario = try Scenario(SourceText(text, file: "test.json5"))
-    return try BatchHost.Configuration(scenario, defects: []).rest.first.shared
+    return try BatchHost.Configuration(scenario, defects: [])
   }
 
   private func broken(by step: () throws -> Void) -> String? {
@@ -123,6 +127,27 @@ struct BatchRuleTests {
     var (ghost, nodes) = try scheduler()
     #expect(broken { try ghost.lose(nodes[0], at: time(150)) } == "batch-failure-detection")
     #expect(broken { try ghost.tick(at: time(151)) } == "batch-failure-detection")
+  }
+
+  @Test(arguments: [true, false])
+  func anAuditTakesReportsAndTimeFromStepsAndIdlesWithoutThem(showsSteps: Bool) throws {
+    let shared = try configuration()
+    var audit = BatchCluster.Audit(of: try cluster("").rest.first)
+    let executor = shared.executors.nodes[0]
+    let heard = MachineInput.message(
+      BatchCluster.Message(content: .report(report(1))), from: executor)
+    func lose(after input: MachineInput<BatchCluster.Message>, at now: Int64) throws {
+      if showsSteps {
+        try audit.observe(step: MachineStep(input, at: shared.scheduler, now: time(now)))
+      }
+      try audit.handle(.observation(.init(content: .lost(executor)), by: shared.scheduler))
+    }
+    if showsSteps {
+      #expect(broken { try lose(after: heard, at: 0) } == "batch-failure-detection")
+    }
+    try lose(after: .ofHost, at: 151)
+    try audit.handle(.observation(.init(content: .ticked), by: shared.scheduler))
+    #expect(audit.caveats.waivers.map(\.rule) == (showsSteps ? [] : ["batch-completes"]))
   }
 
   @Test func aFetchTimesOutNeitherEarlyNorLate() throws {

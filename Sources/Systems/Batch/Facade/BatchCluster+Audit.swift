@@ -1,17 +1,20 @@
+import Determinism
 import LogBroker
 public import ProtocolKit
 
 extension BatchCluster {
   /// The rules of batch processing, for a host's rules to keep.
   ///
-  /// It needs the sends and observations of its own nodes, the brokers' observations, and every fault notice.
-  /// It ignores those of other nodes.
+  /// It needs the steps, sends and observations of its own nodes, the brokers' observations, and every fault notice.
+  /// It ignores those of other nodes. Without steps, the rules about scheduling and time decide nothing.
   public struct Audit: Sendable {
     private let configuration: BatchConfiguration
     private var log: VisibleRecords
     private var tasks: TaskGhost
     private var jobs: JobGhost
     private var scheduler: SchedulerGhost
+    /// The clock of the node that takes the present step; nil if the host shows no steps.
+    private var clock: LocalTime?
 
     /// The rules; their names begin with `batch-`.
     public static var rules: [Rule] { TaskGhost.rules + SchedulerGhost.rules + JobGhost.rules }
@@ -29,12 +32,22 @@ extension BatchCluster {
       (tasks, jobs, scheduler) = (TaskGhost(shared), JobGhost(shared), SchedulerGhost(shared))
     }
 
+    /// Takes note of an input that a node is about to handle.
+    public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
+      clock = step.now
+      guard step.node == configuration.scheduler,
+        case .message(let message, let sender) = step.input,
+        case .report(let report) = message.content
+      else { return }
+      scheduler.hear(report, from: sender, at: step.now)
+    }
+
     /// Judges an input.
     public mutating func handle(_ input: RuleInput<Message>) throws(InvariantViolation) {
       switch input {
       case .send(let message, let sender, let recipient):
         try tasks.judge(message.content, from: sender, to: recipient)
-        scheduler.note(message.content, to: recipient)
+        if clock != nil { scheduler.note(message.content, to: recipient) }
       case .observation(let deed, let node): try observe(deed.content, by: node)
       case .end: try jobs.judgeEnd()
       }
@@ -67,17 +80,15 @@ extension BatchCluster {
       case .committed(let job, let files, let duration):
         try jobs.commit(job, rows: try tasks.commit(files, of: job), after: duration)
         scheduler.commit()
-      case .heard(let report, let executor, let now):
-        scheduler.hear(report, from: executor, at: now)
-      case .lost(let executor, let now): try scheduler.lose(executor, at: now)
-      case .ticked(let now):
-        jobs.tick(at: now)
-        try scheduler.tick(at: now)
+      case .lost(let executor): if let clock { try scheduler.lose(executor, at: clock) }
+      case .ticked:
+        jobs.tick(at: clock)
+        if let clock { try scheduler.tick(at: clock) }
       case .retried: try scheduler.judgeRepair()
-      case .scheduled(let now): try scheduler.judgeLaunches(at: now)
-      case .begun(let attempt, let now): tasks.fetches[node].begin(attempt, at: now)
+      case .scheduled: if let clock { try scheduler.judgeLaunches(at: clock) }
+      case .begun(let attempt): if let clock { tasks.fetches[node].begin(attempt, at: clock) }
       case .gathered(let attempt): tasks.fetches[node].gather(attempt)
-      case .beat(let now): try tasks.beat(of: node, at: now)
+      case .beat: if let clock { try tasks.beat(of: node, at: clock) }
       case .computed(let block, let count):
         try tasks.compute(block, from: count)
         try jobs.judgeImport(block)

@@ -5,7 +5,7 @@ public import ProtocolKit
 /// A scheduler or an executor, for clusters that have a `ReplicatedLog` and run batch jobs over it.
 ///
 /// Its rules span the brokers, so they are not a role's: the host's own rules keep an `Audit`.
-public struct BatchCluster: Facade {
+public struct BatchCluster: ClusterFacade {
   /// A message between its nodes, or between one of them and a broker.
   public struct Message: WireMessage {
     /// What a node tells the rules.
@@ -18,9 +18,7 @@ public struct BatchCluster: Facade {
       public init(_ log: ReplicatedLog.Message.Observation) { content = .log(log) }
 
       /// The observation of the log that it carries, if any.
-      public var log: ReplicatedLog.Message.Observation? {
-        if case .log(let observation) = content { observation } else { nil }
-      }
+      public var log: ReplicatedLog.Message.Observation? { content.log }
     }
 
     let content: BatchMessage
@@ -31,9 +29,7 @@ public struct BatchCluster: Facade {
     public init(_ log: ReplicatedLog.Message) { content = .log(log) }
 
     /// The message of the log that it carries, if any.
-    public var log: ReplicatedLog.Message? {
-      if case .log(let message) = content { message } else { nil }
-    }
+    public var log: ReplicatedLog.Message? { content.log }
 
     /// The size of the content.
     public var wireSize: Int { content.wireSize }
@@ -42,10 +38,10 @@ public struct BatchCluster: Facade {
     public var description: String { content.description }
 
     /// Shows every field of the content.
-    public func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(content) }
-
-    /// Adds the content to a digest; not generic, so that it is specialised in this module.
-    public func absorb(into digest: inout Digest) { content.absorb(into: &digest) }
+    @specialized(where Visitor == Digest)  // a host cannot specialise it
+    public func visitFields<Visitor: FieldVisitor>(_ visitor: inout Visitor) {
+      visitor.visit(content)
+    }
   }
 
   private var node: Embedded<BatchFacadeLink>
@@ -60,10 +56,11 @@ public struct BatchCluster: Facade {
   }
 
   /// Handles an input.
+  @discardableResult
   public mutating func forward(
-    _ input: NodeInput<Message>, _ effects: inout Effects<Message>
-  ) throws(InvariantViolation) {
-    try node.handle(input, &effects)
+    input: MachineInput<Message>, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) -> JournalFailureResponse {
+    try node.handle(input: input, &effects)
   }
 
   /// The name of a timer in event logs.

@@ -62,47 +62,51 @@ struct Report: Sendable, Visitable {
 }
 
 /// What travels between the scheduler, the executors and the log.
-enum BatchMessage: WireMessage {
+enum BatchMessage: LogHostMessage {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, LogCarrier {
     case log(ReplicatedLog.Message.Observation)
     /// The scheduler acts on a job's end offsets, in each of its lives.
     case started(JobID, ends: [UInt64])
     /// The scheduler acts on a job's commit, so long after the job's start by its clock.
     case committed(JobID, files: [AttemptID], after: Nanoseconds)
-    /// A report reaches the scheduler; this and the next times are by its clock.
-    case heard(Report, from: NodeID, at: LocalTime)
     /// The scheduler gives an executor up.
-    case lost(NodeID, at: LocalTime)
+    case lost(NodeID)
     /// The scheduler has looked for silent executors.
-    case ticked(at: LocalTime)
+    case ticked
     /// The scheduler has sent the retries of a tick at which it awaits no fsync.
     case retried
     /// The scheduler has sent the launches of a scheduling round.
-    case scheduled(at: LocalTime)
-    /// An attempt that reads blocks begins; the time is by its executor's clock.
-    case begun(AttemptID, at: LocalTime)
+    case scheduled
+    /// An attempt that reads blocks begins.
+    case begun(AttemptID)
     /// An attempt has all its input.
     case gathered(AttemptID)
     /// An executor has sent the report of a heartbeat.
-    case beat(at: LocalTime)
+    case beat
     /// An attempt has turned so many rows into a block.
-    case computed(Block, from: Int)
+    indirect case computed(Block, from: Int)
     /// An executor writes a replica of so many rows.
     case stored(rows: Int)
     /// An executor starts with these replicas.
     case recovered([AttemptID])
+
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let deed) = self { deed } else { nil }
+    }
   }
 
   case log(ReplicatedLog.Message)
   case report(Report)
-  case launch(Launch)
+  indirect case launch(Launch)
   case kill([AttemptID])
   case replicate(AttemptID, to: [NodeID])
-  case store(Block)
+  indirect case store(Block)
   case fetch(AttemptID, bucket: Int)
   /// Nil if the executor does not have the block.
   case fetched(AttemptID, bucket: Int, [BatchRow]?)
+
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
 
   var wireSize: Int {
     switch self {
@@ -160,29 +164,5 @@ enum BatchMessage: WireMessage {
       visitor.visit(bucket)
       visitor.visit(rows ?? [])
     }
-  }
-
-  /// The same as visiting the fields, through the log's specialised code.
-  func absorb(into digest: inout Digest) {
-    guard case .log(let message) = self else { return visitFields(&digest) }
-    digest.visit(case: 1)
-    message.absorb(into: &digest)
-  }
-}
-
-/// Embeds a client of the log in the scheduler or an executor.
-enum ClientLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  static func wrap(_ message: Inner.Message) -> BatchMessage { .log(message) }
-
-  static func unwrap(_ message: BatchMessage) -> Inner.Message? {
-    if case .log(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> BatchMessage.Observation {
-    .log(observation)
-  }
-
-  static func unwrap(observation: BatchMessage.Observation) -> Inner.Message.Observation? {
-    if case .log(let observation) = observation { observation } else { nil }
   }
 }

@@ -21,8 +21,8 @@ struct JobGhost: RuleKeeper, Sendable {
   /// The job at the heal, and the number of events in each partition.
   private var healed: (job: JobID, ends: [Int])?
   private var isCaughtUp: Bool = false
-  /// Whether the scheduler's clock puts the last job before the heal, or into the last quarter of the quiet phase.
-  private var isMistimed: Bool = false
+  /// Why the last job may be due before the heal, or in the last quarter of the quiet phase.
+  private var mistiming: String?
   private var durations: [Nanoseconds] = []
 
   init(_ configuration: BatchConfiguration) {
@@ -37,9 +37,7 @@ struct JobGhost: RuleKeeper, Sendable {
   var caveats: Caveats {
     var caveats = Caveats()
     if !canComplete { caveats.waive([JobRule.completes], by: "faults.death") }
-    if isMistimed {
-      caveats.waive([JobRule.completes], by: "a clock that is off by much of phases.quiet")
-    }
+    if let mistiming { caveats.waive([JobRule.completes], by: mistiming) }
     caveats.watch(.loss, .duplication, among: isCaughtUp ? events : 0)
     caveats.metrics = [Metric("job duration", durations: durations)]
     return caveats
@@ -115,15 +113,16 @@ struct JobGhost: RuleKeeper, Sendable {
   mutating func heal() { healed = (job, inputs.map(\.count)) }
 
   /// Compares the scheduler's clock with the phases; a scheduler that stalls earns no waiver.
-  mutating func tick(at now: LocalTime) {
+  mutating func tick(at now: LocalTime?) {
+    guard let now else { return mistiming = "a host that shows no steps" }
     let (healsAt, lastStart) = (configuration.healsAt, configuration.lastStart)
     if healed == nil ? now >= lastStart : healsAt - now > (lastStart - healsAt) / 2 {
-      isMistimed = true
+      mistiming = "a clock that is off by much of phases.quiet"
     }
   }
 
   mutating func judgeEnd() throws(InvariantViolation) {
-    guard let healed, canComplete, !isMistimed else { return }
+    guard let healed, canComplete, mistiming == nil else { return }
     let (job, committed, ends, openRecords) = (job, committed, ends, openRecords)
     let invisible = unpublished.count
     try require(

@@ -56,7 +56,7 @@ struct Executor: StateMachine {
       awaitWork(&effects)
     }
     report(&effects)
-    if timer == .heartbeat, store.isReady { effects.observe(.beat(at: now)) }
+    if timer == .heartbeat, store.isReady { effects.observe(.beat) }
   }
 
   mutating func journalSynced(_ position: JournalPosition, _ effects: inout Effects<Message>) {
@@ -101,7 +101,7 @@ struct Executor: StateMachine {
       store[launch.id] == nil
     else { return }
     begun.append(launch.id)
-    if !launch.inputs.isEmpty { effects.observe(.begun(launch.id, at: effects.now)) }
+    if !launch.inputs.isEmpty { effects.observe(.begun(launch.id)) }
     var reader: LogReader?
     if launch.stage.operation == .importLog {
       imports += 1

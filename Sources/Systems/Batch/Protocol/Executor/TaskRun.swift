@@ -9,7 +9,7 @@ struct TaskRun: Sendable {
   private(set) var awaited: [Launch.Input]
   /// The rows of each parent, in the order of arrival.
   private(set) var sides: [[BatchRow]] = [[], []]
-  private var reader: Embedded<ClientLink<LogReader>>?
+  private var reader: Embedded<LogLink<LogReader, BatchMessage>>?
   private var round: Int = 0
   let startedAt: LocalTime
   /// When the computation ends; nil while input is missing.

@@ -60,7 +60,7 @@ struct ExecutorTable: Sendable {
       (entries[node].report, entries[node].hasExpired) = (nil, true)
       effects.mark("executor-lost")
       effects.note("the scheduler gives \(node) up, with its attempts and blocks")
-      effects.observe(.lost(node, at: effects.now))
+      effects.observe(.lost(node))
     }
   }
 

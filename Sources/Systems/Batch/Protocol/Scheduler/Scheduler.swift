@@ -25,7 +25,7 @@ struct Scheduler: StateMachine {
   /// The record of the current phase, until it is on the disk.
   private var unsynced: JournalPosition?
   /// The readers that ask for the next job's end offsets.
-  private var probes: [Embedded<ClientLink<LogReader>>] = []
+  private var probes: [Embedded<LogLink<LogReader, BatchMessage>>] = []
   private var probedAt: LocalTime = LocalTime(nanoseconds: 0)
   private var compaction: JournalCompaction = JournalCompaction()
 
@@ -56,7 +56,7 @@ struct Scheduler: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
     effects.setTimer(timer, after: configuration.options.heartbeatInterval)
     executors.expire(after: configuration.options.executorTimeout, &effects)
-    effects.observe(.ticked(at: effects.now))
+    effects.observe(.ticked)
     guard unsynced == nil else { return }
     publisher.tick(&effects)
     switch job.phase {
@@ -95,7 +95,6 @@ struct Scheduler: StateMachine {
         probes[place].act(&effects) { $0.receive(answer, from: sender, &$1) }
       }
     case .report(let report):
-      effects.observe(.heard(report, from: sender, at: effects.now))
       let zombies = report.running.filter { !graph.isRunning($0) }
       if !zombies.isEmpty { effects.send(.kill(zombies), to: sender) }
       guard executors.hear(report, from: sender, &effects) else { return }
@@ -138,7 +137,7 @@ struct Scheduler: StateMachine {
     if let files = graph.files(among: executors) { return commit(files, &effects) }
     if isWorthSaving { save(&effects) }
     graph.launch(among: executors, &effects)
-    effects.observe(.scheduled(at: effects.now))
+    effects.observe(.scheduled)
   }
 
   /// Asks for the high watermarks of the input once the next job is due.
