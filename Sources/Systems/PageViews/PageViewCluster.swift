@@ -10,10 +10,10 @@ import Text
 
 /// The log, the live job, the new version or the batch layer, servers, dashboards and producers.
 typealias PageViewCluster = Roles<
-  Embedded<LogLink<ReplicatedLog>>,
+  Embedded<LogLink<ReplicatedLog, PageViewMessage>>,
   Roles6<
     Embedded<StreamLink>, Embedded<StreamLink>, Embedded<BatchLink>, Indirect<Server>, Dashboard,
-    Embedded<LogLink<EventProducer>>
+    Embedded<LogLink<EventProducer, PageViewMessage>>
   >
 >
 

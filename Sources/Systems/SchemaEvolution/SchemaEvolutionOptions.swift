@@ -8,7 +8,8 @@ import Text
 
 /// The log with its readers, the registry, producers, consumers with the rewriter, and developers.
 typealias EvolutionCluster = Roles5<
-  Embedded<LogLink<ReplicatedLog>>, Registry, RecordProducer, RecordConsumer, Developer
+  Embedded<LogLink<ReplicatedLog, EvolutionMessage>>, Registry, RecordProducer, RecordConsumer,
+  Developer
 >
 
 extension EvolutionCluster.Configuration {

@@ -3,29 +3,6 @@ import LogBroker
 import ProtocolKit
 import Streams
 
-/// Embeds a machine that speaks to the log: one of its nodes, a reader or a producer.
-enum LogLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  static var rulePrefix: String { "log-" }
-  /// Population 0 is the dashboards'.
-  static var population: ClientPopulation {
-    ClientPopulation(Inner.self == EventProducer.self ? 2 : 1, of: 3)
-  }
-
-  static func wrap(_ message: Inner.Message) -> PageViewMessage { .log(message) }
-
-  static func unwrap(_ message: PageViewMessage) -> Inner.Message? {
-    if case .log(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> PageViewMessage.Observation {
-    .log(observation)
-  }
-
-  static func unwrap(observation: PageViewMessage.Observation) -> Inner.Message.Observation? {
-    if case .log(let observation) = observation { observation } else { nil }
-  }
-}
-
 /// Embeds a node of a stream job; what it has to say to the log travels as the log's own.
 enum StreamLink: Embedding {
   typealias Inner = StreamJob
@@ -35,7 +12,7 @@ enum StreamLink: Embedding {
   }
 
   static func unwrap(_ message: PageViewMessage) -> Inner.Message? {
-    if case .log(let message) = message { return Inner.Message(message) }
+    if let message = message.log { return Inner.Message(message) }
     return if case .stream(let message) = message { message } else { nil }
   }
 
@@ -57,7 +34,7 @@ enum BatchLink: Embedding {
   }
 
   static func unwrap(_ message: PageViewMessage) -> Inner.Message? {
-    if case .log(let message) = message { return Inner.Message(message) }
+    if let message = message.log { return Inner.Message(message) }
     return if case .batch(let message) = message { message } else { nil }
   }
 

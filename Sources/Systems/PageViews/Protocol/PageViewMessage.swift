@@ -5,9 +5,9 @@ import ProtocolKit
 import Streams
 
 /// What travels between the log, the jobs, the serving layer and the dashboards.
-enum PageViewMessage: WireMessage {
+enum PageViewMessage: LogHostMessage {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, LogCarrier {
     case log(ReplicatedLog.Message.Observation)
     case stream(StreamJob.Message.Observation)
     case batch(BatchCluster.Message.Observation)
@@ -15,13 +15,19 @@ enum PageViewMessage: WireMessage {
     case stored(Feed, below: UInt64, at: JournalPosition)
     /// Retention has deleted output that a server has not read.
     case outputDeleted(Feed)
+
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let deed) = self { deed } else { nil }
+    }
   }
 
   case log(ReplicatedLog.Message)
   case stream(StreamJob.Message)
   case batch(BatchCluster.Message)
   case query(RequestID)
-  case answer(RequestID, Answer)
+  indirect case answer(RequestID, Answer)
+
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
 
   var wireSize: Int {
     switch self {
@@ -62,22 +68,6 @@ enum PageViewMessage: WireMessage {
       visitor.visit(case: 5)
       visitor.visit(id)
       visitor.visit(answer)
-    }
-  }
-
-  /// The same as visiting the fields, through the facades' specialised code.
-  func absorb(into digest: inout Digest) {
-    switch self {
-    case .log(let message):
-      digest.visit(case: 1)
-      message.absorb(into: &digest)
-    case .stream(let message):
-      digest.visit(case: 2)
-      message.absorb(into: &digest)
-    case .batch(let message):
-      digest.visit(case: 3)
-      message.absorb(into: &digest)
-    case .query, .answer: visitFields(&digest)
     }
   }
 }

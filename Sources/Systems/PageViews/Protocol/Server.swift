@@ -16,7 +16,7 @@ struct Server: StateMachine {
   private let id: NodeID
   private let configuration: Configuration
   /// By feed; nil once retention has overtaken it.
-  private var readers: [Embedded<LogLink<LogReader>>?] = []
+  private var readers: [Embedded<LogLink<LogReader, PageViewMessage>>?] = []
   private var unsynced: ArraySlice<(update: Update, end: JournalPosition)> = []
   private var views: Views
   /// A crash leaves unsynced records in the journal, so nothing that was replayed is served before a sync.

@@ -5,9 +5,10 @@ import ProtocolKit
 import Streams
 
 /// Shows each job's audit its own nodes and the log, and the serving layer's ghost the answers.
-struct PageViewRules: FacadeRules {
+struct PageViewRules: CompositeRules {
   typealias Machine = PageViewCluster
 
+  private let liveNodes: [NodeID]
   /// The nodes of the batch layer, or of the new version.
   private let reprocessors: [NodeID]
   private let isLambda: Bool
@@ -20,7 +21,9 @@ struct PageViewRules: FacadeRules {
     ServingGhost.rules + StreamJob.Audit.rules + NewVersionRule.allCases.map(\.rule)
       + BatchCluster.Audit.rules
   }
-  static var watchesClocks: Bool { true }
+  static var watchesMachines: Bool { false }
+
+  static func anyPartWatches(_ interest: RuleInterest) -> Bool { interest == .steps }
 
   var exercised: [Int] {
     serving.exercised + live.exercised + newVersion.exercised + batch.exercised
@@ -43,7 +46,7 @@ struct PageViewRules: FacadeRules {
   }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
-    reprocessors = configuration.newVersion.nodes
+    (liveNodes, reprocessors) = (configuration.live.nodes, configuration.newVersion.nodes)
     isLambda = configuration.shared.architecture == .lambda
     live = StreamJob.Audit(of: configuration.live)
     newVersion = StreamJob.Audit(of: configuration.newVersion)
@@ -51,54 +54,67 @@ struct PageViewRules: FacadeRules {
     serving = ServingGhost(configuration.shared)
   }
 
-  // Inlined, or the whole node is copied after every event.
-  @inline(__always)
-  mutating func observe(
-    _ machine: Machine, at node: NodeID, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    if serving.servers.contains(key: node) { serving.servers[existing: node].sync(through: synced) }
-    try live.observe(synced: synced, at: node)
-    try withNewVersion { (audit) throws(InvariantViolation) in
-      try audit.observe(synced: synced, at: node)
-    }
-  }
+  mutating func observe(_ machine: Machine, at node: NodeID, synced: JournalPosition) {}
 
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    serving.now = clocks.instant
-  }
-
-  mutating func forward(_ input: RuleInput<PageViewMessage>) throws(InvariantViolation) {
-    switch input {
-    case .send(.stream(let message), let sender, let recipient):
-      try show(.send(message, from: sender, to: recipient), toJobOf: sender)
-    case .send(.batch(let message), let sender, let recipient):
-      try batch.handle(.send(message, from: sender, to: recipient))
-    case .send(.answer(_, let answer), let sender, _): try serving.judge(answer, from: sender)
-    case .send(.log, _, _), .send(.query, _, _): return
-    case .observation(.stream(let deed), let node):
-      try show(.observation(deed, by: node), toJobOf: node)
-    case .observation(.batch(let deed), let node): try batch.handle(.observation(deed, by: node))
-    case .observation(.stored(let feed, let offset, let position), let node):
-      serving.servers[existing: node].unsynced.append((feed, offset, position))
-    case .observation(.outputDeleted(let feed), let node):
-      try serving.judge(abandoned: feed, by: node)
-    case .observation(.log(let deed), let node):
-      serving.log.observe(deed, by: node, at: serving.now)
-      try showAll(.observation(.init(deed), by: node), .observation(.init(deed), by: node))
+  mutating func forward(event: RuleEvent<PageViewMessage>) throws(InvariantViolation) {
+    switch event {
+    case .step, .send, .observation: try observe(event: event)
+    case .fault(let notice): take(notice)
     case .end:
       try showAll(.end, .end)
       try serving.judgeEnd(stops)
+    case .journal, .files, .clocks: return
     }
   }
 
-  mutating func forward(_ notice: FaultNotice) {
+  mutating func observe(step: MachineStep<PageViewMessage>) throws(InvariantViolation) {
+    serving.now = step.instant
+    if liveNodes.contains(step.node) {
+      try live.observe(step: step.embedded(StreamLink.unwrap))
+    } else if reprocessors.contains(step.node) {
+      if isLambda { try batch.observe(step: step.embedded(BatchLink.unwrap)) }
+      try withNewVersion { (audit) throws(InvariantViolation) in
+        try audit.observe(step: step.embedded(StreamLink.unwrap))
+      }
+    } else if serving.servers.contains(key: step.node) {
+      serving.servers[existing: step.node].sync(through: step.synced)
+    }
+  }
+
+  mutating func observeSend(of message: PageViewMessage, from sender: NodeID, to recipient: NodeID)
+    throws(InvariantViolation)
+  {
+    switch message {
+    case .stream(let message):
+      try show(.send(message, from: sender, to: recipient), toJobOf: sender)
+    case .batch(let message): try batch.handle(.send(message, from: sender, to: recipient))
+    case .answer(_, let answer): try serving.judge(answer, from: sender)
+    case .log, .query: return
+    }
+  }
+
+  mutating func observe(_ deed: PageViewMessage.Observation, by node: NodeID)
+    throws(InvariantViolation)
+  {
+    switch deed {
+    case .stream(let deed): try show(.observation(deed, by: node), toJobOf: node)
+    case .batch(let deed): try batch.handle(.observation(deed, by: node))
+    case .stored(let feed, let offset, let position):
+      serving.servers[existing: node].unsynced.write((feed, offset), at: position)
+    case .outputDeleted(let feed): try serving.judge(abandoned: feed, by: node)
+    case .log(let deed):
+      serving.log.observe(deed, by: node, at: serving.now)
+      try showAll(.observation(.init(deed), by: node), .observation(.init(deed), by: node))
+    }
+  }
+
+  private mutating func take(_ notice: FaultNotice) {
     live.handle(notice)
     if isLambda { batch.handle(notice) } else { newVersion.handle(notice) }
     switch notice {
     case .crash(let node, let journalEnd): serving.servers[node]?.crash(journalEnd: journalEnd)
     case .wipe(let node) where serving.servers.contains(key: node): serving.servers[node] = .init()
-    case .death(let node):
-      serving.dead.append(node)
+    case .death(let node): serving.dead.append(node)
     case .wipe, .heal: return
     }
   }

@@ -10,19 +10,17 @@ struct ServingGhost: RuleKeeper, Sendable {
     var answer: Answer?
     /// The feeds that it has stopped reading in this life.
     var abandoned: [Feed] = []
-    var unsynced: ArraySlice<(feed: Feed, offset: UInt64, position: JournalPosition)> = []
+    var unsynced: DurableGhost<(feed: Feed, offset: UInt64)> = DurableGhost()
     /// By feed: its disk has the records below this offset.
     var durable: [UInt64] = Feed.allCases.map { _ in 0 }
 
     mutating func sync(through synced: JournalPosition) {
-      while let first = unsynced.first, first.position <= synced {
-        durable[first.feed.rawValue] = unsynced.removeFirst().offset
-      }
+      while let (feed, end) = unsynced.takeDurable(through: synced) { durable[feed.rawValue] = end }
     }
 
     mutating func crash(journalEnd: JournalPosition) {
       abandoned = []
-      unsynced.removeAll { $0.position > journalEnd }
+      unsynced.crash(journalEnd: journalEnd)
     }
   }
 

@@ -71,9 +71,9 @@ struct RecordKey: WrappedNumber, SentenceSubject {
 }
 
 /// What travels between the registry, its clients and the log.
-enum EvolutionMessage: WireMessage {
+enum EvolutionMessage: LogHostMessage {
   /// What nodes tell the rules.
-  enum Observation: Sendable {
+  enum Observation: Sendable, LogCarrier {
     case log(ReplicatedLog.Message.Observation)
     /// A producer, consumer or rewriter starts.
     case started(release: Int)
@@ -83,15 +83,21 @@ enum EvolutionMessage: WireMessage {
     case consumed(partition: Int, offset: UInt64, result: Result<Row, Unreadable>)
     /// A consumer has appended its next offset in each partition to its journal.
     case stored(offsets: SortedMap<Int, UInt64>, at: JournalPosition)
+
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let deed) = self { deed } else { nil }
+    }
   }
 
   case log(ReplicatedLog.Message)
   case lookUp(SchemaQuery)
   /// Nil if the instance has not read such a version.
-  case found(SchemaQuery, SchemaVersion?)
-  case register(Registration)
-  case registered(RequestID, SchemaVersion)
+  indirect case found(SchemaQuery, SchemaVersion?)
+  indirect case register(Registration)
+  indirect case registered(RequestID, SchemaVersion)
   case refused(RequestID, reason: String)
+
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
 
   var wireSize: Int { if case .log(let message) = self { message.wireSize } else { 128 } }
 
@@ -131,35 +137,5 @@ enum EvolutionMessage: WireMessage {
       visitor.visit(id)
       visitor.visit(reason)
     }
-  }
-
-  /// The same as visiting the fields, through the facade's specialised code.
-  func absorb(into digest: inout Digest) {
-    guard case .log(let message) = self else { return visitFields(&digest) }
-    digest.visit(case: 1)
-    message.absorb(into: &digest)
-  }
-}
-
-/// Embeds a machine that speaks to the log: one of its nodes, a reader or a writer.
-enum LogLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  static var rulePrefix: String { "log-" }
-  /// Population 0 is the developers'.
-  static var population: ClientPopulation {
-    ClientPopulation(Inner.self == LogWriter.self ? 2 : 1, of: 3)
-  }
-
-  static func wrap(_ message: Inner.Message) -> EvolutionMessage { .log(message) }
-
-  static func unwrap(_ message: EvolutionMessage) -> Inner.Message? {
-    if case .log(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> EvolutionMessage.Observation {
-    .log(observation)
-  }
-
-  static func unwrap(observation: EvolutionMessage.Observation) -> Inner.Message.Observation? {
-    if case .log(let observation) = observation { observation } else { nil }
   }
 }

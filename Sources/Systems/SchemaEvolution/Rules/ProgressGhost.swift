@@ -22,7 +22,6 @@ struct ProgressGhost: Sendable {
 
   /// A record in a consumer's journal.
   private struct Checkpoint: Sendable {
-    let position: JournalPosition
     let pass: Int
     let offsets: SortedMap<Int, UInt64>
   }
@@ -34,7 +33,8 @@ struct ProgressGhost: Sendable {
   private let replays: Bool
   private var partitions: [Partition]
   private var applications: SortedMap<NodeID, Application> = SortedMap()
-  private var journals: SortedMap<NodeID, ChunkedLog<Checkpoint>> = SortedMap()
+  /// A consumer promises nothing about its offsets, so only crashes matter, and no syncs.
+  private var journals: SortedMap<NodeID, DurableGhost<Checkpoint>> = SortedMap()
   /// How many versions each subject had at the heal; empty before.
   private var versionsAtHeal: [Int] = []
   /// The nodes that never return, and so owe nothing.
@@ -69,20 +69,18 @@ struct ProgressGhost: Sendable {
   mutating func store(
     _ offsets: SortedMap<Int, UInt64>, at position: JournalPosition, by node: NodeID
   ) {
-    let checkpoint = Checkpoint(position: position, pass: pass(of: node), offsets: offsets)
-    journals[node, default: []].append(checkpoint)
+    let checkpoint = Checkpoint(pass: pass(of: node), offsets: offsets)
+    journals[node, default: DurableGhost()].write(checkpoint, at: position)
   }
 
   mutating func crash(of node: NodeID, journalEnd: JournalPosition) {
-    while let last = journals[node]?.last, last.position > journalEnd {
-      let count = journals[node]?.count ?? 1
-      journals[node]?.truncate(to: count - 1)
-    }
+    journals[node]?.crash(journalEnd: journalEnd)
   }
 
   /// Where a consumer's journal tells it to resume; nil if it replays or has resumed already.
   func storedOffset(of node: NodeID, in partition: Int) -> UInt64? {
-    guard applications[node]?.cursors[partition] == nil, let last = journals[node]?.last,
+    guard applications[node]?.cursors[partition] == nil,
+      let last = journals[node]?.pending.last?.entry,
       last.pass == pass(of: node)
     else { return nil }
     return last.offsets[partition]

@@ -19,7 +19,7 @@ struct RecordConsumer: StateMachine {
 
   private struct Input: Sendable {
     let partition: Int
-    var reader: Embedded<LogLink<LogReader>>
+    var reader: Embedded<LogLink<LogReader, EvolutionMessage>>
     /// Records that wait for a schema or for the previous write.
     var backlog: ArraySlice<LogReader.Item> = []
   }
@@ -30,7 +30,7 @@ struct RecordConsumer: StateMachine {
   private var schemas: SchemaCache
   private var inputs: [Input] = []
   /// Nil unless it is the rewriter.
-  private var writer: Embedded<LogLink<LogWriter>>?
+  private var writer: Embedded<LogLink<LogWriter, EvolutionMessage>>?
   private var processed: StoredOffsets
   /// What was processed when the last write was acknowledged.
   private var acknowledged: StoredOffsets

@@ -19,7 +19,7 @@ struct RecordProducer: StateMachine {
   private let release: Int
   private let life: Int
   private var schemas: SchemaCache
-  private var writer: Embedded<LogLink<LogWriter>>
+  private var writer: Embedded<LogLink<LogWriter, EvolutionMessage>>
   private var count: UInt64 = 0
 
   private var options: ApplicationOptions { configuration.applications }

@@ -26,8 +26,8 @@ struct Registry: StateMachine {
   private let configuration: Configuration
   private let check: CompatibilityCheck
   private var store: SchemaStore
-  private var reader: Embedded<LogLink<LogReader>>
-  private var writer: Embedded<LogLink<LogWriter>>
+  private var reader: Embedded<LogLink<LogReader, EvolutionMessage>>
+  private var writer: Embedded<LogLink<LogWriter, EvolutionMessage>>
   private var barriers: RequestCounter
   private var queue: [Registration] = []
   private var stage: Stage = .idle
