@@ -81,6 +81,18 @@ struct DynamoDefects: DefectSet {
   /// What Cassandra's pending ranges prevent.
   static let joinerServesEmpty: DynamoDefects = DynamoDefects(rawValue: 1 << 19)
 
+  /// The rules that would catch a bug at its first step, before the damage that its scenario shows.
+  static let waivers: [DefectWaiver<DynamoDefects>] = [
+    DefectWaiver(.wallClockTimes, waives: [DynamoRule.timesFollowCauses]),
+    DefectWaiver(.repairAfterAnswer, waives: [DynamoRule.readIsDurable]),
+    DefectWaiver([.forgetsUnrepaired, .forgetsBeforeHints], waives: [DynamoRule.purgeIsConfirmed]),
+    DefectWaiver(.reusedActor, waives: [DynamoRule.uniqueDots]),
+    DefectWaiver(.prunedClocks, waives: [DynamoRule.saidIsDurable, DynamoRule.hintsAreKept]),
+    DefectWaiver(
+      .promisesBeforeDisk, waives: [DynamoRule.saidIsDurable, DynamoRule.readIsDurable]),
+    DefectWaiver(.acceptsWithoutPromise, waives: [DynamoRule.acceptedIsPromised]),
+  ]
+
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: DynamoDefects)] = [
     ("ll-lww-skew-loss", .wallClockTimes),

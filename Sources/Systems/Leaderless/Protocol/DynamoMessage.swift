@@ -154,8 +154,6 @@ enum ReplicaDeed: Sendable {
   case kept(KeyedCell, until: JournalPosition)
   /// A stand-in keeps this for a replica from now on.
   case standsIn(for: NodeID, KeyedCell, until: JournalPosition)
-  /// A stand-in has given back, or given up, what it kept for a replica.
-  case stoodDown(for: NodeID, key: UInt64)
   /// A replica has forgotten a deletion.
   case forgot(KeyedCell)
   /// A replica has purged a tombstone by age; its journal says so up to `until`.
@@ -166,8 +164,8 @@ enum ReplicaDeed: Sendable {
   case entered(RingStage)
   /// A coordinator told a user that a version is written, on so many disks.
   case acknowledged(key: UInt64, Version, copies: Int)
-  /// A replica promised a ballot about a key, where it remembered to have promised another one.
-  case promised(key: UInt64, HybridTime?, remembering: HybridTime?, until: JournalPosition)
+  /// A replica promised or accepted a ballot about a key, where it remembered to have promised another one.
+  case voted(key: UInt64, Acceptor, remembering: HybridTime?, until: JournalPosition)
   /// Replicas agreed in a ballot on what a key holds, after what it held before.
   case agreed(key: UInt64, HybridTime, from: Version?, to: Version?)
   /// A server changed its store; the journal has the change up to this place.
@@ -176,12 +174,12 @@ enum ReplicaDeed: Sendable {
   case timed(HybridTime, after: [HybridTime?])
   /// A server answers a survey: nothing older than this tombstone is left there.
   case confirms(KeyedCell, to: NodeID)
-  /// A coordinator spreads a cell at this time of its monotonic clock, for a request with this deadline.
-  case spreads(KeyedCell, at: LocalTime, deadline: LocalTime)
+  /// A coordinator spreads a cell for a request with this deadline.
+  case spreads(KeyedCell, deadline: LocalTime)
   /// A coordinator answered a read that waits for so many copies.
   case returned(KeyedCell, copies: Int)
   /// The quorum of that read had only stand-ins.
   case readWithoutReplica
-  /// A stand-in drops a hint at this time of its monotonic clock.
-  case dropsHint(ReplicaStore.HintID, ReplicaStore.Hint, at: LocalTime)
+  /// A stand-in has given back, or given up, what it kept for a replica.
+  case dropsHint(ReplicaStore.HintID, ReplicaStore.Hint)
 }

@@ -115,7 +115,7 @@ extension DynamoServer {
     guard let task = tasks[number] else { return }
     tasks[number]?.stage = .storing
     let keyed = KeyedCell(key: task.key, cell: task.cell)
-    effects.observe(.spreads(keyed, at: effects.now, deadline: task.deadline))
+    effects.observe(.spreads(keyed, deadline: task.deadline))
     for replica in replicas(of: task) where !task.stored.contains(replica) {
       tell(.store(number, keyed, replica: nil), to: replica, &effects)
     }
@@ -168,7 +168,7 @@ extension DynamoServer {
     }
     guard task.stage != .agreeing, !task.request.action.isRead else { return }
     let keyed = KeyedCell(key: task.key, cell: task.cell)
-    effects.observe(.spreads(keyed, at: effects.now, deadline: task.deadline))
+    effects.observe(.spreads(keyed, deadline: task.deadline))
     let missing = replicas(of: task).filter { $0 != id && !task.stored.contains($0) }
     for (place, replica) in missing.enumerated() {
       // Where all servers are replicas, the coordinator stands in.

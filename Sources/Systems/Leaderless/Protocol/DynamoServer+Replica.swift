@@ -110,9 +110,8 @@ extension DynamoServer {
   private mutating func drop(
     _ hintID: ReplicaStore.HintID, _ effects: inout Effects<Message>
   ) {
-    if let hint = store.hints[hintID] { effects.observe(.dropsHint(hintID, hint, at: effects.now)) }
+    if let hint = store.hints[hintID] { effects.observe(.dropsHint(hintID, hint)) }
     keep(.hint(hintID, nil), &effects)
-    effects.observe(.stoodDown(for: hintID.replica, key: hintID.key))
   }
 }
 

@@ -49,7 +49,8 @@ struct RingPlan: Sendable {
 
   /// All replicas that a write goes to.
   func replicas(of key: UInt64, at stage: RingStage) -> [NodeID] {
-    writers(of: key, at: stage).joined().reduce(into: []) { replicas, node in
+    if stage == .old { return old.replicas(of: key) }
+    return writers(of: key, at: stage).joined().reduce(into: []) { replicas, node in
       if !replicas.contains(node) { replicas.append(node) }
     }
   }

@@ -4,33 +4,26 @@ import Workloads
 
 /// How messages and restarts are judged by what is on the disks.
 extension DynamoInvariants {
-  /// Keeps a message until the disk of its sender is known.
-  mutating func observeSend(of message: DynamoMessage, from sender: NodeID, to recipient: NodeID) {
-    sent.append((message, recipient))
+  /// What a server says must outlast a loss of power.
+  mutating func observeSend(
+    of message: DynamoMessage, from node: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
+    noteRequest(in: message, of: node)
+    if case .entered(let stage) = message { confirmedStage = max(stage, confirmedStage ?? stage) }
+    try require(
+      .saidIsDurable, counting: !current.isEmpty,
+      that: isDurable(message, from: node, to: recipient),
+      otherwise: "a server said something that is not on its disk",
+      detail: "\(node) sends \(recipient) \"\(message)\" before that is on its disk")
   }
 
-  /// Judges what a server has recovered, if it has just started, and what it has sent.
-  mutating func judgeJournal(
-    of server: DynamoServer, synced: JournalPosition
-  ) throws(InvariantViolation) {
-    let node = server.id
-    journals[node].sync(synced, into: &durableDots)
-    if journals[node].isDown {
-      journals[node].isDown = false
-      let part = server.store.part(differingFrom: journals[node].written)
-      try require(
-        .recoversAll, that: part == nil, otherwise: "a server restarted with another state",
-        detail: "\(node) restarted without the \(part ?? "") that it had written to its journal")
-    }
-    while let (message, recipient) = sent.popLast() {
-      noteRequest(in: message, of: node)
-      if case .entered(let stage) = message { try judgeRequests(of: server, at: stage) }
-      try require(
-        .saidIsDurable, counting: !current.isEmpty,
-        that: isWaived(.saidIsDurable) || isDurable(message, from: node, to: recipient),
-        otherwise: "a server said something that is not on its disk",
-        detail: "\(node) sends \(recipient) \"\(message)\" before that is on its disk")
-    }
+  /// A server starts with what its changes make, whichever snapshots it has taken.
+  mutating func judgeRecovery(of server: DynamoServer) throws(InvariantViolation) {
+    journals[server.id].isDown = false
+    let part = server.store.part(differingFrom: journals[server.id].written)
+    try require(
+      .recoversAll, that: part == nil, otherwise: "a server restarted with another state",
+      detail: "\(server.id) restarted without the \(part ?? "") that it had written to its journal")
   }
 
   private mutating func noteRequest(in message: DynamoMessage, of node: NodeID) {
@@ -81,26 +74,24 @@ extension DynamoInvariants {
   }
 
   /// A read that writes back answers only when every version has been on enough disks.
-  mutating func judgeReads(of node: NodeID) throws(InvariantViolation) {
-    while let (keyed, copies) = reads.popLast() {
-      guard options.readRepair == .blocking || options.isSerial, !isWaived(.readIsDurable) else {
-        continue
-      }
-      let count = options.servers.nodes.count { journals[$0].hasHad(keyed) }
-      try require(
-        .readIsDurable, that: count >= copies, otherwise: "a read returned what too few disks have",
-        detail: "\(node) returns \(keyed.words), which is on \(count) disks with W = \(copies)")
-    }
+  mutating func judgeRead(
+    of keyed: KeyedCell, copies: Int, at node: NodeID
+  ) throws(InvariantViolation) {
+    guard options.readRepair == .blocking || options.isSerial else { return }
+    let count = options.servers.nodes.count { journals[$0].hasHad(keyed) }
+    try require(
+      .readIsDurable, that: count >= copies, otherwise: "a read returned what too few disks have",
+      detail: "\(node) returns \(keyed.words), which is on \(count) disks with W = \(copies)")
   }
 
   /// A hint goes when it has expired, or when its replica has it.
   mutating func judgeDrop(
-    of hint: ReplicaStore.Hint, for id: ReplicaStore.HintID, at now: LocalTime, by node: NodeID
+    of hint: ReplicaStore.Hint, for id: ReplicaStore.HintID, by node: NodeID
   ) throws(InvariantViolation) {
     let keyed = KeyedCell(key: id.key, cell: hint.cell)
+    ghosts[node].hints[id] = nil
     try require(
-      .hintsAreKept,
-      that: isWaived(.hintsAreKept) || hint.end <= now || hasTaken(keyed, at: id.replica),
+      .hintsAreKept, that: hint.end <= step.now || hasTaken(keyed, at: id.replica),
       otherwise: "a stand-in dropped a hint that its replica lacks",
       detail: "\(node) drops its hint for \(id.replica), which does not have \(keyed.words) on disk"
     )

@@ -22,7 +22,7 @@ extension DynamoInvariants {
   ) throws(InvariantViolation) {
     if current[key] == nil { try judgePlacement(of: key) }
     try require(
-      .uniqueDots, that: isWaived(.uniqueDots) || durableDots[key]?.contains(version.dot) != true,
+      .uniqueDots, that: durableDots[key]?.contains(version.dot) != true,
       otherwise: "a replica gave a version the dot of an earlier one",
       detail: "\(node) writes k\(key) = \(version.words(of: key)) under the used dot \(version.dot)"
     )
@@ -48,9 +48,7 @@ extension DynamoInvariants {
   mutating func judge(
     _ time: HybridTime, after earlier: [HybridTime?], at node: NodeID
   ) throws(InvariantViolation) {
-    guard options.times != .wall, !isWaived(.timesFollowCauses),
-      let latest = earlier.lazy.compactMap(\.self).max()
-    else { return }
+    guard options.times != .wall, let latest = earlier.lazy.compactMap(\.self).max() else { return }
     try require(
       .timesFollowCauses, that: time > latest,
       otherwise: "a write got an earlier time than one that its coordinator knew",

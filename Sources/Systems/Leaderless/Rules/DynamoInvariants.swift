@@ -21,34 +21,34 @@ struct DynamoInvariants: Invariants, RuleKeeper {
   var current = SortedMap<UInt64, [Current]>()
   /// The latest ballot in which replicas agreed about a key, and on what.
   var agreed = SortedMap<UInt64, (ballot: HybridTime, version: Version?)>()
-  /// What users were told in the event that is looked at.
-  private var acknowledged: [(key: UInt64, version: Version, copies: Int)] = []
   /// Per server, the merge of all tombstones that it purged by age.
   var purged: DenseMap<NodeID, SortedMap<UInt64, Cell>>
   var journals: DenseMap<NodeID, JournalGhost>
   /// Of every key the dots that have been on any disk.
   var durableDots: SortedMap<UInt64, VersionVector> = SortedMap()
-  /// What the event that is looked at has sent, to be judged by the disk.
-  var sent: [(message: DynamoMessage, recipient: NodeID)] = []
-  /// What it has returned to readers.
-  var reads: [(keyed: KeyedCell, copies: Int)] = []
+  /// The latest step of a server.
+  private(set) var step: (now: LocalTime, instant: Instant) = (LocalTime(nanoseconds: 0), .start)
+  /// The ring stage that this step has confirmed, to be judged by the server's requests.
+  var confirmedStage: RingStage?
   /// How many hints were waiting when the faults healed.
   private(set) var hintsAtHeal: Int = 0
-  /// The hints that it has dropped: one for the node itself rests on the sync of this event.
-  private var drops: [(id: ReplicaStore.HintID, hint: ReplicaStore.Hint, now: LocalTime)] = []
   /// The last write of every key that was acknowledged before the ring began to change.
   var lastAcknowledged: SortedMap<UInt64, (version: Version, copies: Int)> = SortedMap()
   var surveys: SurveyGhost = SurveyGhost()
   /// Whether the ring had begun to change when the faults healed.
   var wasChangingAtHeal: Bool = false
   private var hasHealed: Bool = false
-  private(set) var caveats: Caveats = Caveats()
-  var counts = RuleCounts<DynamoRule>()
+  private(set) var caveats: Caveats
+  var counts: RuleCounts<DynamoRule>
+
+  static var watchesSteps: Bool { true }
 
   /// Creates the observer of a cluster before its first event.
   init(configuration: DynamoServer.Configuration, nodeCount: Int) {
     options = configuration.options
     ring = configuration.ring
+    counts = RuleCounts(waivedBy: options.defects)
+    caveats = counts.caveats
     ghosts = DenseMap(repeating: ReplicaGhost(), count: nodeCount)
     purged = DenseMap(repeating: SortedMap(), count: nodeCount)
     journals = DenseMap(repeating: JournalGhost(rules: options.rules), count: nodeCount)
@@ -62,12 +62,13 @@ struct DynamoInvariants: Invariants, RuleKeeper {
     if options.times == .wall {
       caveats.waive([DynamoRule.timesFollowCauses], by: "times: \"wall\"")
     }
-    caveats.waive(DynamoRule.allCases.filter { $0.yields(to: options.defects) }, by: "defects")
   }
 
-  /// Whether a known bug that is switched on waives a rule.
-  func isWaived(_ rule: DynamoRule) -> Bool {
-    !options.defects.isEmpty && rule.yields(to: options.defects)
+  /// Notes the time, and what is on the disk: all that the step says is judged by that.
+  mutating func observe(step: MachineStep<DynamoMessage>) {
+    self.step = (step.now, step.instant)
+    ghosts[step.node].sync(step.synced)
+    journals[step.node].sync(step.synced, into: &durableDots)
   }
 
   /// Judges what a server did.
@@ -83,59 +84,37 @@ struct DynamoInvariants: Invariants, RuleKeeper {
       let before = ghosts[node].hints[hintID]?.cell.versions ?? []
       try judgeSuccession(from: before, to: keyed, at: node)
       ghosts[node].hints[hintID] = ReplicaGhost.Hint(cell: keyed.cell, until: until)
-    case .stoodDown(let replica, let key):
-      ghosts[node].hints[ReplicaStore.HintID(replica: replica, key: key)] = nil
     case .forgot(let keyed): try judgePurge(of: keyed, at: node)
-    case .returned(let keyed, let copies): reads.append((keyed, copies))
+    case .returned(let keyed, let copies): try judgeRead(of: keyed, copies: copies, at: node)
     // Such a read says nothing about the replicas, so the last reads no longer show their final state.
     case .readWithoutReplica where hasHealed: caveats.historyWaiver = options.standInReadWaiver
     case .readWithoutReplica: break
-    case .spreads(let keyed, let now, let deadline):
-      try judgeSpreading(of: keyed, isInTime: now < deadline, by: node)
+    case .spreads(let keyed, let deadline):
+      try judgeSpreading(of: keyed, until: deadline, by: node)
     case .purged(let keyed, let until): notePurge(keyed, at: node, until: until)
     case .released(let key): try judgeRelease(of: key, by: node)
     case .entered(let stage): try judgeEntry(into: stage, by: node)
     case .acknowledged(let key, let version, let copies):
-      acknowledged.append((key, version, copies))
-    case .promised(let key, let ballot, let remembered, let until):
-      try judgeMemory(of: remembered, about: key, at: node)
-      if let ballot { ghosts[node].promise(ballot, about: key, until: until) }
+      try judgeAcknowledgement(of: version, under: key, copies: copies)
+    case .voted(let key, let acceptor, let remembered, let until):
+      try judgeVote(acceptor, remembering: remembered, about: key, at: node)
+      if let ballot = acceptor.promised { ghosts[node].promise(ballot, about: key, until: until) }
     case .agreed(let key, let ballot, let from, let to):
       try judge((ballot, to), of: key, after: from)
     case .recorded(let change, let until): journals[node].record(change, until: until)
     case .timed(let time, let earlier): try judge(time, after: earlier, at: node)
-    case .confirms(let keyed, let asker): surveys.answers.append((keyed, asker))
-    case .dropsHint(let id, let hint, let now): drops.append((id, hint, now))
+    case .confirms(let keyed, let asker): noteConfirmation(of: keyed, by: node, to: asker)
+    case .dropsHint(let id, let hint): try judgeDrop(of: hint, for: id, by: node)
     }
   }
 
-  /// Notes what is on the disk, and judges what users were told on the strength of it.
+  /// Judges what only the state of a server shows.
   mutating func observe(
     _ machine: DynamoServer, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
-    ghosts[node].sync(synced)
-    try judgeJournal(of: machine, synced: synced)
-    while let (id, hint, now) = drops.popLast() {
-      try judgeDrop(of: hint, for: id, at: now, by: node)
-    }
-    try judgeReads(of: node)
-    try judgeConfirmations(of: machine)
-    while let (key, version, copies) = acknowledged.popLast() {
-      counts[.acknowledgedIsKept] += 1
-      let holders = options.servers.nodes.filter { isKept(version, of: key, at: $0) }
-      if stage == .old { lastAcknowledged[key] = (version, copies) }
-      guard holders.count < copies else {
-        try judgeRings(of: holders, keeping: version, of: key, copies: copies)
-        continue
-      }
-      throw DynamoRule.acknowledgedIsKept.broken(
-        "an acknowledged write is on the disks of too few replicas",
-        detail: """
-          the write k\(key) = \(version.words(of: key)) was acknowledged with W = \(copies), \
-          but is durable on \
-          \(holders.isEmpty ? "no replica" : Sentence.list(holders.map(\.description)) + " only")
-          """)
-    }
+    if journals[node].isDown { try judgeRecovery(of: machine) }
+    if let stage = confirmedStage.take() { try judgeRequests(of: machine, at: stage) }
+    while let keyed = surveys.answers.popLast() { try judgeConfirmation(of: keyed, by: machine) }
   }
 
   /// Forgets what was not written.
@@ -167,20 +146,38 @@ extension DynamoInvariants {
   /// Whether a server has a version on its disk, or had it on one that it lost, or something that came
   /// after it.
   func isKept(_ version: Version, of key: UInt64, at node: NodeID) -> Bool {
-    var cells = [ghosts[node].durable[key], ghosts[node].lost[key], purged[node][key]].compactMap(
-      \.self)
-    if options.quorum == .sloppy {
-      // Its hint may be handed off, or expire, before its acknowledgement is counted.
-      if journals[node].hasHad(version.dot, of: key) { return true }
-      cells += ghosts[node].hints.filter { $0.key.key == key }.map(\.value.cell)
+    let covers = { (cell: Cell?) -> Bool in
+      guard let cell else { return false }
+      return cell.versions.contains { $0.dot == version.dot }
+        || isSuperseded(version, of: key, by: cell)
     }
-    return cells.contains { cell in
-      cell.versions.contains { $0.dot == version.dot } || isSuperseded(version, of: key, by: cell)
-    }
+    if covers(ghosts[node].durable[key]) || covers(ghosts[node].lost[key]) { return true }
+    if covers(purged[node][key]) { return true }
+    guard options.quorum == .sloppy else { return false }
+    // Its hint may be handed off, or expire, before its acknowledgement is counted.
+    return journals[node].hasHad(version.dot, of: key)
+      || ghosts[node].hints.contains { $0.key.key == key && covers($0.value.cell) }
   }
 
-  private mutating func judgeMemory(
-    of remembered: HybridTime?, about key: UInt64, at node: NodeID
+  private mutating func judgeAcknowledgement(
+    of version: Version, under key: UInt64, copies: Int
+  ) throws(InvariantViolation) {
+    let holders: [NodeID] = options.servers.nodes.filter { isKept(version, of: key, at: $0) }
+    if stage == .old { lastAcknowledged[key] = (version, copies) }
+    try require(
+      .acknowledgedIsKept, that: holders.count >= copies,
+      otherwise: "an acknowledged write is on the disks of too few replicas",
+      detail: """
+        the write k\(key) = \(version.words(of: key)) was acknowledged with W = \(copies), \
+        but is durable on \
+        \(holders.isEmpty ? "no replica" : Sentence.list(holders.map(\.description)) + " only")
+        """)
+    try judgeRings(of: holders, keeping: version, of: key, copies: copies)
+  }
+
+  /// An acceptor's promise never goes back, and is never below what it has accepted.
+  private mutating func judgeVote(
+    _ acceptor: Acceptor, remembering remembered: HybridTime?, about key: UInt64, at node: NodeID
   ) throws(InvariantViolation) {
     counts[.promisesAreKept] += 1
     if let last = ghosts[node].promised(about: key), remembered.map({ $0 < last }) ?? true {
@@ -188,6 +185,11 @@ extension DynamoInvariants {
         "a replica has forgotten a promise",
         detail: "\(node) has forgotten its promise of \(ballot: last) for \(key: key)")
     }
+    guard let accepted = acceptor.accepted?.ballot else { return }
+    try require(
+      .acceptedIsPromised, that: acceptor.promised.map { $0 >= accepted } ?? false,
+      otherwise: "a replica's promise is below the ballot that it has accepted",
+      detail: "\(node) has accepted \(ballot: accepted) for \(key: key) without promising it")
   }
 
   /// A ballot has one proposal.

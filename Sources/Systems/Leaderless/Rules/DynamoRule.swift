@@ -6,18 +6,7 @@ enum DynamoRule: Int, RuleName {
   case replicasAgree, hintsDrain, agreedInOrder, promisesAreKept
   case saidIsDurable, recoversAll, uniqueDots, timesFollowCauses, elementsAreCarried
   case hintsAreKept, purgeIsConfirmed, tombstonesDrain, ringInStages, ringSettles, replicasFailApart
-  case spreadsInTime, readIsDurable
-
-  /// Whether it is waived so that the run of a known bug goes on to the damage that the bug does.
-  func yields(to defects: DynamoDefects) -> Bool {
-    self == .saidIsDurable && defects.contains(.promisesBeforeDisk)
-      || self == .readIsDurable && !defects.isEmpty
-      || self == .uniqueDots && defects.contains(.reusedActor)
-      || self == .timesFollowCauses && defects.contains(.wallClockTimes)
-      || self == .purgeIsConfirmed && defects.contains(.forgetsUnrepaired)
-      || self == .purgeIsConfirmed && defects.contains(.forgetsBeforeHints)
-      || [.saidIsDurable, .hintsAreKept].contains(self) && defects.contains(.prunedClocks)
-  }
+  case spreadsInTime, readIsDurable, acceptedIsPromised
 
   var rule: Rule {
     switch self {
@@ -186,6 +175,10 @@ enum DynamoRule: Int, RuleName {
           """
           Otherwise the next read quorum can miss a version that a client has seen.
           """)
+    case .acceptedIsPromised:
+      Rule(
+        "accepted-is-promised", "an acceptor has promised the ballot that it has accepted",
+        because: "Otherwise a late proposal of an earlier ballot replaces the accepted one.")
     }
   }
 }

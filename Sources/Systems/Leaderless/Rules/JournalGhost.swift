@@ -7,7 +7,7 @@ struct JournalGhost: Sendable {
   private(set) var durable: ReplicaStore
   /// Of every key the dots that have been on a disk of this server, held or as a hint.
   private var dots: SortedMap<UInt64, VersionVector> = SortedMap()
-  private var pending: [(change: ReplicaStore.Change, until: JournalPosition)] = []
+  private var unsynced: DurableGhost<ReplicaStore.Change> = DurableGhost()
   /// Whether it has crashed and not started since.
   var isDown: Bool = false
   /// The key of each request that it coordinated, with what it told others to store.
@@ -18,7 +18,7 @@ struct JournalGhost: Sendable {
   }
 
   /// The store after all that was written, synced or not.
-  var written: ReplicaStore { pending.reduce(into: durable) { $0.apply($1.change) } }
+  var written: ReplicaStore { unsynced.pending.reduce(into: durable) { $0.apply($1.entry) } }
 
   /// Whether every version of a cell has been on its disk, or was replaced there.
   func hasHad(_ keyed: KeyedCell) -> Bool {
@@ -29,16 +29,15 @@ struct JournalGhost: Sendable {
   func hasHad(_ dot: Dot, of key: UInt64) -> Bool { dots[key]?.contains(dot) == true }
 
   mutating func record(_ change: ReplicaStore.Change, until: JournalPosition) {
-    pending.append((change, until))
+    unsynced.write(change, at: until)
   }
 
   /// Notes what is on the disk, and adds its dots to those of all disks.
   mutating func sync(_ position: JournalPosition, into all: inout SortedMap<UInt64, VersionVector>)
   {
-    while let first = pending.first, first.until <= position {
-      pending.removeFirst()
-      durable.apply(first.change)
-      guard let keyed = first.change.keyedCell else { continue }
+    while let change = unsynced.takeDurable(through: position) {
+      durable.apply(change)
+      guard let keyed = change.keyedCell else { continue }
       dots[keyed.key, default: VersionVector()].merge(keyed.cell.known)
       all[keyed.key, default: VersionVector()].merge(keyed.cell.known)
     }
@@ -46,7 +45,7 @@ struct JournalGhost: Sendable {
 
   mutating func crash(journalEnd: JournalPosition) {
     isDown = true
-    pending.removeAll { $0.until > journalEnd }
+    unsynced.crash(journalEnd: journalEnd)
   }
 
   /// The dots stay: an answer that rests on the lost disk may still be on its way.

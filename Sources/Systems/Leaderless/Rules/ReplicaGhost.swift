@@ -9,16 +9,15 @@ struct ReplicaGhost: Sendable {
   private(set) var durable = SortedMap<UInt64, Cell>()
   /// What was on disks that it lost: an answer that rests on one may still be on its way.
   private(set) var lost = SortedMap<UInt64, Cell>()
-  /// What it has written and is not on the disk yet, oldest first; no cell for a key that it forgot.
-  private var pending: [(key: UInt64, cell: Cell, until: JournalPosition)] = []
+  private var unsynced: DurableGhost<KeyedCell> = DurableGhost()
   /// What it keeps for others, and whether it did so before all faults had ended.
   var hints = SortedMap<ReplicaStore.HintID, Hint>()
   /// The deletions that it has forgotten.
   var forgotten = SortedMap<UInt64, Cell>()
 
-  /// What it promised about keys, the latest ballot last, and which part of its journal tells so.
-  private var promises = SortedMap<UInt64, [(ballot: HybridTime, until: JournalPosition)]>()
-  private var synced = JournalPosition.start
+  /// The latest ballot that it has promised about each key, as far as its disk tells.
+  private var promises = SortedMap<UInt64, HybridTime>()
+  private var unsyncedPromises: DurableGhost<(key: UInt64, ballot: HybridTime)> = DurableGhost()
 
   /// Something that is kept for a replica.
   struct Hint: Sendable {
@@ -38,7 +37,7 @@ struct ReplicaGhost: Sendable {
   /// Notes that a key holds something else from now on.
   mutating func keep(_ keyed: KeyedCell, until: JournalPosition) {
     held[keyed.key] = keyed.cell
-    pending.append((keyed.key, keyed.cell, until))
+    unsynced.write(keyed, at: until)
   }
 
   /// Notes that a tombstone was collected after every server had confirmed it.
@@ -54,31 +53,26 @@ struct ReplicaGhost: Sendable {
   }
 
   /// The latest ballot that it promised about a key.
-  func promised(about key: UInt64) -> HybridTime? { promises[key]?.last?.ballot }
+  func promised(about key: UInt64) -> HybridTime? {
+    unsyncedPromises.pending.last { $0.entry.key == key }?.entry.ballot ?? promises[key]
+  }
 
   /// Notes a promise.
   mutating func promise(_ ballot: HybridTime, about key: UInt64, until: JournalPosition) {
-    // Of those on the disk only the latest matters.
-    let old = promises[key] ?? []
-    let durable = old.lastIndex { $0.until <= synced } ?? 0
-    promises[key] = old.dropFirst(durable) + [(ballot, until)]
+    unsyncedPromises.write((key, ballot), at: until)
   }
 
   /// Notes what is on the disk.
-  mutating func sync(_ position: JournalPosition) {
-    synced = position
-    while let first = pending.first, first.until <= position {
-      durable[first.key] = first.cell
-      pending.removeFirst()
-    }
+  mutating func sync(_ end: JournalPosition) {
+    while let keyed = unsynced.takeDurable(through: end) { durable[keyed.key] = keyed.cell }
+    while let (key, ballot) = unsyncedPromises.takeDurable(through: end) { promises[key] = ballot }
   }
 
   /// Forgets what was written behind the end of the journal.
   mutating func crash(journalEnd: JournalPosition) {
-    pending.removeAll { $0.until > journalEnd }
-    held = durable
-    for entry in pending { held[entry.key] = entry.cell }
-    for key in promises.keys { promises[key]?.removeAll { $0.until > journalEnd } }
+    unsynced.crash(journalEnd: journalEnd)
+    unsyncedPromises.crash(journalEnd: journalEnd)
+    held = unsynced.pending.reduce(into: durable) { $0[$1.entry.key] = $1.entry.cell }
     for (id, hint) in hints where hint.until > journalEnd { hints[id] = nil }
   }
 }

@@ -22,8 +22,7 @@ extension DynamoServer {
     acceptor.accepted = question.proposal ?? acceptor.accepted
     keep(.accept(key: question.key, acceptor), &effects)
     effects.observe(
-      .promised(
-        key: question.key, acceptor.promised, remembering: remembered, until: effects.journalEnd))
+      .voted(key: question.key, acceptor, remembering: remembered, until: effects.journalEnd))
     let held = store.holdings[question.key]?.cell ?? Cell()
     let promise = answer(
       question.proposal == nil ? .promised(accepted: acceptor.accepted, held) : .accepted)
