@@ -24,6 +24,68 @@ struct ReplicaRuleTests {
     if case .made(let change, _, _) = deed { change } else { nil }
   }
 
+  private func broken(_ script: () throws -> Void) -> String? {
+    do { try script() } catch { return (error as? InvariantViolation)?.property ?? "\(error)" }
+    return nil
+  }
+
+  /// Shows the rules an answer of a replica that has no changes, and the end of that step.
+  private func broken(
+    answering action: Action, with body: ClientReply.Body, seen: VersionVector = VersionVector()
+  ) -> String? {
+    let request = ClientRequest(
+      id: RequestID(1), session: SessionID(1), sequence: 1, action: action, seen: seen)
+    let reply = ClientReply(id: request.id, body: body, seen: VersionVector())
+    return broken {
+      let cluster = try ScriptedCluster<Replica>()
+      var rules = try #require(cluster.rules)
+      try rules.observe(.answered(request, reply), by: n1)
+      try rules.observe(cluster[n1], at: n1, synced: cluster.journalEnd(of: n1))
+    }
+  }
+
+  @Test func `an answer fits its token, its request and the contents`() {
+    var seen = VersionVector()
+    seen.include(first)
+    #expect(broken(answering: .read(0), with: .contents([])) == nil)
+    #expect(broken(answering: .read(0), with: .contents([]), seen: seen) == "token-is-honoured")
+    #expect(broken(answering: .read(0), with: .contents([1])) == "request-takes-effect")
+    #expect(broken(answering: .edit(0, .write(1)), with: .done) == "answer-stands")
+  }
+
+  @Test(arguments: [(true, nil), (false, "said-is-durable")])
+  func `a change is passed on after its sync`(isSynced: Bool, rule: String?) throws {
+    var cluster = try ScriptedCluster<Replica>()
+    let changes = [origin(first, causes: VersionVector(), .write([1]))].compactMap(change)
+    try cluster.hand(.changes(changes), from: n1, to: n2)
+    if isSynced { try cluster.sync(n2) }
+    cluster.rules?.observeSend(of: .changes(changes), from: n2, to: n3)
+    #expect(broken { try cluster.fire(.exchange, at: n2) } == rule)
+  }
+
+  @Test(arguments: [(false, nil), (true, "recovers-what-it-had")])
+  func `a replica restarts with the changes of its journal`(isEmpty: Bool, rule: String?) throws {
+    var cluster = try ScriptedCluster<Replica>()
+    let empty = cluster[n2]
+    let changes = [origin(first, causes: VersionVector(), .write([1]))].compactMap(change)
+    try cluster.hand(.changes(changes), from: n1, to: n2)
+    let (replica, end) = (isEmpty ? empty : cluster[n2], cluster.journalEnd(of: n2))
+    cluster.crash(n2)
+    #expect(broken { try cluster.rules?.observe(replica, at: n2, synced: end) } == rule)
+  }
+
+  @Test func `a restart with a change that the version vector lacks is noticed`() throws {
+    var cluster = try ScriptedCluster<Replica>()
+    try cluster.ask(.edit(0, .write(1)), of: n1)
+    let whole = cluster[n1].store.delta(since: VersionVector(), time: cluster[n1].clock.latest)
+    var replica = cluster[n2]
+    replica.merge(
+      Delta(since: whole.since, known: VersionVector(), time: whole.time, entries: whole.entries))
+    cluster.crash(n2)
+    let found = broken { try cluster.rules?.observe(replica, at: n2, synced: .start) }
+    #expect(found == "recovers-what-it-had")
+  }
+
   @Test func `a replica that forgets what it told is noticed`() throws {
     var cluster = try ScriptedCluster<Replica>()
     var known = VersionVector()
@@ -31,7 +93,7 @@ struct ReplicaRuleTests {
     let reply = ClientReply(id: RequestID(1), body: .done, seen: known)
     cluster.rules?.observeSend(of: .reply(reply), from: n1, to: client)
     cluster.crash(n1)
-    #expect(throws: InvariantViolation.self) { try cluster.restart(n1) }
+    #expect(broken { try cluster.restart(n1) } == "lasting-knowledge")
   }
 
   @Test func `two changes of one name are noticed`() throws {

@@ -21,17 +21,16 @@ extension ReplicaRules {
         earlier \(change.dot) \(earlier?.change.summary ?? "")
         """)
     if configuration.clock == .hybrid, let latest = ghosts[node].latest {
-      counts[.causesAreEarlier] += 1
-      guard change.stamp.time > latest else {
-        throw ReplicaRule.causesAreEarlier.broken(
-          "a change has an earlier time than one that its maker had seen",
-          detail: """
-            \(node) gave \(change.name) the timestamp \(change.stamp.time.inWords), earlier than \
-            the \(latest.inWords) of \
-            \(origins.values.first { $0.change.stamp.time == latest }?.change.name ?? "a change"), \
-            which it had already applied
-            """)
-      }
+      let origins = origins
+      try require(
+        .causesAreEarlier, that: change.stamp.time > latest,
+        otherwise: "a change has an earlier time than one that its maker had seen",
+        detail: """
+          \(node) gave \(change.name) the timestamp \(change.stamp.time.inWords), earlier than \
+          the \(latest.inWords) of \
+          \(origins.values.first { $0.change.stamp.time == latest }?.change.name ?? "a change"), \
+          which it had already applied
+          """)
     }
     ghosts[node].served[request.session] = request.sequence
     origins[change.dot] = origin
@@ -121,8 +120,7 @@ extension ReplicaRules {
     fingerprint.visit(contents)
     let expected = agreed[place.value] ?? fingerprint.value
     let isEqual = expected == fingerprint.value
-    let detail: Sentence =
-      isEqual ? "" : difference(of: key, at: replica.id, after: entry.changes)
+    let detail: Sentence = isEqual ? "" : difference(of: key, at: replica.id, after: entry.changes)
     try require(
       ReplicaRule.equalContents, that: isEqual,
       otherwise: "replicas that know the same changes hold different things", detail: detail)

@@ -8,12 +8,11 @@ extension ReplicaRules {
     of node: NodeID, endingAt end: JournalPosition?, synced: JournalPosition
   ) throws(InvariantViolation) {
     if let end {
-      let checkpoint = Checkpoint(
-        end: end, known: ghosts[node].known, answers: ghosts[node].answers)
-      ghosts[node].unsynced.append(checkpoint)
+      let checkpoint = Checkpoint(known: ghosts[node].known, answers: ghosts[node].answers)
+      ghosts[node].unsynced.write(checkpoint, at: end)
     }
-    while let first = ghosts[node].unsynced.first, first.end <= synced {
-      ghosts[node].durable = ghosts[node].unsynced.removeFirst()
+    while let kept = ghosts[node].unsynced.takeDurable(through: synced) {
+      ghosts[node].durable = kept
     }
     let (told, durable) = (ghosts[node].told, ghosts[node].durable.known)
     try require(
@@ -25,7 +24,7 @@ extension ReplicaRules {
   /// A replica has at least what it had after the last step that its journal kept whole.
   mutating func judgeRecovery(of replica: Replica) throws(InvariantViolation) {
     let node = replica.id
-    let had = ghosts[node].unsynced.last ?? ghosts[node].durable
+    let had = ghosts[node].unsynced.pending.last?.entry ?? ghosts[node].durable
     try require(
       .recoversAll, that: replica.store.known.covers(had.known),
       otherwise: "a replica restarted without changes that it had written",
@@ -41,6 +40,13 @@ extension ReplicaRules {
         \(node) restarted without its answer to request \(lost?.value.sequence ?? 0) of session \
         \(lost?.key.number ?? 0)
         """)
+    // Anti-entropy goes by the version vector: a change that it lacks would be applied again.
+    let stray = replica.store.entries.first { !replica.store.known.covers($0.value.changes) }
+    try require(
+      .recoversAll, that: stray == nil,
+      otherwise: "a replica restarted with a change that its version vector lacks",
+      detail:
+        "\(node) restarted at \(replica.store.known) with later changes in k\(stray?.key ?? 0)")
     ghosts[node].answers = replica.served
   }
 }

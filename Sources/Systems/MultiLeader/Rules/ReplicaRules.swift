@@ -34,12 +34,11 @@ struct ReplicaRules: Invariants, RuleKeeper {
     /// What a power loss would leave.
     var durable: Checkpoint = Checkpoint()
     /// What it had after each step that is not synced yet.
-    var unsynced: [Checkpoint] = []
+    var unsynced: DurableGhost<Checkpoint> = DurableGhost()
   }
 
   /// What a replica had when its journal ended at some place.
   struct Checkpoint: Sendable {
-    var end: JournalPosition = .start
     var known: VersionVector = VersionVector()
     var answers: SortedMap<SessionID, Served> = SortedMap()
   }
@@ -73,7 +72,7 @@ struct ReplicaRules: Invariants, RuleKeeper {
         Origin(change: change, maker: node, request: request, position: position), by: node)
     case .applied(let change):
       try judge(change, at: node)
-      touched += change.updates.map { $0.key }
+      for update in change.updates { touched.append(update.key) }
       inputs += 1
     case .merged(let delta):
       try judge(delta, at: node)
@@ -117,7 +116,7 @@ struct ReplicaRules: Invariants, RuleKeeper {
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     ghosts[node].isRestarted = true
     ghosts[node].served.removeAll()
-    ghosts[node].unsynced.removeAll { $0.end > journalEnd }
+    ghosts[node].unsynced.crash(journalEnd: journalEnd)
     for (dot, origin) in origins where origin.maker == node {
       if origin.position > journalEnd {
         origins[dot] = nil
