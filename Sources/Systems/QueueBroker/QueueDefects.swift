@@ -1,3 +1,4 @@
+import Consensus
 import ProtocolKit
 
 /// Known bugs of queues, as switches.
@@ -59,6 +60,19 @@ struct QueueDefects: DefectSet {
   ///
   /// Found by Orrery in this implementation.
   static let claimsTwice: QueueDefects = QueueDefects(rawValue: 1 << 10)
+
+  /// The rules that would catch a bug at its first step, before the harm that its scenario shows.
+  static let waivers: [DefectWaiver<QueueDefects>] = [
+    DefectWaiver([.unsynchronisedPromotion, .followsOldEpoch], waives: [QueueRule.mirrorRole]),
+    DefectWaiver(.confirmedAtFailure, waives: [QueueRule.mirrorRole, QueueRule.mirrorCommit]),
+    DefectWaiver(.unconfirmedDeadLetters, waives: [QueueRule.handOver]),
+    // The hand-over is judged by the dead letters of the model, from which these bugs depart.
+    DefectWaiver(
+      [.staleAcknowledgements, .forgottenReturns, .ownRelease],
+      waives: [QueueRule.model, QueueRule.handOver]),
+    // They make the queue more than a function of the log, which `equal-queues` reports.
+    DefectWaiver([.forgottenReturns, .ownRelease], waives: [RaftRule.equalState]),
+  ]
 
   /// Every defect with the name that scenarios use.
   static let catalogue: [(slug: String, defect: QueueDefects)] = [

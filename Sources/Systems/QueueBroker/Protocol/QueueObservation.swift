@@ -9,20 +9,16 @@ enum QueueObservation: Sendable {
   case serves([MessageID], leadership: UInt64)
   /// A broker starts as a release.
   case starts(release: UInt64)
-  /// A broker's queue has changed, or it begins to serve it; by its own clock.
-  case holds(Queue, at: LocalTime)
+  /// A broker's queue has changed, or it begins to serve it.
+  indirect case holds(Queue)
   /// A broker finds that a consumer has had a delivery for too long.
-  case closes(NodeID, at: LocalTime)
+  case closes(NodeID)
   /// A consumer begins with a delivery.
   case takes(Delivery, on: ChannelID)
-  /// A mirror has been given a message.
-  case heard(BrokerMessage, from: NodeID)
-  /// A mirror has been told that its journal is on the disk up to a position.
-  case synced(JournalPosition)
   /// A mirror starts like this.
-  case recovered(MirrorStatus, journalEnd: JournalPosition, at: LocalTime)
-  /// A mirror ends a step like this.
-  case stepped(MirrorStatus, journalEnd: JournalPosition, at: LocalTime)
+  case recovered(MirrorStatus)
+  /// A mirror ends a step like this, with its journal up to a position.
+  case stepped(MirrorStatus, until: JournalPosition)
 }
 
 /// Whom a mirror follows, and what it has.

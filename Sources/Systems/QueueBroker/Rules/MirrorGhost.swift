@@ -23,21 +23,21 @@ struct MirrorGhost: Sendable {
   /// The last heartbeat that it was given of each other mirror.
   var peers: SortedMap<NodeID, (sign: MirrorSign, at: LocalTime)> = SortedMap()
   var waiters: [Waiter] = []
-  /// From the last one that is synced on.
-  var marks: [Mark] = []
-  var synced: JournalPosition = .start
-  /// Where the copy ends that it last took over from a master.
+  private(set) var onDisk: Mark?
+  /// The last sync of which this process has been told.
+  private var synced: JournalPosition = .start
+  private var unsynced: DurableGhost<Mark> = DurableGhost()
+  /// Where the copy ends that it last recovered, or took over from a master.
   var replacedAt: JournalPosition = .start
 
   /// What the present step has brought and sent.
   var heard: (message: BrokerMessage, sender: NodeID)?
-  var sign: MirrorSign?
   var answers: [(client: NodeID, request: RequestID)] = []
 
   /// How many commands of its present copy are on the disk.
   var durable: UInt64 {
-    guard let mark = marks.first, mark.position <= synced, replacedAt <= synced else { return 0 }
-    return mark.end
+    guard let onDisk, replacedAt <= synced else { return 0 }
+    return onDisk.end
   }
 
   /// The heartbeat that the present step has brought.
@@ -52,18 +52,44 @@ struct MirrorGhost: Sendable {
     return (update, sender)
   }
 
-  mutating func sends(_ message: BrokerMessage, to recipient: NodeID) {
-    if case .mirrors(.sign(let sign)) = message { self.sign = sign }
-    guard case .reply(let reply) = message, case .response(let response) = reply.body else {
-      return
+  /// What the end of its journal holds.
+  var written: Mark? { unsynced.pending.last?.entry ?? onDisk }
+
+  /// Takes note of what a step brings.
+  mutating func begin(_ step: MachineStep<BrokerMessage>) {
+    heard = nil
+    switch step.input {
+    case .start:
+      let (old, end) = (self, step.journalEnd)
+      self = MirrorGhost()
+      (unsynced, replacedAt, masterlessSince) = (old.unsynced, end, step.now)
+      unsynced.crash(journalEnd: end)
+      if let mark = old.onDisk, mark.position <= end { onDisk = mark }
+    case .message(let message, let sender):
+      heard = (message, sender)
+      if case .mirrors(.sign(let sign)) = message { peers[sender] = (sign, step.now) }
+    case .synced(let position):
+      synced = position
+      while let mark = unsynced.takeDurable(through: position) { onDisk = mark }
+    default: break
     }
-    if case .holds = response { return }
-    answers.append((recipient, reply.id))
   }
 
-  mutating func sync(through position: JournalPosition) {
-    synced = position
-    while marks.count > 1, marks[1].position <= position { marks.removeFirst() }
+  /// Takes note of how it starts; returns what it had written, unless a crash has torn that step.
+  mutating func recover(as status: MirrorStatus) -> Mark? {
+    defer { write(status, at: replacedAt) }
+    self.status = status
+    return written?.position == replacedAt ? written : nil
+  }
+
+  mutating func write(_ status: MirrorStatus, at position: JournalPosition) {
+    unsynced.write(Mark(position: position, reign: status.reign, end: status.end), at: position)
+  }
+
+  mutating func note(_ reply: ServiceReply<Queue>, to client: NodeID) {
+    guard case .response(let response) = reply.body else { return }
+    if case .holds = response { return }
+    answers.append((client, reply.id))
   }
 
   /// The mirrors that it has heard within a span.

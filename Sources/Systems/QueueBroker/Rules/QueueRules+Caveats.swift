@@ -12,7 +12,7 @@ extension QueueRules {
   var hasForked: Bool { reigns.contains(where: \.hasForked) }
 
   var caveats: Caveats {
-    var caveats = causes
+    var caveats = causes + counts.caveats
     if hasForked { caveats.historyWaiver = configuration.policySetting }
     if isForfeited {
       let rules = QueueRule.allCases.filter { !Self.mirrorRules.contains($0) }
@@ -22,10 +22,7 @@ extension QueueRules {
       caveats.waive([QueueRule.publishedOnce], by: "deduplication: \"off\"")
     }
     if configuration.replication == .quorum { caveats.absent = Self.mirrorRules.map(\.rule.slug) }
-    if !judgesSteps {
-      caveats.waive(
-        Self.mirrorRules + [.model, .handOver, .timeout, .taken, .retries, .upgrade], by: "defects")
-    } else if hasLostTrail {
+    if hasLostTrail {
       caveats.waive([QueueRule.model, .handOver, .upgrade], by: "a backlog of over 1024 commands")
     }
     return caveats
@@ -52,11 +49,13 @@ extension QueueRules {
 
   /// Follows the lineage of a mirror's copy after one of its steps.
   mutating func followReign(of node: NodeID, from before: MirrorStatus, to after: MirrorStatus) {
-    guard configuration.policy == .pauseMinority, !isForfeited else { return }
+    guard configuration.policy == .pauseMinority, !isForfeited,
+      !counts.waives(.mirrorRole), !counts.waives(.mirrorCommit)
+    else { return }
     let (place, mirror) = (configuration.place(of: node), mirrors[node.denseIndex])
     if after.master == node, before.master != node {
       reigns[place].begin(after.reign, after: before.reign, at: after.end)
-    } else if let reign = mirror.marks.first?.reign, reign.master != node {
+    } else if let reign = mirror.onDisk?.reign, reign.master != node {
       reigns[place].copy(mirror.durable, of: reign, on: node)
     }
     isForfeited = reigns[place].hasForked

@@ -8,61 +8,55 @@ extension QueueRules {
     let node: NodeID
     let before: MirrorStatus
     let after: MirrorStatus
-    let now: LocalTime
   }
 
-  mutating func judgeMirror(_ deed: QueueObservation, by node: NodeID) throws(InvariantViolation) {
+  /// A heartbeat is the first thing that a step sends, so it tells the status before the step.
+  mutating func judgeMirror(
+    _ message: BrokerMessage, from node: NodeID, to recipient: NodeID
+  ) throws(InvariantViolation) {
     let place = node.denseIndex
-    switch deed {
-    case .heard(let message, let sender): mirrors[place].heard = (message, sender)
-    case .synced(let position): mirrors[place].sync(through: position)
-    case .recovered(let status, let end, let now):
-      let mark = mirrors[place].marks.last { $0.position == end }
-      try require(
-        .mirrorDisk, that: mark.map { $0.reign == status.reign && $0.end == status.end } ?? true,
-        otherwise: "a mirror restarts with another copy than it had",
-        detail: """
-          \(node) restarts with \(status.end) commands of epoch \(status.reign.number); it had \
-          \(mark?.end ?? 0) of epoch \(mark?.reign.number ?? 0)
-          """)
-      let earlier = mirrors[place].marks.filter { $0.position < end }
-      mirrors[place] = MirrorGhost(
-        status: status, masterlessSince: now,
-        marks: earlier + [.init(position: end, reign: status.reign, end: status.end)])
-    case .stepped(let status, let end, let now):
-      guard let before = mirrors[place].status else { return }
-      if let (sign, sender) = mirrors[place].heardSign {
-        mirrors[place].peers[sender] = (sign, now)
-      }
-      let step = Step(node: node, before: before, after: status, now: now)
-      try judgeDisk(in: step, journalEnd: end)
-      try judgeRole(in: step)
-      try judgeCommit(in: step)
-      try judgeAnswers(in: step)
-      followReign(of: node, from: before, to: status)
-      if before.master != status.master { mirrors[place].masterlessSince = now }
-      (mirrors[place].status, mirrors[place].heard) = (status, nil)
-    case .carriedOut, .serves, .starts, .holds, .closes, .takes: break  // about the queue
-    }
+    if case .reply(let reply) = message { return mirrors[place].note(reply, to: recipient) }
+    guard case .mirrors(.sign(let sign)) = message, let own = mirrors[place].status else { return }
+    let durable = mirrors[place].durable
+    try require(
+      .mirrorDisk,
+      that: sign.durable <= durable
+        && (sign.master, sign.reign, sign.end) == (own.master, own.reign, own.end),
+      otherwise: "a mirror reports what it does not have",
+      detail:
+        "\(node) sends a \(sign.description), but has \(own.end) commands and \(durable) fsynced")
+  }
+
+  mutating func judgeRecovery(of node: NodeID, as status: MirrorStatus) throws(InvariantViolation) {
+    let mark: MirrorGhost.Mark? = mirrors[node.denseIndex].recover(as: status)
+    try require(
+      .mirrorDisk, that: mark.map { $0.reign == status.reign && $0.end == status.end } ?? true,
+      otherwise: "a mirror restarts with another copy than it had",
+      detail: """
+        \(node) restarts with \(status.end) commands of epoch \(status.reign.number); it had \
+        \(mark?.end ?? 0) of epoch \(mark?.reign.number ?? 0)
+        """)
+  }
+
+  mutating func judgeStep(
+    of node: NodeID, to status: MirrorStatus, journalEnd: JournalPosition
+  ) throws(InvariantViolation) {
+    guard let before = mirrors[node.denseIndex].status else { return }
+    let step = Step(node: node, before: before, after: status)
+    try judgeDisk(in: step, journalEnd: journalEnd)
+    try judgeRole(in: step)
+    try judgeCommit(in: step)
+    try judgeAnswers(in: step)
+    followReign(of: node, from: before, to: status)
+    if before.master != status.master { mirrors[node.denseIndex].masterlessSince = now }
+    mirrors[node.denseIndex].status = status
   }
 
   private mutating func judgeDisk(
     in step: Step, journalEnd: JournalPosition
   ) throws(InvariantViolation) {
     let (place, after) = (step.node.denseIndex, step.after)
-    if let sign = mirrors[place].sign.take() {
-      let (durable, before) = (mirrors[place].durable, step.before)
-      try require(
-        .mirrorDisk,
-        that: sign.durable <= durable
-          && (sign.master, sign.reign, sign.end) == (before.master, before.reign, before.end),
-        otherwise: "a mirror reports what it does not have",
-        detail: """
-          \(step.node) sends a \(sign.description), but has \(before.end) commands and \(durable) \
-          fsynced
-          """)
-    }
-    let hasWritten = journalEnd > mirrors[place].marks.last?.position ?? .start
+    let hasWritten = journalEnd > mirrors[place].written?.position ?? .start
     try require(
       .mirrorDisk,
       that: hasWritten || (after.reign, after.end) == (step.before.reign, step.before.end),
@@ -70,14 +64,14 @@ extension QueueRules {
       detail: "\(step.node) has \(after.end) commands of epoch \(after.reign.number) in memory only"
     )
     guard hasWritten else { return }
-    mirrors[place].marks.append(.init(position: journalEnd, reign: after.reign, end: after.end))
+    mirrors[place].write(after, at: journalEnd)
     if step.before.master == nil, let master = after.master, master != step.node {
       mirrors[place].replacedAt = journalEnd
     }
   }
 
   private func live(in step: Step) -> [(node: NodeID, sign: MirrorSign)] {
-    mirrors[step.node.denseIndex].live(at: step.now, within: configuration.silence)
+    mirrors[step.node.denseIndex].live(at: now, within: configuration.silence)
   }
 
   /// Whether a mirror and so many others may go on under the partition policy.
@@ -109,7 +103,7 @@ extension QueueRules {
 
   private func mayTakeOver(in step: Step) -> Bool {
     let (live, own) = (live(in: step), step.before)
-    let waited = step.now - mirrors[step.node.denseIndex].masterlessSince
+    let waited = now - mirrors[step.node.denseIndex].masterlessSince
     let isFirst = live.allSatisfy { node, sign in
       let rank = ((sign.reign, sign.end), (own.reign, own.end))
       return sign.master == nil && (rank.0 == rank.1 ? step.node < node : rank.0 < rank.1)

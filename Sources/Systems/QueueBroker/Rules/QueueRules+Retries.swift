@@ -21,6 +21,7 @@ struct Settled: Comparable, Sendable {
 
 /// What clients and brokers have to say again, and what they must not.
 extension QueueRules {
+  @inline(__always)
   mutating func judgeRetries(
     _ message: BrokerMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
@@ -35,7 +36,7 @@ extension QueueRules {
       }
       guard case .response(.settled(let tag, let channel, _)) = reply.body else { return }
       answered[configuration.place(of: sender)][Settled(channel: channel, tag: tag)] = true
-      clients[recipient]?.settlements.removeAll {
+      clients[recipient, default: .init()].settlements.removeAll {
         $0.settlement.tag == tag && $0.settlement.channel == channel
       }
     }
@@ -56,7 +57,7 @@ extension QueueRules {
       // An answer to an earlier copy may be on its way, and ends the repeats.
       let key = Settled(channel: settlement.channel, tag: settlement.tag)
       guard answered[source(of: client)][key] == nil else { return }
-      clients[client]?.settlements.removeAll { $0.settlement == settlement }
+      clients[client, default: .init()].settlements.removeAll { $0.settlement == settlement }
       clients[client, default: .init()].settlements.append((settlement, true))
     case .open:
       let open = clients[client]?.settlements ?? []
@@ -81,7 +82,7 @@ extension QueueRules {
   private static let ampleCommands: UInt64 = 100
 
   mutating func observeEnd() throws(InvariantViolation) {
-    guard !isForfeited, !hasLostTrail, judgesSteps else { return }
+    guard !isForfeited, !hasLostTrail else { return }
     for (place, clock) in clocksAtHeal.enumerated()
     where models[place].clock > clock + Self.ampleCommands {
       for broker in configuration.groups[place].nodes where upgraded.contains(broker) {

@@ -3,35 +3,28 @@ import ProtocolKit
 
 /// Single steps of queues, of the brokers that serve them, and of consumers.
 extension QueueRules {
-  mutating func judgeStep(
-    _ deed: QueueObservation, by node: NodeID, in place: Int
+  mutating func judgeTimeout(of consumer: NodeID, at node: NodeID) throws(InvariantViolation) {
+    let (since, limit) = (oldest[node.denseIndex][consumer]?.since, configuration.visibility)
+    try require(
+      .timeout, that: now - (since ?? now) > limit,
+      otherwise: "a channel is closed before its time",
+      detail: "\(node) closes the channel of \(consumer), which has had no message for \(limit)")
+  }
+
+  mutating func judgeTaking(
+    of delivery: Delivery, on channel: ChannelID, by node: NodeID
   ) throws(InvariantViolation) {
-    switch deed {
-    case .starts(let release): if release > 1 { upgraded.insert(node) }
-    case .holds(let queue, let now):
-      watch(queue.content, of: node, at: now)
-      try judgeCommands(of: queue, at: node, in: place)
-    case .closes(let consumer, let now):
-      let (since, limit) = (oldest[node.denseIndex][consumer]?.since, configuration.visibility)
-      try require(
-        .timeout, that: now - (since ?? now) > limit,
-        otherwise: "a channel is closed before its time",
-        detail: "\(node) closes the channel of \(consumer), which has had no message for \(limit)")
-    case .takes(let delivery, let channel):
-      let sent = ghosts[source(of: node)].message(
-        delivery.tag, of: channel)
-      try require(
-        .taken, that: sent == delivery.message,
-        otherwise: "a consumer takes a message for another delivery",
-        detail: "\(node) takes message \(delivery.message) for \(delivery.tag.words(on: channel))")
-    case .carriedOut, .serves, .heard, .synced, .recovered, .stepped: break  // judged elsewhere
-    }
+    let sent = ghosts[source(of: node)].message(delivery.tag, of: channel)
+    try require(
+      .taken, that: sent == delivery.message,
+      otherwise: "a consumer takes a message for another delivery",
+      detail: "\(node) takes message \(delivery.message) for \(delivery.tag.words(on: channel))")
   }
 
   /// The place of the queue from which a client consumes.
   func source(of client: NodeID) -> Int { client == lastClient ? ghosts.count - 1 : 0 }
 
-  private mutating func watch(_ content: QueueContent, of broker: NodeID, at now: LocalTime) {
+  private mutating func watch(_ content: QueueContent, of broker: NodeID) {
     for (consumer, channel) in content.channels {
       let known = oldest[broker.denseIndex][consumer]
       let tag = channel.deliveries.first?.tag
@@ -41,9 +34,10 @@ extension QueueRules {
   }
 
   /// The model follows the first broker that applies each command; `equal-queues` covers the others.
-  private mutating func judgeCommands(
+  mutating func judgeCommands(
     of queue: Queue, at broker: NodeID, in place: Int
   ) throws(InvariantViolation) {
+    watch(queue.content, of: broker)
     let clock = queue.content.clock
     guard !hasLostTrail, clock >= models[place].clock else { return }
     let count = Int(clock - models[place].clock)

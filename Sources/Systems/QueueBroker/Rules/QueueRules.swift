@@ -13,7 +13,7 @@ struct QueueRules: Invariants, RuleKeeper {
   let lastClient: NodeID?
   private(set) var ghosts: [QueueGhost]
   var models: [QueueModel]
-  /// By the index of the node.
+  /// By the index of the node; empty where brokers vote.
   var mirrors: [MirrorGhost]
   /// Each broker's view of the oldest delivery of each consumer, and since when it has had it.
   var oldest: [SortedMap<NodeID, (channel: ChannelID, tag: DeliveryTag, since: LocalTime)>]
@@ -39,16 +39,17 @@ struct QueueRules: Invariants, RuleKeeper {
   var reigns: [ReignAudit]
   /// The messages that a publisher's retry has put into the queue again.
   private(set) var enqueuedTwice: [MessageID] = []
-  var counts = RuleCounts<QueueRule>()
+  /// The monotonic clock of the node whose step is judged.
+  private(set) var now: LocalTime = LocalTime(nanoseconds: 0)
+  var counts: RuleCounts<QueueRule>
 
-  /// A known bug is left to run on, so that its story ends at the harm that it does.
-  var judgesSteps: Bool { configuration.defects.isSubset(of: .staleDeadLetterConfirm) }
-
-  /// Messages and deeds tell all.
+  static var watchesSteps: Bool { true }
+  /// Steps, messages and deeds tell all.
   static var watchesMachines: Bool { false }
 
   init(configuration: Machine.Configuration, nodeCount: Int) {
     self.configuration = configuration.first
+    counts = RuleCounts(waivedBy: configuration.first.defects)
     prefetch = configuration.clients.workload.prefetch
     publishing = configuration.clients.workload.publishing
     acknowledgement = configuration.clients.workload.acknowledgement
@@ -59,7 +60,8 @@ struct QueueRules: Invariants, RuleKeeper {
     answered = brokers.groups.map { _ in ChunkedMap() }
     models = brokers.groups.map { QueueModel(of: $0, in: brokers) }
     let brokerCount = brokers.groups.flatMap(\.nodes).reduce(0) { max($0, $1.denseIndex + 1) }
-    mirrors = Array(repeating: MirrorGhost(), count: brokerCount)
+    mirrors = Array(
+      repeating: MirrorGhost(), count: brokers.replication == .mirrored ? brokerCount : 0)
     oldest = Array(repeating: SortedMap(), count: brokerCount)
     isForfeited = !self.configuration.losesNothing
   }
@@ -68,16 +70,19 @@ struct QueueRules: Invariants, RuleKeeper {
     _ machine: Machine, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {}
 
+  mutating func observe(step: MachineStep<BrokerMessage>) {
+    now = step.now
+    if step.node.denseIndex < mirrors.count { mirrors[step.node.denseIndex].begin(step) }
+  }
+
   mutating func observeWipe(of node: NodeID) { (isForfeited, hasLostDisk) = (true, true) }
 
   mutating func observeSend(
     of message: BrokerMessage, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
-    if configuration.replication == .mirrored, judgesSteps, sender.denseIndex < mirrors.count {
-      mirrors[sender.denseIndex].sends(message, to: recipient)
-    }
+    if sender.denseIndex < mirrors.count { try judgeMirror(message, from: sender, to: recipient) }
     guard !isForfeited else { return }
-    if judgesSteps { try judgeRetries(message, from: sender, to: recipient) }
+    try judgeRetries(message, from: sender, to: recipient)
     switch message {
     case .quorum, .mirrors: return
     case .deliveries(let list): try judge(list, for: recipient, in: configuration.place(of: sender))
@@ -105,13 +110,22 @@ struct QueueRules: Invariants, RuleKeeper {
   }
 
   mutating func observe(_ deed: QueueObservation, by node: NodeID) throws(InvariantViolation) {
-    if judgesSteps { try judgeMirror(deed, by: node) }
-    guard !isForfeited else { return }
-    let place = configuration.place(of: node)
     switch deed {
-    case .starts, .holds, .closes, .takes:
-      if judgesSteps { try judgeStep(deed, by: node, in: place) }
-    case .heard, .synced, .recovered, .stepped: break  // judged above
+    case .recovered(let status): try judgeRecovery(of: node, as: status)
+    case .stepped(let status, let end): try judgeStep(of: node, to: status, journalEnd: end)
+    default: if !isForfeited { try judge(deed, by: node, in: configuration.place(of: node)) }
+    }
+  }
+
+  private mutating func judge(
+    _ deed: QueueObservation, by node: NodeID, in place: Int
+  ) throws(InvariantViolation) {
+    switch deed {
+    case .recovered, .stepped: break  // about a mirror
+    case .starts(let release): if release > 1 { upgraded.insert(node) }
+    case .holds(let queue): try judgeCommands(of: queue, at: node, in: place)
+    case .closes(let consumer): try judgeTimeout(of: consumer, at: node)
+    case .takes(let delivery, let channel): try judgeTaking(of: delivery, on: channel, by: node)
     case .carriedOut(let count, let fingerprint):
       try judgeConfirmations(by: node)
       let first = ghosts[place].first(after: count, or: (node, fingerprint))
@@ -129,7 +143,7 @@ struct QueueRules: Invariants, RuleKeeper {
       guard configuration.replication == .mirrored || leadership >= ghosts[place].term else {
         return
       }
-      if let status = mirrors[node.denseIndex].status, status.master == node,
+      if !mirrors.isEmpty, let status = mirrors[node.denseIndex].status, status.master == node,
         reigns[place].isSuperseded(status.reign)
       {
         return

@@ -57,6 +57,7 @@ extension Broker {
   /// Takes back what consumers have had for too long.
   mutating func closeChannels(_ effects: inout Effects<Message>) {
     guard let service else { return }
+    assert(service.leadership == copies.leadership, "a service ends in the step that deposes it")
     for (consumer, channel) in content.channels {
       guard let delivery = channel.deliveries.first else { continue }
       guard let work = service.works[consumer], work.channel == channel.id, work.tag == delivery.tag
@@ -67,7 +68,7 @@ extension Broker {
       }
       guard effects.now - work.since > configuration.visibility else { continue }
       effects.mark("channel-closed")
-      effects.observe(.closes(consumer, at: effects.now))
+      effects.observe(.closes(consumer))
       effects.note(
         """
         \(id) closes channel \(channel.id.number) of \(consumer), which has not acknowledged \

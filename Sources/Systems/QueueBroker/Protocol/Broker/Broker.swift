@@ -53,9 +53,7 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
   mutating func start(_ effects: inout Effects<Message>) throws(InvariantViolation) {
     effects.setTimer(Timer.own(.tick), after: configuration.heartbeat)
     effects.observe(.starts(release: release))
-    if let status = copies.status {
-      effects.observe(.recovered(status, journalEnd: effects.journalEnd, at: effects.now))
-    }
+    if let status = copies.status { effects.observe(.recovered(status)) }
     try embedded.start(&effects)
     finishStep(&effects)
     if incarnation > 0 { tellRecovery(&effects) }
@@ -65,7 +63,6 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
     let before = effects.isNarrated ? (content, copies.snapshotIndex) : nil
-    if Copies.replication == .mirrored { effects.observe(.heard(message, from: sender)) }
     if try !embedded.offer(message, from: sender, &effects), case .reply(let reply) = message {
       hear(reply, &effects)
     }
@@ -93,7 +90,6 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     _ position: JournalPosition, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
     let before = effects.isNarrated ? (content, copies.snapshotIndex) : nil
-    if Copies.replication == .mirrored { effects.observe(.synced(position)) }
     try embedded.journalSynced(position, &effects)
     if let before { tellChanges(since: before, &effects) }
     finishStep(&effects)
@@ -111,13 +107,12 @@ struct Broker<Copies: QueueCopies>: EmbeddingHost {
     let isNew = service?.leadership != copies.leadership
     if isNew { changeService(to: copies.leadership, &effects) }
     if isNews { effects.observe(.carriedOut(clock, content.fingerprint)) }
-    if isNews || isNew { effects.observe(.holds(copies.application, at: effects.now)) }
+    if isNews || isNew { effects.observe(.holds(copies.application)) }
     if service != nil, isNews || isNew {
       tellConsumers(&effects)
       sendDeadLetter(&effects)
     }
-    guard let status = copies.status else { return }
-    effects.observe(.stepped(status, journalEnd: effects.journalEnd, at: effects.now))
+    if let status = copies.status { effects.observe(.stepped(status, until: effects.journalEnd)) }
   }
 
   private mutating func changeService(to leadership: UInt64?, _ effects: inout Effects<Message>) {

@@ -61,10 +61,8 @@ extension Raft: QueueCopies where Application == Queue {
     raft.electionTimeout = configuration.electionTimeout
     raft.heartbeatInterval = configuration.electionTimeout / 3
     raft.snapshotInterval = configuration.snapshotInterval
-    // These known bugs make the queue more than a function of the log; the queue's rules judge them.
-    raft.isApplicationDeterministic = configuration.defects.isDisjoint(with: [
-      .ownRelease, .forgottenReturns,
-    ])
+    raft.isApplicationDeterministic = !RuleCounts<RaftRule>(waivedBy: configuration.defects)
+      .waives(.equalState)
     return raft
   }
 

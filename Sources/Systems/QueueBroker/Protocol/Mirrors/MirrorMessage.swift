@@ -5,8 +5,8 @@ import ProtocolKit
 enum MirrorMessage: Sendable {
   /// A mirror lives.
   case sign(MirrorSign)
-  /// The master says what the queue is.
-  case update(MirrorUpdate)
+  /// The master says what the queue is; boxed, or its size would be that of every broker message.
+  indirect case update(MirrorUpdate)
   /// Somebody wants something.
   case request(ServiceRequest<Queue>)
   /// What became of it.

@@ -98,9 +98,9 @@ extension Queue {
     let isCurrent =
       channel?.id == settlement.channel || settings.defects.contains(.staleAcknowledgements)
     guard let place = channel?.deliveries.firstIndex(where: { $0.tag == settlement.tag }),
-      isCurrent,
-      let delivery = content.channels[settlement.consumer]?.deliveries.remove(at: place)
+      isCurrent
     else { return .settled(settlement.tag, of: settlement.channel, nil) }
+    let delivery = content.channels[existing: settlement.consumer].deliveries.remove(at: place)
     switch settlement.outcome {
     case .accepted: content.returns[delivery.place] = nil
     case .released: putBack(delivery, counting: release < 2)
@@ -160,9 +160,8 @@ extension Queue {
       content.ready[place] = nil
       content.turns += 1
       let returns = content.returns[place] ?? 0
-      content.channels[consumer]?.append(message, at: place, returns: returns)
-      content.channels[consumer]?.lastTurn = content.turns
-      content.channels[consumer]?.changedAt = content.clock
+      content.channels[existing: consumer].append(
+        message, at: place, returns: returns, turn: content.turns, clock: content.clock)
     }
   }
 
@@ -182,8 +181,10 @@ extension Queue {
 }
 
 extension Channel {
-  fileprivate mutating func append(_ message: MessageID, at place: Place, returns: UInt64) {
-    lastTag = lastTag.next
+  fileprivate mutating func append(
+    _ message: MessageID, at place: Place, returns: UInt64, turn: UInt64, clock: UInt64
+  ) {
+    (lastTag, lastTurn, changedAt) = (lastTag.next, turn, clock)
     deliveries.append(Delivery(tag: lastTag, message: message, place: place, returns: returns))
   }
 }
