@@ -34,6 +34,7 @@ private struct StoreObserver {
   }
 
   mutating func event(_ events: ServerEvent..., answering answer: StatementAnswer? = nil) throws {
+    rules.observe(step: MachineStep(.ofHost, at: Self.primary, now: now))
     if let answer {
       rules.observeSend(of: .answer(answer), from: Self.primary, to: answer.transaction.client)
     }
@@ -55,7 +56,7 @@ private struct StoreObserver {
       transaction: Self.id(client), index: sent[client], epoch: epoch, isReadOnly: false,
       statement: statement)
     sent[client] += 1
-    try event(.admitted(request, at: now), answering: result.map { answer(client, $0, at: csn) })
+    try event(.admitted(request), answering: result.map { answer(client, $0, at: csn) })
   }
 
   mutating func block(_ client: Int, _ statement: Statement) throws {
@@ -68,7 +69,7 @@ private struct StoreObserver {
     try run(1, .write(1, 11), .updated(true))
     try run(1, .commit)
     try event(.logged(Self.id(1), csn: 1, until: JournalPosition(5)))
-    try event(.ended(Self.id(1), nil, at: now), answering: answer(1, .committed(csn: 1)))
+    try event(.ended(Self.id(1), nil), answering: answer(1, .committed(csn: 1)))
   }
 }
 
@@ -126,7 +127,7 @@ private struct StoreObserver {
       if bothRead { try $0.run(2, .read(1), old) }
       try $0.block(2, .write(1, 12))
       try $0.run(1, .write(1, 11))
-      try $0.event(.ended(StoreObserver.id(1), .deadlock, at: $0.now))
+      try $0.event(.ended(StoreObserver.id(1), .deadlock))
     }
     #expect(found == rule)
   }
@@ -147,7 +148,7 @@ private struct StoreObserver {
     let found = try broken(concurrency) {
       try $0.run(1, .read(1), old)
       try $0.run(1, .append(2, 1))
-      try $0.event(.ended(StoreObserver.id(1), reason, at: $0.now))
+      try $0.event(.ended(StoreObserver.id(1), reason))
     }
     #expect(found == "abort-has-cause")
   }
@@ -161,7 +162,20 @@ private struct StoreObserver {
     let found = try broken(concurrency) {
       try $0.run(1, .write(1, 11), .updated(true))
       try $0.block(2, .read(1))
-      try $0.event(.vacuumed(at: $0.now))
+      try $0.event(.vacuumed)
+    }
+    #expect(found == rule)
+  }
+
+  @Test(
+    arguments: [(.readCommitted, "one-writer-per-row"), (.optimistic, nil)]
+      as [(ConcurrencyControl, String?)])
+  func `only optimistic transactions share an uncommitted row`(
+    concurrency: ConcurrencyControl, rule: String?
+  ) throws {
+    let found = try broken(concurrency) {
+      try $0.run(1, .write(1, 11), .updated(true))
+      try $0.run(2, .write(1, 12), .updated(true))
     }
     #expect(found == rule)
   }
@@ -172,7 +186,7 @@ private struct StoreObserver {
       try $0.run(2, .write(2, 22), .updated(true))
       try $0.block(1, .write(2, 21))
       try $0.block(2, .write(1, 12))
-      try $0.event(.vacuumed(at: $0.now))
+      try $0.event(.vacuumed)
     }
     #expect(found == "deadlocks-are-detected")
   }
@@ -181,8 +195,9 @@ private struct StoreObserver {
   func `an idle transaction ends at its timeout`(milliseconds: Int64, rule: String?) throws {
     let found = try broken {
       try $0.run(1, .read(1), old)
-      try $0.event(.vacuumed(at: $0.now))
-      try $0.event(.vacuumed(at: $0.now + .milliseconds(milliseconds)))
+      try $0.event(.vacuumed)
+      $0.now = $0.now + .milliseconds(milliseconds)
+      try $0.event(.vacuumed)
     }
     #expect(found == rule)
   }
@@ -191,7 +206,7 @@ private struct StoreObserver {
     let found = try broken {
       var server = try #require($0.machine.first)
       server.versions.load([Row(key: 1, value: .number(10))])
-      try $0.rules.judgeVacuum(of: server)
+      try $0.rules.judgeVacuum(of: server, wasIdle: true)
     }
     #expect(found == "vacuum-catches-up")
   }
@@ -207,7 +222,8 @@ private struct StoreObserver {
       try $0.commit()
       $0.rules.observeHeal()
       for now in [$0.now, $0.now + .milliseconds(milliseconds)] {
-        try $0.rules.observe(.vacuumed(at: now), by: node)
+        $0.rules.observe(step: MachineStep(.ofHost, at: node, now: now))
+        try $0.rules.observe(.vacuumed, by: node)
         try $0.rules.observe(replica, at: node, synced: .start)
       }
       if crashes { $0.rules.observeCrash(of: node, journalEnd: .start) }

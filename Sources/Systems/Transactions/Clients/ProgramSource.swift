@@ -84,6 +84,7 @@ struct ProgramSource: Sendable {
     let interval = max(1, workload.keyLifetime.count / Int64(workload.keys))
     let first = UInt64(max(0, now.nanoseconds) / interval)
     var statements: [Statement] = []
+    statements.reserveCapacity(Int(workload.statements))
     for number in 0...draw.below(workload.statements) {
       let draw = draw.purpose(number + 1)
       let key = first + draw.purpose(1).below(workload.keys)

@@ -100,11 +100,13 @@ struct TransactionClient: StateMachine {
   private mutating func run(_ program: Program, retry: Int, _ effects: inout Effects<Message>) {
     number += 1
     let store = configuration.store
-    let servers = [store.primary] + (program.isReadOnly ? store.replicas : [])
-    let server = servers[Int(effects.choose().below(UInt64(servers.count)))]
+    let pick = Int(
+      effects.choose().below(program.isReadOnly ? UInt64(store.replicas.count) + 1 : 1))
+    let server = pick == 0 ? store.primary : store.replicas[pick - 1]
     let label = workload.kind == .schedule ? client.place + 1 : client.operation?.position ?? 0
     let transaction = TransactionID(client: id, number: number, operation: label)
     attempt = Attempt(program: program, id: transaction, server: server, retry: retry)
+    attempt?.steps.reserveCapacity(program.opening.count + 1)
     proceed(&effects)
   }
 

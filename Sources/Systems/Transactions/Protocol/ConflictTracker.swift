@@ -54,7 +54,7 @@ struct ConflictTracker: Sendable {
     -> DangerousStructure?
   {
     guard let known = entries[writer]?.readers, !known.contains(reader) else { return nil }
-    entries[writer]?.readers.append(reader)
+    entries[existing: writer].readers.append(reader)
     guard let commit = entries[writer]?.commit else {
       return isDangerous(reader, pivot: writer)
         ? DangerousStructure(reader: reader, pivot: writer, victim: writer) : nil
@@ -68,7 +68,7 @@ struct ConflictTracker: Sendable {
   /// Records a commit, which completes the structures whose pivots it overwrote.
   mutating func commit(_ id: TransactionID, at csn: UInt64?) -> [DangerousStructure] {
     guard let entry = entries[id] else { return [] }
-    entries[id]?.commit = csn ?? entry.snapshot
+    entries[existing: id].commit = csn ?? entry.snapshot
     guard let csn else { return [] }
     return entry.readers.compactMap { entries[$0]?.commit == nil ? overwrite($0, at: csn) : nil }
   }
@@ -92,7 +92,7 @@ struct ConflictTracker: Sendable {
 
   private mutating func overwrite(_ pivot: TransactionID, at csn: UInt64) -> DangerousStructure? {
     guard let entry = entries[pivot] else { return nil }
-    entries[pivot]?.earliestOverwrite = min(entry.earliestOverwrite, csn)
+    entries[existing: pivot].earliestOverwrite = min(entry.earliestOverwrite, csn)
     return entry.readers.first { isDangerous($0, pivot: pivot) }
       .map { DangerousStructure(reader: $0, pivot: pivot, victim: pivot) }
   }

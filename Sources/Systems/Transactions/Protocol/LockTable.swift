@@ -29,7 +29,7 @@ struct LockTable: Sendable {
         waiter.conflicts(with: lock)
           && held.contains { $0.owner == lock.owner && $0.conflicts(with: waiter) }
       } ?? queue.count
-    guard blockers(of: lock, behind: place).isEmpty else {
+    guard isFree(lock, behind: place) else {
       queue.insert(lock, at: place)
       return false
     }
@@ -44,8 +44,9 @@ struct LockTable: Sendable {
 
   /// Grants the oldest request that nothing blocks any more, and returns its owner.
   mutating func grantNext() -> TransactionID? {
-    guard let place = queue.indices.first(where: { blockers(of: queue[$0], behind: $0).isEmpty })
-    else { return nil }
+    guard let place = queue.indices.first(where: { isFree(queue[$0], behind: $0) }) else {
+      return nil
+    }
     held.append(queue.remove(at: place))
     return held.last?.owner
   }
@@ -53,15 +54,10 @@ struct LockTable: Sendable {
   /// The edges of the waits-for graph that leave a transaction.
   func blockers(of owner: TransactionID) -> [TransactionID] {
     guard let place = queue.firstIndex(where: { $0.owner == owner }) else { return [] }
-    return blockers(of: queue[place], behind: place)
+    return (held + queue[..<place]).filter(queue[place].conflicts).map(\.owner)
   }
 
-  private func blockers(of lock: Lock, behind place: Int) -> [TransactionID] {
-    var owners: [TransactionID] = []
-    for other in held where other.conflicts(with: lock) { owners.append(other.owner) }
-    for earlier in queue[..<place] where earlier.conflicts(with: lock) {
-      owners.append(earlier.owner)
-    }
-    return owners
+  private func isFree(_ lock: Lock, behind place: Int) -> Bool {
+    !held.contains(where: lock.conflicts) && !queue[..<place].contains(where: lock.conflicts)
   }
 }

@@ -12,7 +12,7 @@ extension Server {
     guard !writes.isEmpty || concurrency == .none else {
       effects.note("\(self.id) commits \(id), which wrote nothing")
       settleConflicts(of: id, at: nil, &effects)
-      effects.observe(.ended(id, nil, at: effects.now))
+      effects.observe(.ended(id, nil))
       return end(id, as: .committed(csn: 0), &effects)
     }
     let record = CommitRecord(csn: lastCommit + 1, writes: writes)
@@ -72,7 +72,7 @@ extension Server {
       effects.note(
         "\(self.id) makes commit \(Subject.commit(commit.csn)) of \(id) visible: the snapshot is \(visible.text)"
       )
-      effects.observe(.ended(id, nil, at: effects.now))
+      effects.observe(.ended(id, nil))
       end(id, as: .committed(csn: commit.csn), &effects)
     }
   }
@@ -97,7 +97,7 @@ extension Server {
       effects.note("\(id) vacuums up to commit \(horizon), past the snapshot \(own) of \(other)")
     }
     conflicts.forgetCommitted(visible: visible.horizon)
-    effects.observe(.vacuumed(at: effects.now))
+    effects.observe(.vacuumed)
     if !isLeading { effects.send(.fetch(after: lastCommit), to: configuration.primary) }
   }
 }

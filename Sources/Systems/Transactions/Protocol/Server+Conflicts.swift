@@ -10,10 +10,7 @@ extension Server {
     guard concurrency == .optimistic || concurrency == .ssi else { return }
     let (id, range) = (request.transaction, request.statement.range)
     let ranges = predicate(of: request.statement, finding: rows)
-    guard concurrency == .ssi else {
-      transactions[existing: id].reads += ranges
-      return
-    }
+    guard concurrency == .ssi else { return transactions[existing: id].reads += ranges }
     let isAbsentKey = rows.isEmpty && range == range.lowerBound.alone
     if !(isAbsentKey && defects.contains(.noLockOnAbsentKey)) {
       for range in ranges { conflicts.lock(range, for: id) }
@@ -24,15 +21,19 @@ extension Server {
   }
 
   /// Who wrote versions within a range that a snapshot does not see: committed ones first.
+  @inline(__always)
   private func hiddenWriters(
     in range: Range<UInt64>, from snapshot: Snapshot, besides reader: TransactionID
   ) -> [(key: UInt64, writer: TransactionID)] {
-    var writers = versions.versions(in: range, hiddenFrom: snapshot).compactMap { key, version in
-      version.writer.map { (key: key, writer: $0) }
+    var writers: [(key: UInt64, writer: TransactionID)] = []
+    for (key, version) in versions.versions(in: range, hiddenFrom: snapshot) {
+      if let writer = version.writer { writers.append((key, writer)) }
     }
-    for (id, other) in zip(transactions.keys, transactions.values)
-    where id != reader && !other.isCommitting {
-      writers += other.writes.keys[other.writes.positions(in: range)].map { ($0, id) }
+    for place in transactions.keys.indices where !transactions.values[place].isCommitting {
+      for key in transactions.values[place].writes.keys
+      where range.contains(key) && transactions.keys[place] != reader {
+        writers.append((key, transactions.keys[place]))
+      }
     }
     return writers
   }

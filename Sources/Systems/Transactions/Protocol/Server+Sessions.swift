@@ -54,7 +54,7 @@ extension Server {
     let id = request.transaction
     transactions[existing: id].request = request
     transactions[existing: id].answer = nil
-    effects.observe(.admitted(request, at: effects.now))
+    effects.observe(.admitted(request))
     guard options.backendDelay > .zero else { return try execute(id, &effects) }
     // Failing early only saves work: `execute` checks again, atomically with the statement.
     if let reason = obstacle(to: id, &effects) { return abort(id, for: reason, &effects) }
@@ -79,6 +79,7 @@ extension Server {
     effects.send(.answer(answer(request, with: outcome)), to: request.transaction.client)
   }
 
+  @inline(__always)
   func answer(
     _ request: StatementRequest, with result: StatementResult, at snapshot: Snapshot = Snapshot()
   ) -> StatementAnswer {
@@ -101,7 +102,7 @@ extension Server {
     }
     effects.note("aborts \(id): \(reason.text)")
     conflicts.forget(id)
-    effects.observe(.ended(id, reason, at: effects.now))
+    effects.observe(.ended(id, reason))
     end(id, as: .aborted(reason), &effects)
   }
 
@@ -112,7 +113,7 @@ extension Server {
     guard let transaction = transactions[id] else { preconditionFailure("\(id) ends once") }
     transactions[id] = nil
     locks.release(id)
-    if sessions[id.client]?.transaction == id { sessions[id.client]?.outcome = outcome }
+    if sessions[id.client]?.transaction == id { sessions[existing: id.client].outcome = outcome }
     guard transaction.answer == nil else { return }
     effects.send(.answer(answer(transaction.request, with: outcome)), to: id.client)
   }

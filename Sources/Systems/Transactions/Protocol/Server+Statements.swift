@@ -19,6 +19,7 @@ extension Server {
   }
 
   /// Why a transaction cannot run its statement, if it cannot.
+  @inline(__always)
   func obstacle(
     to id: TransactionID, isResumed: Bool = false, _ effects: inout Effects<Message>
   ) -> AbortReason? {
@@ -110,11 +111,13 @@ extension Server {
   }
 
   /// The ranges that protect a read: the whole predicate, with the gaps between its rows.
+  @inline(__always)
   func predicate(of statement: Statement, finding rows: [Row]) -> [Range<UInt64>] {
     let isScan = statement.range.upperBound - statement.range.lowerBound > 1
     return isScan && defects.contains(.locksRowsOnly) ? rows.map(\.key.alone) : [statement.range]
   }
 
+  @inline(__always)
   private func lockRanges(
     for statement: Statement, finding rows: [Row], changes: Bool
   ) -> [Range<UInt64>] {
@@ -130,13 +133,13 @@ extension Server {
   }
 
   /// First-updater-wins; a writer that is not visible yet still holds its lock, and is waited for.
+  @inline(__always)
   private func hasWriteConflict(
     _ id: TransactionID, in ranges: [Range<UInt64>], _ effects: inout Effects<Message>
   ) -> Bool {
-    guard concurrency.isFirstUpdaterWins, let snapshot = transactions[existing: id].snapshot?.view
-    else {
-      return false
-    }
+    guard !ranges.isEmpty, concurrency.isFirstUpdaterWins,
+      let snapshot = transactions[existing: id].snapshot?.view
+    else { return false }
     for range in ranges {
       let newer = versions.versions(in: range, hiddenFrom: snapshot)
       guard let csn = newer.first(where: { visible.sees($0.version.csn) })?.version.csn else {

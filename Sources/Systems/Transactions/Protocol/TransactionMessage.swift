@@ -13,7 +13,7 @@ struct TransactionID: Comparable, Sendable, Visitable, SentenceSubject {
   }
 
   static func < (left: TransactionID, right: TransactionID) -> Bool {
-    (left.client, left.number) < (right.client, right.number)
+    left.client == right.client ? left.number < right.number : left.client < right.client
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
@@ -78,13 +78,13 @@ enum TransactionMessage: Sendable {
 enum ServerEvent: Sendable {
   /// It restarted with the commits up to this one.
   case recovered(csn: UInt64)
-  case admitted(StatementRequest, at: LocalTime)
+  case admitted(StatementRequest)
   case blocked(TransactionID)
   /// It wrote a commit, at a position if it uses the journal.
   case logged(TransactionID, csn: UInt64, until: JournalPosition?)
   /// It released a transaction's locks; without a reason, the transaction committed.
-  case ended(TransactionID, AbortReason?, at: LocalTime)
-  case vacuumed(at: LocalTime)
+  case ended(TransactionID, AbortReason?)
+  case vacuumed
 }
 
 extension TransactionMessage: WireMessage {

@@ -27,9 +27,17 @@ struct ObservedTransaction: Sendable {
   /// The statement that is running or waiting.
   var current: Statement? { isAnswered ? nil : statements.last }
 
-  mutating func admit(_ statement: Statement, now: LocalTime) {
+  /// Returns how many statements came before, and the incarnation that answered them.
+  mutating func admit(_ statement: Statement, now: LocalTime) -> (count: Int, epoch: Int?) {
+    if statements.isEmpty { statements.reserveCapacity(6) }
     statements.append(statement)
     (lastAdmitted, isAnswered, seenIdle) = (now, false, nil)
+    return (statements.count - 1, epoch)
+  }
+
+  mutating func answer(in epoch: Int, at snapshot: Snapshot) {
+    (isAnswered, isBlocked, self.epoch) = (true, false, epoch)
+    if statements.count == 1 { baseline = snapshot.horizon }
   }
 
   /// Whether one of its statements may hold or request a lock that conflicts with another's.

@@ -4,7 +4,7 @@ import ProtocolKit
 enum TransactionRule: Int, RuleName {
   case statementsRunOnce, readsMatchCommits, snapshotsAreFresh, commitsAreDurable, outcomeStands
   case abortHasCause, waitHasCause, deadlocksAreDetected, idleTransactionsEnd
-  case vacuumCatchesUp, replicaCatchesUp
+  case vacuumCatchesUp, replicaCatchesUp, oneWriterPerRow
 
   var rule: Rule {
     switch self {
@@ -57,6 +57,10 @@ enum TransactionRule: Int, RuleName {
       Rule(
         "replica-catches-up", "every replica ends with the commits from before the faults healed",
         because: "A replica that stops following serves ever older data.")
+    case .oneWriterPerRow:
+      Rule(
+        "one-writer-per-row", "under locking, no two open transactions have written one row",
+        because: "A write lock that ends before its transaction lets one update overwrite another.")
     }
   }
 }

@@ -4,19 +4,17 @@ import ProtocolKit
 /// The other side of safety: aborts and waits need a cause, and nothing is held forever.
 extension TransactionRules {
   mutating func judgeAbort(
-    of id: TransactionID, seenAs transaction: ObservedTransaction, for reason: AbortReason,
-    now: LocalTime
+    of id: TransactionID, seenAs transaction: ObservedTransaction, for reason: AbortReason
   ) throws(InvariantViolation) {
     try require(
-      .abortHasCause, that: hasCause(reason, for: id, seenAs: transaction, now: now),
+      .abortHasCause, that: hasCause(reason, for: id, seenAs: transaction),
       otherwise: "an abort for \(reason.text) had no cause",
       detail: "\(transaction.server) aborted \(id) for \(reason.text), which had not occurred")
   }
 
   /// Necessary conditions only: SSI and deadlock detection may abort more than they must.
   private func hasCause(
-    _ reason: AbortReason, for id: TransactionID, seenAs transaction: ObservedTransaction,
-    now: LocalTime
+    _ reason: AbortReason, for id: TransactionID, seenAs transaction: ObservedTransaction
   ) -> Bool {
     let (options, concurrency) = (store.options, transaction.concurrency)
     let others = open[transaction.server.denseIndex].values
@@ -50,7 +48,18 @@ extension TransactionRules {
     }
   }
 
-  mutating func judgeWaits(at node: NodeID) throws(InvariantViolation) {
+  /// A row's write lock lasts until its transaction ends, so a row has one uncommitted version.
+  mutating func judgeLock(
+    on key: UInt64, of id: TransactionID, at node: NodeID
+  ) throws(InvariantViolation) {
+    let all = open[node.denseIndex]
+    let holder = all.keys.first { $0 != id && all[existing: $0].writes.contains(key: key) }
+    try require(
+      .oneWriterPerRow, that: holder == nil, otherwise: "two open transactions wrote one row",
+      detail: "\(id) writes row \(key), whose lock \(holder ?? id) has not released")
+  }
+
+  private mutating func judgeWaits(at node: NodeID) throws(InvariantViolation) {
     let all = open[node.denseIndex]
     let blockers = { (id: TransactionID) -> [TransactionID] in
       guard all[id]?.isBlocked == true, let wanted = all[id]?.current else { return [] }
@@ -69,11 +78,11 @@ extension TransactionRules {
     }
   }
 
-  mutating func judgeIdle(at node: NodeID, now: LocalTime) throws(InvariantViolation) {
-    let timeout = store.options.idleTimeout
+  private mutating func judgeIdle(at node: NodeID) throws(InvariantViolation) {
+    let (timeout, now) = (store.options.idleTimeout, now)
     for (id, transaction) in open[node.denseIndex] where transaction.isAnswered {
       let since = transaction.seenIdle ?? now
-      open[node.denseIndex][id]?.seenIdle = since
+      open[node.denseIndex][existing: id].seenIdle = since
       try require(
         .idleTransactionsEnd, that: now - since < timeout,
         otherwise: "an idle transaction outlived its timeout",
@@ -81,7 +90,11 @@ extension TransactionRules {
     }
   }
 
-  mutating func judgeVacuum(of server: Server) throws(InvariantViolation) {
+  /// Vacuum is periodic, so all that must not last is judged with it.
+  mutating func judgeVacuum(of server: Server, wasIdle: Bool) throws(InvariantViolation) {
+    try judgeWaits(at: server.id)
+    try judgeIdle(at: server.id)
+    guard wasIdle, !server.isLeading || server.sender.flushed == server.lastCommit else { return }
     let (node, left) = (server.id, server.versions.chains.count + server.conflicts.entries.count)
     try require(
       .vacuumCatchesUp, counting: server.lastCommit > 0, that: left == 0,

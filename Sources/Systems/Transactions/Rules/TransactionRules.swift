@@ -18,16 +18,18 @@ struct TransactionRules: Invariants, RuleKeeper {
   var open: [SortedMap<TransactionID, ObservedTransaction>]
   private(set) var history: CommitHistory
   private var commits: SortedMap<NodeID, Commits> = SortedMap()
-  /// Where the commits that may not be durable yet are in the primary's journal.
-  private var positions: SortedMap<UInt64, JournalPosition> = SortedMap()
+  /// The commits in the primary's journal that a loss of power would take.
+  private var unsynced: DurableGhost<UInt64> = DurableGhost()
+  /// The monotonic clock of the node whose step is judged.
+  private(set) var now: LocalTime = LocalTime(nanoseconds: 0)
   private var acknowledged: UInt64 = 0
   /// The last commit that a client or a replica has learnt of.
   private var exposed: UInt64 = 0
   private var replicas: ReplicaProgress
   /// The answers of this event; they are judged after its observations.
   private var answers: [StatementAnswer] = []
-  /// The vacuum of this event, and whether no transaction was open during it.
-  private var vacuum: (at: LocalTime, wasIdle: Bool)?
+  /// Whether this event has vacuumed, and with no transaction open.
+  private var vacuum: (hasRun: Bool, wasIdle: Bool) = (false, false)
   /// The highest transaction number that each client has sent.
   private(set) var latest: SortedMap<NodeID, UInt64> = SortedMap()
   private var tally: (ended: Int, aborted: Int, blocked: Int) = (0, 0, 0)
@@ -46,7 +48,8 @@ struct TransactionRules: Invariants, RuleKeeper {
     var caveats = Caveats()
     if store.replicas.isEmpty { caveats.absent = [TransactionRule.replicaCatchesUp.rule.slug] }
     if [.none, .optimistic].contains(store.options.concurrency) {
-      caveats.absent += [TransactionRule.waitHasCause, .deadlocksAreDetected].map(\.rule.slug)
+      caveats.absent += [TransactionRule.waitHasCause, .deadlocksAreDetected, .oneWriterPerRow].map(
+        \.rule.slug)
     }
     caveats.watch(.loss, among: Int(acknowledged))
     if let loss, loss.isAllowed {
@@ -60,6 +63,12 @@ struct TransactionRules: Invariants, RuleKeeper {
       Metric("transactions that waited for a lock", hits: tally.blocked, of: tally.ended),
     ]
     return caveats
+  }
+
+  static var watchesSteps: Bool { true }
+
+  mutating func observe(step: MachineStep<TransactionMessage>) {
+    (now, vacuum) = (step.now, (false, false))
   }
 
   mutating func observeSend(of message: TransactionMessage, from sender: NodeID, to _: NodeID) {
@@ -77,7 +86,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     let server = node.denseIndex
     switch event {
     case .recovered(let csn): if node == store.primary { try recover(at: csn) }
-    case .admitted(let request, let now): try admit(request, at: node, now: now)
+    case .admitted(let request): try admit(request, at: node)
     case .blocked(let id):
       _ = try admitted(id, at: node)
       open[server][existing: id].isBlocked = true
@@ -89,21 +98,21 @@ struct TransactionRules: Invariants, RuleKeeper {
       let superseded = commits[id.client]?.lastIndex { $0.csn <= exposed } ?? 0
       commits[id.client]?.removeFirst(superseded)
       commits[id.client, default: []].append((id.number, csn))
-      positions[csn] = position
+      if let position { unsynced.write(csn, at: position) }
       open[server][existing: id].csn = csn
-    case .ended(let id, let reason, let now):
+    case .ended(let id, let reason):
       let transaction = try admitted(id, at: node)
       open[server][id] = nil
       tally.ended += 1
       if transaction.hasBlocked { tally.blocked += 1 }
       if let reason, reason != .rollback { tally.aborted += 1 }
-      if let reason { try judgeAbort(of: id, seenAs: transaction, for: reason, now: now) }
+      if let reason { try judgeAbort(of: id, seenAs: transaction, for: reason) }
       let isLogged = commits[id.client]?.contains { $0.number == id.number } ?? false
       try require(
         .outcomeStands, that: reason == nil ? isLogged || transaction.writes.isEmpty : !isLogged,
         otherwise: "a transaction's outcome contradicts the log",
         detail: "\(id) \(reason == nil ? "committed without" : "aborted after") a commit record")
-    case .vacuumed(let now): vacuum = (now, open[server].isEmpty)
+    case .vacuumed: vacuum = (true, open[server].isEmpty)
     }
   }
 
@@ -112,24 +121,18 @@ struct TransactionRules: Invariants, RuleKeeper {
   ) throws(InvariantViolation) {
     guard loss == nil else { return answers.removeAll() }
     guard node == store.primary || store.replicas.contains(node) else { return }
-    for answer in answers { try judge(answer, from: node) }
-    answers.removeAll(keepingCapacity: true)
-    while node == store.primary, let csn = positions.keys.first, csn <= exposed {
+    answers.reverse()
+    while let answer = answers.popLast() { try judge(answer, from: node) }
+    while node == store.primary, unsynced.takeDurable(through: synced) != nil {}
+    if let csn = unsynced.pending.first?.entry {
       try require(
-        .commitsAreDurable, that: positions.values[0] <= synced,
+        .commitsAreDurable, that: csn > exposed,
         otherwise: "a commit was exposed before it was durable",
         detail: "\(node) exposed commit \(csn) before its journal record was synced")
-      positions[csn] = nil
     }
-    if !store.replicas.isEmpty, let server = machine.first {
-      replicas.see(server, pollingAt: vacuum?.at)
-    }
-    guard let (now, wasIdle) = vacuum.take(), let server = machine.first else { return }
-    try judgeWaits(at: node)
-    try judgeIdle(at: node, now: now)
-    if wasIdle, !server.isLeading || server.sender.flushed == server.lastCommit {
-      try judgeVacuum(of: server)
-    }
+    guard vacuum.hasRun || !store.replicas.isEmpty, let server = machine.first else { return }
+    replicas.see(server, pollingAt: vacuum.hasRun ? now : nil)
+    if vacuum.hasRun { try judgeVacuum(of: server, wasIdle: vacuum.wasIdle) }
   }
 
   mutating func observeFiles(_ files: FilesOnDisk, at node: NodeID) throws(InvariantViolation) {
@@ -145,6 +148,7 @@ struct TransactionRules: Invariants, RuleKeeper {
   mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
     open[node.denseIndex].removeAll()
     replicas.crash(node)
+    if node == store.primary { unsynced.crash(journalEnd: journalEnd) }
   }
 
   mutating func observeHeal() { replicas.heal(at: exposed) }
@@ -160,7 +164,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     }
   }
 
-  private mutating func admit(_ request: StatementRequest, at node: NodeID, now: LocalTime)
+  private mutating func admit(_ request: StatementRequest, at node: NodeID)
     throws(InvariantViolation)
   {
     let (id, server) = (request.transaction, node.denseIndex)
@@ -171,8 +175,7 @@ struct TransactionRules: Invariants, RuleKeeper {
         server: node, concurrency: store.concurrency(at: node), began: now, acknowledged: known,
         baseline: settled, lastAdmitted: now)
     }
-    let count = open[server][existing: id].statements.count
-    let epoch = open[server][existing: id].epoch
+    let (count, epoch) = open[server][existing: id].admit(request.statement, now: now)
     try require(
       .statementsRunOnce, that: request.index == count && (count == 0 || request.epoch == epoch),
       otherwise: "a statement does not continue its transaction",
@@ -180,7 +183,6 @@ struct TransactionRules: Invariants, RuleKeeper {
         \(node) runs statement \(request.index + 1) of \(id), begun in incarnation \(request.epoch), \
         after \(count) statements of it in this incarnation
         """)
-    open[server][existing: id].admit(request.statement, now: now)
   }
 
   /// Twins of one server can both end a transaction.
@@ -205,7 +207,6 @@ struct TransactionRules: Invariants, RuleKeeper {
       otherwise: "a restart lost an exposed commit", detail: detail)
     history.truncate(after: csn)
     for client in commits.keys { commits[client]?.removeAll { $0.csn > csn } }
-    for lost in positions.keys where lost > csn { positions[lost] = nil }
   }
 
   private mutating func judge(_ answer: StatementAnswer, from node: NodeID)
@@ -235,6 +236,7 @@ struct TransactionRules: Invariants, RuleKeeper {
     let (id, snapshot, server) = (answer.transaction, answer.snapshot, node.denseIndex)
     // A retransmitted answer has been judged.
     guard let transaction = open[server][id], let statement = transaction.current else { return }
+    let (concurrency, acknowledged) = (transaction.concurrency, transaction.acknowledged)
     var rows = history.rows(in: statement.range, at: snapshot)
     for row in transaction.writes.values where statement.range.contains(row.key) { rows.apply(row) }
     let (expected, change) = statement.evaluate(on: rows)
@@ -246,19 +248,16 @@ struct TransactionRules: Invariants, RuleKeeper {
         snapshot \(snapshot.text) gives \(expected.sentence)
         """)
     try require(
-      .snapshotsAreFresh, that: snapshot.sees(transaction.acknowledged),
+      .snapshotsAreFresh, that: snapshot.sees(acknowledged),
       otherwise: "a snapshot lacks an acknowledged commit",
-      detail:
-        "\(id) got snapshot \(snapshot.text) after commit \(transaction.acknowledged) was acknowledged"
-    )
-    open[server][existing: id].isAnswered = true
-    open[server][existing: id].isBlocked = false
-    open[server][existing: id].epoch = answer.epoch
-    if transaction.statements.count == 1 { open[server][existing: id].baseline = snapshot.horizon }
-    guard transaction.concurrency != .none else {
+      detail: "\(id) got snapshot \(snapshot.text) after commit \(acknowledged) was acknowledged")
+    open[server][existing: id].answer(in: answer.epoch, at: snapshot)
+    guard concurrency != .none else {
       return history.add(change.map { [$0] } ?? [], at: snapshot.csn + 1)
     }
     exposed = max(exposed, snapshot.csn)
-    if let change { open[server][existing: id].writes[change.key] = change }
+    guard let change else { return }
+    open[server][existing: id].writes[change.key] = change
+    if concurrency != .optimistic { try judgeLock(on: change.key, of: id, at: node) }
   }
 }
