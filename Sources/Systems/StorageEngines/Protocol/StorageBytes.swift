@@ -27,6 +27,8 @@ extension [UInt8] {
   }
 
   mutating func append(entries: [StorageMutation]) {
+    // Without it a short record is moved several times.
+    if isEmpty { reserveCapacity(entries.reduce(8) { $0 + $1.size }) }
     append(count: entries.count)
     for entry in entries { append(entry: entry) }
   }
@@ -107,8 +109,10 @@ struct ByteCursor {
   }
 
   mutating func entries() throws(StorageFailure) -> [StorageMutation] {
+    let count: Int = try count()
     var entries: [StorageMutation] = []
-    for _ in 0..<(try count()) { entries.append(try entry()) }
+    entries.reserveCapacity(min(count, end - offset))
+    for _ in 0..<count { entries.append(try entry()) }
     return entries
   }
 

@@ -70,9 +70,7 @@ public struct StorageEngine: Sendable {
 
   /// Recovers from the node's files, or creates an empty store; call it once, in `start`.
   public mutating func open(_ effects: inout Effects<some WireMessage>) throws(StorageFailure) {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
-    try open(&io)
+    try StorageIO.borrow(from: &effects) { (io) throws(StorageFailure) in try open(&io) }
   }
 
   /// Applies a batch atomically, in order, and returns its number; reads see it at once.
@@ -83,44 +81,37 @@ public struct StorageEngine: Sendable {
   public mutating func write(
     _ batch: [StorageMutation], sync: Bool = true, _ effects: inout Effects<some WireMessage>
   ) throws(StorageFailure) -> UInt64 {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
-    return try write(batch, sync: sync, &io)
+    try StorageIO.borrow(from: &effects) { (io) throws(StorageFailure) in
+      try write(batch, sync: sync, &io)
+    }
   }
 
   /// The value of a key; nil if it has none.
   public mutating func get(
     _ key: UInt64, _ effects: inout Effects<some WireMessage>
   ) throws(StorageFailure) -> [UInt8]? {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
-    return try get(key, &io)
+    try StorageIO.borrow(from: &effects) { (io) throws(StorageFailure) in try get(key, &io) }
   }
 
   /// The keys of a range that have values, in ascending order.
   public mutating func scan(
     _ range: ClosedRange<UInt64>, _ effects: inout Effects<some WireMessage>
   ) throws(StorageFailure) -> [StorageRow] {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
-    return try scan(range, &io)
+    try StorageIO.borrow(from: &effects) { (io) throws(StorageFailure) in try scan(range, &io) }
   }
 
   /// Learns that a sync has ended; `durable` may advance, or `failure` be set.
   public mutating func fileSynced(_ sync: FileSync, _ effects: inout Effects<some WireMessage>) {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
-    fileSynced(sync, &io)
+    StorageIO.borrow(from: &effects) { fileSynced(sync, &$0) }
   }
 
   /// Learns that a sync failed; the host returns the response, which stops its process.
   public mutating func fileSyncFailed(
     _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<some WireMessage>
   ) -> JournalFailureResponse {
-    var io = StorageIO(borrowing: &effects)
-    defer { io.giveBack(to: &effects) }
     if configuration.defects.contains(.retriesSync),
-      lsm?.log.retry(sync, &io) ?? btree?.log.retry(sync, &io) ?? false
+      StorageIO.borrow(
+        from: &effects, for: { lsm?.log.retry(sync, &$0) ?? btree?.log.retry(sync, &$0) }) == true
     {
       return .carryOn
     }

@@ -13,18 +13,20 @@ struct StorageIO {
     (self.files, self.isNarrated) = (files, isNarrated)
   }
 
-  /// Moves the files out of a sink, so that writes do not copy them.
+  /// Moves the files out of a sink for one call, so that writes do not copy them.
   @inline(__always)
-  init(borrowing effects: inout Effects<some WireMessage>) {
-    files = effects.detachFiles() ?? Files(sectorSize: effects.sectorSize)
-    isNarrated = effects.isNarrated
-  }
-
-  @inline(__always)
-  func giveBack(to effects: inout Effects<some WireMessage>) {
-    effects.attach(files)
-    for mark in marks { effects.mark(mark) }
-    for note in notes { effects.note(note) }
+  static func borrow<Value, Failure>(
+    from effects: inout Effects<some WireMessage>,
+    for work: (inout StorageIO) throws(Failure) -> Value
+  ) throws(Failure) -> Value {
+    var io: StorageIO = StorageIO(
+      effects.detachFiles() ?? Files(sectorSize: effects.sectorSize), isNarrated: effects.isNarrated
+    )
+    let result: Result<Value, Failure> = Result { () throws(Failure) in try work(&io) }
+    for mark in io.marks { effects.mark(mark) }
+    for note in io.notes { effects.note(note) }
+    effects.attach(io.files)
+    return try result.get()
   }
 
   mutating func mark(_ place: StaticString) { marks.append(place) }

@@ -31,8 +31,8 @@ enum StorageAnswer: Hashable, Sendable {
 enum StorageDeed: Sendable {
   /// Recovery has succeeded, with this result.
   indirect case opened(StorageEngine)
-  /// A command has taken effect, or has read.
-  case executed(StorageCommand, RequestID, client: NodeID)
+  /// The command of this step's request has taken effect, or has read.
+  case executed
   case failed(StorageFailure)
 }
 

@@ -19,7 +19,7 @@ public struct StorageMutation: Hashable, Sendable {
     return Self.width(of: key) + Self.width(of: UInt64(length + 1)) + length
   }
 
-  private static func width(of number: UInt64) -> Int {
+  static func width(of number: UInt64) -> Int {
     max(1, (70 - number.leadingZeroBitCount) / 7)
   }
 }

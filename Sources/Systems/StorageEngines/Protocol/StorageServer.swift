@@ -87,14 +87,14 @@ struct StorageServer: StateMachine {
         try engine.write(batch + [.put(session, value)], sync: syncs, &effects)
       } catch {
         // A batch that was logged before the engine stopped may be there after recovery.
-        if engine.sequence == sequence { effects.observe(.executed(command, id, client: client)) }
+        if engine.sequence == sequence { effects.observe(.executed) }
         throw error
       }
       effects.note(
         Sentence("logs batch \(sequence)", about: [.batch(sequence)] + batch.map { .key($0.key) }))
       answer = .written
     }
-    effects.observe(.executed(command, id, client: client))
+    effects.observe(.executed)
     return answer
   }
 

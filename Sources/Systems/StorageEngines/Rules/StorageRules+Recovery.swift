@@ -16,7 +16,7 @@ extension StorageRules {
       let restart = Subject.restart(at: engine.sequence)
       loss = (
         "\(node) restarted without \(lost), from batch \(first) on\(about: restart)",
-        durabilityWaiver, nil
+        durabilityWaiver, instant
       )
     }
     var io = StorageIO(files.cached)
@@ -84,7 +84,7 @@ extension StorageRules {
     let (sequence, model, promised) = (recovered.sequence, model, promised)
     if durabilityWaiver == nil, promised > 0 {
       try require(
-        .durable, counting: promised > 0, that: sequence >= promised,
+        .durable, that: sequence >= promised,
         otherwise: "recovery lacks an acknowledged batch",
         detail: "\(who) lacks batch \(Subject.batch(sequence + 1)); "
           + "replies have covered all up to batch \(Subject.batch(promised))")

@@ -14,7 +14,7 @@ struct StorageRules: Invariants, RuleKeeper {
   }
 
   static var watchesMachines: Bool { false }
-  static var watchesClocks: Bool { true }
+  static var watchesSteps: Bool { true }
 
   var counts: RuleCounts<StorageRule> = RuleCounts()
   let configuration: StorageConfiguration
@@ -22,6 +22,8 @@ struct StorageRules: Invariants, RuleKeeper {
   /// The last batch that a reply has acknowledged or shown.
   var promised: UInt64 = 0
   /// What this event has brought: it is judged together with the files.
+  private(set) var instant: Instant = .start
+  private var request: (id: RequestID, command: StorageCommand, client: NodeID)?
   private var replies: [(id: RequestID, answer: StorageAnswer, client: NodeID)] = []
   private var deeds: [StorageDeed] = []
   private var reads: [Read] = []
@@ -30,8 +32,8 @@ struct StorageRules: Invariants, RuleKeeper {
   private var hasFailed: Bool = false
   var wasDamaged: Bool = false
   var isHeavilyDamaged: Bool = false
-  /// The first restart without acknowledged batches; its instant is known at the end of its event.
-  var loss: (detail: Sentence, setting: String, at: Instant?)?
+  /// The first restart without acknowledged batches.
+  var loss: (detail: Sentence, setting: String, at: Instant)?
   private var acknowledged: Int = 0
   var eventsUntilAudit: Int = 0
   var amplification: Amplification = Amplification()
@@ -64,8 +66,10 @@ struct StorageRules: Invariants, RuleKeeper {
 
   mutating func observe(_ machine: StorageServer, at node: NodeID, synced: JournalPosition) {}
 
-  mutating func observeClocks(after node: NodeID, clocks: some ClockReadings) {
-    if loss?.at == nil { loss?.at = clocks.instant }
+  mutating func observe(step: MachineStep<StorageMessage>) {
+    instant = step.instant
+    guard case .message(.request(let id, let command), let client) = step.input else { return }
+    request = (id, command, client)
   }
 
   mutating func observeSend(of message: StorageMessage, from sender: NodeID, to client: NodeID) {
@@ -105,32 +109,47 @@ struct StorageRules: Invariants, RuleKeeper {
     case .failed(let failure):
       hasFailed = true
       try judge(failure, on: files, of: "\(node)")
-    case .executed(.write(let batch), let id, let client):
+    case .executed: try judgeExecution(on: files, at: node)
+    }
+  }
+
+  private mutating func judgeExecution(on files: FilesOnDisk, at node: NodeID)
+    throws(InvariantViolation)
+  {
+    guard let (id, command, client) = request else { return }
+    let range: ClosedRange<UInt64>
+    switch command {
+    case .get(let key):
+      range = key...key
+      amplification.countGet(files.usage)
+    case .scan(let keys): range = keys
+    case .write(let batch):
       try require(
         .once, that: model.sessions[client]?.request ?? 0 < id.number,
         otherwise: "a write was applied twice, or after a later one of its client",
-        detail: "\(node) applies \(StorageCommand.write(batch)) of \(client) again")
+        detail: "\(node) applies \(command) of \(client) again")
       model.apply(batch, id: id, of: client)
       owed.due = model.sequence
       amplification.written += batch.reduce(0) { $0 + 8 + ($1.value?.count ?? 0) }
-    case .executed(.get(let key), let id, let client):
-      amplification.countGet(files.usage)
-      reads.append(
-        Read(client: client, id: id, rows: model.rows(in: key...key), sequence: model.sequence))
-    case .executed(.scan(let range), let id, let client):
-      reads.append(
-        Read(client: client, id: id, rows: model.rows(in: range), sequence: model.sequence))
+      return
     }
+    reads.append(
+      Read(client: client, id: id, rows: model.rows(in: range), sequence: model.sequence))
   }
 
   private mutating func judge(
     _ answer: StorageAnswer, to id: RequestID, of client: NodeID, at node: NodeID
   ) throws(InvariantViolation) {
+    // A failure is final: the engine's memory may be ahead of its files, or torn.
+    let hasFailed: Bool = hasFailed
+    try require(
+      .refusal, counting: hasFailed, that: (answer == .unavailable) == hasFailed,
+      otherwise: hasFailed
+        ? "the server served a request after a failure"
+        : "the server refused a request without a failure",
+      detail: "\(node) tells \(client) that it is \(hasFailed ? "available" : "unavailable")")
     switch answer {
-    case .unavailable:
-      try require(
-        .refusal, that: hasFailed, otherwise: "the server refused a request without a failure",
-        detail: "\(node) tells \(client) that it is unavailable")
+    case .unavailable: break
     case .written:
       let session = model.sessions[client] ?? StoreModel.Session()
       try require(

@@ -80,6 +80,7 @@ struct BTree: Sendable {
       }
     }
     var body: [UInt8] = []
+    body.reserveCapacity(256)
     for (number, change) in changes {
       body.append(count: number * 2 + (change.needsImage ? 1 : 0))
       if change.needsImage {
@@ -101,7 +102,9 @@ struct BTree: Sendable {
   private mutating func descend(
     to key: UInt64, _ io: inout StorageIO
   ) throws(StorageFailure) -> (leaf: Page, path: [Int]) {
-    var (page, path) = (try pool.page(0, &io), [0])
+    var (page, path): (Page, [Int]) = (try pool.page(0, &io), [])
+    path.reserveCapacity(4)
+    path.append(0)
     while !page.isLeaf {
       guard path.count < pool.versions.count else { throw Self.cycle }
       path.append(page.child(at: page.place(of: key)))
@@ -115,21 +118,21 @@ struct BTree: Sendable {
     _ entries: [StorageMutation], to number: Int, _ changes: inout SortedMap<Int, Change>,
     _ io: inout StorageIO
   ) throws(StorageFailure) -> [StorageMutation] {
-    var page = try pool.page(number, &io)
+    // The descent has just read it, and nothing is evicted within a batch.
+    guard var page = pool.take(number) else { preconditionFailure("a page on the path is cached") }
     if configuration.writesFullPages, page.lsn <= redo {
       changes[number, default: Change()].needsImage = true
     }
     page.lsn = log.sequence + 1
     for entry in entries { page.apply(entry) }
     changes[number, default: Change()].entries += entries
-    let parts = page.split(toFit: configuration.pageSize)
-    guard parts.count > 1 else {
+    guard !page.fits(in: configuration.pageSize) else {
       pool.update(number, to: page)
       return []
     }
     io.mark("page-split")
     var links: [StorageMutation] = []
-    for (place, part) in parts.enumerated() {
+    for (place, part) in page.split(toFit: configuration.pageSize).enumerated() {
       let target = place == 0 && number != 0 ? number : pool.versions.count
       pool.update(target, to: part)
       changes[target, default: Change()].needsImage = true
@@ -179,7 +182,7 @@ extension BTree {
         page = try Page(image: &record, lsn: lsn)
       } else {
         let entries = try record.entries()
-        page = if let page = pool.cached(number) { page } else { try recoverPage(number, &io) }
+        page = if let page = pool.take(number) { page } else { try recoverPage(number, &io) }
         if page.lsn < lsn {
           page.lsn = lsn
           for entry in entries { page.apply(entry) }

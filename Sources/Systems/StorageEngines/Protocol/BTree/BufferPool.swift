@@ -31,7 +31,13 @@ struct BufferPool: Sendable {
     frames.filter { $0.value.written < $0.value.page.lsn }.map { ($0.key, $0.value.page) }
   }
 
-  func cached(_ number: Int) -> Page? { frames[number]?.page }
+  /// Takes a cached page out until `update`, so that a change does not copy its entries.
+  mutating func take(_ number: Int) -> Page? {
+    guard frames.contains(key: number) else { return nil }
+    var page: Page = Page()
+    swap(&page, &frames[existing: number].page)
+    return page
+  }
 
   mutating func page(_ number: Int, _ io: inout StorageIO) throws(StorageFailure) -> Page {
     clock += 1

@@ -4,10 +4,17 @@ struct Page: Sendable {
   private static let overhead: Int = 18
 
   /// The batch that changed it last.
-  var lsn: UInt64 = 0
-  var isLeaf: Bool = true
+  var lsn: UInt64
+  let isLeaf: Bool
   /// Sorted by key; the values of an inner page are page numbers.
-  var entries: [StorageMutation] = []
+  private(set) var entries: [StorageMutation]
+  /// The bytes that the entries take in a file.
+  private var size: Int
+
+  init(lsn: UInt64 = 0, isLeaf: Bool = true, entries: [StorageMutation] = []) {
+    (self.lsn, self.isLeaf, self.entries) = (lsn, isLeaf, entries)
+    size = entries.reduce(0) { $0 + $1.size }
+  }
 
   /// The entry of an inner page that leads to a child.
   static func link(from key: UInt64, to child: Int) -> StorageMutation {
@@ -31,17 +38,19 @@ struct Page: Sendable {
   }
 
   mutating func apply(_ change: StorageMutation) {
-    guard change.value == nil else { return entries.set(change) }
     let place = entries.lowerBound(of: change.key)
-    if place < entries.count, entries[place].key == change.key { entries.remove(at: place) }
+    let isPresent: Bool = place < entries.count && entries[place].key == change.key
+    size += (change.value == nil ? 0 : change.size) - (isPresent ? entries[place].size : 0)
+    if change.value != nil { return entries.set(change) }
+    if isPresent { entries.remove(at: place) }
   }
 
-  func fits(in pageSize: Int) -> Bool { entries.reduce(Self.overhead) { $0 + $1.size } <= pageSize }
+  func fits(in pageSize: Int) -> Bool { Self.overhead + size <= pageSize }
 
   /// Halves it by bytes until every part fits; large values can make that three parts.
   func split(toFit pageSize: Int) -> [Page] {
     guard !fits(in: pageSize) else { return [self] }
-    let half = entries.reduce(0) { $0 + $1.size } / 2
+    let half = size / 2
     var (count, size) = (1, entries[0].size)
     while count < entries.count - 1, size + entries[count].size <= half {
       size += entries[count].size

@@ -58,12 +58,10 @@ struct LogFile: Sendable {
   var size: Int { written.offset - start.offset }
 
   mutating func append(_ body: [UInt8], _ io: inout StorageIO) throws(StorageFailure) {
-    var head: [UInt8] = []
-    head.append(number: written.sequence + 1)
     var record: [UInt8] = []
-    record.reserveCapacity(head.count + body.count + 8)
-    record.append(word: UInt32(head.count + body.count))
-    record += head
+    record.reserveCapacity(body.count + 18)
+    record.append(word: UInt32(StorageMutation.width(of: written.sequence + 1) + body.count))
+    record.append(number: written.sequence + 1)
     record += body
     record.seal(at: BlockPlace(file: number, offset: written.offset))
     try io.write(record, to: name, at: written.offset)
@@ -79,9 +77,9 @@ struct LogFile: Sendable {
     guard flush == nil, synced.offset < wanted || verifiesTail && marked.offset < synced.offset
     else { return }
     // A damaged copy is repaired by a sync of its own, so that a torn write cannot take the other.
-    let copies =
-      badCopy.map { [$0] } ?? (marked.offset < synced.offset ? [0, io.files.sectorSize] : [])
-    for offset in copies {
+    for copy in 0..<2 {
+      let offset: Int = copy * io.files.sectorSize
+      guard badCopy.map({ $0 == offset }) ?? (marked.offset < synced.offset) else { continue }
       var mark: [UInt8] = []
       mark.append(word: UInt32(synced.offset))
       mark.seal(at: BlockPlace(file: number, offset: offset))
