@@ -158,6 +158,16 @@ public struct Effects<Message: WireMessage>: Sendable {
     choiceCount += 1
     return randomness.draw(.nodeChoice, UInt64(node.index), choiceCount)
   }
+
+  /// A choice of a number below `count`: random in a simulation, while an exhaustive search tries each.
+  public mutating func choose(among count: Int) -> Int {
+    precondition(count > 0, "a choice needs an alternative")
+    guard var choices = EnumeratedChoices(choiceCount: choiceCount) else {
+      return Int(choose().below(UInt64(count)))
+    }
+    defer { choiceCount = choices.choiceCount }
+    return Int(choices.choose(among: UInt64(count), on: randomness.seed))
+  }
 }
 
 /// Machines inside machines: one with messages of its own takes part in a larger cluster.

@@ -20,6 +20,13 @@ public struct InvariantViolation: Error, Hashable, Sendable {
     self.kind = kind
     self.detail = detail
   }
+
+  /// A machine cannot read what it has written itself.
+  package init(_ failure: RecoveryFailure, at node: NodeID) {
+    self.init(
+      property: "recovery", kind: "a node refused its own journal",
+      detail: "\(node) refused journal record \(failure.position.count): \(failure.reason)")
+  }
 }
 
 /// Rules that must hold after every event, with the ghost state needed to check them.
@@ -194,7 +201,7 @@ public protocol ClockReadings {
 }
 
 /// The invariants of a machine that promises nothing.
-public struct NoInvariants<Machine: StateMachine>: Invariants {
+public struct NoInvariants<Machine: StateMachine>: Invariants, Hashable {
   /// No rules.
   public static var rules: [Rule] { [] }
 

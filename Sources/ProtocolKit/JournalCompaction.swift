@@ -3,7 +3,7 @@
 /// Not before: a loss of power would take the copy, and the old part would be gone already.
 public struct JournalCompaction: Sendable {
   /// The last record of the old part, and the last of its copy.
-  private var superseded: (through: JournalPosition, once: JournalPosition)?
+  private(set) var superseded: (through: JournalPosition, once: JournalPosition)?
 
   /// Creates one with nothing to forget.
   public init() {}

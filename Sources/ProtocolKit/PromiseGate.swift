@@ -2,7 +2,7 @@
 ///
 /// Who answers before its journal is synced promises what a loss of power takes back.
 public struct PromiseGate<Message: WireMessage>: Sendable {
-  private struct Held: Sendable {
+  fileprivate struct Held: Sendable {
     let until: JournalPosition
     let message: Message
     let recipient: NodeID
@@ -36,3 +36,9 @@ public struct PromiseGate<Message: WireMessage>: Sendable {
     }
   }
 }
+
+extension PromiseGate.Held: Equatable where Message: Equatable {}
+extension PromiseGate.Held: Hashable where Message: Hashable {}
+
+extension PromiseGate: Equatable where Message: Equatable {}
+extension PromiseGate: Hashable where Message: Hashable {}

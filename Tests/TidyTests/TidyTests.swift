@@ -81,6 +81,8 @@ struct TidyTests {
       "Sources/Determinism/Numbering.swift": "uses hashValue",
       "Sources/Histories/Specifications/TextStoreSpecification.swift": "uses Hasher",
       "Sources/Histories/Specifications/GrowingList.swift": "uses Hasher",
+      "Sources/ProtocolKit/StateIdentity.swift": "uses Hasher",
+      "Sources/ProtocolKit/Rules/DurableGhost.swift": "uses Hasher",
       "Sources/Simulation/Faults/Fault.swift": "uses Hasher",
       "Sources/Simulation/Faults/FaultKind.swift": "uses Hasher",
     ]

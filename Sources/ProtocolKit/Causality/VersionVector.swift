@@ -4,7 +4,7 @@ public import Determinism
 ///
 /// Parker and others, *Detection of Mutual Inconsistency in Distributed Systems* (1983). Comparing and
 /// merging cost O(n) for n actors.
-public struct VersionVector: Sendable, Equatable {
+public struct VersionVector: Sendable, Hashable {
   /// How two pasts relate.
   public enum Relation: Hashable, Sendable {
     /// Both know the same.

@@ -3,7 +3,7 @@ public import Determinism
 /// A request of a client until it is answered: where it goes next, after redirects and timeouts.
 ///
 /// The client keeps the timers and makes the messages (Ongaro's dissertation, sections 6.2 and 6.3).
-public struct OpenRequest: Sendable {
+public struct OpenRequest: Hashable, Sendable {
   /// The pause before a client asks again when no server knows a leader.
   public static var defaultBackoff: ClosedRange<Nanoseconds> {
     Nanoseconds.milliseconds(1)...Nanoseconds.milliseconds(20)

@@ -1,5 +1,5 @@
 /// Numbers the requests of one client, each but once in all its lives.
-public struct RequestCounter: Sendable {
+public struct RequestCounter: Hashable, Sendable {
   private var count: UInt64
 
   /// Creates the counter of one life of a client: the number of lives that it had before.

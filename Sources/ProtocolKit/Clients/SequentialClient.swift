@@ -4,7 +4,7 @@ public import Histories
 ///
 /// Whether an operation without an answer took effect is unknown, and stays possible for ever. So the
 /// client goes on under the name of another process, as if the old one still waited for its answer.
-public struct SequentialClient: Sendable {
+public struct SequentialClient: Hashable, Sendable {
   /// Its place among all clients, from zero.
   public let place: Int
 

@@ -109,3 +109,6 @@ public struct GroupRules<Member: StateMachine>: CompositeRules {
     for place in groups.indices { try groups[place].observe(event: event) }
   }
 }
+
+extension Groups: Equatable where Member: Equatable {}
+extension Groups: Hashable where Member: Hashable {}

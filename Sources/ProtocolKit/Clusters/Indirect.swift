@@ -31,3 +31,6 @@ extension Indirect: CustomReflectable {
   /// The machine's own fields.
   public var customMirror: Mirror { Mirror(reflecting: wrapped) }
 }
+
+extension Indirect: Equatable where Machine: Equatable {}
+extension Indirect: Hashable where Machine: Hashable {}

@@ -69,3 +69,4 @@ public struct MemberMap<Value: Sendable>: Sendable {
 }
 
 extension MemberMap: Equatable where Value: Equatable {}
+extension MemberMap: Hashable where Value: Hashable {}

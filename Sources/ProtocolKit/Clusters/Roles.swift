@@ -137,3 +137,6 @@ where First.Message == Rest.Message {
     return "timer \(timer.rawValue)"
   }
 }
+
+extension Roles: Equatable where First: Equatable, Rest: Equatable {}
+extension Roles: Hashable where First: Hashable, Rest: Hashable {}

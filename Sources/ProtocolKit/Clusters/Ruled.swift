@@ -70,3 +70,9 @@ where Extra.Machine == Cluster {
     try extra.observe(event: event)
   }
 }
+
+extension Ruled: Equatable where Cluster: Equatable {}
+extension Ruled: Hashable where Cluster: Hashable {}
+
+extension JointRules: Equatable where Cluster.Rules: Equatable, Extra: Equatable {}
+extension JointRules: Hashable where Cluster.Rules: Hashable, Extra: Hashable {}

@@ -110,3 +110,6 @@ public struct EmbeddedRules<Machine: EmbeddingHost>: CompositeRules {
     }
   }
 }
+
+extension EmbeddedRules: Equatable where Machine.Link.Inner.Rules: Equatable {}
+extension EmbeddedRules: Hashable where Machine.Link.Inner.Rules: Hashable {}

@@ -100,3 +100,6 @@ where Machine.Message: Promising {
     durable[node.denseIndex] = []
   }
 }
+
+extension DurablePromises: Equatable where Machine.Message.Record: Equatable {}
+extension DurablePromises: Hashable where Machine.Message.Record: Hashable {}
