@@ -34,12 +34,12 @@ let lines: [SwiftSetting] = [
   .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
-/// The scheduler of async code runs under `swift test`, which builds in debug.
+/// The scheduler of async code and the exhaustive search run under `swift test`, which builds in debug.
 let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
 
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
-  if layer == "OrreryConcurrency" { return scheduling }
+  if ["OrreryConcurrency", "OrreryExhaustion"].contains(layer) { return scheduling }
   return thin.contains(layer) ? unoptimized : inner.contains(layer) ? specialized : []
 }
 
@@ -90,12 +90,19 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
+  (
+    "OrreryExhaustion",
+    [
+      "Exploration", "Text", "PropertyCheckers", "Checking", "Simulation", "ProtocolKit",
+      "Histories", "Determinism",
+    ]
+  ),
   ("Catalog", ["Maelstrom", "SystemKit"]),
   (
     "Reporting",
     [
       "Terminal", "Traces", "Exploration", "Checking", "Histories", "Simulation", "ProtocolKit",
-      "Determinism", "OrreryPlatform",
+      "Determinism", "OrreryPlatform", "OrreryExhaustion",
     ]
   ),
   (
@@ -103,15 +110,19 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     [
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
-      "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform",
+      "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
     ]
   ),
   (
     "OrreryKit",
     [
       "SystemKit", "Workloads", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
-      "Simulation", "ProtocolKit", "Histories", "Determinism",
+      "Simulation", "ProtocolKit", "Histories", "Determinism", "OrreryExhaustion",
     ]
+  ),
+  (
+    "OrreryModels",
+    ["OrreryKit", "OrreryExhaustion", "SystemKit", "ProtocolKit", "Histories", "Determinism"]
   ),
   ("OrreryScripting", ["ProtocolKit", "Histories", "Determinism"]),
   ("OrreryReplay", ["Terminal", "OrreryPlatform"]),
@@ -123,8 +134,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryTesting",
     [
       "OrreryKit", "OrreryScripting", "OrreryReplay", "Reporting", "Terminal", "OrreryPlatform",
-      "SystemKit",
-      "Exploration",
+      "SystemKit", "OrreryExhaustion", "Exploration",
       "Scenarios", "Text", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
@@ -271,6 +281,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
   ),
   ("OrreryPlatformTests", ["OrreryPlatform"]),
   ("OrreryTestingTests", ["OrreryTesting"]),
+  ("OrreryExhaustionTests", ["OrreryExhaustion", "OrreryModels", "OrreryTesting", "ProtocolKit"]),
 ]
 
 /// A test target that depends on one of these is not built: the tests of the catalog and of the program
@@ -321,7 +332,7 @@ let otherTargets: [Target] = [
   .target(name: "OrreryHooks"),
   .executableTarget(
     name: "orrery",
-    dependencies: ["Catalog", "OrreryCommands"],
+    dependencies: ["Catalog", "OrreryCommands", "OrreryModels"],
     swiftSettings: strict + lines, linkerSettings: standalone),
   .executableTarget(
     name: "orrery-raft",
@@ -369,6 +380,7 @@ let package = Package(
       targets: [
         "OrreryCommands", "OrreryKit", "SystemKit", "Workloads", "Exploration", "Scenarios", "Text",
         "Simulation", "PropertyCheckers", "Checking", "ProtocolKit", "Histories", "Determinism",
+        "OrreryExhaustion",
       ]),
     .executable(name: "orrery", targets: ["orrery"]),
     .executable(name: "orrery-raft", targets: ["orrery-raft"]),

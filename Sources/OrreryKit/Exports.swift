@@ -3,6 +3,7 @@
 @_exported public import Checking
 @_exported public import Determinism
 @_exported public import Exploration
+@_exported public import OrreryExhaustion
 @_exported public import PropertyCheckers
 @_exported public import ProtocolKit
 @_exported public import Scenarios

@@ -3,8 +3,11 @@ import OrreryKit
 import ProtocolKit
 
 /// What an invariant throws in place of returning false, to say what is wrong.
-public struct Violation: Error {
+public struct Violation: Error, CustomStringConvertible {
   let detail: Sentence
+
+  /// What is wrong.
+  public var description: String { detail.text }
 
   /// Creates a violation; its first sentence becomes the headline of the story.
   public init(_ detail: Sentence) {

@@ -147,3 +147,23 @@ public struct TraceRecorder: Sendable {
     add(.leads(node, leads))
   }
 }
+
+/// The record of events that no simulator has run, such as the path of an exhaustive search.
+extension TraceRecorder {
+  /// Creates a record without events.
+  package static var ofPath: TraceRecorder { TraceRecorder(level: .events) }
+
+  /// Adds an event, and whether its node claims to lead afterwards.
+  package mutating func append(
+    _ kind: EventKind, at node: NodeID, instant: Instant, cause: EventID,
+    content: TraceEvent.Content, details: [TraceNote], leads: Bool
+  ) -> EventID {
+    let id: EventID = EventID(UInt64(events.count + 1))
+    record(
+      TraceEvent(
+        id: id, instant: instant, kind: kind, node: node, cause: cause, content: content,
+        details: details))
+    noteRole(of: node, leads: leads)
+    return id
+  }
+}

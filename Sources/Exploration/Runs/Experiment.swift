@@ -75,10 +75,40 @@ public struct RunRecord: Sendable {
   public var metrics: [Metric] = []
   /// The last changes of the fields that a violation involves, if they were looked for.
   package internal(set) var fieldChanges: [FieldChange] = []
+  /// The `machines` of an `UntimedPath`; nil for a run of the simulator.
+  package internal(set) var pathMachines: [(any StateMachine)?]?
+
+  /// Whether its instants only number its steps.
+  package var isUntimed: Bool { pathMachines != nil }
 
   /// Takes the finding back, which leaves the run undecided for a reason.
   package mutating func withdrawFinding(because reason: String) {
     outcome.withdrawFinding(because: reason)
     evidence = nil
+  }
+}
+
+/// A path through an untimed world, as an exhaustive search finds one.
+///
+/// Its instants only number its steps, one a millisecond.
+package struct UntimedPath: Sendable {
+  /// What is wrong at the end of a path.
+  package enum Flaw: Sendable {
+    /// A rule is broken, by the last event or by the state at rest.
+    case rule(InvariantViolation, rationale: String?, isAtEnd: Bool)
+    /// A judge rejects the history.
+    case history(HistoryJudge)
+  }
+
+  package var recorder: TraceRecorder = .ofPath
+  package var history: History = History()
+  /// For each event the machine of its node afterwards; nil if the node is down.
+  package var machines: [(any StateMachine)?] = []
+
+  package init() {}
+
+  /// The record of a run along the path, from which a story and a page can be made.
+  package func record(in cluster: ClusterShape, named name: String, flaw: Flaw) -> RunRecord {
+    RunRecord(of: self, in: cluster, named: name, flaw: flaw)
   }
 }

@@ -109,6 +109,23 @@ public struct HistoryJudge: Sendable {
   }
 }
 
+extension HistoryJudge {
+  /// The judge of linearizability against a model.
+  package init(of model: Model) {
+    self.init("linearizable", isPrefixClosed: true) { (history) throws(SpecificationError) in
+      var assessment: Assessment = Assessment(try model.check(history))
+      // A history about one object has no key to name.
+      if assessment.explanation?.key == Value.none { assessment.explanation?.key = nil }
+      return assessment
+    }
+  }
+
+  /// What the judge says about a history.
+  package func assess(_ history: History) throws(SpecificationError) -> Assessment {
+    try examine(history)
+  }
+}
+
 extension Assessment {
   /// The answer for a history that gave a judge nothing to decide: neither a pass nor a doubt.
   package static var unexercised: Assessment {

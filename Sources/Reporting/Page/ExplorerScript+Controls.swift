@@ -153,7 +153,7 @@ extension ExplorerScript {
         this.whole.replaceChildren(overview(this.data, this.whole.clientWidth, row.time, time => this.jump(time)));
         if (!this.hasEvents) return;
         const cause = events.cause(event);
-        this.details.replaceChildren(make("p", {}, make("b", {}, `#${event}`), ` at ${ms(row.time, 3)} ms: `,
+        this.details.replaceChildren(make("p", {}, make("b", {}, `#${event}`), ` at ${moment(row.time, 3)}: `,
           events.has(event) ? events.text(event) : row.label, " ",
           events.has(cause) && make("button", { type: "button", title: events.text(cause),
             onclick: () => this.select(cause) }, `caused by #${cause}`)),

@@ -78,7 +78,7 @@ extension ExplorerScript {
             make("text", { x, y: 30, class: "role" }, fitted(role, this.pitch))];
         });
         return make("svg", { class: "head", width: this.width, height: 36, "aria-hidden": "true" },
-          make("text", { x: this.axis - 6, y: 30, class: "time" }, "ms ↓"), names);
+          make("text", { x: this.axis - 6, y: 30, class: "time" }, isUntimed ? "step ↓" : "ms ↓"), names);
       }
 
       body(select) {
@@ -100,7 +100,7 @@ extension ExplorerScript {
           make("rect", { class: "shade", x: this.x(lane) - width / 2, y, width, height, rx: 3 }));
         const name = fitted(classes(fault.name, fault.text), height - 8) || (height > 14 && fault.name) || "";
         return make("g", { class: "fault " + fault.kind, "data-from": fault.from },
-          make("title", {}, `${classes(fault.name, fault.text)}, ${ms(fault.begins)} to ${ms(fault.ends)} ms`), shades,
+          make("title", {}, `${classes(fault.name, fault.text)}, ${ms(fault.begins)} to ${moment(fault.ends)}`), shades,
           make("rect", { class: "track", x, y, width: 13, height, rx: 3 }),
           make("text", { class: "name", transform: `translate(${x + 3} ${y + 4}) rotate(90)` }, name));
       }

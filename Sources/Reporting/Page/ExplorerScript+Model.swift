@@ -18,8 +18,12 @@ extension ExplorerScript {
     const classes = (...names) => names.filter(name => name).join(" ");
     const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
     const unique = items => [...new Set(items)];
-    const ms = (time, digits = 1) => (time / 1e3).toFixed(digits);
-    const duration = time => time < 1e3 ? time + " µs" : time < 1e6 ? ms(time, time < 1e4 ? 1 : 0) + " ms"
+    // The times of an exhaustive search only number its steps.
+    const isUntimed = document.querySelector("[data-untimed]") != null;
+    const ms = (time, digits = 1) => (time / 1e3).toFixed(isUntimed ? 0 : digits);
+    const moment = (time, digits) => isUntimed ? "step " + ms(time) : ms(time, digits) + " ms";
+    const duration = time => isUntimed ? ms(time) + " steps" : time < 1e3 ? time + " µs"
+      : time < 1e6 ? ms(time, time < 1e4 ? 1 : 0) + " ms"
       : (time / 1e6).toFixed(2) + " s";
 
     const ruler = document.createElement("canvas").getContext("2d");

@@ -97,10 +97,11 @@ struct PageData: Encodable {
         event, at: place - first + 1, cause: event.cause == .genesis ? 0 : place - event.cause.place
       )
     }
-    guard let diary, total > 0 else { return }
-    let changes = diary.changes(
+    guard total > 0 else { return }
+    let replayed = diary?.changes(
       upTo: violation ?? total, story: Set(self.story?.rows.map { Int($0.event) } ?? []),
       actors: self.story?.lanes.map { NodeID($0) } ?? [])
+    guard let changes = replayed ?? StateChanges(along: record) else { return }
     stateRange = [changes.from, changes.to]
     var previous = 0
     for change in changes.all {

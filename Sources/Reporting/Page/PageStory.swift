@@ -45,13 +45,14 @@ struct PageStory: Encodable {
     var rows = story.diagram.rows.compactMap { drawn -> Row? in
       guard drawn.kind != .fault, let event = recorded(drawn.event) else { return nil }
       var row = Row(event)
-      if drawn.kind == .lost { row.sent = row.event }
+      // On an untimed path a loss is a step of its own, and not part of the one that sent the message.
+      if drawn.kind == .lost, !record.isUntimed { row.sent = row.event }
       (row.kind, row.lane, row.from) = (drawn.kind, lane(drawn.node), lane(drawn.from))
       (row.label, row.note, row.isViolation) = (drawn.label, drawn.note, drawn.is_violation)
       return row
     }
     for (number, step) in zip(1..., story.happened) {
-      if let place = rows.firstIndex(where: { $0.event == step.event && $0.kind != .lost }) {
+      if let place = rows.firstIndex(where: { $0.event == step.event && $0.sent != $0.event }) {
         rows[place].step = rows[place].step ?? number
       } else if let event = recorded(step.event) {
         var row = Row(event)

@@ -14,14 +14,17 @@ public struct RunPage {
   /// the states of its nodes.
   public init(_ record: RunRecord, story: Story?, diary: StateDiary? = nil, replay: String) {
     let outcome = record.outcome
-    let title = "\(outcome.scenario) \(RunReport.seedText(outcome.seed))"
+    let title =
+      record.isUntimed
+      ? outcome.scenario : "\(outcome.scenario) \(RunReport.seedText(outcome.seed))"
     let verdict =
       story?.headline ?? outcome.finding.map { "\($0.property): \($0.kind)" }
       ?? outcome.passSummary
     let data = PageData(record, story: story, diary: diary)
     let facts = [
       outcome.finding.map { "violates <b>\(HTMLPage.escaped($0.property))</b>" },
-      TextLayout.counted(outcome.events, noun: "event"), "digest \(outcome.digest)",
+      TextLayout.counted(outcome.events, noun: "event"),
+      record.isUntimed ? "a shortest counterexample" : "digest \(outcome.digest)",
       HTMLPage.command(replay),
     ]
     let remarks = [
@@ -36,7 +39,10 @@ public struct RunPage {
           + (remarks.compactMap(\.self) + outcome.allowedAnomalies).map(HTMLPage.escaped),
         main: [StorySection.explorer(story, data: data)]
           + (story.map { [StorySection.clients($0, of: record), StorySection.blame($0)] } ?? [])
-          + [PerformancePlots(record, faults: data.faults).html, Self.properties(of: outcome)],
+          + [
+            record.isUntimed ? "" : PerformancePlots(record, faults: data.faults).html,
+            Self.properties(of: outcome),
+          ],
         scripts: ExplorerScript.element
       ).text
   }

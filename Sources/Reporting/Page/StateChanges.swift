@@ -1,3 +1,5 @@
+import Determinism
+import Exploration
 import ProtocolKit
 import Simulation
 import Terminal
@@ -36,22 +38,43 @@ struct StateChanges {
     (self.from, self.to) = (from, to)
   }
 
+  /// The changes on the path of an exhaustive search; nil for a run of the simulator.
+  init?(along record: RunRecord) {
+    guard let machines = record.pathMachines else { return nil }
+    self.init(from: 1, to: machines.count)
+    for (event, machine) in zip(record.recorder.events, machines) {
+      look(
+        at: event.node, in: Int(event.id.number), status: machine == nil ? .down : .up,
+        isThorough: true,
+        view: machine.flatMap { StateTree.view(in: $0) },
+        leaves: machine.map { StateTree.leaves(of: $0) } ?? [])
+    }
+  }
+
   /// Notes what has changed at a node; one that is down keeps its last state.
   ///
   /// A thorough look compares old log entries too, and the fields of a machine that has a view.
   mutating func look(at node: NodeID, in world: Simulator, isThorough: Bool) {
-    let (event, status) = (Int(world.eventCount), world.status(of: node))
+    look(
+      at: node, in: Int(world.eventCount), status: world.status(of: node), isThorough: isThorough,
+      view: world.stateView(of: node), leaves: world.stateLeaves(of: node))
+  }
+
+  private mutating func look(
+    at node: NodeID, in event: Int, status: NodeView.Status, isThorough: Bool,
+    view: @autoclosure () -> StateView?, leaves: @autoclosure () -> [StateTree.Leaf]
+  ) {
     if statuses.updateValue(status.rawValue, forKey: node) != status.rawValue {
       all.append(Change(event: event, node: node, key: "status", value: status.rawValue))
     }
     guard status != .down else { return }
-    let view = world.stateView(of: node)
+    let view = view()
     if let view {
       views[node] = note(Self.values(of: view), at: node, in: event, after: views[node] ?? [:])
       for log in view.logs { note(log, at: node, in: event, isThorough: isThorough) }
     }
     guard view == nil || isThorough else { return }
-    let leaves = world.stateLeaves(of: node).map {
+    let leaves = leaves().map {
       (Self.joined(["field"] + $0.path), Self.part($0.text))
     }
     fields[node] = note(leaves, at: node, in: event, after: fields[node] ?? [:])

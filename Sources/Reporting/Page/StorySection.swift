@@ -9,7 +9,7 @@ enum StorySection {
   /// The steps and the verdict as text, and the data from which the script adds the diagram and the state.
   static func explorer(_ story: Story?, data: PageData) -> String {
     """
-    <div class="lab">
+    <div class="lab"\(story?.diagram.is_untimed == true ? " data-untimed" : "")>
     <div class="steps">\(story.map(steps) ?? "")</div>
     <noscript><p>The diagram, the events and the state of the nodes need JavaScript.</p></noscript>
     \(data.element)
@@ -19,7 +19,8 @@ enum StorySection {
 
   private static func steps(of story: Story) -> String {
     let items = story.happened.map { step in
-      "<li data-event=\"\(step.event)\"><time>\(StoryWords.milliseconds(step.ns)) ms</time> "
+      let time = story.diagram.is_untimed == true ? "" : story.diagram.time(step.ns)
+      return "<li data-event=\"\(step.event)\"><time>\(time)</time> "
         + "<span>\(HTMLPage.escaped(step.text))</span></li>"
     }
     return """
@@ -35,11 +36,11 @@ enum StorySection {
   /// The operations on which the verdict rests, with the longest valid order if none fits them all.
   static func clients(_ story: Story, of record: RunRecord) -> String {
     let rows = story.clients.map { seen in
-      let end = seen.answered_ns.map { "\(StoryWords.milliseconds($0)) ms" } ?? "never"
+      let end = seen.answered_ns.map(story.diagram.time) ?? "never"
       let answer = seen.answer + (seen.is_impossible ? " (impossible)" : "")
       return (
         kind: seen.is_impossible ? "violated" : "operation",
-        cells: [seen.node, seen.text, "\(StoryWords.milliseconds(seen.asked_ns)) ms", end, answer]
+        cells: [seen.node, seen.text, story.diagram.time(seen.asked_ns), end, answer]
       )
     }
     let headings = ["client", "operation", "invoked", "completed", "result"]

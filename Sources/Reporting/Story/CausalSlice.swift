@@ -65,6 +65,13 @@ struct CausalSlice {
     horizon = record.evidence?.essential == nil ? 0 : roots.first ?? 0
     let ranking = Highlights(of: record, through: roots.last ?? 0)
     relevance = Relevance(ranking: ranking)
+    guard !record.isUntimed else {
+      // A shortest path has no step to spare; a silent start shares the instant of the event before it.
+      places = events.indices.filter { [events] in
+        events[$0].instant > ($0 == 0 ? .start : events[$0 - 1].instant)
+      }
+      return
+    }
     guard let last = roots.last else { return }
     guard trail.isEmpty else {
       follow(trail, withSenders: !record.world.hasHosts)

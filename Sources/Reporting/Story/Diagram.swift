@@ -72,4 +72,16 @@ public struct Diagram: Codable, Hashable, Sendable {
   public var borders: [Border]
   /// Nodes that take part but found no room.
   public var omitted_lanes: [String]
+  /// True if its times only number its steps, one a millisecond, as in an exhaustive search; otherwise null.
+  public var is_untimed: Bool?
+
+  /// A time as a column shows it: the number of a step, or milliseconds.
+  func number(of ns: UInt64) -> String {
+    is_untimed == true ? "\(ns / 1_000_000)" : StoryWords.milliseconds(ns)
+  }
+
+  /// A time with its unit.
+  func time(_ ns: UInt64) -> String {
+    is_untimed == true ? "step \(number(of: ns))" : "\(number(of: ns)) ms"
+  }
 }

@@ -44,7 +44,8 @@ struct DiagramText {
 
   private var heading: String {
     var canvas = Canvas(width: width)
-    canvas.put("ms", at: Self.timeWidth - 2)
+    let unit = diagram.is_untimed == true ? "step" : "ms"
+    canvas.put(unit, at: Self.timeWidth - unit.count)
     for (lane, name) in diagram.lanes.enumerated() {
       canvas.put(name, at: max(0, column(lane) - name.count / 2))
     }
@@ -68,7 +69,7 @@ struct DiagramText {
   private func canvas(_ row: Diagram.Row, showsTime: Bool = true) -> Canvas {
     var canvas = Canvas(width: width)
     if showsTime {
-      let time = StoryWords.milliseconds(row.ns)
+      let time = diagram.number(of: row.ns)
       canvas.put(TextLayout.paddedLeft(time, to: Self.timeWidth), at: 0)
     }
     for (lane, name) in diagram.lanes.enumerated() {

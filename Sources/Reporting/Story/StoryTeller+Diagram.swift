@@ -13,7 +13,7 @@ extension StoryTeller {
     return Diagram(
       lanes: lanes.map(\.description), rows: rows, spans: spans,
       borders: faults.named.compactMap(border),
-      omitted_lanes: omittedNodes.map(\.description))
+      omitted_lanes: omittedNodes.map(\.description), is_untimed: record.isUntimed ? true : nil)
   }
 
   private var lanes: [NodeID] {
@@ -51,7 +51,7 @@ extension StoryTeller {
     row.note = notes(of: event).map { StoryWords.note($0, at: event.node) }.joined(separator: "; ")
     switch event.content {
     case .message(let message, let sender):
-      row.kind = .message
+      row.kind = record.isUntimed && event.details.contains(where: \.isLoss) ? .lost : .message
       row.from = sender.description
       row.label = message + delay(of: event)
     case .timer(let name):
@@ -106,7 +106,7 @@ extension StoryTeller {
       ($0.element.ns, $0.element.event ?? 0, $0.offset)
         < ($1.element.ns, $1.element.event ?? 0, $1.offset)
     }.map(\.element)
-    guard let first = rows.first, let last = rows.last else { return [] }
+    guard let first = rows.first, let last = rows.last, !record.isUntimed else { return rows }
     let least = max((last.ns - first.ns) / 12, 1_000_000)
     var result = [first]
     for (earlier, later) in zip(rows, rows.dropFirst()) {

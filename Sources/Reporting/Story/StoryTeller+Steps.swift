@@ -46,6 +46,7 @@ extension StoryTeller {
 
   /// What happened, in order: notable events and the faults that play a part.
   var steps: [Story.Step] {
+    guard !record.isUntimed else { return slice.places.map { step(events[$0]) } }
     let tellsAll = !slice.places.contains(where: slice.notable.isNotable)
     var told = slice.places.filter {
       tellsAll || slice.notable.isNotable($0) || $0 == slice.places.last
@@ -91,6 +92,11 @@ extension StoryTeller {
     var sentences: [String] = []
     let notes = notes(of: event).map(StoryWords.sentence)
     switch event.content {
+    case .message(let message, let sender) where record.isUntimed:
+      for case .isLost(let reason) in event.details {
+        return "\"\(message)\" from \(sender) to \(event.node) is \(reason.words(to: event.node))."
+      }
+      sentences.append("\(event.node) receives \"\(message)\" from \(sender).")
     case .message(let message, let sender):
       // What a client learns says from whom.
       if !event.details.contains(where: isToldAsLearned), !record.world.hasHosts || notes.isEmpty {
@@ -109,9 +115,11 @@ extension StoryTeller {
             + (isAimed ? ", if that happens within \(span) ms." : duration)
           : "\(name) ends.")
     case .timer(let name):
-      if notes.isEmpty { sentences.append("The \(name) timer fires at \(event.node).") }
+      if notes.isEmpty || record.isUntimed {
+        sentences.append("The \(name) timer fires at \(event.node).")
+      }
     case .other(let text):
-      if notes.isEmpty { sentences.append(StoryWords.sentence(text)) }
+      if notes.isEmpty || record.isUntimed { sentences.append(StoryWords.sentence(text)) }
     }
     return (sentences + notes + changes(in: event) + lossSentences(of: event)).map(
       StoryWords.clippingQuotes
@@ -139,13 +147,14 @@ extension StoryTeller {
         return event.tellingLogLine == sentence.text
           ? TextLayout.truncated(sentence.text, to: 170) : nil
       case .told(let sentence):
-        return slice.relevance.isOutshone(sentence, in: event) ? nil : sentence.text
+        return !record.isUntimed && slice.relevance.isOutshone(sentence, in: event)
+          ? nil : sentence.text
       case .stops(let node, let mark): return "\(node) pauses right after \(mark)"
       case .asks(let operation, let invocation) where isEssential(operation):
         return "\(event.node) invokes \(invocation.words(namesKey: !isAboutOneKey))"
       case .learns(let operation, let invocation, let completion) where isEssential(operation):
         let request = invocation.words(namesKey: !isAboutOneKey)
-        let source = event.sender.map { " (reply from \($0))" } ?? ""
+        let source = record.isUntimed ? "" : event.sender.map { " (reply from \($0))" } ?? ""
         let answer = StoryWords.abridged(completion.words(to: invocation))
         return "\(event.node) completes \(request) -> \(answer)\(source)"
       case .isLost(let reason): return "The message is \(reason.words(to: event.node))"
@@ -165,12 +174,12 @@ extension StoryTeller {
   }
 
   private func isEssential(_ operation: OperationID) -> Bool {
-    toldOperations.contains(operation)
+    record.isUntimed || toldOperations.contains(operation)
   }
 
   /// When a message was sent, if it took long and something of the story happened meanwhile.
   func delay(of event: TraceEvent) -> String {
-    guard event.kind == .deliver, event.cause != .genesis else { return "" }
+    guard event.kind == .deliver, event.cause != .genesis, !record.isUntimed else { return "" }
     let sent = events[event.cause.place]
     guard event.instant - sent.instant >= .milliseconds(5) else { return "" }
     let isOvertaken = slice.places.contains { sent.id < events[$0].id && events[$0].id < event.id }

@@ -53,7 +53,7 @@ struct StoryTeller {
     omittedNodes = Array(all.dropFirst(Self.mostNodes))
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
       .filter { [slice, events] in
-        !record.world.hasHosts
+        !record.world.hasHosts && !record.isUntimed
           && !slice.relevance.isOfOthers($0.message, sentBy: events[$0.sentBy.place])
       }
     // A recovery that the story shows brings its fault along, whatever the blame table says.

@@ -53,9 +53,9 @@ public struct StoryText {
   private var clients: [StyledLine] {
     guard !story.clients.isEmpty else { return [] }
     let rows = story.clients.map { seen in
-      let end = seen.answered_ns.map { "  \(StoryWords.milliseconds($0)) ms" } ?? ""
+      let end = seen.answered_ns.map { "  \(story.diagram.time($0))" } ?? ""
       return [
-        "  " + seen.node, seen.text, "invoked \(StoryWords.milliseconds(seen.asked_ns)) ms",
+        "  " + seen.node, seen.text, "invoked \(story.diagram.time(seen.asked_ns))",
         seen.answered_ns == nil
           ? "no reply" : "returned \(StoryWords.abridged(seen.answer))\(end)",
         seen.is_impossible ? "<- impossible" : "",
@@ -75,7 +75,9 @@ public struct StoryText {
     let timeWidth = story.happened.map { StoryWords.milliseconds($0.ns).count }.max() ?? 0
     for (number, step) in story.happened.enumerated() {
       let time = TextLayout.paddedLeft(StoryWords.milliseconds(step.ns), to: timeWidth)
-      let head = TextLayout.paddedLeft("\(number + 1).", to: 5) + " \(time) ms  "
+      let head =
+        TextLayout.paddedLeft("\(number + 1).", to: 5)
+        + (story.diagram.is_untimed == true ? " " : " \(time) ms  ")
       lines += plain(hanging(head, text: step.text))
     }
     return lines

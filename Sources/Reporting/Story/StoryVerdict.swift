@@ -75,6 +75,7 @@ struct StoryVerdict {
       guard let end = earlier.completedAt, end < later.invokedAt,
         let ended = earlier.completionTime, let began = later.invocationTime
       else { return nil }
+      if record.isUntimed { return "\(name(earlier)) ended before \(name(later)) began." }
       return "\(name(earlier)) ended at \(StoryWords.milliseconds(ended)) ms, before "
         + "\(name(later)) began at \(StoryWords.milliseconds(began)) ms."
     }

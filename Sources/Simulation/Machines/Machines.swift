@@ -202,12 +202,3 @@ struct Machines<Machine: StateMachine>: Sendable {
     world.send(messages.insert(message), duplicate: duplicate, from: sender, to: node, fate: fate)
   }
 }
-
-extension InvariantViolation {
-  /// A machine cannot read what it has written itself.
-  init(_ failure: RecoveryFailure, at node: NodeID) {
-    self.init(
-      property: "recovery", kind: "a node refused its own journal",
-      detail: "\(node) refused journal record \(failure.position.count): \(failure.reason)")
-  }
-}

@@ -27,7 +27,7 @@ package enum StateTree {
   /// After this many leaves, the rest of a field is written on one line each.
   private static let mostLeaves: Int = 48
 
-  fileprivate static func view(in machine: Any) -> StateView? {
+  package static func view(in machine: Any) -> StateView? {
     if let provider = machine as? any StateViewProvider { return provider.stateView }
     for child in Mirror(reflecting: machine).children {
       if let inner = child.value as? any StateMachine, let view = view(in: inner) { return view }
@@ -35,7 +35,7 @@ package enum StateTree {
     return nil
   }
 
-  fileprivate static func leaves(of machine: Any) -> [Leaf] {
+  package static func leaves(of machine: Any) -> [Leaf] {
     Mirror(reflecting: machine).children.flatMap { child -> [Leaf] in
       if let inner = child.value as? any StateMachine { return leaves(of: inner) }
       let name = child.label ?? ""
