@@ -1,3 +1,4 @@
+public import OrreryExhaustion
 import OrreryPlatform
 import Reporting
 import Synchronization
@@ -18,17 +19,34 @@ public enum OrreryMain {
   public static func run(
     systems: [System], benchmarks: [Benchmark] = [], scenarios: String = "Scenarios"
   ) async -> Never {
+    await run(systems: systems, models: [], benchmarks: benchmarks, scenarios: scenarios)
+  }
+
+  /// The same for a program with models for `exhaust`.
+  public static func run(
+    systems: [System] = [], models: [ClusterModel], benchmarks: [Benchmark] = [],
+    scenarios: String = "Scenarios"
+  ) async -> Never {
     let family = SystemFamily("main", protocols: systems.map(\.name)) {
       $0.provide(systems, benchmarks: benchmarks)
     }
-    await run(families: [family], scenarios: scenarios)
+    await run(families: [family], models: models, scenarios: scenarios)
   }
 
   /// The same for a program with many systems: a process loads only the families that it runs.
   public static func run(families: [SystemFamily], scenarios: String = "Scenarios") async -> Never {
+    await run(families: families, models: [], scenarios: scenarios)
+  }
+
+  /// The same with models for `exhaust`, and with benchmarks that belong to no family.
+  public static func run(
+    families: [SystemFamily], models: [ClusterModel], benchmarks: [Benchmark] = [],
+    scenarios: String = "Scenarios"
+  ) async -> Never {
     StandardOutput.ignoreBrokenPipes()
     Program.takeName(from: CommandLine.arguments.first ?? "")
-    let product = Product(families: families, folder: scenarios)
+    let product = Product(
+      families: families, folder: scenarios, models: models, ownBenchmarks: benchmarks)
     let code = run(Array(CommandLine.arguments.dropFirst()), of: product)
     ChildProcess.killRemaining()
     ProgramPermission.cleanUp()
@@ -97,6 +115,7 @@ public enum OrreryMain {
     case "study": try StudyCommand(context: context).run()
     case "maelstrom": try MaelstromCommand(context: context).run()
     case "check": try CheckCommand(context: context).run()
+    case "exhaust": try ExhaustCommand(context: context).run()
     case "doctor": try DoctorCommand(context: context).run()
     case "new": try NewCommand(context: context).run()
     case "bench": try BenchCommand(context: context).run()

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryExhaustion
 import OrreryPlatform
 import Scenarios
 import Simulation
@@ -15,11 +16,15 @@ struct Product: Sendable {
   var isFolderGiven = false
   /// The limits on reading its scenarios, and on all work with them.
   var limits = WorkLimits()
+  /// What `exhaust` can search.
+  var models: [ClusterModel] = []
+  /// The benchmarks that belong to no family.
+  var ownBenchmarks: [Benchmark] = []
 
   /// Every system of this build; loads all families.
   var systems: [System] { families.flatMap(\.systems) }
   /// Every benchmark of this build; loads all families that have one.
-  var benchmarks: [Benchmark] { families.flatMap(\.benchmarks) }
+  var benchmarks: [Benchmark] { families.flatMap(\.benchmarks) + ownBenchmarks }
 
   /// Where the scenarios of an installed program lie.
   private var installed: String { Program.folder + "/../share/\(Program.name)/\(folder)" }
@@ -38,7 +43,9 @@ struct Product: Sendable {
     let isHere = FileManager.default.fileExists(atPath: folder)
     let isInstalled = FileManager.default.fileExists(atPath: installed)
     let place = options.scenarios ?? (!isHere && isInstalled ? installed : folder)
-    return Product(families: families, folder: place, isFolderGiven: options.scenarios != nil)
+    return Product(
+      families: families, folder: place, isFolderGiven: options.scenarios != nil, models: models,
+      ownBenchmarks: ownBenchmarks)
   }
 
   /// Finds a scenario by its path or by its name, reads it and prepares it to be run.

@@ -9,9 +9,8 @@ struct CommandTable: Sendable {
   /// The verbs of orrery; a new verb is one more entry here.
   static let orrery = CommandTable(commands: [
     .list, .run, .fuzz, .merge, .shrink, .replay, .explain, .study, .why, .diff, .report, .budget,
-    .compare, .zoo, .museum, .maelstrom, .check, .doctor, .bench, .new, .completions, .manual,
-    .help, .worker,
-    .checkWorker,
+    .compare, .zoo, .museum, .maelstrom, .check, .exhaust, .doctor, .bench, .new, .completions,
+    .manual, .help, .worker, .checkWorker,
   ])
 
   /// The verbs that people use.

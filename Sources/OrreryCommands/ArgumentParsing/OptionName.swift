@@ -27,6 +27,14 @@ extension OptionName<Int> {
   static let keyCount = OptionName("key-count")
   static let maxTxnLength = OptionName("max-txn-length")
   static let maxWritesPerKey = OptionName("max-writes-per-key")
+  static let servers: OptionName = OptionName("servers")
+  static let clients: OptionName = OptionName("clients")
+  static let losses: OptionName = OptionName("losses")
+  static let duplicates: OptionName = OptionName("duplicates")
+  static let timeouts: OptionName = OptionName("timeouts")
+  static let crashes: OptionName = OptionName("crashes")
+  static let powerLosses: OptionName = OptionName("power-losses")
+  static let maxDepth: OptionName = OptionName("max-depth")
 
   private init(_ text: String) {
     self.init(text: text) { if case .integer(let number) = $0 { number } else { nil } }
@@ -108,6 +116,10 @@ extension OptionName<String> {
   static let topology = OptionName("topology")
   static let availability = OptionName("availability")
   static let consistencyModels = OptionName("consistency-models")
+  static let defect: OptionName = OptionName("defect")
+  static let network: OptionName = OptionName("network")
+  static let ignored: OptionName = OptionName("ignored")
+  static let symmetry: OptionName = OptionName("symmetry")
 
   private init(_ text: String) {
     self.init(text: text) { if case .text(let text) = $0 { text } else { nil } }

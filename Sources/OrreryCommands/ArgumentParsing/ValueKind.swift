@@ -7,6 +7,8 @@ import Scenarios
 enum ValueKind: Sendable {
   case text
   case integer(ClosedRange<Int>)
+  /// A bound of an exhaustive search: a small number, or `any`.
+  case bound
   case seed
   case seedRange
   case hexadecimal
@@ -48,6 +50,7 @@ enum ValueKind: Sendable {
       guard !text.isEmpty else { throw MalformedText("must not be empty") }
       return .text(text)
     case .integer(let range): return .integer(try Self.integer(text, in: range))
+    case .bound: return .integer(text == "any" ? .max : try Self.integer(text, in: 0...63))
     case .seed: return .unsigned(try SeedText.parse(text))
     case .seedRange: return .seedRange(try SeedText.parseRange(text))
     case .hexadecimal: return .unsigned(try SeedText.parseHexadecimal(text))

@@ -76,10 +76,13 @@ struct RunCommand {
 /// A child that does the work of this very command line and passes its output through.
 enum ChildRun {
   /// The code with which such a child ends; only the caller knows what its death means.
+  ///
+  /// A child that `windsUp` is passed an interrupt, and gets a moment to print what it has.
   static func code(
-    of context: CommandContext, afterDeath: (Int32) throws(CommandFailure) -> ExitCode
+    of context: CommandContext, windsUp: Bool = false,
+    afterDeath: (Int32) throws(CommandFailure) -> ExitCode
   ) throws(CommandFailure) -> ExitCode {
-    let exit = try again(context)
+    let exit = try again(context, windsUp: windsUp)
     if let interrupted = Interrupt.exitCode { return interrupted }
     switch exit {
     case .code(let code): return ExitCode(rawValue: code) ?? .internalError
@@ -87,17 +90,19 @@ enum ChildRun {
     }
   }
 
-  private static func again(_ context: CommandContext) throws(CommandFailure) -> ChildExit {
+  private static func again(_ context: CommandContext, windsUp: Bool) throws(CommandFailure)
+    -> ChildExit
+  {
     var words = context.arguments.wordsInFolder
     words.insert("--in-process", at: words.firstIndex(of: "--") ?? words.endIndex)
     // The child writes into a pipe; what our own output can show is handed down.
     if context.output.colors != .none { setenv("FORCE_COLOR", "1", 1) }
     setenv("SWIFT_BACKTRACE", Backtrace.setting, 0)
     setenv("COLUMNS", String(context.output.width), 1)
-    return try wait(words)
+    return try wait(words, windsUp: windsUp)
   }
 
-  private static func wait(_ words: [String]) throws(CommandFailure) -> ChildExit {
+  private static func wait(_ words: [String], windsUp: Bool) throws(CommandFailure) -> ChildExit {
     Interrupt.install()
     let child: ChildProcess
     do throws(ProcessError) {
@@ -109,6 +114,7 @@ enum ChildRun {
     child.closeInput()
     var pool = ChildPool()
     _ = pool.add(child)
+    var deadline: Date?
     while true {
       for event in pool.wait(milliseconds: 1_000) {
         switch event {
@@ -117,7 +123,12 @@ enum ChildRun {
         case .ended(_, let exit): return exit
         }
       }
-      if Interrupt.isRequested { pool.signal(SIGKILL) }
+      guard Interrupt.isRequested else { continue }
+      if windsUp, deadline == nil {
+        deadline = Date() + WorkLimits.grace
+        pool.signal(Interrupt.windUpSignal)
+      }
+      if Date() >= deadline ?? .distantPast { pool.signal(SIGKILL) }
     }
   }
 }

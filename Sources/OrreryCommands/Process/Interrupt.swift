@@ -37,6 +37,14 @@ enum Interrupt {
     for number in [SIGINT, SIGTERM] { Signals.handle(number) { Interrupt.handle($0) } }
   }
 
+  /// What a parent that was interrupted sends its child: the parent has told the user already.
+  static let windUpSignal: Int32 = SIGUSR2
+
+  /// Also takes `windUpSignal` for an interrupt, without a word; call after `install`.
+  static func listenToParent() {
+    Signals.handle(windUpSignal) { _ in Interrupt.firstSignal.store(SIGINT, ordering: .relaxed) }
+  }
+
   /// Runs inside a signal handler: only atomics, the clock, `write` and `_exit` are safe.
   private static func handle(_ number: Int32) {
     let (isFirst, _) = firstSignal.compareExchange(

@@ -1,0 +1,37 @@
+import OrreryExhaustion
+
+extension CommandSpecification {
+  static let exhaust: CommandSpecification = CommandSpecification(
+    "exhaust", summary: "Visit every state of a small model",
+    positionals: [
+      PositionalSpecification(
+        "MODEL", isRequired: false, help: "The model; without one, all are listed.")
+    ],
+    options: [
+      .value(.servers, "N", .integer(1...32), help: "The number of servers."),
+      .value(.clients, "N", .integer(1...32), help: "The number of clients."),
+      .value(.defect, "NAME", .text, help: "Switch on a known bug of the model."),
+      .value(.losses, "N", .bound, help: "Lose up to N messages on a path, or any."),
+      .value(.duplicates, "N", .bound, help: "Duplicate up to N messages, or any."),
+      .value(.timeouts, "N", .bound, help: "Fire up to N timers, or any."),
+      .value(.crashes, "N", .integer(0...63), help: "Crash up to N processes."),
+      .value(.powerLosses, "N", .integer(0...63), help: "Lose power up to N times."),
+      .value(
+        .network, "ORDER", .choice(ModelBounds.Network.allCases.map(\.rawValue)),
+        help: "Whether each link keeps its messages in order."),
+      .value(
+        .ignored, "FATE", .choice(["consumed", "kept"]),
+        help: "What becomes of a message that changes nothing."),
+      .value(
+        .symmetry, "NODES", .several(["none", "servers", "clients"]),
+        help: "The nodes that are interchangeable."),
+      .value(
+        .maxDepth, "N", .integer(0 ... .max), help: "Give up beyond N moves, with exit code 2."),
+      .value(.timeout, "DURATION", .duration, help: "Give up after this time."),
+      .value(.memory, "SIZE", .size, help: "Give up at this much memory (default: 2GiB)."),
+      .value(.page, "FILE", .text, help: "Write a counterexample as an HTML page."),
+    ] + storyOptions + [
+      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery.")
+    ],
+    example: "\(Program.name) exhaust paxos --defect ignores-accepted")
+}
