@@ -124,7 +124,7 @@ extension Simulator {
 
   private mutating func reach(_ places: ContiguousArray<StaticString>, at node: NodeID) {
     guard let hosts else {
-      for mark in places { reach("\(mark)", at: node) }
+      for mark in places { reach(mark.description, at: node) }
       return
     }
     for name in hosts.takeMarks() { reach(name, at: node) }

@@ -135,3 +135,6 @@ public struct GroupRules<Member: StateMachine>: CompositeRules {
     try groups[configuration.place(of: node)].observeClocks(after: node, clocks: clocks)
   }
 }
+
+extension Groups: Equatable where Member: Equatable {}
+extension Groups: Hashable where Member: Hashable {}

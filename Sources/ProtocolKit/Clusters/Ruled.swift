@@ -99,3 +99,9 @@ where Extra.Machine == Cluster {
     try extra.observeClocks(after: node, clocks: clocks)
   }
 }
+
+extension Ruled: Equatable where Cluster: Equatable {}
+extension Ruled: Hashable where Cluster: Hashable {}
+
+extension JointRules: Equatable where Cluster.Rules: Equatable, Extra: Equatable {}
+extension JointRules: Hashable where Cluster.Rules: Hashable, Extra: Hashable {}

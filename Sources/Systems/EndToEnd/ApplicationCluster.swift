@@ -11,7 +11,7 @@ import Text
 /// The database, the log, gateways, services and clients; an application has only the parts that it needs.
 typealias ApplicationCluster = Roles5<
   OptionalPart<DatabaseLink<ReplicatedDatabase, ApplicationMessage>>,
-  OptionalPart<LogLink<ReplicatedLog>>,
+  OptionalPart<LogLink<ReplicatedLog, ApplicationMessage>>,
   Indirect<Gateway>, Indirect<Service>, Indirect<ApplicationClient>
 >
 

@@ -76,7 +76,7 @@ final class PipelineConfiguration: Sendable {
 }
 
 typealias Session = Embedded<DatabaseLink<DatabaseSession, PipelineMessage>>
-typealias Writer = Embedded<LogLink<LogWriter>>
+typealias Writer = Embedded<LogLink<LogWriter, PipelineMessage>>
 
 /// How a change gets from the database to the derived stores.
 enum Publishing: String, Sendable, CaseIterable {

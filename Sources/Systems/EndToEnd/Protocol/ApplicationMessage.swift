@@ -4,9 +4,9 @@ import ProtocolKit
 import Replication
 
 /// What travels in a cluster of clients, gateways, services, a database and a log.
-enum ApplicationMessage: WireMessage, DatabaseCarrier {
+enum ApplicationMessage: LogHostMessage, DatabaseCarrier {
   /// What nodes tell the rules.
-  enum Observation: Sendable, DatabaseCarrier {
+  enum Observation: Sendable, LogCarrier, DatabaseCarrier {
     case database(ReplicatedDatabase.Message.Observation)
     case log(ReplicatedLog.Message.Observation)
     /// A client takes a reply as the answer to its call.
@@ -14,19 +14,25 @@ enum ApplicationMessage: WireMessage, DatabaseCarrier {
     /// A processor writes where it resumes in each partition.
     case stored(offsets: [UInt64])
 
-    var asDatabase: ReplicatedDatabase.Message.Observation? {
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let observation) = self { observation } else { nil }
+    }
+
+    var database: ReplicatedDatabase.Message.Observation? {
       if case .database(let observation) = self { observation } else { nil }
     }
   }
 
   case database(ReplicatedDatabase.Message)
-  indirect case log(ReplicatedLog.Message)
+  case log(ReplicatedLog.Message)
   case call(Call)
   case reply(hop: Token, Answer)
   /// An item in the result of a cart's program; it cannot be taken back.
   case output(cart: Token, item: Int64)
 
-  var asDatabase: ReplicatedDatabase.Message? {
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
+
+  var database: ReplicatedDatabase.Message? {
     if case .database(let message) = self { message } else { nil }
   }
 
@@ -68,42 +74,5 @@ enum ApplicationMessage: WireMessage, DatabaseCarrier {
       visitor.visit(cart)
       visitor.visit(signed: item)
     }
-  }
-
-  /// The same as visiting the fields, through the facades' specialised code.
-  func absorb(into digest: inout Digest) {
-    switch self {
-    case .database(let message):
-      digest.visit(case: 1)
-      message.absorb(into: &digest)
-    case .log(let message):
-      digest.visit(case: 2)
-      message.absorb(into: &digest)
-    case .call, .reply, .output: visitFields(&digest)
-    }
-  }
-}
-
-/// Embeds a machine that speaks to the log: one of its nodes, or a service's producer or consumer.
-enum LogLink<Inner: StateMachine>: Embedding where Inner.Message == ReplicatedLog.Message {
-  static var rulePrefix: String { "log-" }
-
-  /// The application's clients are population 0.
-  static var population: ClientPopulation {
-    ClientPopulation(Inner.self == LogWriter.self ? 2 : 1, of: 3)
-  }
-
-  static func wrap(_ message: Inner.Message) -> ApplicationMessage { .log(message) }
-
-  static func unwrap(_ message: ApplicationMessage) -> Inner.Message? {
-    if case .log(let message) = message { message } else { nil }
-  }
-
-  static func wrap(observation: Inner.Message.Observation) -> ApplicationMessage.Observation {
-    .log(observation)
-  }
-
-  static func unwrap(observation: ApplicationMessage.Observation) -> Inner.Message.Observation? {
-    if case .log(let observation) = observation { observation } else { nil }
   }
 }

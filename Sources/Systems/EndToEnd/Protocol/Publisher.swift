@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// A service's producer: it batches the records of the jobs that come while a write is in flight.
 struct Publisher: Sendable {
-  private var writer: Embedded<LogLink<LogWriter>>
+  private var writer: Embedded<LogLink<LogWriter, ApplicationMessage>>
   private var queued: [(job: Int, records: [TopicRecord])] = []
   private var inFlight: [Int] = []
 

@@ -5,7 +5,7 @@ import ProtocolKit
 /// A service's consumers: each partition's records are processed one at a time, in order and at least once.
 struct Subscription: Sendable {
   private struct Feed: Sendable {
-    var reader: Embedded<LogLink<LogReader>>
+    var reader: Embedded<LogLink<LogReader, ApplicationMessage>>
     /// Fetched and not yet processed, the next one last.
     var backlog: [LogReader.Item] = []
     /// Where to resume after the record that is being processed.

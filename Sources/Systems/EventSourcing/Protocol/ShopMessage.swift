@@ -4,9 +4,9 @@ import ProtocolKit
 import Replication
 
 /// What travels in a cluster of a database, a log and the application.
-enum ShopMessage: WireMessage, DatabaseCarrier {
+enum ShopMessage: LogHostMessage, DatabaseCarrier {
   /// What nodes tell the rules.
-  enum Observation: Sendable, DatabaseCarrier {
+  enum Observation: Sendable, LogCarrier, DatabaseCarrier {
     case database(ReplicatedDatabase.Message.Observation)
     case log(ReplicatedLog.Message.Observation)
     /// An injected bit flip has left this payload of an event in a relay.
@@ -20,13 +20,17 @@ enum ShopMessage: WireMessage, DatabaseCarrier {
     /// A reconciler has acted on a list, and now runs these jobs.
     case reconciled(StreamVersions, jobs: [EventKey])
 
-    var asDatabase: ReplicatedDatabase.Message.Observation? {
+    var log: ReplicatedLog.Message.Observation? {
+      if case .log(let observation) = self { observation } else { nil }
+    }
+
+    var database: ReplicatedDatabase.Message.Observation? {
       if case .database(let observation) = self { observation } else { nil }
     }
   }
 
   case database(ReplicatedDatabase.Message)
-  indirect case log(ReplicatedLog.Message)
+  case log(ReplicatedLog.Message)
   /// The words of a `ShopCommand`, with the client's checksum.
   case command(Checksummed)
   case answer(sequence: Int, EventKey, ShopEvent.Kind)
@@ -35,7 +39,9 @@ enum ShopMessage: WireMessage, DatabaseCarrier {
   /// The view; nil if it is behind the floor.
   case view(RequestID, ReadModel?)
 
-  var asDatabase: ReplicatedDatabase.Message? {
+  var log: ReplicatedLog.Message? { if case .log(let message) = self { message } else { nil } }
+
+  var database: ReplicatedDatabase.Message? {
     if case .database(let message) = self { message } else { nil }
   }
 
@@ -94,19 +100,6 @@ enum ShopMessage: WireMessage, DatabaseCarrier {
       visitor.visit(case: 6)
       visitor.visit(id)
       visitor.visit(model)
-    }
-  }
-
-  /// The same as visiting the fields, through the facades' specialised code.
-  func absorb(into digest: inout Digest) {
-    switch self {
-    case .database(let message):
-      digest.visit(case: 1)
-      message.absorb(into: &digest)
-    case .log(let message):
-      digest.visit(case: 2)
-      message.absorb(into: &digest)
-    case .command, .answer, .query, .view: visitFields(&digest)
     }
   }
 }

@@ -8,7 +8,7 @@ package protocol DatabaseCarrier {
   static func database(_ content: DatabaseContent) -> Self
 
   /// What the case `database` carries; nil for any other.
-  var asDatabase: DatabaseContent? { get }
+  var database: DatabaseContent? { get }
 }
 
 /// Embeds a machine that speaks to the database: one of its nodes, a session or a change stream.
@@ -24,7 +24,7 @@ where
 
   @inlinable package static func wrap(_ message: Inner.Message) -> Outer { .database(message) }
 
-  @inlinable package static func unwrap(_ message: Outer) -> Inner.Message? { message.asDatabase }
+  @inlinable package static func unwrap(_ message: Outer) -> Inner.Message? { message.database }
 
   @inlinable package static func wrap(observation: Inner.Message.Observation) -> Outer.Observation {
     .database(observation)
@@ -33,6 +33,6 @@ where
   @inlinable package static func unwrap(observation: Outer.Observation) -> Inner.Message
     .Observation?
   {
-    observation.asDatabase
+    observation.database
   }
 }

@@ -19,10 +19,10 @@ public struct ReplicatedDatabase: ClusterFacade {
     public var description: String { content.description }
 
     /// Shows every field of the content.
-    public func visitFields(_ visitor: inout some FieldVisitor) { visitor.visit(content) }
-
-    /// Adds the content to a digest; not generic, so that it is specialised in this module.
-    public func absorb(into digest: inout Digest) { content.absorb(into: &digest) }
+    @specialized(where Visitor == Digest)  // a host cannot specialise it
+    public func visitFields<Visitor: FieldVisitor>(_ visitor: inout Visitor) {
+      visitor.visit(content)
+    }
   }
 
   /// The rules of all its roles.

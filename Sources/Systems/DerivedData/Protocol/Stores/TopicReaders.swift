@@ -4,7 +4,7 @@ import ProtocolKit
 
 /// A reader for each partition of the change topic.
 struct TopicReaders: Sendable {
-  private var readers: [Embedded<LogLink<LogReader>>]
+  private var readers: [Embedded<LogLink<LogReader, PipelineMessage>>]
 
   init(
     id: NodeID, log: ReplicatedLog.Configuration, from positions: [LogReader.Position],

@@ -13,7 +13,7 @@ struct OutboxRelay: StateMachine {
   private let id: NodeID
   private let settings: ShopSettings
   private var store: StoreConnection
-  private var writer: Embedded<LogLink<LogWriter>>
+  private var writer: Embedded<LogLink<LogWriter, ShopMessage>>
   /// The events of the write in flight.
   private var batch: [EventKey] = []
 

@@ -25,8 +25,8 @@ struct Projector: StateMachine {
   var backlog: ArraySlice<LogReader.Item> = []
   var stage: Stage = .unchecked
   var store: StoreConnection
-  var deadLetters: Embedded<LogLink<LogWriter>>
-  private var readers: [Embedded<LogLink<LogReader>>] = []
+  var deadLetters: Embedded<LogLink<LogWriter, ShopMessage>>
+  private var readers: [Embedded<LogLink<LogReader, ShopMessage>>] = []
   private var nextFetch: LocalTime = LocalTime(nanoseconds: .min)
   private var file: CheckpointFile = CheckpointFile()
   private var rebuilds: Int = 0
