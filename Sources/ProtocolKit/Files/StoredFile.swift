@@ -77,7 +77,8 @@ struct StoredFile: Sendable {
 
   /// Hands everything that has changed to a sync.
   mutating func seal(for ticket: FileSync) {
-    let sectors = dirty.map { ($0, Array(cache[span(of: $0, within: cache.count)])) }
+    // With other labels the array would be cast element by element.
+    let sectors = dirty.map { (number: $0, bytes: Array(cache[span(of: $0, within: cache.count)])) }
     writebacks.append(
       Writeback(ticket: ticket, truncatedTo: truncatedTo, size: cache.count, sectors: sectors))
     dirty.removeAll(keepingCapacity: true)

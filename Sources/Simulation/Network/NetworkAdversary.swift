@@ -12,6 +12,12 @@ package enum NetworkAdversary: String, CaseIterable, Sendable {
   case stragglers
   /// Lets clocks agree and messages arrive on a grid, so that timestamps are equal and bounds are met exactly.
   case lockstep
+
+  /// Whether it may keep a message of a link, or a copy of one, until the heal.
+  package func delays(on link: LinkConditions) -> Bool {
+    (self == .rareMessages || self == .stragglers)
+      && (link.reordering.numerator > 0 || link.duplication.numerator > 0)
+  }
 }
 
 /// An adversary at work.

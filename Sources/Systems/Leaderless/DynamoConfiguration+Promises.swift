@@ -12,6 +12,7 @@ extension DynamoConfiguration {
     isSerial = workload.compareAndSets > 0
     holdsSets = workload.data == .set
     holdBack = world.links.reordering.numerator > 0 ? world.links.holdBack : .zero
+    adversaryDelay = world.adversary.delays(on: world.links) ? world.chaos : .zero
   }
 
   /// Siblings need users who say what they have seen.

@@ -57,6 +57,8 @@ struct DynamoConfiguration: ValidatedConfiguration {
   var holdsSets: Bool = false
   /// The longest time for which the network holds a message back.
   var holdBack: Nanoseconds = .zero
+  /// The same for its adversary, which may keep a message until the heal.
+  var adversaryDelay: Nanoseconds = .zero
   /// How long a coordinator works on a request.
   var timeout = Nanoseconds.milliseconds(100)
   /// How long a coordinator waits for a replica before it asks a stand-in.
@@ -113,7 +115,9 @@ struct DynamoConfiguration: ValidatedConfiguration {
   /// The setting under which a deleted value may come back; nil if none may.
   var resurrectionWaiver: String? {
     if tombstoneLifetime != nil { return "tombstone_lifetime" }
-    return grace > .zero && holdBack >= grace ? "network.hold_back of gc_grace or more" : nil
+    guard grace > .zero else { return nil }
+    if holdBack >= grace { return "network.hold_back of gc_grace or more" }
+    return adversaryDelay >= grace ? "network.adversary" : nil
   }
 
   /// Quorums have replicas only, and replicas fail apart.
