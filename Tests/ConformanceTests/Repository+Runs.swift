@@ -7,10 +7,16 @@ import Testing
 
 extension Repository {
   /// A shipped scenario with some values changed.
+  ///
+  /// A swarm draws no network adversary here: tests name seeds for what happens in their runs without one.
   static func scenario(named name: String, with settings: KeyValuePairs<String, String>) throws
     -> Scenario
   {
-    try scenario("\(name).json5", settings: settings.map { ScenarioSetting(name: $0, text: $1) })
+    var all = settings.map { ScenarioSetting(name: $0, text: $1) }
+    if name.hasSuffix("swarm"), !all.contains(where: { $0.name == "network.adversary" }) {
+      all.append(ScenarioSetting(name: "network.adversary", text: "none"))
+    }
+    return try scenario("\(name).json5", settings: all)
   }
 
   /// One run of it.

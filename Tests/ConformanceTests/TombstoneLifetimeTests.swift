@@ -38,6 +38,17 @@ import Text
     #expect(try outcome.result(of: "deletion-forgotten").status == .holds)
   }
 
+  @Test(arguments: [("stragglers", "network.adversary"), ("lockstep", nil)] as [(String, String?)])
+  func `an adversary that can outlast gc_grace waives no-resurrection`(
+    adversary: String, waiver: String?
+  ) throws {
+    let settings: KeyValuePairs = [
+      "network.adversary": adversary, "network.duplication": "0.01", "limits.events": "50",
+    ]
+    let outcome = try Repository.run("dynamo/old-hints", with: settings).outcome
+    #expect(try outcome.result(of: "no-resurrection").waiver == waiver)
+  }
+
   @Test func `zero purges at once`() throws {
     let outcome = try outcome(lifetime: "0s", outage: false)
     #expect(outcome.finding == nil)
