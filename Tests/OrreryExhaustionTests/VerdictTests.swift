@@ -157,7 +157,10 @@ struct VerdictTests {
     }
     #expect(
       story.contains("6 moves after the start") && story.contains("n1 restarts with 0 records"))
-    print(story)
+    let lost = issue {
+      exhaust(Lock.self, nodes: 2, bounds: ModelBounds(losses: 1), eventually: { $0[1].holds })
+    }
+    #expect(lost.contains("2. \"request\" from n2 to n1 is lost in the network."))
   }
 
   @Test func `a test passes with its counts, and fails with a story or a reason`() {

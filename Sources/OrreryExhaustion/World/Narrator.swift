@@ -128,5 +128,6 @@ struct Narrator {
 extension Reaction {
   fileprivate var isSilent: Bool {
     sent.isEmpty && requests.clientEvents.isEmpty && requests.notes.isEmpty
+      && requests.journal.isEmpty && choices.combinations == 1
   }
 }
