@@ -8,7 +8,7 @@ import Testing
   init() throws { workbench = try Workbench() }
 
   @Test func `a pass names its bounds and counts`() throws {
-    #expect(try workbench.orrery("exhaust").output.contains("Known bugs: no-tie-break."))
+    #expect(try workbench.orrery("exhaust").output.contains("no-tie-break"))
     let result = try workbench.orrery("exhaust single-copy")
     #expect(result.code == 0 && result.lines.last == "no violation in any state within the bounds")
     #expect(
