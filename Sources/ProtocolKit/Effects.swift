@@ -271,7 +271,7 @@ extension Effects {
     // Most inputs ask for a message or two: those are gone sooner one by one.
     while !outbox.isEmpty { outbox.removeLast() }
     if !requests.isEmpty { requests.removeAll() }
-    if !observations.isEmpty { observations.removeAll(keepingCapacity: true) }
+    while !observations.isEmpty { observations.removeLast() }
   }
 }
 

@@ -149,7 +149,7 @@ struct Machines<Machine: StateMachine>: Sendable {
       let slot = messages.insert(message)
       if let fate = world.send(
         slot, from: node, to: recipient, bytes: self.message(in: slot).wireSize,
-        shape: shapeOfMessage(in: slot))
+        shape: MessageShape.of(self.message(in: slot)))
       {
         disturb(slot, from: node, to: recipient, fate: fate, in: &world)
       }
@@ -178,9 +178,6 @@ struct Machines<Machine: StateMachine>: Sendable {
   ) throws(InvariantViolation) {
     if let files = world.files(of: node) { try rules.observeFiles(files, at: node) }
   }
-
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-  private func shapeOfMessage(in slot: Int) -> UInt64? { MessageShape.of(message(in: slot)) }
 
   /// Loses, damages or duplicates the message in a slot.
   @inline(never)

@@ -15,7 +15,7 @@ struct MessageShape: FieldVisitor {
   private var cases: Int = 0
   private var value: UInt64 = 0
 
-  // Only runs with a nemesis come here, so it is compiled once for all systems.
+  // Only runs with a nemesis or an adversary come here, so it is compiled once for all systems.
   @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   static func of(_ message: some WireMessage) -> UInt64? {
     if let shaped = message as? any ShapedMessage { return shaped.shape }
