@@ -27,7 +27,13 @@ import Testing
     let texts = try Repository.files(in: folder, suffix: ".swift").map {
       try Repository.text("\(folder)/\($0)")
     }
-    return Set(texts.flatMap { $0.utf8.split(separator: UInt8(ascii: "\"")).map(Substring.init) })
+    // Such lines name a rule that is not to fire.
+    let lines = texts.flatMap { $0.utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init) }
+      .filter { $0.utf8.contains(UInt8(ascii: "\"")) }
+      .filter { line in
+        !["ignoredProperty", "waiver", "nconclusive"].contains { line.contains($0) }
+      }
+    return Set(lines.flatMap { $0.utf8.split(separator: UInt8(ascii: "\"")).map(Substring.init) })
   }
 
   @Test func `every rule is the finding of a golden run, or is expected by a test of its family`()

@@ -172,6 +172,12 @@ private struct Diary: Invariants {
     #expect(isBacked == [true, false])
   }
 
+  @Test func `a promise is not judged by rules that are shown no steps`() throws {
+    var rules = Keeper.Rules(configuration: (.careful, 5), nodeCount: 2)
+    try rules.handle(.send(.stored(5), from: NodeID(1), to: NodeID(0)))
+    #expect(rules.exercised == [0])
+  }
+
   @Test func `a narrated run names a record that does not read back`() throws {
     var wrong = world(of: Keeper.self, (.careful, 100), recording: .events)
     try? wrong.run()

@@ -35,6 +35,8 @@ where Machine.Message: Promising {
   private var unsynced: [DurableGhost<Record>]
   /// Every record that has been durable: a snapshot that replaces one keeps its promise.
   private var durable: [[Record]]
+  /// False behind `FacadeRules`, which pass on sends but no journal: nothing can be decided there.
+  private var seesSteps: Bool = false
 
   /// True: a step tells how far the journal is synced.
   public static var watchesSteps: Bool { true }
@@ -51,6 +53,7 @@ where Machine.Message: Promising {
 
   /// Learns what has become durable.
   public mutating func observe(step: MachineStep<Machine.Message>) {
+    seesSteps = true
     let place: Int = step.node.denseIndex
     while let record = unsynced[place].takeDurable(through: step.synced) {
       durable[place].append(record)
@@ -75,7 +78,7 @@ where Machine.Message: Promising {
   public mutating func observeSend(
     of message: Machine.Message, from sender: NodeID, to recipient: NodeID
   ) throws(InvariantViolation) {
-    guard let isBacking = message.promise else { return }
+    guard seesSteps, let isBacking = message.promise else { return }
     counts[.saidIsDurable] += 1
     // Most promises are about the latest records.
     guard durable[sender.denseIndex].lastIndex(where: isBacking) == nil else { return }

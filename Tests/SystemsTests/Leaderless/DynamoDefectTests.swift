@@ -125,6 +125,25 @@ struct DeletionDefectTests {
   }
 
   @Test(arguments: [false, true])
+  func `a replica confirms a tombstone without noting its time`(isPlanted: Bool) throws {
+    var dynamo = try cluster(.purgeForgetsTime, isPlanted)
+    dynamo.servers.setWallClock(of: dynamo.nodes[0], to: .seconds(10))
+    try dynamo.ask(.delete(key: 0), at: 0, among: [0, 1])
+    dynamo.servers.dropAll()
+    var broken: String?
+    do {
+      for _ in 0..<2 {
+        try dynamo.fire(at: 1) { $0 == .round }
+        try dynamo.servers.settle()
+        dynamo.servers.now = dynamo.servers.now + .milliseconds(250)
+      }
+    } catch let violation as InvariantViolation {
+      broken = violation.property
+    }
+    #expect(broken == (isPlanted ? "purge-is-confirmed" : nil))
+  }
+
+  @Test(arguments: [false, true])
   func `a write loses against a tombstone that its quorum has purged`(isPlanted: Bool) throws {
     var dynamo = try cluster(.purgeForgetsTime, isPlanted)
     if isPlanted { dynamo.servers.ignoredProperty = "purge-is-confirmed" }

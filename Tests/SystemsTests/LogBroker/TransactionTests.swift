@@ -40,6 +40,21 @@ struct TransactionTests {
     #expect(aborted?.count == (isPlanted ? 2 : 1))
   }
 
+  @Test func `a reused epoch ends one transaction in both ways`() throws {
+    #expect(
+      try breaks("one-outcome", .reusedTransactionEpoch) { cluster in
+        let first = try cluster.open(name)
+        try cluster.write(in: first, of: name)
+        guard
+          case .ready(let second) = try cluster.ask(
+            cluster.request(.end(first, .aborted), of: name))
+        else { return }
+        try cluster.write(in: second, of: name, sequence: second == first ? 1 : 0)
+        let commit = cluster.request(.end(second, .committed), of: name)
+        while try cluster.ask(commit) == .busy { try cluster.pass(.milliseconds(25)) }
+      })
+  }
+
   @Test func `a late batch opens a transaction that nobody ends`() throws {
     #expect(
       try breaks("all-decided", .unverifiedTransaction) { cluster in

@@ -180,6 +180,31 @@ struct JobRulesTests {
     #expect(broken { try job.rules.observeEnd() } == "streams-no-lingering-transaction")
   }
 
+  @Test func `an operator has the log's watermark by the drain`() throws {
+    var job = try Job()
+    job.rules.handle(.heal)
+    job.rules.progress.completed(at: 1)
+    job.rules.control.durable.isFinal = true
+    job.rules.progress.beforeDrain = (owed: Watermark(5), reached: Watermark(5), at: .start)
+    try job.rules.observeEnd()
+    job.rules.progress.beforeDrain = (owed: Watermark(5), reached: Watermark(4), at: .start)
+    #expect(broken { try job.rules.observeEnd() } == "streams-watermark-advances")
+  }
+
+  @Test func `an event counts in the window of its time`() throws {
+    func job(windowFrom start: Int64) throws -> Job {
+      var job = try Job()
+      let result = StreamOutput(
+        .window(start: start, end: start + 200), key: 0, of: [try job.event()])
+      job.rules.outputs.byKey[0, default: SortedMap()][result.slot] = .init(
+        latest: result, recordKey: 0)
+      return job
+    }
+    var (right, wrong) = try (job(windowFrom: 0), job(windowFrom: 200))
+    try right.rules.judgeOutput()
+    #expect(broken { try wrong.rules.judgeOutput() } == "streams-equals-sequential")
+  }
+
   @Test func `without steps the rules about time and liveness decide nothing`() throws {
     var job = try Job(showsSteps: false)
     try job.show(.idle(partition: 0, by: job.source))

@@ -89,7 +89,7 @@ extension ReplicationInvariants {
         "a server changed its log without writing to its journal",
         detail: "the log of \(node) ends at \(replica.log.last), and its journal at \(journaled)")
     }
-    guard replica.durable > ghosts[node].durable else { return }
+    guard replica.durable > ghosts[node].durable, !counts.waives(.counted) else { return }
     throw ReplicationRule.counted.broken(
       "a server counts a copy of its own that is not on its disk",
       detail: """
