@@ -18,12 +18,7 @@ struct ExhaustCommand {
     }
     guard context.arguments.has(.inProcess) else {
       return try ChildRun.code(of: context, windsUp: true) { (signal) throws(CommandFailure) in
-        // The kernel kills a process when the machine runs out of memory.
-        throw CommandFailure(
-          "\(Program.name) exhaust: the search of \(name) died of signal \(signal)"
-            + (signal == SIGKILL
-              ? "; try a lower --memory\n" : ": a handler, a rule or a closure trapped\n"),
-          code: signal == SIGKILL ? .inconclusive : .violation)
+        throw death(of: name, by: signal)
       }
     }
     Interrupt.install()
@@ -38,6 +33,18 @@ struct ExhaustCommand {
     watch.end()
     try show(verdict)
     return Interrupt.exitCode ?? RunCommand.code(of: verdict.outcome)
+  }
+
+  /// Only a signal that code raises is a finding; one from outside, such as a limit on CPU time, says nothing.
+  private func death(of name: String, by signal: Int32) -> CommandFailure {
+    let isTrap: Bool = [SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV].contains(signal)
+    // The kernel kills a process when the machine runs out of memory.
+    let advice: String = signal == SIGKILL ? "; try a lower --memory" : ""
+    return CommandFailure(
+      "\(Program.name) exhaust: the search of \(name) died of signal \(signal):\n  "
+        + (isTrap
+          ? "a handler, a rule or a closure trapped\n" : "it was ended from outside\(advice)\n"),
+      code: isTrap ? .violation : .inconclusive)
   }
 
   private func usage(_ text: String) -> CommandFailure {
@@ -75,6 +82,9 @@ struct ExhaustCommand {
       arguments[.network].flatMap(ModelBounds.Network.init) ?? model.bounds.network
     if let ignored = arguments[.ignored] { model.bounds.keepsIgnoredMessages = ignored == "kept" }
     if let groups = arguments[.symmetry]?.split(separator: ",") {
+      guard !groups.contains("none") || groups.count == 1 else {
+        throw usage("--symmetry none cannot be combined with a group")
+      }
       model.symmetry =
         (groups.contains("servers") ? [.servers] : [])
         + (groups.contains("clients") ? [.clients] : [])

@@ -45,16 +45,17 @@ import Testing
 
   @Test(arguments: [
     "paxo", "abd --defect typo", "abd --losses 64", "abd --duplicates any --network ordered",
-    "two-phase-commit --clients 1",
+    "two-phase-commit --clients 1", "abd --symmetry none,servers",
   ])
   func `a wrong command line is refused`(words: String) throws {
     let result = try workbench.orrery("exhaust \(words)")
     #expect(result.code == 64 && result.output.isEmpty && !result.errors.isEmpty)
   }
 
-  @Test(arguments: [SIGINT, SIGUSR1])
-  func `an interrupt keeps the counts, and a death is reported`(signal: Int32) throws {
-    let command = try workbench.start("exhaust paxos --clients 6 --timeout 60s")
+  @Test(arguments: [SIGINT, SIGUSR1, SIGILL])
+  func `an interrupt keeps the counts, and only a trap is a finding`(signal: Int32) throws {
+    let command = try workbench.start(
+      "exhaust paxos --clients 6 --timeout 60s", environment: ["SWIFT_BACKTRACE": "enable=no"])
     let child = try #require(try command.waitForChildren(1).first)
     // The search is under way once its process catches the signal of its parent.
     try command.wait {
@@ -68,7 +69,8 @@ import Testing
       #expect(result.code == 130 && result.output.contains("it was interrupted"))
       #expect(result.errors == "stopping; press again to quit now\n")
     } else {
-      #expect(result.code == 1 && result.errors.contains("died of signal"))
+      #expect(result.code == (signal == SIGILL ? 1 : 2) && result.errors.contains("died of signal"))
+      #expect(result.errors.contains("trapped") == (signal == SIGILL))
     }
   }
 }
