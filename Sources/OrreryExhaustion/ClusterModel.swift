@@ -88,12 +88,14 @@ public struct ClusterModel: Sendable {
   ///
   /// - Parameters:
   ///   - maxDepth: The longest path to follow; a search that this cuts short is inconclusive.
-  ///   - watch: Is called every few hundred states. It returns nil, or why the search is to stop.
+  ///   - watch: Is called every few hundred expanded states, or sooner if they add many.
+  ///     It returns nil, or why the search is to stop.
   /// - Returns: The verdict with its counts.
   /// - Throws: If the size, the bounds or a name make no sense.
   public func search(
     maxDepth: Int? = nil, watch: (ModelProgress) -> String? = { _ in nil }
   ) throws(ModelError) -> ModelVerdict {
+    if let maxDepth, maxDepth < 0 { throw ModelError("maxDepth must not be negative") }
     var search: Search = try Search(of: self, in: instance(), maxDepth: maxDepth)
     let halt: Halt? = search.run(watch: watch)
     return search.verdict(of: self, after: halt)

@@ -11,7 +11,7 @@ public struct ClusterSnapshot<Machine: StateMachine>: RandomAccessCollection, Se
   /// The number of running nodes.
   public var endIndex: Int { machines.count }
 
-  /// The machine at a position among the running nodes.
+  /// The machine at a position among the running nodes, which is not its node's number while another is down.
   public subscript(position: Int) -> Machine { machines[position] }
 
   /// The machine of a node; nil while the node is down.

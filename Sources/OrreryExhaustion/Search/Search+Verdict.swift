@@ -12,7 +12,10 @@ extension Search {
     case .inconclusive(let reason): gaps = [reason]
     case .violation, .history:
       found = counterexample(of: model)
-      if found == nil {
+      if found == nil, isSymmetric {
+        // The visited state that is wrong is a renaming of the one on the path.
+        gaps = [Symmetry.doubt(about: "a violation")]
+      } else if found == nil {
         gaps = [
           "a violation did not repeat; a closure, a rule or an == depends on more than its arguments"
         ]

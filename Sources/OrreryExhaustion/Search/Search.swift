@@ -8,8 +8,8 @@ import ProtocolKit
 /// as a state or a step is first seen, so the first violation lies at the end of a shortest path.
 struct Search {
   static let mostLetters: Int = 1_000
-  /// After how many expanded states the caller is asked whether to go on.
-  private static let watchInterval: Int = 256
+  /// After how many expanded states, or how many new states and steps, the caller is asked whether to go on.
+  private static let watchInterval: (expanded: Int, new: Int) = (256, 2_048)
 
   let bounds: ModelBounds
   let nodeCount: Int
@@ -77,10 +77,12 @@ struct Search {
     var (state, next, moves): (Words, Words, ContiguousArray<Move>) = (origin, [], [])
     _ = visited.insert(state, beside: 0)
     var (cursor, levelEnd): (StateStore.Offset, StateStore.Offset) = (0, visited.end)
-    var (depth, expanded): (Int, Int) = (-nodeCount, 0)
+    var (depth, expanded, watchedSize): (Int, Int, Int) = (-nodeCount, 0, 0)
     while cursor < visited.end {
       if cursor >= levelEnd { (depth, levelEnd) = (depth + 1, visited.end) }
-      if expanded % Self.watchInterval == Self.watchInterval - 1 {
+      let size: Int = visited.count + table.steps.count
+      if expanded >= Self.watchInterval.expanded || size - watchedSize >= Self.watchInterval.new {
+        (expanded, watchedSize) = (0, size)
         (progress.bytes, progress.imminentBytes) = (
           visited.bytes + judged.bytes, visited.imminentBytes
         )
@@ -106,7 +108,7 @@ struct Search {
         if depth >= 0 { progress.transitions += 1 }
         canonicalize(&next)
         if depth == maxDepth, visited.number(beside: next) == nil {
-          throw .inconclusive("it reached the depth limit of \(depth) moves")
+          throw .inconclusive("it reached the depth limit of \(depth) move\(depth == 1 ? "" : "s")")
         }
         guard visited.insert(next, beside: current), depth >= -1 else { continue }
         (progress.states, progress.queued) = (progress.states + 1, progress.queued + 1)
@@ -137,13 +139,16 @@ struct Search {
     finishedGhosts.insert(ghost)
   }
 
-  /// Runs the closures, unless they have seen the same machines before.
+  /// Runs the closures, unless they have seen the same machines before, in the state and in each of its images.
   private mutating func isWithinConstraints(_ state: Words) throws(Halt) -> Bool {
     let isAtRest: Bool = isAtRest(state)
     machines.removeAll(keepingCapacity: true)
     machines.append(isAtRest ? 1 : 0)
     for place in Layout.locals..<firstLetter {
-      machines.append(table.machines[Int(state[place])].map { $0 + 1 } ?? 0)
+      let local: ID = state[place]
+      let view: ID? =
+        isSymmetric ? symmetry?.view(of: local, in: table) : table.machines[Int(local)]
+      machines.append(view.map { $0 + 1 } ?? 0)
     }
     if let known = judged.number(beside: machines) { return known == 1 }
     let found: [Sentence?] = complaints(about: state, isAtRest: isAtRest)

@@ -20,6 +20,9 @@ struct Symmetry {
   private(set) var histories: Orbits
   /// For each step that was matched, its image under each renaming.
   private var stepImages: [[ID]] = []
+  /// The lists of machines that local states have under all renamings, and the list of each local state.
+  private var views: Numbering<[ID?]> = Numbering()
+  private var viewsOfLocals: PairTable = PairTable()
 
   var renamings: Range<Int> { permutations.indices }
 
@@ -27,7 +30,10 @@ struct Symmetry {
   init?(groups: [[NodeID]], nodeCount: Int, serverCount: Int) throws(ModelError) {
     let groups: [[Int]] = groups.map { $0.map(\.denseIndex).sorted() }
     let members: [Int] = groups.flatMap(\.self)
-    guard Set(members).count == members.count, members.allSatisfy({ $0 < nodeCount }),
+    if let stranger = members.first(where: { $0 >= nodeCount }) {
+      throw ModelError("a symmetry names \(NodeID(stranger)), which is no node of the model")
+    }
+    guard Set(members).count == members.count,
       groups.allSatisfy({ Set($0.map { $0 < serverCount }).count < 2 })
     else {
       throw ModelError(
@@ -50,10 +56,21 @@ struct Symmetry {
     _ = histories.adopt(permutations.map { _ in 0 })
   }
 
-  static func refusal(because subject: String) -> Halt {
-    .inconclusive(
-      "the symmetry could not be confirmed: \(subject) depends on which node is which; search without it"
-    )
+  static func refusal(because subject: String) -> Halt { .inconclusive(doubt(about: subject)) }
+
+  static func doubt(about subject: String) -> String {
+    "the symmetry could not be confirmed: \(subject) depends on which node is which; search without it"
+  }
+
+  /// A number for all that closures can see of a local state and of its images.
+  ///
+  /// The machine alone does not tell: beside other timers or another journal, it may have other images.
+  mutating func view(of local: ID, in table: StepTable) -> ID {
+    if let known = viewsOfLocals[local, 0] { return known }
+    let machines: [ID?] = renamings.map { table.machines[Int(locals.image(of: local, under: $0))] }
+    let view: ID = views.number(of: machines)
+    viewsOfLocals.insert(view, for: local, and: 0)
+    return view
   }
 
   /// The local state at a node in the image of a state.

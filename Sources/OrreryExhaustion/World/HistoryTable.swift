@@ -8,8 +8,9 @@ import Text
 
 /// The histories of a search behind their numbers; the empty one is zero, and each is judged once.
 ///
-/// A history says which operations had ended before each began, and no more: invocations that follow one another are
-/// kept in the order of their operations, and so are completions.
+/// Linearizability depends only on which operations had ended before each began. So for a model, invocations that
+/// follow one another are kept in the order of their operations, and so are completions. A checker may ask which read
+/// began or ended last, and gets the events as they happened.
 struct HistoryTable {
   enum Content: Hashable, Sendable {
     case invoke(Invocation)
@@ -39,13 +40,17 @@ struct HistoryTable {
   private var isAccepted: [Bool] = [false]
 
   /// Creates the table for a model, which judges every history, or for a checker, which judges those at rest.
+  ///
+  /// A name that both have means the model, unless a `?` follows it, with or without options.
   init(judgedBy name: String) throws(ModelError) {
     if let model = Models.named(name) {
       judge = HistoryJudge(of: model)
-    } else if let checker = Checkers.named(name) {
+    } else if let checker = Checkers.named(name.hasSuffix("?") ? String(name.dropLast()) : name) {
       judge = HistoryJudge(checker.name, needsWholeRun: true) {
         (history) throws(SpecificationError) in try checker.examine(history)
       }
+    } else if name == "linearizable" {
+      throw ModelError("linearizability needs a model: name one, such as \"register\"")
     } else {
       let hint: String? = Suggestion.hint(
         for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
@@ -71,7 +76,8 @@ struct HistoryTable {
         next += 1
       }
       let last: Int? = list.lastIndex {
-        events[$0].content.isInvocation != content.isInvocation || events[$0].operation < operation
+        judge.needsWholeRun || events[$0].content.isInvocation != content.isInvocation
+          || events[$0].operation < operation
       }
       list.insert(
         events.number(of: Event(operation: operation, content: content)), at: (last ?? -1) + 1)
