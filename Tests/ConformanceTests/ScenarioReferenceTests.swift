@@ -73,6 +73,7 @@ import Text
   private func implied(by paths: [String]) -> [String] {
     let moved = { (from: String, to: String) in
       paths.filter { $0.hasPrefix(from) && !$0.hasPrefix("network.links") }
+        .filter { $0 != "network.adversary" }
         .map { to + $0.dropFirst(from.count) }
     }
     let scripted = FaultKind.allCases.flatMap { $0.scripted.map(\.name) }

@@ -51,7 +51,6 @@ struct ReplayCommand {
     }
     let level: RecordingLevel = wantsLog ? .events : .digests
     let record = files.observing { file.experiment.run(seed: seed, recording: level) }
-    ScenarioFile.reportHiddenField(in: record)
     if wantsLog { EventLog(context).write(record) }
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {

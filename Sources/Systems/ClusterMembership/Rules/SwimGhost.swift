@@ -73,7 +73,7 @@ struct SwimGhost: Sendable {
       if timer == .leave { return try leave(&step) }
       try fire(timer, &step)
       if timer == .gossip { return }
-    default: break
+    case .synced, .fileSynced, .syncFailed, .ofHost: break
     }
     try refuseFurtherChanges(by: .suspicion, &step)
     try judgePiggybacks(&step)

@@ -69,7 +69,7 @@ struct LedgerRules: Invariants, RuleKeeper {
     case .message(.request(let request), let client) where !blank.contains(node):
       bookies[node.denseIndex].receive(request, from: client)
     case .message(.ask(let request), let client): metadata.receive(request, from: client)
-    default: break
+    case .start, .message, .timer, .synced, .fileSynced, .syncFailed, .ofHost: break
     }
   }
 

@@ -116,7 +116,7 @@ struct LocksInvariants: CompositeRules, RuleKeeper {
     case .fault(.crash(let node, _)), .fault(.wipe(let node)): seen[node] = 0
     case .fault(.heal): times.heal()
     case .end: try times.judgeSilence(of: model.liveSessions, grace: grace, &counts)
-    default: break
+    case .step, .journal, .send, .observation, .files, .clocks, .fault(.death): break
     }
   }
 

@@ -117,7 +117,7 @@ struct RedlockInvariants: Invariants, RuleKeeper {
     _ store: RedlockStore, at node: NodeID, synced: JournalPosition
   ) throws(InvariantViolation) {
     try require(
-      .contents, that: shadows[node.denseIndex].keys == store.keys,
+      .contents, counting: !store.keys.isEmpty, that: shadows[node.denseIndex].keys == store.keys,
       otherwise: "a store does not hold what its commands left",
       detail: "\(node) has other keys, values or expiry times than its commands left")
   }

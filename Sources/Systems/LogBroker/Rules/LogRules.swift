@@ -69,11 +69,7 @@ struct LogRules: Invariants, RuleKeeper {
       try judge(leader: node, of: partition, in: epoch)
       try judge(producers, of: partition, on: node)
     case .counts(let partition, let end, let epoch):
-      if configuration.flush == .beforeAnswer,
-        partitions[existing: partition].leaders[epoch] == node
-      {
-        journals.claim(end, of: partition)
-      }
+      claim(end, of: partition, by: node, in: epoch)
       try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, let epoch):
       try judge(acknowledged: end, of: partition, by: node, in: epoch)
@@ -88,6 +84,16 @@ struct LogRules: Invariants, RuleKeeper {
     case .produce(let deed): try judge(deed, by: node)
     case .consumer: break  // for the rules of consumers
     }
+  }
+
+  /// A leader that flushes before it answers counts only what is on its disk.
+  private mutating func claim(
+    _ end: Offset, of partition: PartitionID, by node: NodeID, in epoch: LeaderEpoch
+  ) {
+    guard configuration.flush == .beforeAnswer,
+      partitions[existing: partition].leaders[epoch] == node
+    else { return }
+    journals.claim(end, of: partition)
   }
 
   private mutating func open(

@@ -33,7 +33,7 @@ struct PaxosRules: Invariants {
     switch step.input {
     case .synced: synod.sync(through: step.synced, at: step.node)
     case .message(.request(let request), let client): order.request(request, from: client)
-    default: break
+    case .start, .message, .timer, .fileSynced, .syncFailed, .ofHost: break
     }
   }
 

@@ -141,7 +141,7 @@ struct PercolatorRules: Invariants, RuleKeeper {
       transactions[existing: start].isAnnounced = true
     case .end(.rolledBack) where transactions.contains(key: start):
       return transactions[existing: start].isGivenUp = true
-    default: return
+    case .read, .found, .locked, .check, .end, .ended, .tooOld, .inquiry: return
     }
     try require(
       .oneFate, counting: false, that: !transactions[existing: start].isGivenUp,

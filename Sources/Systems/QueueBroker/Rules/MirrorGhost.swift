@@ -71,7 +71,7 @@ struct MirrorGhost: Sendable {
     case .synced(let position):
       synced = position
       while let mark = unsynced.takeDurable(through: position) { onDisk = mark }
-    default: break
+    case .timer, .fileSynced, .syncFailed, .ofHost: break
     }
   }
 

@@ -77,7 +77,7 @@ struct ZabRules: Invariants {
     case .message(.request(let request), let client): order.request(request, from: client)
     case .message(.segment, _): break  // its packets are taken in their turn
     case .message(let message, let sender): tenures[step.node]?.note(message, from: sender)
-    default: break
+    case .start, .synced, .fileSynced, .syncFailed, .ofHost: break
     }
   }
 
