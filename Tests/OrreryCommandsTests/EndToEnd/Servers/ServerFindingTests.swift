@@ -225,7 +225,7 @@ import Testing
     let bench = try Workbench.withNodes()
     try bench.hosting("exits 1")
     try #require(try bench.shell("mkdir suite kept && mv s.json5 hosted.py suite").code == 0)
-    let shrunk = try bench.orrery("shrink suite/s.json5@1 --allow-scenario")
+    let shrunk = try bench.orrery("shrink suite/s.json5@1 --allow-scenario --for 10s")
     try bench.write(shrunk.output, to: "kept/c.json5")
     let replay = try bench.orrery("replay kept/c.json5 --allow-scenario --no-story")
     #expect(replay.code == 1 && replay.output.contains("STILL FAILING"), "\(shrunk.errors)")
