@@ -1,7 +1,7 @@
 /// Rules that consist of other rules: every hook arrives as one `RuleEvent`, so none can be forgotten.
 ///
-/// Building an event copies its message. A composite on a hot path therefore also implements the hooks that run for every
-/// input: step, send, observation and clocks.
+/// Building an event copies its message. A composite on a hot path therefore also implements the hooks that run for
+/// every input: step, send, observation and clocks.
 public protocol CompositeRules: FacadeRules {
   /// Whether any of the parts `watches` a kind of event.
   static func anyPartWatches(_ interest: RuleInterest) -> Bool
