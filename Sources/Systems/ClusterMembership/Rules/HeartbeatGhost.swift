@@ -55,7 +55,7 @@ struct HeartbeatGhost: Sendable {
       try agenda.run(.reaper, &step)
       agenda.plan(.reaper, at: step.now + options.reaperInterval)
       try reap(&step)
-    case .synced, .fileSynced, .syncFailed, .ofHost: break
+    case .start, .synced, .fileSynced, .syncFailed, .ofHost: break
     }
     guard let (peer, record) = step.nextChange else { return }
     let silence = step.now - peers[peer.denseIndex].lastHeard
