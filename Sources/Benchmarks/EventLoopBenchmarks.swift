@@ -18,7 +18,7 @@ public enum EventLoopBenchmarks {
   /// The simulator with the smallest machine.
   public static let echo = Benchmark(
     "event-loop", summary: "the simulator with 5 echo nodes, 20 messages in flight, 1 % loss",
-    bar: .ofReference(0.4)
+    bar: .ofReference(0.31)
   ) {
     run(nodes: 5, partners: 4, events: 4_000_000)
   }

@@ -42,7 +42,7 @@ public enum BundledModels {
 
   /// The transitions of a search, of which each may cost 50 events of the reference loop.
   public static let benchmark: Benchmark = Benchmark(
-    "exhaust", summary: "the transitions of a search of Paxos with a loss", bar: .ofReference(0.02)
+    "exhaust", summary: "the transitions of a search of Paxos with a loss", bar: .ofReference(0.061)
   ) {
     var model: ClusterModel = paxos
     model.bounds.losses = 1

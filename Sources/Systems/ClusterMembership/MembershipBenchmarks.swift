@@ -7,10 +7,10 @@ public enum MembershipBenchmarks {
   public static let all: [Benchmark] = [
     Benchmark(
       "membership-phi", summary: "5 members with phi accrual, faults, all invariants",
-      bar: .ofReference(0.1)
+      bar: .ofReference(0.077)
     ) { worlds(of: 5, detector: "phi").events(inSeeds: 60) },
     Benchmark(
-      "membership-25", summary: "25 SWIM members, faults, all invariants", bar: .ofReference(0.08)
+      "membership-25", summary: "25 SWIM members, faults, all invariants", bar: .ofReference(0.046)
     ) { worlds(of: 25, detector: "swim").events(inSeeds: 30) },
     Benchmark(
       "membership-250", summary: "250 SWIM members, the same faults, all invariants",

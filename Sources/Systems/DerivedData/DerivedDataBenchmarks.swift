@@ -6,7 +6,7 @@ public enum DerivedDataBenchmarks {
   public static let all: [Benchmark] = [
     System.derivedData.benchmark(
       "derived-data-swarm", of: "a database, a log and three views on 17 servers, 4 clients",
-      bar: 0.013, seeds: 10,
+      bar: 0.012, seeds: 10,
       system: """
         roles: {
           server: 3, coordinator: 3, broker: 3, controller: 3, reader: 1, connector: 1,

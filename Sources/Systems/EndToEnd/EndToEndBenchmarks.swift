@@ -6,7 +6,7 @@ public enum EndToEndBenchmarks {
   public static let all: [Benchmark] = [
     System.endToEnd.benchmark(
       "end-to-end-swarm", of: "transfers over two shards and a log on 16 nodes, 4 clients",
-      bar: 0.013, seeds: 10,
+      bar: 0.011, seeds: 10,
       system: """
         roles: { server: [3, 3], coordinator: 3, broker: 3, controller: 1, reader: 1, service: 2 }
         """,

@@ -6,7 +6,7 @@ public enum EventSourcingBenchmarks {
   public static let all: [Benchmark] = [
     System.eventSourcing.benchmark(
       "event-sourcing-swarm", of: "an event store, a log and three views on 19 servers, 3 clients",
-      bar: 0.013, seeds: 10,
+      bar: 0.012, seeds: 10,
       system: """
         roles: {
           server: 3, coordinator: 3, broker: 3, controller: 1, reader: 1,

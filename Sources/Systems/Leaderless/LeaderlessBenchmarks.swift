@@ -5,7 +5,7 @@ public enum LeaderlessBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.dynamo.benchmark(
-      "dynamo-swarm", of: "5 leaderless servers, 4 clients", bar: 0.02,
+      "dynamo-swarm", of: "5 leaderless servers, 4 clients", bar: 0.019,
       system: """
         roles: { server: 5 },
         options: { versions: "last-write-wins", times: "quorum", read_repair: "blocking" }

@@ -5,7 +5,7 @@ public enum LedgerBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.ledgers.benchmark(
-      "ledgers-swarm", of: "5 bookies, 5 clients", bar: 0.0284,
+      "ledgers-swarm", of: "5 bookies, 5 clients", bar: 0.033,
       system: """
         roles: { bookie: 5, metadata: 1 }
         """,

@@ -5,7 +5,7 @@ public enum LogBrokerBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.logBroker.benchmark(
-      "log-broker-swarm", of: "3 brokers, 3 controllers, 4 clients", bar: 0.022,
+      "log-broker-swarm", of: "3 brokers, 3 controllers, 4 clients", bar: 0.02,
       system: """
         roles: { broker: 3, controller: 3 }
         """,

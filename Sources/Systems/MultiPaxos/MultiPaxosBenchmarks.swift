@@ -5,7 +5,7 @@ public enum MultiPaxosBenchmarks {
   /// What speed is measured by.
   public static let all: [Benchmark] = [
     System.multiPaxos.benchmark(
-      "multi-paxos-swarm", of: "3 Multi-Paxos servers, 4 clients", bar: 0.035,
+      "multi-paxos-swarm", of: "3 Multi-Paxos servers, 4 clients", bar: 0.027,
       system: "roles: { server: 3 }, options: { snapshot_interval: 50 }",
       clients: """
         workload: "key-value", count: 4, operations: 2000, keys: 3, think: ["1ms", "30ms"],

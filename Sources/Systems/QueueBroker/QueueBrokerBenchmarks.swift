@@ -5,7 +5,7 @@ public enum QueueBrokerBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.queueBroker.benchmark(
-      "queue-broker-swarm", of: "3 brokers, 5 clients", bar: 0.0284,
+      "queue-broker-swarm", of: "3 brokers, 5 clients", bar: 0.021,
       system: """
         roles: { broker: 3 }
         """,

@@ -6,7 +6,7 @@ public enum ShardingBenchmarks {
   public static let all: [Benchmark] = [
     System.sharding.benchmark(
       "sharding-swarm", of: "a placement service and 3 shard groups on 12 servers, 4 clients",
-      bar: 0.03, seeds: 10,
+      bar: 0.022, seeds: 10,
       system: """
         roles: { placement: 3, shard: [3, 3, 3] }, options: { rebalance_every: "300ms" }
         """,

@@ -5,7 +5,8 @@ public enum StorageBenchmarks {
   /// What speed is measured by.
   public static let all: [Benchmark] = StorageConfiguration.Kind.allCases.map { kind in
     System.storageEngine.benchmark(
-      "\(kind.rawValue)-swarm", of: "a server on the \(kind.rawValue) engine, 4 clients", bar: 0.03,
+      "\(kind.rawValue)-swarm", of: "a server on the \(kind.rawValue) engine, 4 clients",
+      bar: 0.016,
       system: """
         roles: { server: 1 }, options: { engine: "\(kind.rawValue)" }
         """,

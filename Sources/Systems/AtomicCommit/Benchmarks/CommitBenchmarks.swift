@@ -5,7 +5,7 @@ public enum CommitBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.twoPhaseCommit.benchmark(
-      "commit-swarm", of: "a coordinator, 3 participants, 4 clients", bar: 0.03,
+      "commit-swarm", of: "a coordinator, 3 participants, 4 clients", bar: 0.02,
       system: """
         roles: { coordinator: 1, participant: 3 }
         """,

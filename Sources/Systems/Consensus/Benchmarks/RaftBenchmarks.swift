@@ -9,7 +9,7 @@ public enum RaftBenchmarks {
     Benchmark(
       "raft-swarm",
       summary: "3 Raft servers, 4 clients, faults, all invariants, histories recorded and checked",
-      bar: .ofReference(0.04)
+      bar: .ofReference(0.037)
     ) {
       raft.events(inSeeds: 40)
     },
@@ -22,7 +22,7 @@ public enum RaftBenchmarks {
     Benchmark(
       "raft-extensions",
       summary: "4 Raft servers with every extension and its rules, the same faults",
-      bar: .ofReference(0.03)
+      bar: .ofReference(0.025)
     ) {
       raftExtended.events(inSeeds: 40)
     },

@@ -5,7 +5,7 @@ public enum MultiLeaderBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.multiLeader.benchmark(
-      "multi-leader-swarm", of: "3 leaders, 2 followers, 4 clients", bar: 0.02, seeds: 40,
+      "multi-leader-swarm", of: "3 leaders, 2 followers, 4 clients", bar: 0.021, seeds: 40,
       system: """
         roles: { leader: 3, follower: 2 }, options: { exchange: "60ms" }
         """,

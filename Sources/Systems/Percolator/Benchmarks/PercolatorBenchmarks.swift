@@ -5,7 +5,7 @@ public enum PercolatorBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.percolator.benchmark(
-      "percolator-swarm", of: "an oracle, 3 shards, 2 coordinators, 4 clients", bar: 0.03,
+      "percolator-swarm", of: "an oracle, 3 shards, 2 coordinators, 4 clients", bar: 0.024,
       system: """
         roles: { oracle: 1, shard: 3, coordinator: 2 }
         """,

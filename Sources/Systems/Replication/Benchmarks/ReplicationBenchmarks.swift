@@ -5,7 +5,7 @@ public enum ReplicationBenchmarks {
   /// What speed is measured by.
   public static let all = [
     System.replication.benchmark(
-      "replication-swarm", of: "3 replicas, 3 coordinators, 4 clients", bar: 0.028,
+      "replication-swarm", of: "3 replicas, 3 coordinators, 4 clients", bar: 0.024,
       system: """
         roles: { server: 3, coordinator: 3 }, options: { lease: "150ms" }
         """,

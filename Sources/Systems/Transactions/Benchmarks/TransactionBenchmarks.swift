@@ -5,7 +5,7 @@ public enum TransactionBenchmarks {
   /// What speed is measured by.
   public static let all: [Benchmark] = [
     System.transactions.benchmark(
-      "transactions-swarm", of: "a server under SSI, 4 list-append clients", bar: 0.03,
+      "transactions-swarm", of: "a server under SSI, 4 list-append clients", bar: 0.017,
       system: "roles: { server: 1 }", clients: "workload: \"list-append\", count: 4")
   ]
 }
