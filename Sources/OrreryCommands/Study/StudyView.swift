@@ -108,7 +108,7 @@ struct StudyView {
         let arrival =
           switch message.place {
           case .travelling(let instant): instant.description + (message.isCut ? " (cut)" : "")
-          case .clogged: "held by a clog"
+          case .clogged: "held by a clog or an adversary"
           case .waiting: "queued at its recipient"
           }
         let way = "\(message.sender) -> \(message.id.recipient)"

@@ -13,13 +13,7 @@ extension ClusterFacade {
   public mutating func forward(
     _ input: NodeInput<Message>, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    switch input {
-    case .start: try forward(input: .start, &effects)
-    case .message(let message, let sender):
-      try forward(input: .message(message, from: sender), &effects)
-    case .timer(let timer): try forward(input: .timer(timer), &effects)
-    case .synced(let position): try forward(input: .synced(position), &effects)
-    }
+    try forward(input: input.machineInput, &effects)
   }
 
   /// Forwards a failed sync of the journal.

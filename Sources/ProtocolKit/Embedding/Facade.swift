@@ -8,6 +8,16 @@ public enum NodeInput<Message: WireMessage> {
   case timer(RawTimer)
   /// Journal records are durable.
   case synced(JournalPosition)
+
+  @inlinable @inline(__always)
+  var machineInput: MachineInput<Message> {
+    switch self {
+    case .start: .start
+    case .message(let message, let sender): .message(message, from: sender)
+    case .timer(let timer): .timer(timer)
+    case .synced(let position): .synced(position)
+    }
+  }
 }
 
 /// A whole cluster behind one non-generic type, which is compiled once, in its own module.
@@ -55,13 +65,7 @@ extension StateMachine {
   public mutating func handle(
     _ input: NodeInput<Message>, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    switch input {
-    case .start: try start(&effects)
-    case .message(let message, let sender): try receive(message, from: sender, &effects)
-    case .timer(let raw):
-      if let timer = Timer(rawValue: raw.rawValue) { try timerFired(timer, &effects) }
-    case .synced(let position): try journalSynced(position, &effects)
-    }
+    try handle(input: input.machineInput, &effects)
   }
 
   /// The name of the timer with a raw value.
