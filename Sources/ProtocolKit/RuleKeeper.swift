@@ -84,7 +84,17 @@ extension RuleKeeper {
     guard holds || counts.waives(name) else { throw name.broken(kind(), detail: detail()) }
   }
 
-  /// The same for a decision that may be vacuous, such as the recovery of an empty journal.
+  /// The same for a rule of which a known bug excuses one clause only; that clause asks `counts.waives` itself.
+  @inlinable @inline(__always)
+  package mutating func enforce(
+    _ name: Name, counting hasSubject: Bool = true, that holds: Bool,
+    otherwise kind: @autoclosure () -> String, detail: @autoclosure () -> Sentence
+  ) throws(InvariantViolation) {
+    if hasSubject { counts[name] += 1 }
+    guard holds else { throw name.broken(kind(), detail: detail()) }
+  }
+
+  /// The same as `require` for a decision that may be vacuous, such as the recovery of an empty journal.
   ///
   /// It is enforced either way, and exercises the rule only if there was something to judge.
   @inline(__always)

@@ -61,7 +61,7 @@ extension LedgerRules {
   ) throws(InvariantViolation) {
     let (id, ledger) = (request.ledger, ghosts[request.ledger]?.ledger)
     let detail = { "\(client) asks \(bookie) about \(id): \(request.body.description)" as Sentence }
-    try require(
+    try enforce(
       .stages, that: ledger.map { $0.state != .open && $0.bookies.contains(bookie) } == true,
       otherwise: "a recovery asks before its claim is stored, or outside the last ensemble",
       detail: detail())
@@ -70,14 +70,15 @@ extension LedgerRules {
     case .confirmed(let isFencing): isSound = isFencing
     case .add(let entry, _): isSound = isSent(entry, in: id)
     case .read(let number, let isFencing):
-      isSound = isFencing && number >= ledger?.fragments.last?.first ?? .zero
-      try require(
+      let isExcused: Bool = counts.waives(.stages)
+      isSound = (isFencing || isExcused) && number >= ledger?.fragments.last?.first ?? .zero
+      try enforce(
         .stages, that: count(ghosts[id]?.fenced, in: id) >= coverage,
         otherwise: "a recovery reads while the writer can still reach an ack quorum",
         detail: detail())
       if number > .zero { try judgeCopies(of: EntryNumber(number.number - 1), in: id) }
     }
-    try require(
+    try enforce(
       .stages, that: isSound,
       otherwise: "a recovery does not fence, reads before the last fragment or invents an entry",
       detail: detail())
@@ -90,7 +91,7 @@ extension LedgerRules {
       return
     }
     let (denials, coverage) = (count(ghosts[proposal.id]?.deniers[end], in: proposal.id), coverage)
-    try require(
+    try enforce(
       .stages, that: denials >= coverage,
       otherwise: "a recovery closes a ledger before an entry that too few bookies have denied",
       detail: """

@@ -38,12 +38,12 @@ extension LedgerRules {
   mutating func judge(
     _ record: BookieRecord, at position: JournalPosition, of node: NodeID
   ) throws(InvariantViolation) {
-    try require(
+    try enforce(
       .answers, that: position > bookies[node.denseIndex].journal.last?.at ?? .start,
       otherwise: "a bookie's record is not in its journal", detail: "\(node) appends nothing")
     bookies[node.denseIndex].append(record, at: position)
     guard case .fenced(let ledger) = record else { return }
-    try require(
+    try enforce(
       .stages, that: ghosts[ledger]?.ledger?.state != .open,
       otherwise: "a ledger is fenced that is not in recovery",
       detail: "\(node) fences \(ledger), which is open")
@@ -73,14 +73,14 @@ extension LedgerRules {
     }
     let place = node.denseIndex
     let question = bookies[place].questions.isEmpty ? nil : bookies[place].questions.removeFirst()
-    try require(
+    try enforce(
       .answers, counting: false,
       that: question?.client == client && question?.request.id == reply.id,
       otherwise: "a bookie skips a request, or answers after the loss of its disk",
       detail: "\(node) tells \(client) of \(reply.ledger): \(reply.body.description)")
     guard let question else { return }
     let isTrue = bookies[place].supports(reply.body, to: question, synced: synced)
-    try require(
+    try enforce(
       .answers, that: isTrue && reply.ledger == question.request.ledger,
       otherwise: "a bookie's answer is not what its disk says",
       detail: """
@@ -97,7 +97,7 @@ extension LedgerRules {
     try require(
       .final, that: old?.end == nil, otherwise: "a closed ledger was changed",
       detail: "\(change.id) was closed with \(old?.end?.number ?? 0) entries, but now \(change)")
-    try require(
+    try enforce(
       .versions, that: metadata.admits(change) && position > metadata.end,
       otherwise: "the metadata store accepts a change of another version than its own",
       detail: "it records version \(change.version) of \(change.id): \(change)")
@@ -108,7 +108,7 @@ extension LedgerRules {
     var ensemble = NodeSet()
     for bookie in change.bookies { ensemble.insert(bookie) }
     let before = old ?? metadata.ledgers.last
-    try require(
+    try enforce(
       .versions, that: isNext && ensemble.count == configuration.writeQuorum,
       otherwise: "a version of a ledger cannot follow from the one before",
       detail: "\(change); before that, \(before?.description ?? "none")")
@@ -125,7 +125,7 @@ extension LedgerRules {
     }
     guard old.state == .open, let first = change.fragments.last?.first else { return false }
     return change.fragments.dropLast().elementsEqual(old.fragments.filter { $0.first < first })
-      && first == confirmed
+      && (first == confirmed || counts.waives(.versions))
   }
 
   mutating func syncMetadata() throws(InvariantViolation) {
@@ -140,7 +140,7 @@ extension LedgerRules {
   mutating func judge(_ reply: MetadataReply, to client: NodeID) throws(InvariantViolation) {
     let question = metadata.questions.isEmpty ? nil : metadata.questions.removeFirst()
     let isTrue = question.map { $0.client == client && $0.end.position <= synced && $0.has(reply) }
-    try require(
+    try enforce(
       .answers, that: isTrue == true,
       otherwise: "the metadata store's answer is not what its disk says",
       detail: "it tells \(client): \(LedgerMessage.told(reply).description)")

@@ -66,7 +66,8 @@ struct LedgerRules: Invariants, RuleKeeper {
     }
     if node == configuration.metadata { try syncMetadata() } else { syncBookie(node) }
     switch step.input {
-    case .message(.request(let request), let client) where !blank.contains(node):
+    case .message(.request(let request), let client)
+    where !blank.contains(node) || counts.waives(.answers):
       bookies[node.denseIndex].receive(request, from: client)
     case .message(.ask(let request), let client): metadata.receive(request, from: client)
     case .start, .message, .timer, .synced, .fileSynced, .syncFailed, .ofHost: break
@@ -102,7 +103,7 @@ struct LedgerRules: Invariants, RuleKeeper {
     if let end = startsFrom.take() { try judgeRecovery(of: machine, at: node, from: end) }
     guard let (change, client) = metadata.owed else { return }
     metadata.owed = nil
-    try require(
+    try enforce(
       .versions, that: false, otherwise: "the metadata store refuses a change of its own version",
       detail: "it does not record for \(client) that \(change.description)")
   }

@@ -27,7 +27,7 @@ extension LogRules {
       if cluster.version == earlier.version + 1, let old = earlier.partitions[partition] {
         flaw = flaw ?? self.flaw(ofChanging: old, to: state, after: earlier)
       }
-      try require(
+      try enforce(
         .electedWithCause, that: flaw == nil, otherwise: flaw ?? "",
         detail: "\(partition) has \(state.inWords): \(flaw ?? "")")
     }
@@ -62,7 +62,9 @@ extension LogRules {
         return "an election is unclean although a complete replica is live"
       }
       let waiting = heirs.filter { cluster.brokers[$0]?.epoch == earlier.brokers[$0]?.epoch }
-      if configuration.uncleanElection != .allowed, !waiting.isEmpty {
+      if configuration.uncleanElection != .allowed, !counts.waives(.electedWithCause),
+        !waiting.isEmpty
+      {
         return "an election is unclean although a complete replica may return"
       }
     }
