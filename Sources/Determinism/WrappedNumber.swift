@@ -21,3 +21,18 @@ extension WrappedNumber {
     self.init(try reader.readNumber())
   }
 }
+
+/// A wrapped number that is no public type, and so needs only its memberwise initialiser.
+@usableFromInline
+package protocol MemberwiseNumber: WrappedNumber {
+  init(number: UInt64)
+}
+
+extension MemberwiseNumber {
+  @inlinable @inline(__always)
+  package init(_ number: UInt64) { self.init(number: number) }
+
+  /// The number after this one.
+  @inlinable @inline(__always)
+  package var next: Self { Self(number: number + 1) }
+}

@@ -74,6 +74,14 @@ public struct Effects<Message: WireMessage>: Sendable {
     requests.add(TimerRequest(timer: timer.rawValue, delay: delay))
   }
 
+  /// Sets or moves a timer with a random delay, which takes one choice.
+  @inline(__always)
+  public mutating func setTimer(
+    _ timer: some RawRepresentable<UInt64>, between shortest: Nanoseconds, and longest: Nanoseconds
+  ) {
+    setTimer(timer, after: choose().between(shortest, longest))
+  }
+
   /// Makes sure that a timer does not fall due.
   public mutating func cancelTimer(_ timer: some RawRepresentable<UInt64>) {
     requests.add(TimerRequest(timer: timer.rawValue, delay: nil))

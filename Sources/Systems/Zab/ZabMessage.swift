@@ -39,16 +39,12 @@ enum ZabMessage: ServiceMessage {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    func visit(_ number: UInt8, with field: some Visitable) {
-      visitor.visit(case: number)
-      visitor.visit(field)
-    }
     switch self {
-    case .notification(let notification): visit(1, with: notification)
-    case .segment(let segment): visit(2, with: segment)
-    case .reset(let port): visit(3, with: port)
-    case .request(let request): visit(4, with: request)
-    case .reply(let reply): visit(5, with: reply)
+    case .notification(let notification): visitor.visit(case: 1, notification)
+    case .segment(let segment): visitor.visit(case: 2, segment)
+    case .reset(let port): visitor.visit(case: 3, port)
+    case .request(let request): visitor.visit(case: 4, request)
+    case .reply(let reply): visitor.visit(case: 5, reply)
     }
   }
 

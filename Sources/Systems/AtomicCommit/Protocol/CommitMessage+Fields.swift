@@ -11,9 +11,7 @@ extension CommitMessage: Visitable, CustomStringConvertible {
     case .decisions(let message): visitor.visit(case: 4, message)
     case .storage(let message): visitor.visit(case: 7, message)
     case .queue(.poll): visitor.visit(case: 5)
-    case .queue(.offer(let messages)):
-      visitor.visit(case: 6)
-      visitor.visit(messages)
+    case .queue(.offer(let messages)): visitor.visit(case: 6, messages)
     }
   }
 
@@ -34,37 +32,30 @@ extension CommitMessage: Visitable, CustomStringConvertible {
 extension CommitWord: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .work(let work): show(1, with: work, &visitor)
+    case .work(let work): visitor.visit(case: 1, work)
     case .worked(let branch, let balances):
-      show(2, with: branch, &visitor)
+      visitor.visit(case: 2, branch)
       visitor.visit(balances)
     case .wounded: visitor.visit(case: 3)
     case .prepare(let branch, let voters):
-      show(4, with: branch, &visitor)
+      visitor.visit(case: 4, branch)
       visitor.visit(voters)
     case .vote(let vote):
       visitor.visit(case: 5)
       visitor.visit(case: vote.rawValue)
-    case .decision(let decision): show(6, with: decision, &visitor)
-    case .acknowledgement(let decision): show(7, with: decision, &visitor)
+    case .decision(let decision): visitor.visit(case: 6, decision)
+    case .acknowledgement(let decision): visitor.visit(case: 7, decision)
     case .inquiry: visitor.visit(case: 8)
-    case .idle(let branch): show(9, with: branch, &visitor)
-    case .release(let branch): show(10, with: branch, &visitor)
+    case .idle(let branch): visitor.visit(case: 9, branch)
+    case .release(let branch): visitor.visit(case: 10, branch)
     case .commitAlone(let branch, let answer):
-      show(11, with: branch, &visitor)
+      visitor.visit(case: 11, branch)
       visitor.visit(answer)
     case .precommit: visitor.visit(case: 12)
     case .ready: visitor.visit(case: 13)
     case .underWay: visitor.visit(case: 14)
-    case .inDoubt(let standing): show(15, with: standing, &visitor)
+    case .inDoubt(let standing): visitor.visit(case: 15, standing)
     }
-  }
-
-  private func show(
-    _ number: UInt8, with content: some Visitable, _ visitor: inout some FieldVisitor
-  ) {
-    visitor.visit(case: number)
-    visitor.visit(content)
   }
 }
 
@@ -94,8 +85,7 @@ extension CommitWord: CustomStringConvertible {
 
 extension Standing: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(isReady)
-    visitor.visit(wasAway)
+    visitor.visit(isReady, wasAway)
   }
 
   var description: String {

@@ -115,8 +115,7 @@ extension Decisions.Record {
 
 extension Commitment: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(transaction)
-    visitor.visit(participants)
+    visitor.visit(transaction, participants)
     visitor.visit(answer)
   }
 
@@ -136,8 +135,7 @@ extension Answer: BinaryCodable, Visitable, CustomStringConvertible {
   var description: String { "\(operation) \(isDone ? "is done" : "failed")" }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(user, sequence)
-    visitor.visit(isDone)
+    visitor.visit(user, sequence, isDone)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -158,9 +158,7 @@ extension Store.Record: DurableRecord {
     case .done(let answer): visitor.visit(case: 5, answer)
     case .life(let life): visitor.visit(case: 6, life)
     case .alone(let prepared, let answer): visitor.visit(case: 7, prepared, answer)
-    case .messages(let messages):
-      visitor.visit(case: 8)
-      visitor.visit(messages)
+    case .messages(let messages): visitor.visit(case: 8, messages)
     }
   }
 
@@ -212,10 +210,8 @@ extension Store.Record {
 
 extension Prepared: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(transaction, coordinator)
-    visitor.visit(voters)
-    visitor.visit(changes)
-    visitor.visit(isReady)
+    visitor.visit(transaction, coordinator, voters)
+    visitor.visit(changes, isReady)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -2,10 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// A transaction as its coordinator numbers it: older ones have lower numbers.
-struct TransactionID: WrappedNumber {
+struct TransactionID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) { self.number = number }
 
   /// The life of its coordinator, or the term in which it led; later ones have higher numbers.
   var life: UInt64 { number >> 32 }
@@ -22,10 +20,8 @@ extension TransactionID: SentenceSubject {
 
 /// The part of a transaction at one participant, in one attempt: work that was lost and done again makes
 /// another branch, and what was read in the first counts no more.
-struct BranchID: WrappedNumber {
+struct BranchID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) { self.number = number }
 }
 
 /// What all participants of a transaction must come to.
@@ -68,8 +64,7 @@ extension Decision: BinaryCodable, Visitable {
 
 extension Amount: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(account)
-    visitor.visit(signed: amount)
+    visitor.visit(account, amount)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -79,8 +74,7 @@ extension Amount: BinaryCodable, Visitable {
 
 extension Work: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(reads)
-    visitor.visit(additions)
+    visitor.visit(reads, additions)
   }
 
   /// The accounts that it locks, in words.

@@ -1,3 +1,4 @@
+import Determinism
 import ProtocolKit
 
 /// Wakes a coordinator or a participant for one transaction.

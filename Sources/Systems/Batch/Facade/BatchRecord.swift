@@ -29,9 +29,7 @@ public struct BatchRow: Hashable, Comparable, Sendable, CustomStringConvertible 
 extension BatchRow: Visitable, BinaryCodable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(signed: group)
-    visitor.visit(signed: value)
+    visitor.visit(key, group, value)
   }
 
   /// Reads a row.

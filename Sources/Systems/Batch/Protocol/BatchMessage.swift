@@ -13,10 +13,8 @@ struct Launch: Sendable, Visitable {
     var holders: [NodeID]
 
     func visitFields(_ visitor: inout some FieldVisitor) {
-      visitor.visit(block)
-      visitor.visit(bucket)
-      visitor.visit(side)
-      visitor.visit(holders)
+      visitor.visit(block, bucket)
+      visitor.visit(side, holders)
     }
   }
 
@@ -31,15 +29,13 @@ struct Launch: Sendable, Visitable {
   let replicas: [NodeID]
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id)
-    visitor.visit(life)
+    visitor.visit(id, life)
     visitor.visit(case: stage.operation.rawValue)
     for number in [stage.tasks, stage.buckets] + stage.parents.map(\.stage) {
       visitor.visit(number)
     }
     visitor.visit(inputs)
-    visitor.visit(end)
-    visitor.visit(replicas)
+    visitor.visit(end, replicas)
   }
 }
 
@@ -53,10 +49,8 @@ struct Report: Sendable, Visitable {
   let blocks: [Block.Summary]
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(life)
-    visitor.visit(sequence)
-    visitor.visit(running)
-    visitor.visit(failed)
+    visitor.visit(life, sequence)
+    visitor.visit(running, failed)
     visitor.visit(blocks)
   }
 }
@@ -138,20 +132,12 @@ enum BatchMessage: LogHostMessage {
     case .log(let message): visitor.visit(case: 1, message)
     case .report(let report): visitor.visit(case: 2, report)
     case .launch(let launch): visitor.visit(case: 3, launch)
-    case .kill(let attempts):
-      visitor.visit(case: 4)
-      visitor.visit(attempts)
-    case .replicate(let block, let targets):
-      visitor.visit(case: 5, block)
-      visitor.visit(targets)
+    case .kill(let attempts): visitor.visit(case: 4, attempts)
+    case .replicate(let block, let targets): visitor.visit(case: 5, block, targets)
     case .store(let block): visitor.visit(case: 6, block)
-    case .fetch(let block, let bucket):
-      visitor.visit(case: 7, block)
-      visitor.visit(bucket)
+    case .fetch(let block, let bucket): visitor.visit(case: 7, block, bucket)
     case .fetched(let block, let bucket, let rows):
-      visitor.visit(case: rows == nil ? 8 : 9)
-      visitor.visit(block)
-      visitor.visit(bucket)
+      visitor.visit(case: rows == nil ? 8 : 9, block, bucket)
       visitor.visit(rows ?? [])
     }
   }

@@ -2,12 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// The number of a job, from one.
-struct JobID: WrappedNumber, SentenceSubject {
+struct JobID: MemberwiseNumber, SentenceSubject {
   let number: UInt64
 
-  init(_ number: UInt64) { self.number = number }
-
-  var next: JobID { JobID(number + 1) }
   var description: String { "job \(number)" }
   var subject: Subject { Subject("job", name: self) }
 }
@@ -67,8 +64,7 @@ struct Block: Sendable, Visitable, BinaryCodable {
   var rowCount: Int { buckets.reduce(0) { $0 + $1.count } }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(summary)
-    visitor.visit(buckets.count)
+    visitor.visit(summary, buckets.count)
     for bucket in buckets { visitor.visit(bucket) }
   }
 }

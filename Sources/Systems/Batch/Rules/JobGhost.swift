@@ -84,7 +84,8 @@ struct JobGhost: RuleKeeper, Sendable {
     try require(
       .sequentialResult, that: rows == expected, otherwise: "a job commits a wrong result",
       detail:
-        "\(committed) over \(events.count, of: "event") has \(Self.difference(rows, expected))")
+        "\(committed) over \(events.count, of: "event") has \(Self.difference(of: rows, from: expected))"
+    )
     guard self.committed < committed else { return }
     (self.committed, unpublished[committed]) = (committed, (ends, rows))
     durations.append(duration)
@@ -167,7 +168,7 @@ struct JobGhost: RuleKeeper, Sendable {
     isCaughtUp = zip(healed.ends, output.ends).allSatisfy { $0 <= $1 }
   }
 
-  private static func difference(_ rows: [BatchRow], _ expected: [BatchRow]) -> String {
+  private static func difference(of rows: [BatchRow], from expected: [BatchRow]) -> String {
     let place = zip(rows, expected).prefix { $0 == $1 }.count
     let words = [rows, expected].map { place < $0.count ? "\($0[place])" : "no more rows" }
     return "\(words[0]) where a sequential computation has \(words[1])"

@@ -58,7 +58,6 @@ struct MemberCounter: StateMachine {
 
   private func think(_ effects: inout Effects<Message>) {
     let workload = configuration.workload
-    let pause = effects.choose().between(workload.thinkShortest, workload.thinkLongest)
-    effects.setTimer(Timer.ask, after: pause)
+    effects.setTimer(Timer.ask, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }

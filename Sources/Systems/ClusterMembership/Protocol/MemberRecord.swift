@@ -33,8 +33,7 @@ extension MemberRecord: Visitable, CustomStringConvertible {
   var description: String { "\(status)@\(incarnation)" }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(case: status.rawValue)
-    visitor.visit(UInt64(incarnation))
+    visitor.visit(case: status.rawValue, UInt64(incarnation))
   }
 }
 

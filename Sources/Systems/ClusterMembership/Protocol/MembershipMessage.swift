@@ -59,17 +59,12 @@ extension MembershipMessage: WireMessage {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .heartbeat: visitor.visit(case: 1)
-    case .packet(let kind, let updates):
-      visitor.visit(case: 2, kind)
-      visitor.visit(updates)
+    case .packet(let kind, let updates): visitor.visit(case: 2, kind, updates)
     case .pushPull(let view, let isReply):
-      visitor.visit(case: 3)
-      visitor.visit(view)
+      visitor.visit(case: 3, view)
       visitor.visit(isReply)
     case .countMembers(let request): visitor.visit(case: 4, request)
-    case .memberCount(let request, let count):
-      visitor.visit(case: 5, request)
-      visitor.visit(count)
+    case .memberCount(let request, let count): visitor.visit(case: 5, request, count)
     }
   }
 }

@@ -46,8 +46,7 @@ public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
 extension LogSnapshot: BinaryCodable, Visitable {
   /// Shows every field; sessions only if there are any.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(index, term)
-    visitor.visit(summary)
+    visitor.visit(index, term, summary)
     if !sessions.isEmpty || !configurations.isEmpty { visitor.visit(sessions) }
     configurations.first?.visitFields(&visitor)
   }
@@ -74,8 +73,7 @@ extension SavedSession: BinaryCodable, Visitable {
 
   @inline(__always)
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, sequence)
-    visitor.visit(response)
+    visitor.visit(id, sequence, response)
     visitor.visit(lastUse)
   }
 

@@ -9,7 +9,7 @@ extension Raft {
   /// Waits for a leader, for a random time so that rival candidates are rare.
   func resetElectionTimer(_ effects: inout Effects<Message>) {
     let shortest = electionTimeout?.span ?? configuration.electionTimeout
-    effects.setTimer(Timer.election, after: effects.choose().between(shortest, shortest * 2))
+    effects.setTimer(Timer.election, between: shortest, and: shortest * 2)
   }
 
   /// Becomes a candidate in the next term.

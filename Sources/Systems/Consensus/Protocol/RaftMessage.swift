@@ -91,8 +91,7 @@ extension RaftMessage: ServiceMessage {
     case .voteReply:
       // Binding a tuple in the switch itself would make every case copy the message.
       guard case .voteReply(let term, let isGranted) = self else { return }
-      visitor.visit(case: 2, term)
-      visitor.visit(isGranted)
+      visitor.visit(case: 2, term, isGranted)
     case .append(let append): visitor.visit(case: 3, append)
     case .appendReply(let reply): visitor.visit(case: 4, reply)
     case .request(let request): visitor.visit(case: 5, request)
@@ -167,8 +166,7 @@ extension AppendReply.Outcome: Visitable {
     switch self {
     case .matched(let index): visitor.visit(case: 1, index)
     case .conflict(let index, let term, let first):
-      visitor.visit(case: 2, index)
-      visitor.visit(term)
+      visitor.visit(case: 2, index, term)
       visitor.visit(first)
     }
   }

@@ -14,14 +14,11 @@ public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visit
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .hardState(let term, let vote):
-      visitor.visit(case: 1, term)
-      visitor.visit(vote)
+    case .hardState(let term, let vote): visitor.visit(case: 1, term, vote)
     case .entry(let index, let entry): visitor.visit(case: 2, index, entry)
     case .snapshot(let snapshot, let rest):
       visitor.visit(case: !snapshot.configurations.isEmpty ? 5 : snapshot.sessions.isEmpty ? 3 : 4)
-      visitor.visit(snapshot)
-      visitor.visit(rest)
+      visitor.visit(snapshot, rest)
     }
   }
 

@@ -132,7 +132,6 @@ struct Application: StateMachine {
   }
 
   private func think(_ effects: inout Effects<Message>) {
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }

@@ -114,8 +114,7 @@ extension ChangeEvent {
 
 extension RowVersion: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key, version)
-    visitor.visit(value)
+    visitor.visit(key, version, value)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -127,8 +126,7 @@ extension RowVersion: BinaryCodable, Visitable {
 
 extension ChangeEvent: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(case: kind.rawValue)
-    visitor.visit(epoch, row)
+    visitor.visit(case: kind.rawValue, epoch, row)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -34,8 +34,7 @@ struct WriteToken: Hashable, Sendable {
 extension StoreMessage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     let (code, numbers, row) = fields
-    visitor.visit(case: code)
-    visitor.visit(numbers.0, numbers.1)
+    visitor.visit(case: code, numbers.0, numbers.1)
     visitor.visit(row)
     if case .query(_, _, let token) = self { visitor.visit([token.position, token.version]) }
     if case .answer(_, _, let derived) = self { visitor.visit(derived) }

@@ -60,9 +60,7 @@ enum ApplicationMessage: LogHostMessage, DatabaseCarrier {
     case .log(let message): visitor.visit(case: 2, message)
     case .call(let call): visitor.visit(case: 3, call)
     case .reply(let hop, let answer): visitor.visit(case: 4, hop, answer)
-    case .output(let cart, let item):
-      visitor.visit(case: 5, cart)
-      visitor.visit(signed: item)
+    case .output(let cart, let item): visitor.visit(case: 5, cart, item)
     }
   }
 }

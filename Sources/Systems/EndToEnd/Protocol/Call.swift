@@ -70,8 +70,7 @@ extension Command: BinaryCodable, Visitable, CustomStringConvertible {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     let (tag, numbers) = fields
-    visitor.visit(case: tag)
-    visitor.visit(numbers)
+    visitor.visit(case: tag, numbers)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -124,9 +123,7 @@ extension Answer: Visitable, CustomStringConvertible {
     case .accepted: visitor.visit(case: 1)
     case .refused: visitor.visit(case: 2)
     case .expired: visitor.visit(case: 3)
-    case .values(let values):
-      visitor.visit(case: 4)
-      visitor.visit(values)
+    case .values(let values): visitor.visit(case: 4, values)
     }
   }
 

@@ -42,12 +42,9 @@ extension LogEvent: BinaryCodable, Visitable, CustomStringConvertible {
     case .request(let call): visitor.visit(case: 1, call)
     case .credit(let call): visitor.visit(case: 2, call)
     case .item(let cart, let index, let event):
-      visitor.visit(case: 3, cart)
-      visitor.visit(index)
+      visitor.visit(case: 3, cart, index)
       visitor.visit(signed: event)
-    case .seal(let cart, let count):
-      visitor.visit(case: 4, cart)
-      visitor.visit(count)
+    case .seal(let cart, let count): visitor.visit(case: 4, cart, count)
     }
   }
 

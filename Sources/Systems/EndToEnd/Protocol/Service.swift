@@ -101,7 +101,7 @@ struct Service: StateMachine {
 
   private func scheduleSweep(_ effects: inout Effects<Message>) {
     let interval = design.sweepInterval
-    effects.setTimer(Timer.sweep, after: effects.choose().between(interval / 2, interval))
+    effects.setTimer(Timer.sweep, between: interval / 2, and: interval)
   }
 
   /// Starts on the next record of every partition that is not busy.

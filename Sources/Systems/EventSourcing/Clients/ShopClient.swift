@@ -105,8 +105,7 @@ struct ShopClient: StateMachine {
     stage = .thinking
     effects.cancelTimer(Timer.answer)
     guard begun < workload.operations, effects.now < workload.end else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   private mutating func begin(_ effects: inout Effects<Message>) {

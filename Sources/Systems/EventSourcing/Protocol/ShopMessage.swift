@@ -81,18 +81,12 @@ enum ShopMessage: LogHostMessage, DatabaseCarrier {
     switch self {
     case .database(let message): visitor.visit(case: 1, message)
     case .log(let message): visitor.visit(case: 2, message)
-    case .command(let frame):
-      visitor.visit(case: 3)
-      visitor.visit(frame.words)
+    case .command(let frame): visitor.visit(case: 3, frame.words)
     case .answer(let sequence, let event, let kind):
-      visitor.visit(case: 4)
-      visitor.visit(sequence)
-      visitor.visit(event)
-      visitor.visit(signed: kind.rawValue)
+      visitor.visit(case: 4, sequence)
+      visitor.visit(event, kind.rawValue)
     case .query(let id, let floor): visitor.visit(case: 5, id, floor)
-    case .view(let id, let model):
-      visitor.visit(case: 6, id)
-      visitor.visit(model)
+    case .view(let id, let model): visitor.visit(case: 6, id, model)
     }
   }
 }

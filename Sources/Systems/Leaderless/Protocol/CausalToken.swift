@@ -52,16 +52,14 @@ struct CausalToken: SessionToken {
 extension CausalToken.Sight: Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(known)
-    visitor.visit(contents)
+    visitor.visit(known, contents)
   }
 }
 
 extension CausalToken {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(latest)
-    visitor.visit(sights.count)
+    visitor.visit(latest, sights.count)
     for (key, sight) in sights {
       visitor.visit(key, sight)
     }

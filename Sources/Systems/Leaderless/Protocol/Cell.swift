@@ -107,8 +107,7 @@ extension [Int64] {
 extension Cell: BinaryCodable, Visitable, CustomStringConvertible {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(known)
-    visitor.visit(versions)
+    visitor.visit(known, versions)
   }
 
   /// Reads a cell.

@@ -72,48 +72,37 @@ extension DynamoMessage: Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .request(let request): visit(1, value: request, &visitor)
-    case .reply(let reply): visit(2, value: reply, &visitor)
+    case .request(let request): visitor.visit(case: 1, request)
+    case .reply(let reply): visitor.visit(case: 2, reply)
     case .passedOn(let request, let client):
-      visit(3, value: request, &visitor)
+      visitor.visit(case: 3, request)
       visitor.visit(client)
     case .fetch(let id, let key):
-      visit(4, value: id, &visitor)
+      visitor.visit(case: 4, id)
       visitor.visit(key)
     case .held(let id, let cell):
-      visit(5, value: id, &visitor)
+      visitor.visit(case: 5, id)
       visitor.visit(cell)
     case .store(let id, let keyed, let replica):
-      visit(6, value: id, &visitor)
-      visitor.visit(keyed)
-      visitor.visit(replica)
+      visitor.visit(case: 6, id)
+      visitor.visit(keyed, replica)
     case .stored(let id, let latest):
-      visit(7, value: id, &visitor)
+      visitor.visit(case: 7, id)
       if let latest { visitor.visit(latest) }
-    case .handoff(let keyed): visit(8, value: keyed, &visitor)
-    case .handedOff(let keyed): visit(9, value: keyed, &visitor)
-    case .compare(let digests):
-      visitor.visit(case: 10)
-      visitor.visit(digests)
+    case .handoff(let keyed): visitor.visit(case: 8, keyed)
+    case .handedOff(let keyed): visitor.visit(case: 9, keyed)
+    case .compare(let digests): visitor.visit(case: 10, digests)
     case .exchange(let leaf, let cells, let isAnswer):
-      visit(11, value: leaf, &visitor)
-      visitor.visit(cells)
-      visitor.visit(isAnswer)
-    case .survey(let keyed): visit(12, value: keyed, &visitor)
-    case .surveyed(let keyed): visit(13, value: keyed, &visitor)
-    case .forget(let keyed): visit(14, value: keyed, &visitor)
-    case .enter(let stage): visit(15, value: stage.rawValue, &visitor)
-    case .entered(let stage): visit(16, value: stage.rawValue, &visitor)
-    case .ballot(let question): visit(17, value: question, &visitor)
-    case .ballotAnswer(let answer): visit(18, value: answer, &visitor)
+      visitor.visit(case: 11, leaf)
+      visitor.visit(cells, isAnswer)
+    case .survey(let keyed): visitor.visit(case: 12, keyed)
+    case .surveyed(let keyed): visitor.visit(case: 13, keyed)
+    case .forget(let keyed): visitor.visit(case: 14, keyed)
+    case .enter(let stage): visitor.visit(case: 15, stage.rawValue)
+    case .entered(let stage): visitor.visit(case: 16, stage.rawValue)
+    case .ballot(let question): visitor.visit(case: 17, question)
+    case .ballotAnswer(let answer): visitor.visit(case: 18, answer)
     }
-  }
-
-  private func visit(
-    _ number: UInt8, value: some Visitable, _ visitor: inout some FieldVisitor
-  ) {
-    visitor.visit(case: number)
-    visitor.visit(value)
   }
 }
 

@@ -92,9 +92,9 @@ struct DynamoServer: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     if effects.journalEnd > .start { effects.syncJournal() }
     syncRequested = effects.journalEnd
-    effects.setTimer(Timer.round, after: effects.choose().between(.zero, options.round))
+    effects.setTimer(Timer.round, between: .zero, and: options.round)
     guard options.syncPeriod > .zero else { return }
-    effects.setTimer(Timer.sync, after: effects.choose().between(.zero, options.syncPeriod))
+    effects.setTimer(Timer.sync, between: .zero, and: options.syncPeriod)
     guard incarnation > 0 else { return }
     effects.note(
       """

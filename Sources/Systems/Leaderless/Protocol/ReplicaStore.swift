@@ -160,8 +160,7 @@ extension ReplicaStore.Change: BinaryCodable, Visitable {
 extension ReplicaStore.Hint: BinaryCodable, Visitable {
   /// Shows both fields.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(cell)
-    visitor.visit(signed: end.nanoseconds)
+    visitor.visit(cell, end.nanoseconds)
   }
 
   /// Reads a hint.

@@ -19,8 +19,7 @@ struct Version: Hashable, Sendable {
 extension Version: BinaryCodable, Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(dot, time)
-    visitor.visit(contents)
+    visitor.visit(dot, time, contents)
   }
 
   /// Reads a version.

@@ -50,8 +50,7 @@ struct LedgerAuthor: StateMachine {
     effects.observe(.rested)
     effects.cancelTimer(Timer.retry)
     guard !isDone(at: effects.now) else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.pauseShortest, workload.pauseLongest))
+    effects.setTimer(Timer.think, between: workload.pauseShortest, and: workload.pauseLongest)
   }
 
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Message>) {
@@ -211,8 +210,7 @@ extension LedgerAuthor {
 
   private func think(_ effects: inout Effects<Message>) {
     effects.cancelTimer(Timer.retry)
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   /// Somebody else has the log; whether the last entry is in it is not known here.

@@ -100,8 +100,7 @@ struct LedgerReader: StateMachine {
     client.history.complete(.ok(.polled(arrived.values, from: arrived.from)), &effects)
     effects.observe(.polled(arrived.from + UInt64(arrived.values.count)))
     arrived.values.removeAll()
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }
 

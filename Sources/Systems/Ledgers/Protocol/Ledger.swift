@@ -2,14 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// One log among those that follow each other; only who made it writes to it.
-struct LedgerID: WrappedNumber {
+struct LedgerID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
-  var next: LedgerID { LedgerID(number + 1) }
 }
 
 extension LedgerID: SentenceSubject {
@@ -31,16 +25,10 @@ extension LedgerID {
 }
 
 /// The place of an entry in its ledger, from zero; as an end, how many entries there are.
-struct EntryNumber: WrappedNumber {
+struct EntryNumber: MemberwiseNumber {
   let number: UInt64
 
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
   static let zero = EntryNumber(0)
-
-  var next: EntryNumber { EntryNumber(number + 1) }
 }
 
 /// What somebody wants to be kept.
@@ -99,9 +87,7 @@ struct Ledger: Hashable, Sendable {
 
 extension Entry: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(number)
-    visitor.visit(signed: value)
-    visitor.visit(confirmed)
+    visitor.visit(number, value, confirmed)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -113,8 +99,7 @@ extension Entry: BinaryCodable, Visitable {
 
 extension Ledger.Fragment: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(first)
-    visitor.visit(bookies)
+    visitor.visit(first, bookies)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

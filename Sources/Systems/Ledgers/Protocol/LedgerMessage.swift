@@ -88,12 +88,10 @@ extension LedgerMessage: WireMessage {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .ask(let request):
-      visitor.visit(case: 1, request.id)
-      visitor.visit(request.change)
+      visitor.visit(case: 1, request.id, request.change)
       if let first = request.first { visitor.visit(first) }
     case .told(let reply):
-      visitor.visit(case: 2, reply.id)
-      visitor.visit(reply.ledgers)
+      visitor.visit(case: 2, reply.id, reply.ledgers)
       if let first = reply.first { visitor.visit(first) }
     case .request(let request): visitor.visit(case: 3, request.id, request.ledger, request.body)
     case .reply(let reply): visitor.visit(case: 4, reply.id, reply.ledger, reply.body)
@@ -116,15 +114,9 @@ extension LedgerMessage: WireMessage {
 extension BookieRequest.Body: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .add(let entry, let isSaving):
-      visitor.visit(case: 1, entry)
-      visitor.visit(isSaving)
-    case .read(let number, let isFencing):
-      visitor.visit(case: 2, number)
-      visitor.visit(isFencing)
-    case .confirmed(let isFencing):
-      visitor.visit(case: 3)
-      visitor.visit(isFencing)
+    case .add(let entry, let isSaving): visitor.visit(case: 1, entry, isSaving)
+    case .read(let number, let isFencing): visitor.visit(case: 2, number, isFencing)
+    case .confirmed(let isFencing): visitor.visit(case: 3, isFencing)
     }
   }
 

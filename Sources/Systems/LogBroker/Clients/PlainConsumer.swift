@@ -83,8 +83,7 @@ struct PlainConsumer: StateMachine {
   }
 
   private func think(_ effects: inout Effects<Message>) {
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   /// Ends a poll as soon as there is anything.

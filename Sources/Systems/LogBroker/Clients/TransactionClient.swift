@@ -109,7 +109,6 @@ struct TransactionClient: StateMachine {
   private func think(_ effects: inout Effects<Message>) {
     effects.cancelTimer(Timer.retry)
     guard operations < workload.operations, effects.now < workload.changesEnd else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }

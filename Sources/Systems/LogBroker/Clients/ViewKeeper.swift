@@ -48,8 +48,7 @@ struct ViewKeeper: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) { think(&effects) }
 
   private func think(_ effects: inout Effects<Message>) {
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   private func draft(of partition: PartitionID) -> Draft {

@@ -40,8 +40,7 @@ struct SinkRecord: Hashable, Sendable {
 
 extension IdempotencyKey: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(signed: intent)
-    visitor.visit(attempt)
+    visitor.visit(intent, attempt)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -51,9 +50,7 @@ extension IdempotencyKey: BinaryCodable, Visitable {
 
 extension SinkRequest: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id)
-    visitor.visit(signed: intent)
-    visitor.visit(key)
+    visitor.visit(id, intent, key)
     visitor.visit(place)
   }
 

@@ -131,8 +131,7 @@ public struct EventProducer: StateMachine {
   }
 
   private func think(_ effects: inout Effects<Message>) {
-    let pause = effects.choose().between(workload.thinkShortest, workload.thinkLongest)
-    effects.setTimer(Timer.think, after: pause)
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   private func record(by draw: Draw, at now: LocalTime) -> TopicRecord {

@@ -61,9 +61,7 @@ public struct EventRecord: Hashable, Sendable {
 extension EventRecord: BinaryCodable, Visitable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, key)
-    visitor.visit(signed: time)
-    visitor.visit(signed: value)
+    visitor.visit(id, key, time, value)
   }
 
   /// Reads an event.

@@ -5,34 +5,27 @@ import ProtocolKit
 extension LogMessage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .controllers(let message): show(1, content: message, &visitor)
-    case .change(let command): show(2, content: command, &visitor)
-    case .heartbeat(let heartbeat): show(3, content: heartbeat, &visitor)
-    case .cluster(let update): show(4, content: update, &visitor)
-    case .produce(let request): show(5, content: request, &visitor)
-    case .produced(let reply): show(6, content: reply, &visitor)
-    case .fetch(let request): show(7, content: request, &visitor)
-    case .fetched(let reply): show(8, content: reply, &visitor)
-    case .transaction(let request): show(9, content: request, &visitor)
-    case .transacted(let reply): show(10, content: reply, &visitor)
-    case .marker(let marker): show(11, content: marker, &visitor)
-    case .marked(let marker): show(12, content: marker, &visitor)
-    case .group(let request): show(20, content: request, &visitor)
-    case .grouped(let reply): show(21, content: reply, &visitor)
-    case .apply(let request): show(22, content: request, &visitor)
-    case .applied(let reply): show(23, content: reply, &visitor)
+    case .controllers(let message): visitor.visit(case: 1, message)
+    case .change(let command): visitor.visit(case: 2, command)
+    case .heartbeat(let heartbeat): visitor.visit(case: 3, heartbeat)
+    case .cluster(let update): visitor.visit(case: 4, update)
+    case .produce(let request): visitor.visit(case: 5, request)
+    case .produced(let reply): visitor.visit(case: 6, reply)
+    case .fetch(let request): visitor.visit(case: 7, request)
+    case .fetched(let reply): visitor.visit(case: 8, reply)
+    case .transaction(let request): visitor.visit(case: 9, request)
+    case .transacted(let reply): visitor.visit(case: 10, reply)
+    case .marker(let marker): visitor.visit(case: 11, marker)
+    case .marked(let marker): visitor.visit(case: 12, marker)
+    case .group(let request): visitor.visit(case: 20, request)
+    case .grouped(let reply): visitor.visit(case: 21, reply)
+    case .apply(let request): visitor.visit(case: 22, request)
+    case .applied(let reply): visitor.visit(case: 23, reply)
     case .framed(let frame, let request):
-      show(24, content: frame, &visitor)
+      visitor.visit(case: 24, frame)
       request.visitFields(&visitor)
-    case .reset(let connection): show(25, content: connection, &visitor)
+    case .reset(let connection): visitor.visit(case: 25, connection)
     }
-  }
-
-  private func show(
-    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
-  ) {
-    visitor.visit(case: number)
-    visitor.visit(content)
   }
 }
 
@@ -69,8 +62,7 @@ extension Heartbeat: Visitable {
 
 extension ClusterUpdate: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(controller)
-    visitor.visit(image)
+    visitor.visit(controller, image)
     visitor.visit(base)
   }
 
@@ -100,9 +92,7 @@ extension ProduceReply: Visitable {
     visitor.visit(id)
     switch outcome {
     case .written(let offset): visitor.visit(case: 1, offset)
-    case .notLeader(let hint):
-      visitor.visit(case: 2)
-      visitor.visit(hint)
+    case .notLeader(let hint): visitor.visit(case: 2, hint)
     case .tooFewInSync: visitor.visit(case: 3)
     case .outOfOrder: visitor.visit(case: 4)
     case .fenced: visitor.visit(case: 5)
@@ -148,14 +138,10 @@ extension FetchReply: Visitable, CustomStringConvertible {
     visitor.visit(id, partition, start, highWatermark)
     visitor.visit(aborted)
     switch content {
-    case .batches(let batches):
-      visitor.visit(case: 1)
-      visitor.visit(batches)
+    case .batches(let batches): visitor.visit(case: 1, batches)
     case .diverging(let end): visitor.visit(case: 2, end)
     case .outOfRange: visitor.visit(case: 3)
-    case .notLeader(let hint):
-      visitor.visit(case: 4)
-      visitor.visit(hint)
+    case .notLeader(let hint): visitor.visit(case: 4, hint)
     case .beginning(let beginning): visitor.visit(case: 5, beginning)
     }
   }

@@ -79,9 +79,7 @@ extension MultiLeaderMessage: WireMessage {
     switch self {
     case .ask(let request): visitor.visit(case: 1, request)
     case .reply(let reply): visitor.visit(case: 2, reply)
-    case .changes(let changes):
-      visitor.visit(case: 3)
-      visitor.visit(changes)
+    case .changes(let changes): visitor.visit(case: 3, changes)
     case .delta(let delta): visitor.visit(case: 4, delta)
     case .known(let known): visitor.visit(case: 5, known)
     }
@@ -105,8 +103,7 @@ extension MultiLeaderMessage: WireMessage {
 extension ClientRequest: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id, session, sequence, action)
-    visitor.visit(seen)
-    visitor.visit(client)
+    visitor.visit(seen, client)
   }
 }
 
@@ -115,9 +112,7 @@ extension ClientReply: Visitable {
     visitor.visit(id, seen)
     switch body {
     case .done: visitor.visit(case: 1)
-    case .contents(let contents):
-      visitor.visit(case: 2)
-      visitor.visit(contents)
+    case .contents(let contents): visitor.visit(case: 2, contents)
     case .refused: visitor.visit(case: 3)
     }
   }

@@ -21,8 +21,7 @@ extension Ballot: BinaryCodable, Visitable, SentenceSubject {
   var subject: Subject { Subject("ballot", name: self) }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(round)
-    visitor.visit(proposer)
+    visitor.visit(round, proposer)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -76,19 +76,14 @@ extension PaxosMessage: ServiceMessage {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .prepare(let ballot, let first):
-      visitor.visit(case: 1, ballot)
-      visitor.visit(first)
+    case .prepare(let ballot, let first): visitor.visit(case: 1, ballot, first)
     case .promise(let promise): visitor.visit(case: 2, promise)
     case .accept(let accept): visitor.visit(case: 3, accept)
     case .accepted(let ballot, let slots):
-      visitor.visit(case: 4, ballot)
-      visitor.visit(slots.lowerBound)
+      visitor.visit(case: 4, ballot, slots.lowerBound)
       visitor.visit(slots.upperBound)
     case .preempted(let ballot, let promised): visitor.visit(case: 5, ballot, promised)
-    case .fetch(let first):
-      visitor.visit(case: 6)
-      visitor.visit(first)
+    case .fetch(let first): visitor.visit(case: 6, first)
     case .decisions(let decisions): visitor.visit(case: 7, decisions)
     case .request(let request): visitor.visit(case: 8, request)
     case .reply(let reply): visitor.visit(case: 9, reply)
@@ -116,17 +111,14 @@ extension PaxosMessage: ServiceMessage {
 
 extension PaxosMessage.Promise: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(ballot, decisions)
-    visitor.visit(votes)
+    visitor.visit(ballot, decisions, votes)
   }
 }
 
 extension PaxosMessage.Accept: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(ballot)
-    visitor.visit(first)
-    visitor.visit(proposals)
-    visitor.visit(chosen)
+    visitor.visit(ballot, first)
+    visitor.visit(proposals, chosen)
   }
 }
 
@@ -139,8 +131,7 @@ extension PaxosMessage.Decisions: Visitable, CustomStringConvertible {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(snapshot)
-    visitor.visit(first)
+    visitor.visit(snapshot, first)
     visitor.visit(proposals)
   }
 }

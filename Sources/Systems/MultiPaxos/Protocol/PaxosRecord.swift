@@ -14,9 +14,7 @@ enum PaxosRecord: BinaryCodable, Visitable {
     switch self {
     case .promise(let ballot): visitor.visit(case: 1, ballot)
     case .vote(let vote): visitor.visit(case: 2, vote)
-    case .decision(let proposal, let slot):
-      visitor.visit(case: 3, proposal)
-      visitor.visit(slot)
+    case .decision(let proposal, let slot): visitor.visit(case: 3, proposal, slot)
     case .checkpoint(let snapshot, let promised, let votes):
       visitor.visit(case: 4, snapshot, promised)
       visitor.visit(votes)

@@ -14,7 +14,7 @@ extension PaxosServer {
   /// Waits for a random time, so that duelling proposers are rare.
   func resetElectionTimer(_ effects: inout Effects<Message>) {
     let shortest = configuration.electionTimeout
-    effects.setTimer(Timer.election, after: effects.choose().between(shortest, shortest * 2))
+    effects.setTimer(Timer.election, between: shortest, and: shortest * 2)
   }
 
   /// Starts a ballot above all that this server has seen.

@@ -45,8 +45,7 @@ struct Vote: Equatable, BinaryCodable, Visitable {
   var digest: UInt64
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(case: phase.rawValue)
-    visitor.visit(view)
+    visitor.visit(case: phase.rawValue, view)
     visitor.visit(sequence)
     visitor.visit(digest)
   }
@@ -83,8 +82,7 @@ struct Certificate: BinaryCodable, Visitable {
   let signatures: [Signed<Vote>]
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(vote, batch)
-    visitor.visit(signatures)
+    visitor.visit(vote, batch, signatures)
   }
 
   func proves(_ phase: Vote.Phase, quorum: Int) -> Bool {

@@ -23,8 +23,7 @@ struct ExecutedRequests: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(latest.count)
     for (client, numbers) in latest {
-      visitor.visit(client)
-      visitor.visit(numbers)
+      visitor.visit(client, numbers)
     }
   }
 
@@ -66,8 +65,7 @@ struct Checkpoint: BinaryCodable, Visitable {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(sequence)
-    visitor.visit(snapshot, requests)
-    visitor.visit(proof)
+    visitor.visit(snapshot, requests, proof)
   }
 }
 

@@ -13,10 +13,8 @@ enum PBFTMessage: WireMessage {
     let stable: Int
 
     func visitFields(_ visitor: inout some FieldVisitor) {
-      visitor.visit(view)
-      visitor.visit(isActive)
-      visitor.visit(executed)
-      visitor.visit(stable)
+      visitor.visit(view, isActive)
+      visitor.visit(executed, stable)
     }
   }
 
@@ -47,17 +45,13 @@ enum PBFTMessage: WireMessage {
     switch self {
     case .request(let request): visitor.visit(case: 1, request)
     case .reply(let reply): visitor.visit(case: 2, reply)
-    case .relay(let proposals):
-      visitor.visit(case: 3)
-      visitor.visit(proposals)
+    case .relay(let proposals): visitor.visit(case: 3, proposals)
     case .prePrepare(let order): visitor.visit(case: 4, order)
     case .vote(let vote): visitor.visit(case: 5, vote)
     case .viewChange(let change): visitor.visit(case: 6, change)
     case .newView(let newView): visitor.visit(case: 7, newView)
     case .status(let status): visitor.visit(case: 8, status)
-    case .committed(let certificates):
-      visitor.visit(case: 9)
-      visitor.visit(certificates)
+    case .committed(let certificates): visitor.visit(case: 9, certificates)
     case .state(let checkpoint): visitor.visit(case: 10, checkpoint)
     }
   }

@@ -10,8 +10,7 @@ struct ViewChange: BinaryCodable, Visitable {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(view)
-    visitor.visit(checkpoint)
-    visitor.visit(prepared)
+    visitor.visit(checkpoint, prepared)
   }
 
   func isValid(in configuration: PBFTConfiguration) -> Bool {
@@ -39,8 +38,7 @@ struct NewView: BinaryCodable, Visitable {
   var prePrepares: [Certificate] = []
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(view)
-    visitor.visit(changes)
+    visitor.visit(view, changes)
     visitor.visit(prePrepares)
   }
 

@@ -25,13 +25,10 @@ struct Answer: Sendable, Visitable {
   let counts: SortedMap<Cell, Int>
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(offsets)
-    visitor.visit(isSwapped)
+    visitor.visit(offsets, isSwapped)
     visitor.visit(counts.count)
     for (cell, count) in counts {
-      visitor.visit(cell.page)
-      visitor.visit(signed: cell.window)
-      visitor.visit(count)
+      visitor.visit(cell.page, cell.window, count)
     }
   }
 

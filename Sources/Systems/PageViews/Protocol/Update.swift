@@ -11,8 +11,7 @@ struct Update: Sendable {
 extension Update: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(feed == .live)
-    visitor.visit(next)
-    visitor.visit(records.count)
+    visitor.visit(next, records.count)
     for record in records {
       visitor.visit(record.partition)
       visitor.visit(record.key)

@@ -26,7 +26,7 @@ extension ServingGhost {
     configuration.architecture == .lambda ? Feed.allCases : [finalFeed(of: server)]
   }
 
-  private func waiver(of feed: Feed, at server: NodeID, _ stops: Stops) -> String? {
+  private func waiver(of feed: Feed, at server: NodeID, after stops: Stops) -> String? {
     stops[feed.rawValue] ?? (servers[existing: server].abandoned.contains(feed) ? "retention" : nil)
   }
 
@@ -40,15 +40,15 @@ extension ServingGhost {
     for server in asked {
       let (old, new) = (log.newest[Feed.live.rawValue], log.newest[Feed.reprocessed.rawValue])
       let feed = finalFeed(of: server)
-      if new > .min, new >= old, waiver(of: .reprocessed, at: server, stops) == nil {
+      if new > .min, new >= old, waiver(of: .reprocessed, at: server, after: stops) == nil {
         try require(
           .swaps, that: feed == .reprocessed, otherwise: "a server never swapped",
           detail: "\(server) serves the old version, but the new one has reached window \(new)")
       }
-      for feed in feeds(of: server) where waiver(of: feed, at: server, stops) == nil {
+      for feed in feeds(of: server) where waiver(of: feed, at: server, after: stops) == nil {
         try judgeOffset(in: feed, of: server)
       }
-      if waiver(of: feed, at: server, stops) == nil { try judgeCounts(of: server, by: feed) }
+      if waiver(of: feed, at: server, after: stops) == nil { try judgeCounts(of: server, by: feed) }
     }
   }
 
@@ -91,7 +91,7 @@ extension ServingGhost {
     ]
     for (rule, feeds) in needs where !absent.contains(rule) {
       let settings = asked.flatMap { server in
-        feeds(server).compactMap { waiver(of: $0, at: server, stops) }
+        feeds(server).compactMap { waiver(of: $0, at: server, after: stops) }
       }
       if let setting = asked.isEmpty ? "death" : settings.first {
         caveats.waive([rule], by: setting)

@@ -128,20 +128,12 @@ struct Columns: Sendable {
 extension Columns.Record: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .locked(let key, let lock):
-      visitor.visit(case: 1, key)
-      visitor.visit(lock)
-    case .ended(let key, let transaction, let fate):
-      visitor.visit(case: 2, key)
-      visitor.visit(transaction, fate)
+    case .locked(let key, let lock): visitor.visit(case: 1, key, lock)
+    case .ended(let key, let transaction, let fate): visitor.visit(case: 2, key, transaction, fate)
     case .closed(let time): visitor.visit(case: 3, time)
     case .collected(let time): visitor.visit(case: 4, time)
-    case .version(let key, let version):
-      visitor.visit(case: 5, key)
-      visitor.visit(version)
-    case .rewritten(let records):
-      visitor.visit(case: 6)
-      visitor.visit(records)
+    case .version(let key, let version): visitor.visit(case: 5, key, version)
+    case .rewritten(let records): visitor.visit(case: 6, records)
     }
   }
 
@@ -162,8 +154,7 @@ extension Columns.Record: BinaryCodable, Visitable {
 
 extension Version: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(time)
-    visitor.visit(value)
+    visitor.visit(time, value)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -173,10 +164,8 @@ extension Version: BinaryCodable, Visitable {
 
 extension Lock: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(start, primary)
-    visitor.visit(value)
-    visitor.visit(earliest)
-    visitor.visit(others)
+    visitor.visit(start, primary, value)
+    visitor.visit(earliest, others)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -66,15 +66,11 @@ extension PercolatorMessage: Visitable, CustomStringConvertible {
     case .request(let request): visitor.visit(case: 1, request)
     case .reply(let reply): visitor.visit(case: 2, reply)
     case .question(let question): visitor.visit(case: 3, question)
-    case .time(let question, let time):
-      visitor.visit(case: 4, question)
-      visitor.visit(time)
+    case .time(let question, let time): visitor.visit(case: 4, question, time)
     case .close(let time): visitor.visit(case: 6, time)
     case .closed(let time): visitor.visit(case: 7, time)
     case .collect(let time): visitor.visit(case: 8, time)
-    case .transaction(let start, let key, let word):
-      visitor.visit(case: 5, start)
-      visitor.visit(key, word)
+    case .transaction(let start, let key, let word): visitor.visit(case: 5, start, key, word)
     }
   }
 
@@ -96,19 +92,13 @@ extension PercolatorMessage.Word: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .read: visitor.visit(case: 1)
-    case .found(let version):
-      visitor.visit(case: 2)
-      visitor.visit(version)
+    case .found(let version): visitor.visit(case: 2, version)
     case .prewrite(let lock): visitor.visit(case: 3, lock)
-    case .locked(let earliest):
-      visitor.visit(case: 4)
-      visitor.visit(earliest)
+    case .locked(let earliest): visitor.visit(case: 4, earliest)
     case .check: visitor.visit(case: 9)
     case .end(let fate): visitor.visit(case: 5, fate)
     case .ended(let fate): visitor.visit(case: 6, fate)
-    case .inquiry(let inquiry):
-      visitor.visit(case: 7, inquiry.key)
-      visitor.visit(inquiry.isAbandoned)
+    case .inquiry(let inquiry): visitor.visit(case: 7, inquiry.key, inquiry.isAbandoned)
     case .tooOld: visitor.visit(case: 8)
     }
   }

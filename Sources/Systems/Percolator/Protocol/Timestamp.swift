@@ -5,10 +5,8 @@ import Workloads
 /// A place in the order of all transactions, as the oracle gives it out; later ones are higher.
 ///
 /// A transaction is known by the one at which it starts: it sees what was committed up to there.
-struct Timestamp: WrappedNumber {
+struct Timestamp: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) { self.number = number }
 }
 
 extension Timestamp: SentenceSubject {
@@ -18,10 +16,8 @@ extension Timestamp: SentenceSubject {
 }
 
 /// What a shard keeps versions of: an account, counter or register, or the receipt of a user.
-struct Key: WrappedNumber {
+struct Key: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) { self.number = number }
 
   private static var receipts: UInt64 { 1 << 32 }
 

@@ -120,9 +120,7 @@ extension Enactor {
         """
       )
       stage = .preparing(newest)
-      effects.setTimer(
-        Timer.work,
-        after: effects.choose().between(workload.workShortest, workload.workLongest))
+      effects.setTimer(Timer.work, between: workload.workShortest, and: workload.workLongest)
     case (.applying(let plan), .done(let isDone)):
       client.complete(.ok(.boolean(isDone)), &effects)
       effects.note(
@@ -140,9 +138,7 @@ extension Enactor {
   private mutating func think(_ effects: inout Effects<Message>) {
     stage = .thinking
     guard client.place < workload.enactors, roundsBegun < workload.rounds else { return }
-    effects.setTimer(
-      Timer.think,
-      after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   private mutating func enter(_ next: Stage, _ effects: inout Effects<Message>) {

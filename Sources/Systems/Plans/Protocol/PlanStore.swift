@@ -128,12 +128,8 @@ extension PlanStore.Command: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .publish: visitor.visit(case: 1)
-    case .apply(let plan, let ifNewer):
-      visitor.visit(case: 2, plan)
-      visitor.visit(ifNewer)
-    case .clean(let bound, let sparesActive):
-      visitor.visit(case: 3, bound)
-      visitor.visit(sparesActive)
+    case .apply(let plan, let ifNewer): visitor.visit(case: 2, plan, ifNewer)
+    case .clean(let bound, let sparesActive): visitor.visit(case: 3, bound, sparesActive)
     }
   }
 
@@ -163,12 +159,8 @@ extension PlanStore.Response: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .plans(let newest, let active): visitor.visit(case: 1, newest, active)
-    case .record(let plan):
-      visitor.visit(case: 2)
-      visitor.visit(plan)
-    case .done(let isDone):
-      visitor.visit(case: 3)
-      visitor.visit(isDone)
+    case .record(let plan): visitor.visit(case: 2, plan)
+    case .done(let isDone): visitor.visit(case: 3, isDone)
     }
   }
 

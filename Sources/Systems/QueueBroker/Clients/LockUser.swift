@@ -80,7 +80,6 @@ struct LockUser: StateMachine {
       "\(subscription.consumer) takes the delivery of message \(next.delivery.message) as holding the lock"
     )
     client.complete(.ok(.boolean(true)), &effects)
-    effects.setTimer(
-      Timer.unlock, after: effects.choose().between(workload.workShortest, workload.workLongest))
+    effects.setTimer(Timer.unlock, between: workload.workShortest, and: workload.workLongest)
   }
 }

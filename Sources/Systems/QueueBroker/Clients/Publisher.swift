@@ -70,8 +70,7 @@ struct Publisher: StateMachine {
     // One message makes a lock, and two make none.
     let most = workload.purpose == .work ? workload.operations : publisher.number == 1 ? 1 : 0
     guard count < most, effects.now < workload.changesEnd else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }
 

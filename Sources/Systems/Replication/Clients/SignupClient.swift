@@ -102,8 +102,7 @@ extension SignupClient {
     let workload = configuration.workload
     effects.cancelTimer(Timer.answer)
     guard begun < workload.signups else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   private mutating func enter(_ next: Stage, _ effects: inout Effects<Message>) {

@@ -36,8 +36,7 @@ public struct DatabaseTransaction: Hashable, Sendable {
 extension DatabaseRow: BinaryCodable, Visitable, CustomStringConvertible {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(values)
+    visitor.visit(key, values)
   }
 
   /// Reads a row.
@@ -58,8 +57,7 @@ extension DatabaseRow: BinaryCodable, Visitable, CustomStringConvertible {
 extension DatabaseTransaction: BinaryCodable, Visitable, CustomStringConvertible {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(expected)
-    visitor.visit(writes)
+    visitor.visit(expected, writes)
   }
 
   /// Reads a transaction.

@@ -21,8 +21,7 @@ public struct RowChange: Hashable, Sendable {
 extension RowChange: BinaryCodable, Visitable, CustomStringConvertible {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(position)
-    visitor.visit(Change(key: key, values: values, isAddition: isAppend))
+    visitor.visit(position, Change(key: key, values: values, isAddition: isAppend))
   }
 
   /// Reads a change.

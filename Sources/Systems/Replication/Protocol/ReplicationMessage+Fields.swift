@@ -6,24 +6,17 @@ import Workloads
 extension ReplicationMessage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .request(let request): show(1, content: request, &visitor)
-    case .register(let registration): show(2, content: registration, &visitor)
-    case .reply(let reply): show(3, content: reply, &visitor)
-    case .fetch(let fetch): show(4, content: fetch, &visitor)
-    case .shipment(let shipment): show(5, content: shipment, &visitor)
-    case .poll(let id): show(6, content: id, &visitor)
-    case .standing(let standing): show(7, content: standing, &visitor)
-    case .appointment(let appointment): show(8, content: appointment, &visitor)
-    case .directory(let message): show(9, content: message, &visitor)
-    case .session(let message): show(10, content: message, &visitor)
+    case .request(let request): visitor.visit(case: 1, request)
+    case .register(let registration): visitor.visit(case: 2, registration)
+    case .reply(let reply): visitor.visit(case: 3, reply)
+    case .fetch(let fetch): visitor.visit(case: 4, fetch)
+    case .shipment(let shipment): visitor.visit(case: 5, shipment)
+    case .poll(let id): visitor.visit(case: 6, id)
+    case .standing(let standing): visitor.visit(case: 7, standing)
+    case .appointment(let appointment): visitor.visit(case: 8, appointment)
+    case .directory(let message): visitor.visit(case: 9, message)
+    case .session(let message): visitor.visit(case: 10, message)
     }
-  }
-
-  private func show(
-    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
-  ) {
-    visitor.visit(case: number)
-    visitor.visit(content)
   }
 }
 
@@ -48,8 +41,7 @@ extension ReplicationMessage: CustomStringConvertible {
 
 extension Registration: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, user, sequence)
-    visitor.visit(signed: owner)
+    visitor.visit(id, user, sequence, owner)
   }
 }
 
@@ -62,13 +54,10 @@ extension Fetch: Visitable {
 
 extension Shipment: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, epoch)
-    visitor.visit(committed)
+    visitor.visit(id, epoch, committed)
     visitor.visit(age)
     switch content {
-    case .records(let records):
-      visitor.visit(case: 1)
-      visitor.visit(records)
+    case .records(let records): visitor.visit(case: 1, records)
     case .rewind(let position): visitor.visit(case: 2, position)
     case .snapshot(let snapshot): visitor.visit(case: 3, snapshot)
     }
@@ -88,15 +77,13 @@ extension Shipment: Visitable, CustomStringConvertible {
 
 extension Standing: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, last)
-    visitor.visit(signed: written.nanoseconds)
+    visitor.visit(id, last, written.nanoseconds)
     visitor.visit(incarnation)
   }
 }
 
 extension Appointment: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(epoch, leader)
-    visitor.visit(incarnation)
+    visitor.visit(epoch, leader, incarnation)
   }
 }

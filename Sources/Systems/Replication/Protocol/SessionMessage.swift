@@ -22,8 +22,7 @@ extension SessionMessage: Visitable, CustomStringConvertible {
       visitor.visit(case: 2, id, keys.lowerBound, keys.upperBound)
       visitor.visit(limit)
     case .rows(let id, let rows, let offset):
-      visitor.visit(case: 3, id)
-      visitor.visit(rows)
+      visitor.visit(case: 3, id, rows)
       visitor.visit(offset)
     }
   }

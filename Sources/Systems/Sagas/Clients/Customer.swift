@@ -78,8 +78,7 @@ struct Customer: StateMachine {
     stage = .thinking
     effects.cancelTimer(Timer.answer)
     guard asked < workload.trips, effects.now < workload.tripsEnd else { return }
-    effects.setTimer(
-      Timer.think, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   /// Decides what to ask; the days go by as the customer does.

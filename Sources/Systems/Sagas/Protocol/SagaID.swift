@@ -60,8 +60,7 @@ struct Trip: Hashable, Sendable {
 extension Trip: BinaryCodable, Visitable, CustomStringConvertible {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(day)
-    visitor.visit(signed: price)
+    visitor.visit(day, price)
   }
 
   /// Reads a wish.

@@ -93,9 +93,7 @@ extension SagaMessage: WireMessage {
       visitor.visit(case: 4, task)
       visitor.visit(case: outcome.rawValue)
     case .look(let id, let day): visitor.visit(case: 5, id, day)
-    case .passengers(let id, let sagas):
-      visitor.visit(case: 6, id)
-      visitor.visit(sagas)
+    case .passengers(let id, let sagas): visitor.visit(case: 6, id, sagas)
     }
   }
 

@@ -99,8 +99,7 @@ extension SagaTask: Visitable, CustomStringConvertible {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(saga)
-    visitor.visit(case: step.rawValue)
-    visitor.visit(isCompensation)
+    visitor.visit(case: step.rawValue, isCompensation)
   }
 
   /// What is done, and for whom.

@@ -2,12 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// Whose money it is, or on which day the seats and rooms are.
-struct StockID: WrappedNumber {
+struct StockID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 /// What one saga has of one service.
@@ -108,8 +104,7 @@ extension ServiceRecord: BinaryCodable, Visitable {
     switch self {
     case .reservation(let saga, let reservation):
       visitor.visit(case: reservation.state.rawValue)
-      visitor.visit(saga, reservation.stock)
-      visitor.visit(signed: reservation.taken)
+      visitor.visit(saga, reservation.stock, reservation.taken)
     case .settled(let customer, let number): visitor.visit(case: 0, customer, number)
     }
   }

@@ -99,7 +99,6 @@ struct Developer: StateMachine {
 
   private mutating func think(_ effects: inout Effects<Message>) {
     stage = .thinking
-    let pause = effects.choose().between(workload.thinkShortest, workload.thinkLongest)
-    effects.setTimer(Timer.act, after: pause)
+    effects.setTimer(Timer.act, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 }

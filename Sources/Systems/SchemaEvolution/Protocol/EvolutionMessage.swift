@@ -17,9 +17,7 @@ struct SchemaQuery: Hashable, Sendable, Visitable, CustomStringConvertible {
     visitor.visit(topic)
     switch key {
     case .latest: visitor.visit(case: 1)
-    case .version(let number):
-      visitor.visit(case: 2)
-      visitor.visit(number)
+    case .version(let number): visitor.visit(case: 2, number)
     case .id(let id): visitor.visit(case: 3, id)
     }
   }
@@ -112,9 +110,7 @@ enum EvolutionMessage: LogHostMessage {
     switch self {
     case .log(let message): visitor.visit(case: 1, message)
     case .lookUp(let query): visitor.visit(case: 2, query)
-    case .found(let query, let version):
-      visitor.visit(case: 3, query)
-      visitor.visit(version)
+    case .found(let query, let version): visitor.visit(case: 3, query, version)
     case .register(let request): visitor.visit(case: 4, request)
     case .registered(let id, let version): visitor.visit(case: 5, id, version)
     case .refused(let id, let reason):

@@ -34,14 +34,11 @@ enum ShardingMessage: WireMessage {
     case .placement(let message): visitor.visit(case: 1, message)
     case .group(let message): visitor.visit(case: 2, message)
     case .report(let group, let epoch, let filled):
-      visitor.visit(case: 3)
-      visitor.visit(group)
+      visitor.visit(case: 3, group)
       visitor.visit(epoch)
       visitor.visit(filled)
     case .nextMap(let map): visitor.visit(case: 4, map)
-    case .fetchMap(let epoch):
-      visitor.visit(case: 5)
-      visitor.visit(epoch)
+    case .fetchMap(let epoch): visitor.visit(case: 5, epoch)
     case .map(let map): visitor.visit(case: 6, map)
     case .request(let id, let operation): visitor.visit(case: 7, id, operation)
     case .reply(let id, let response): visitor.visit(case: 8, id, response)

@@ -49,10 +49,8 @@ struct SlotSet: Hashable, Sendable {
 
 extension SlotSet: Visitable, BinaryCodable, CustomStringConvertible, CustomReflectable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(UInt64(truncatingIfNeeded: low))
-    visitor.visit(UInt64(low >> 64))
-    visitor.visit(UInt64(truncatingIfNeeded: high))
-    visitor.visit(UInt64(high >> 64))
+    visitor.visit(UInt64(truncatingIfNeeded: low), UInt64(low >> 64))
+    visitor.visit(UInt64(truncatingIfNeeded: high), UInt64(high >> 64))
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

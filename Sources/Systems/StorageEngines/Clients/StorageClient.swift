@@ -46,7 +46,7 @@ struct StorageClient: StateMachine {
     case (.rows(let rows), .get):
       client.complete(.ok(Self.value(rows.first?.value)), &effects)
     case (.rows(let rows), _):
-      client.complete(.ok(.list(rows.map { Self.pair($0.key, $0.value) })), &effects)
+      client.complete(.ok(.list(rows.map { Self.pair($0.key, with: $0.value) })), &effects)
     }
     think(backingOff: answer == .unavailable, &effects)
   }
@@ -84,7 +84,7 @@ struct StorageClient: StateMachine {
       mutation(draw.purpose(3 + $0))
     }
     client.invoke(
-      "write", key: .none, input: .list(batch.map { Self.pair($0.key, $0.value) }), &effects)
+      "write", key: .none, input: .list(batch.map { Self.pair($0.key, with: $0.value) }), &effects)
     return .write(batch)
   }
 
@@ -96,7 +96,7 @@ struct StorageClient: StateMachine {
     return .put(key, TaggedValue.make(tag, size: size))
   }
 
-  private static func pair(_ key: UInt64, _ bytes: [UInt8]?) -> Value {
+  private static func pair(_ key: UInt64, with bytes: [UInt8]?) -> Value {
     .list([.integer(Int64(truncatingIfNeeded: key)), value(bytes)])
   }
 

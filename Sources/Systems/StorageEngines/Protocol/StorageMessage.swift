@@ -49,8 +49,7 @@ enum StorageMessage: WireMessage {
       visitor.visit(case: 1, id)
       switch command {
       case .write(let batch):
-        visitor.visit(case: 1)
-        visitor.visit(batch.count)
+        visitor.visit(case: 1, batch.count)
         for entry in batch { Self.visit(entry.key, entry.value, &visitor) }
       case .get(let key): visitor.visit(case: 2, key)
       case .scan(let range): visitor.visit(case: 3, range.lowerBound, range.upperBound)
@@ -89,7 +88,7 @@ enum TaggedValue {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(size)
     bytes.append(word: tag)
-    for place in 4..<max(4, size) { bytes.append(filler(tag, place)) }
+    for place in 4..<max(4, size) { bytes.append(filler(tag, at: place)) }
     return bytes
   }
 
@@ -97,7 +96,7 @@ enum TaggedValue {
   static func tag(of bytes: [UInt8]) -> UInt32? {
     guard bytes.count >= 4 else { return nil }
     let tag = bytes.word(at: 0)
-    return (4..<bytes.count).allSatisfy { bytes[$0] == filler(tag, $0) } ? tag : nil
+    return (4..<bytes.count).allSatisfy { bytes[$0] == filler(tag, at: $0) } ? tag : nil
   }
 
   static func words(_ bytes: [UInt8]?) -> String {
@@ -105,7 +104,7 @@ enum TaggedValue {
     return tag(of: bytes).map { "\($0)" } ?? "\(bytes.count, of: "garbled byte")"
   }
 
-  private static func filler(_ tag: UInt32, _ place: Int) -> UInt8 {
+  private static func filler(_ tag: UInt32, at place: Int) -> UInt8 {
     UInt8(truncatingIfNeeded: Int(tag) &+ place) | 0x80
   }
 }

@@ -40,8 +40,7 @@ struct CheckpointID: Hashable, Comparable, Sendable, Visitable, SentenceSubject 
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(attempt)
-    visitor.visit(number)
+    visitor.visit(attempt, number)
   }
 
   var description: String { self == .initial ? "the initial state" : "checkpoint \(number)" }
@@ -87,9 +86,7 @@ extension JobRecord: BinaryCodable, Visitable {
 
 extension Snapshot: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(splits)
-    visitor.visit(keys)
-    visitor.visit(watermark)
-    visitor.visit(transactions)
+    visitor.visit(splits, keys)
+    visitor.visit(watermark, transactions)
   }
 }

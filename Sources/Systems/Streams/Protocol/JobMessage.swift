@@ -10,8 +10,7 @@ struct WorkerID: Hashable, Sendable, Visitable {
   let life: Int
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(node)
-    visitor.visit(life)
+    visitor.visit(node, life)
   }
 }
 
@@ -129,21 +128,17 @@ enum JobMessage: LogHostMessage {
       visitor.visit(case: 2)
       for number in [life, attempt] { visitor.visit(number) }
       visitor.visit(hasFailed)
-    case .deploy(let deployment):
-      visitor.visit(case: 3, deployment.record)
-      visitor.visit(deployment.placement)
+    case .deploy(let deployment): visitor.visit(case: 3, deployment.record, deployment.placement)
     case .status(let status):
       visitor.visit(case: 4)
       for number in [status.attempt, status.triggered, status.completed] { visitor.visit(number) }
       visitor.visit(status.isDraining)
     case .acknowledge(let checkpoint, let snapshot): visitor.visit(case: 5, checkpoint, snapshot)
     case .data(let segment):
-      visitor.visit(case: 6, segment.channel)
-      visitor.visit(segment.first)
+      visitor.visit(case: 6, segment.channel, segment.first)
       visitor.visit(segment.elements)
     case .credit(let credit):
-      visitor.visit(case: 7, credit.channel)
-      visitor.visit(credit.received)
+      visitor.visit(case: 7, credit.channel, credit.received)
       visitor.visit(credit.limit)
     }
   }

@@ -108,16 +108,11 @@ extension [EventRecord.ID] {
 extension OutputSlot: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .window(let start, let end):
-      visitor.visit(case: 1)
-      visitor.visit(signed: start)
-      visitor.visit(signed: end)
+    case .window(let start, let end): visitor.visit(case: 1, start, end)
     case .pair(let left, let right): visitor.visit(case: 2, left, right)
     case .enrichment(let event): visitor.visit(case: 3, event)
     case .row: visitor.visit(case: 4)
-    case .late(let event, let start):
-      visitor.visit(case: 5, event)
-      visitor.visit(signed: start)
+    case .late(let event, let start): visitor.visit(case: 5, event, start)
     }
   }
 
@@ -136,8 +131,7 @@ extension OutputSlot: BinaryCodable, Visitable {
 extension StreamOutput: BinaryCodable, Visitable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key, slot)
-    visitor.visit(events)
+    visitor.visit(key, slot, events)
     visitor.visit(signed: sum)
     for count in [revision, attempt, subtask, checkpoint] { visitor.visit(count) }
   }

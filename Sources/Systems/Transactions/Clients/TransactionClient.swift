@@ -154,8 +154,7 @@ struct TransactionClient: StateMachine {
     if workload.kind == .schedule {
       if begun == 0 { effects.setTimer(Timer.begin, after: .zero) }
     } else if begun < workload.operations {
-      effects.setTimer(
-        Timer.begin, after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+      effects.setTimer(Timer.begin, between: workload.thinkShortest, and: workload.thinkLongest)
     }
   }
 

@@ -50,8 +50,7 @@ struct Row: Hashable, Sendable {
 
 extension Row: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(value)
+    visitor.visit(key, value)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -48,8 +48,7 @@ extension Server {
       pending[place].isFlushed = true
       let client = pending[place].transaction.client
       if options.backendDelay > .zero {
-        effects.setTimer(
-          Timer.publish(client), after: effects.choose().between(.zero, options.backendDelay))
+        effects.setTimer(Timer.publish(client), between: .zero, and: options.backendDelay)
       } else {
         publishFlushed(of: client, &effects)
       }

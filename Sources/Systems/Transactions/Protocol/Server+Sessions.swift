@@ -58,8 +58,7 @@ extension Server {
     guard options.backendDelay > .zero else { return try execute(id, &effects) }
     // Failing early only saves work: `execute` checks again, atomically with the statement.
     if let reason = obstacle(to: id, &effects) { return abort(id, for: reason, &effects) }
-    effects.setTimer(
-      Timer.execute(id.client), after: effects.choose().between(.zero, options.backendDelay))
+    effects.setTimer(Timer.execute(id.client), between: .zero, and: options.backendDelay)
   }
 
   /// Runs the statement of a backend that was descheduled.

@@ -99,9 +99,7 @@ extension Statement: Visitable {
       case .commit: (8, 0, 0)
       case .rollback: (9, 0, 0)
       }
-    visitor.visit(case: kind)
-    visitor.visit(range.lowerBound, range.upperBound)
-    visitor.visit(signed: first)
+    visitor.visit(case: kind, range.lowerBound, range.upperBound, first)
     visitor.visit(signed: second)
   }
 }
@@ -165,9 +163,7 @@ enum StatementResult: Hashable, Sendable {
 extension StatementResult: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .rows(let rows):
-      visitor.visit(case: 1)
-      visitor.visit(rows)
+    case .rows(let rows): visitor.visit(case: 1, rows)
     case .updated(let found): visitor.visit(case: found ? 2 : 3)
     case .committed(let csn): visitor.visit(case: 4, csn)
     case .aborted(let reason):

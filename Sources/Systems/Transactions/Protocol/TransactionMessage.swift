@@ -17,8 +17,7 @@ struct TransactionID: Comparable, Sendable, Visitable, SentenceSubject {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(client, number)
-    visitor.visit(operation)
+    visitor.visit(client, number, operation)
   }
 
   static func subject(ofOperation place: Int) -> Subject {
@@ -57,8 +56,7 @@ struct CommitRecord: Hashable, Sendable, Visitable {
   let writes: [Row]
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(csn)
-    visitor.visit(writes)
+    visitor.visit(csn, writes)
   }
 }
 
@@ -93,19 +91,15 @@ extension TransactionMessage: WireMessage {
     switch self {
     case .request(let request):
       visitor.visit(case: request.isReadOnly ? 1 : 2)
-      visitor.visit(request.transaction)
-      visitor.visit(request.index)
+      visitor.visit(request.transaction, request.index)
       visitor.visit(request.epoch)
       visitor.visit(request.statement)
     case .answer(let answer):
-      visitor.visit(case: 3, answer.transaction)
-      visitor.visit(answer.index)
+      visitor.visit(case: 3, answer.transaction, answer.index)
       visitor.visit(answer.epoch)
       visitor.visit(answer.snapshot, answer.result)
     case .fetch(let csn): visitor.visit(case: 4, csn)
-    case .wal(let records):
-      visitor.visit(case: 5)
-      visitor.visit(records)
+    case .wal(let records): visitor.visit(case: 5, records)
     case .baseBackup(let table): visitor.visit(case: 6, table)
     }
   }

@@ -20,8 +20,7 @@ struct Snapshot: Hashable, Sendable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(csn)
-    visitor.visit(inProgress)
+    visitor.visit(csn, inProgress)
   }
 }
 

@@ -57,8 +57,7 @@ extension LogSegment: BinaryCodable, Visitable, CustomStringConvertible {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(start)
-    visitor.visit(checkpoint)
+    visitor.visit(start, checkpoint)
     visitor.visit(operations)
   }
 

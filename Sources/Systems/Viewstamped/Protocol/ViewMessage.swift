@@ -75,9 +75,7 @@ extension ViewMessage: ServiceMessage {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     func head(_ kind: UInt8, view: ViewNumber, number: Int = 0, log: LogSegment? = nil) {
-      visitor.visit(case: kind)
-      visitor.visit(view.number)
-      visitor.visit(number)
+      visitor.visit(case: kind, view.number, number)
       visitor.visit(log)
     }
     switch self {

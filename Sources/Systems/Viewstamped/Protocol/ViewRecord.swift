@@ -2,14 +2,11 @@ import Determinism
 import ProtocolKit
 
 /// The number of a view, from zero; it determines the primary.
-struct ViewNumber: WrappedNumber, SentenceSubject {
+struct ViewNumber: MemberwiseNumber, SentenceSubject {
   static let zero: ViewNumber = ViewNumber(0)
 
   let number: UInt64
 
-  init(_ number: UInt64) { self.number = number }
-
-  var next: ViewNumber { ViewNumber(number + 1) }
   var description: String { "\(number)" }
   var subject: Subject { Subject("view", name: number) }
 }
@@ -47,8 +44,7 @@ extension ViewRecord: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(state != nil)
     if let state {
-      visitor.visit(state.view.number, state.lastNormal.number)
-      visitor.visit(state.nonces)
+      visitor.visit(state.view.number, state.lastNormal.number, state.nonces)
     }
     visitor.visit(segment)
   }

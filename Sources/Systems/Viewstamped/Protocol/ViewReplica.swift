@@ -156,6 +156,6 @@ struct ViewReplica: StateMachine {
 
   func resetElectionTimer(_ effects: inout Effects<Message>) {
     let shortest = configuration.electionTimeout
-    effects.setTimer(Timer.election, after: effects.choose().between(shortest, shortest * 2))
+    effects.setTimer(Timer.election, between: shortest, and: shortest * 2)
   }
 }

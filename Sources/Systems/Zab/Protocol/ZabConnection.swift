@@ -11,8 +11,7 @@ struct ZabPort: Hashable, Comparable, Sendable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(incarnation)
-    visitor.visit(number)
+    visitor.visit(incarnation, number)
   }
 }
 
@@ -28,10 +27,8 @@ struct ZabSegment: Sendable, Visitable, CustomStringConvertible {
   let received: Int
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(source)
-    visitor.visit(destination)
-    visitor.visit(first)
-    visitor.visit(packets)
+    visitor.visit(source, destination)
+    visitor.visit(first, packets)
     visitor.visit(received)
   }
 

@@ -22,28 +22,23 @@ enum ZabPacket: Sendable {
 
 extension ZabPacket: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    func visit(_ number: UInt8, with field: some Visitable) {
-      visitor.visit(case: number)
-      visitor.visit(field)
-    }
     switch self {
-    case .followerInfo(let epoch): visit(1, with: epoch)
-    case .leaderInfo(let epoch): visit(2, with: epoch)
+    case .followerInfo(let epoch): visitor.visit(case: 1, epoch)
+    case .leaderInfo(let epoch): visitor.visit(case: 2, epoch)
     case .ackEpoch(let epoch, let recency, let isFresh):
-      visit(3, with: epoch)
-      visitor.visit(recency)
-      visitor.visit(isFresh)
+      visitor.visit(case: 3, epoch)
+      visitor.visit(recency, isFresh)
     case .diff: visitor.visit(case: 4)
-    case .trunc(let zxid): visit(5, with: zxid)
-    case .snap(let snapshot): visit(6, with: snapshot)
-    case .newLeader(let epoch): visit(7, with: epoch)
+    case .trunc(let zxid): visitor.visit(case: 5, zxid)
+    case .snap(let snapshot): visitor.visit(case: 6, snapshot)
+    case .newLeader(let epoch): visitor.visit(case: 7, epoch)
     case .ackNewLeader(let epoch, let last):
-      visit(8, with: epoch)
+      visitor.visit(case: 8, epoch)
       visitor.visit(last)
-    case .upToDate(let zxid): visit(9, with: zxid)
-    case .proposal(let transaction): visit(10, with: transaction)
-    case .ack(let zxid): visit(11, with: zxid)
-    case .commit(let zxid): visit(12, with: zxid)
+    case .upToDate(let zxid): visitor.visit(case: 9, zxid)
+    case .proposal(let transaction): visitor.visit(case: 10, transaction)
+    case .ack(let zxid): visitor.visit(case: 11, zxid)
+    case .commit(let zxid): visitor.visit(case: 12, zxid)
     case .ping: visitor.visit(case: 13)
     }
   }

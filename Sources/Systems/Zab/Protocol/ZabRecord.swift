@@ -19,8 +19,7 @@ enum ZabRecord: BinaryCodable, Visitable {
     case .transaction(let transaction): visitor.visit(case: 3, transaction)
     case .truncation(let zxid): visitor.visit(case: 4, zxid)
     case .snapshot(let snapshot, let rest, let accepted, let current):
-      visitor.visit(case: 5, snapshot)
-      visitor.visit(rest)
+      visitor.visit(case: 5, snapshot, rest)
       visitor.visit(accepted, current)
     }
   }

@@ -21,8 +21,7 @@ struct ZabNotification: Sendable, Visitable, CustomStringConvertible {
   let isLooking: Bool
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(vote)
-    visitor.visit(round)
+    visitor.visit(vote, round)
     visitor.visit(isLooking)
   }
 

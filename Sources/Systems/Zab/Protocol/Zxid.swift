@@ -1,14 +1,11 @@
 import Determinism
 
 /// The number of a leader's period; zero is before the first.
-struct ZabEpoch: WrappedNumber, SentenceSubject {
+struct ZabEpoch: MemberwiseNumber, SentenceSubject {
   static let zero: ZabEpoch = ZabEpoch(0)
 
   let number: UInt64
 
-  init(_ number: UInt64) { self.number = number }
-
-  var next: ZabEpoch { ZabEpoch(number + 1) }
   var description: String { String(number) }
   var subject: Subject { Subject("epoch", name: self) }
 }

@@ -48,7 +48,7 @@ enum Join {
     var rest = activity[...]
     for profile in profiles {
       rest = rest.drop { $0.key < profile.key }
-      joined += rest.prefix { $0.key == profile.key }.map { pair(profile, $0) }
+      joined += rest.prefix { $0.key == profile.key }.map { pair(profile, with: $0) }
     }
     return joined
   }
@@ -59,11 +59,11 @@ enum Join {
     let size = UInt64(table.count)
     for profile in profiles { table[Int(profile.key % size)].append(profile) }
     return activity.flatMap { row in
-      table[Int(row.key % size)].filter { $0.key == row.key }.map { pair($0, row) }
+      table[Int(row.key % size)].filter { $0.key == row.key }.map { pair($0, with: row) }
     }
   }
 
-  private static func pair(_ profile: BatchRow, _ activity: BatchRow) -> BatchRow {
+  private static func pair(_ profile: BatchRow, with activity: BatchRow) -> BatchRow {
     BatchRow(profile.key, profile.group, profile.value * activity.value * activity.group)
   }
 }

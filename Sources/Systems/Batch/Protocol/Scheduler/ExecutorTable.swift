@@ -28,9 +28,9 @@ struct ExecutorTable: Sendable {
 
   subscript(node: NodeID) -> Report? { entries[node].report }
 
-  func holders(of block: AttemptID) -> [NodeID] { members.nodes.filter { has($0, block) } }
+  func holders(of block: AttemptID) -> [NodeID] { members.nodes.filter { has($0, block: block) } }
 
-  func isAvailable(_ block: AttemptID) -> Bool { members.nodes.contains { has($0, block) } }
+  func isAvailable(_ block: AttemptID) -> Bool { members.nodes.contains { has($0, block: block) } }
 
   /// The live executors that follow a block's holders in the ring, as many as it lacks replicas.
   func targets(beside holders: [NodeID], replication: Int) -> [NodeID] {
@@ -64,7 +64,7 @@ struct ExecutorTable: Sendable {
     }
   }
 
-  private func has(_ node: NodeID, _ block: AttemptID) -> Bool {
+  private func has(_ node: NodeID, block: AttemptID) -> Bool {
     entries[node].report?.blocks.contains { $0.id == block } ?? false
   }
 }

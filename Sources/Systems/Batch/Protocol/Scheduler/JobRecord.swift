@@ -32,13 +32,9 @@ extension JobRecord: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(ends)
     visitor.visit(id)
-    visitor.visit(case: phase.rawValue)
-    visitor.visit(signed: startedAt.nanoseconds)
-    visitor.visit(stageCount)
-    visitor.visit(hasFinalStage)
-    visitor.visit(outputs)
-    visitor.visit(files)
-    visitor.visit(transaction)
+    visitor.visit(case: phase.rawValue, startedAt.nanoseconds, stageCount)
+    visitor.visit(hasFinalStage, outputs)
+    visitor.visit(files, transaction)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

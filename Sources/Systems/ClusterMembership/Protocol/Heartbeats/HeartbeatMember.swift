@@ -44,8 +44,8 @@ struct HeartbeatMember: StateMachine {
   mutating func start(_ effects: inout Effects<Message>) {
     lastHeard = Array(repeating: effects.now, count: view.count)
     lastReaped = effects.now
-    effects.setTimer(Timer.heartbeat, after: effects.choose().between(.zero, options.interval))
-    effects.setTimer(Timer.reaper, after: effects.choose().between(.zero, options.reaperInterval))
+    effects.setTimer(Timer.heartbeat, between: .zero, and: options.interval)
+    effects.setTimer(Timer.reaper, between: .zero, and: options.reaperInterval)
     effects.observe(.joined)
   }
 

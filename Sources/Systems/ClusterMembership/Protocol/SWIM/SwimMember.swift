@@ -145,7 +145,7 @@ struct SwimMember: StateMachine {
       (.reconnect, options.reconnectInterval),
     ]
     for (timer, period) in periods {
-      effects.setTimer(timer, after: effects.choose().between(.zero, period))
+      effects.setTimer(timer, between: .zero, and: period)
     }
     effects.observe(.joined)
   }

@@ -27,8 +27,7 @@ enum RaftSignal: Hashable, Sendable {
       case .wiped(let generation): (7, UInt64(generation))
       case .change(let request): (8, UInt64(request.add.bits))
       }
-    visitor.visit(case: kind)
-    visitor.visit(number)
+    visitor.visit(case: kind, number)
     guard case .change(let request) = self else { return }
     for set in [request.promote, request.remove, request.transfer] {
       visitor.visit(UInt64(set.bits))

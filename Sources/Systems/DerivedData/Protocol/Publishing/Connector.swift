@@ -217,8 +217,7 @@ struct ConnectorProgress: Equatable, Sendable {
 
 extension ConnectorProgress: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(offset)
-    visitor.visit(nextChunk)
+    visitor.visit(offset, nextChunk)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

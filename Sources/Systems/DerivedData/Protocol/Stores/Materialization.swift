@@ -113,8 +113,7 @@ struct Materialization: Equatable, Sendable {
 
 extension Materialization.Partition: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(position, epoch)
-    visitor.visit(snapshot)
+    visitor.visit(position, epoch, snapshot)
     visitor.visit(staged != nil)
     if let staged { visitor.visit(staged) }
   }
@@ -128,8 +127,7 @@ extension Materialization.Partition: BinaryCodable, Visitable {
 
 extension Materialization.Image: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(rows)
-    visitor.visit(partitions)
+    visitor.visit(rows, partitions)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

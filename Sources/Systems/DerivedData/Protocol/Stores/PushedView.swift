@@ -182,10 +182,8 @@ struct PushedState: Equatable, Sendable {
 
 extension PushedState: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(Array(rows.values))
-    visitor.visit(Array(prepared.keys))
-    visitor.visit(Array(prepared.values))
-    visitor.visit(Array(latest.keys))
+    visitor.visit(Array(rows.values), Array(prepared.keys))
+    visitor.visit(Array(prepared.values), Array(latest.keys))
     visitor.visit(Array(latest.values))
   }
 

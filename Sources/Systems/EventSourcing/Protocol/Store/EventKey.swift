@@ -30,8 +30,7 @@ extension EventKey: BinaryCodable, Visitable, SentenceSubject {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(stream)
-    visitor.visit(version)
+    visitor.visit(stream, version)
   }
 
   var description: String { "\(Subject.stream(stream))@\(version)" }

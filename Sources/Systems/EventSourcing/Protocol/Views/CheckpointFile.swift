@@ -14,8 +14,7 @@ extension ViewCheckpoint: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(model)
-    visitor.visit(positions)
+    visitor.visit(model, positions)
   }
 }
 

@@ -70,8 +70,7 @@ extension ReadModel: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(versions)
-    visitor.visit(rows)
+    visitor.visit(versions, rows)
   }
 }
 
@@ -84,9 +83,7 @@ extension ViewRow: BinaryCodable, Visitable, CustomStringConvertible {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(signed: amount)
-    visitor.visit(customer)
+    visitor.visit(key, amount, customer)
     visitor.visit(email)
   }
 

@@ -54,8 +54,7 @@ struct BallotAnswer: Sendable {
 extension Acceptor: BinaryCodable, Visitable {
   /// Shows both fields.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(promised)
-    visitor.visit(accepted)
+    visitor.visit(promised, accepted)
   }
 
   /// Reads an acceptor.
@@ -98,8 +97,7 @@ extension BallotAnswer: Visitable, CustomStringConvertible {
     visitor.visit(request, ballot)
     switch body {
     case .promised(let accepted, let cell):
-      visitor.visit(case: 1)
-      visitor.visit(accepted)
+      visitor.visit(case: 1, accepted)
       visitor.visit(cell)
     case .accepted: visitor.visit(case: 2)
     case .refused(let later): visitor.visit(case: 3, later)

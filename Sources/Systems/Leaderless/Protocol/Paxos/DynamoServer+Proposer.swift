@@ -34,8 +34,8 @@ extension DynamoServer {
     let ballot = HybridTime(wall: time.wall, count: time.count, actor: proposer)
     tasks[number]?.round = Round(ballot: ballot)
     // Messages may be lost: who hears too little tries again.
-    let pause = effects.choose().between(options.standInAfter, options.standInAfter * 2)
-    effects.setTimer(Timer.ballot(number), after: pause)
+    effects.setTimer(
+      Timer.ballot(number), between: options.standInAfter, and: options.standInAfter * 2)
     ask(BallotQuestion(request: number, ballot: ballot, key: task.key), &effects)
   }
 

@@ -11,8 +11,7 @@ extension Worker {
     effects.cancelTimer(Timer.own(.timeout))
     effects.cancelTimer(Timer.own(.work))
     guard client.place < workload.workers, sectionsBegun < workload.sections else { return }
-    let pause = effects.choose().between(workload.thinkShortest, workload.thinkLongest)
-    effects.setTimer(Timer.own(.think), after: pause)
+    effects.setTimer(Timer.own(.think), between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   mutating func beginSection(_ effects: inout Effects<Message>) {
@@ -94,9 +93,7 @@ extension Worker {
     }
     effects.mark("lease-checked")
     stage = .computing(from: value)
-    effects.setTimer(
-      Timer.own(.work), after: effects.choose().between(workload.workShortest, workload.workLongest)
-    )
+    effects.setTimer(Timer.own(.work), between: workload.workShortest, and: workload.workLongest)
   }
 
   mutating func write(_ effects: inout Effects<Message>) {

@@ -2,14 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// The name of an entry that a coordination service keeps.
-struct EntryName: WrappedNumber {
+struct EntryName: MemberwiseNumber {
   /// The number.
   let number: UInt64
-
-  /// Creates the name with this number.
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 /// What an entry holds.

@@ -2,14 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// The name of a lock, and of the resource that it protects.
-struct LockName: WrappedNumber {
+struct LockName: MemberwiseNumber {
   /// The number; people see a letter.
   let number: UInt64
-
-  /// Creates the name with this number.
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 extension LockName {
@@ -36,14 +31,9 @@ extension LockName: CustomStringConvertible {
 /// A number that grows with every grant of a lock, so that a resource can tell old from new.
 ///
 /// Chubby's sequencer (Burrows, OSDI 2006, section 2.4) and Kleppmann's fencing token (2016).
-struct FencingToken: WrappedNumber {
+struct FencingToken: MemberwiseNumber {
   /// The number, from one; zero where a lock gives no tokens.
   let number: UInt64
-
-  /// Creates the token with this number.
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// What a lock without tokens gives.
   static let none = FencingToken(0)

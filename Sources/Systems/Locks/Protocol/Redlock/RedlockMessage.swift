@@ -2,14 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// The random value by which a client recognises its own key.
-struct LockValue: WrappedNumber {
+struct LockValue: MemberwiseNumber {
   /// The bits.
   let number: UInt64
-
-  /// Creates a value.
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 extension LockValue: SentenceSubject {
@@ -104,9 +99,7 @@ extension RedlockMessage: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .store(let request): visitor.visit(case: 1, request)
-    case .stored(let id, let isDone):
-      visitor.visit(case: 2, id)
-      visitor.visit(isDone)
+    case .stored(let id, let isDone): visitor.visit(case: 2, id, isDone)
     case .storage(let request): visitor.visit(case: 3, request)
     case .storageReply(let reply): visitor.visit(case: 4, reply)
     }

@@ -170,8 +170,7 @@ private struct StoreRecord: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(lock)
-    visitor.visit(key)
+    visitor.visit(lock, key)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -182,8 +181,7 @@ private struct StoreRecord: BinaryCodable, Visitable {
 
 extension RedlockStore.Key: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(value)
-    visitor.visit(signed: end.nanoseconds)
+    visitor.visit(value, end.nanoseconds)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

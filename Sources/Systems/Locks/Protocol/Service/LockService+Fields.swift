@@ -29,16 +29,13 @@ extension LockService.Session: Visitable {
 extension LockService.Lock: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(holder)
-    visitor.visit(token)
-    visitor.visit(isTokenSpent)
+    visitor.visit(token, isTokenSpent)
     visitor.visit(queue)
   }
 }
 
 extension LockService.Entry: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(signed: value)
-    visitor.visit(version)
-    visitor.visit(owner)
+    visitor.visit(value, version, owner)
   }
 }

@@ -104,9 +104,7 @@ extension LockService.Command: BinaryCodable {
 extension EntryWrite: BinaryCodable, Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(name)
-    visitor.visit(signed: value)
-    visitor.visit(expected)
+    visitor.visit(name, value, expected)
     visitor.visit(isEphemeral)
   }
 
@@ -152,9 +150,7 @@ extension LockService.Command: Visitable, CustomStringConvertible {
 extension EntryState: Visitable {
   /// Shows every field.
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(name)
-    visitor.visit(signed: value)
-    visitor.visit(version)
+    visitor.visit(name, value, version)
   }
 }
 
@@ -189,17 +185,11 @@ extension LockService.Response: Visitable, CustomStringConvertible {
     case .sessionExpired: visitor.visit(case: 4)
     case .granted(let lock, let token): visitor.visit(case: 5, lock, token)
     case .queued(let revision): visitor.visit(case: 6, revision)
-    case .released(let isDone):
-      visitor.visit(case: 7)
-      visitor.visit(isDone)
+    case .released(let isDone): visitor.visit(case: 7, isDone)
     case .free: visitor.visit(case: 8)
-    case .entry(let value, let version):
-      visitor.visit(case: 9)
-      visitor.visit(signed: value)
-      visitor.visit(version)
+    case .entry(let value, let version): visitor.visit(case: 9, value, version)
     case .entries(let entries, let revision):
-      visitor.visit(case: 10)
-      visitor.visit(entries)
+      visitor.visit(case: 10, entries)
       visitor.visit(revision)
     case .absent: visitor.visit(case: 11)
     case .mismatch(let version): visitor.visit(case: 12, version)

@@ -2,14 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// Identifies a session with the lock service; never given out twice.
-struct LockSessionID: WrappedNumber {
+struct LockSessionID: MemberwiseNumber {
   /// The number, from one.
   let number: UInt64
-
-  /// Creates the identity with this number.
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 extension LockSessionID: SentenceSubject {
@@ -23,17 +18,9 @@ extension LockSessionID: CustomStringConvertible {
 }
 
 /// A place in the service's sequence of events; what a watcher has seen is one number.
-struct Revision: WrappedNumber {
+struct Revision: MemberwiseNumber {
   /// The number of events up to here.
   let number: UInt64
-
-  /// Creates the revision with this number.
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
-  /// The revision after this one.
-  var next: Revision { Revision(number + 1) }
 }
 
 extension Revision: SentenceSubject {

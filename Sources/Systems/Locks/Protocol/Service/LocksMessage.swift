@@ -74,12 +74,9 @@ extension LocksMessage: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .raft(let message): visitor.visit(case: 1, message)
-    case .watch(let id, let after):
-      visitor.visit(case: 2, id)
-      visitor.visit(after)
+    case .watch(let id, let after): visitor.visit(case: 2, id, after)
     case .watched(let id, let events, let revision):
-      visitor.visit(case: 3, id)
-      visitor.visit(events)
+      visitor.visit(case: 3, id, events)
       visitor.visit(revision)
     case .storage(let request): visitor.visit(case: 4, request)
     case .storageReply(let reply): visitor.visit(case: 5, reply)

@@ -171,9 +171,7 @@ extension StorageRequest: Visitable, CustomStringConvertible {
     visitor.visit(point)
     switch action {
     case .read: visitor.visit(case: 1)
-    case .write(let value):
-      visitor.visit(case: 2)
-      visitor.visit(signed: value)
+    case .write(let value): visitor.visit(case: 2, value)
     }
   }
 
@@ -192,9 +190,7 @@ extension StorageReply: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id)
     switch body {
-    case .value(let value):
-      visitor.visit(case: 1)
-      visitor.visit(signed: value)
+    case .value(let value): visitor.visit(case: 1, value)
     case .written: visitor.visit(case: 2)
     case .fenced(let point): visitor.visit(case: 3, point)
     }

@@ -24,9 +24,7 @@ struct StorageRecord: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(name)
-    visitor.visit(signed: value)
-    visitor.visit(mark)
+    visitor.visit(name, value, mark)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -35,8 +35,7 @@ enum ProduceDeed: Sendable {
 
 extension ConnectionID: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(case: channel.rawValue)
-    visitor.visit(life, number)
+    visitor.visit(case: channel.rawValue, life, number)
   }
 }
 

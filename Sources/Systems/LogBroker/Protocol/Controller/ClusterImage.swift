@@ -64,13 +64,10 @@ struct PartitionState: Hashable, Sendable {
 
 extension ClusterImage: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(version)
-    visitor.visit(brokers.count)
+    visitor.visit(version, brokers.count)
     for (node, broker) in brokers {
-      visitor.visit(node, broker.epoch)
-      visitor.visit(broker.incarnation)
-      visitor.visit(broker.release)
-      visitor.visit(broker.isFenced)
+      visitor.visit(node, broker.epoch, broker.incarnation)
+      visitor.visit(broker.release, broker.isFenced)
     }
     visitor.visit(partitions.count)
     for (partition, state) in partitions {
@@ -81,13 +78,10 @@ extension ClusterImage: Visitable {
 
 extension PartitionState: Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(replicas)
-    visitor.visit(leader)
+    visitor.visit(replicas, leader)
     visitor.visit(epoch, version, changedAt)
-    visitor.visit(inSync)
-    visitor.visit(eligible)
-    visitor.visit(lastLeader)
-    visitor.visit(isUnclean)
+    visitor.visit(inSync, eligible)
+    visitor.visit(lastLeader, isUnclean)
     visitor.visit(target ?? [])
   }
 }

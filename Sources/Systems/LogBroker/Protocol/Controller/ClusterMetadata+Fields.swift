@@ -5,17 +5,14 @@ extension ClusterMetadata.Command: BinaryCodable, Visitable, CustomStringConvert
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .register(let node, let incarnation, let release, let isComplete):
-      visitor.visit(case: 1, node)
-      visitor.visit(incarnation)
-      visitor.visit(release)
-      visitor.visit(isComplete)
+      visitor.visit(case: 1, node, incarnation)
+      visitor.visit(release, isComplete)
     case .fence(let node, let epoch): visitor.visit(case: 2, node, epoch)
     case .unfence(let node, let epoch): visitor.visit(case: 3, node, epoch)
     case .alterInSync(let proposal): visitor.visit(case: 4, proposal)
     case .electPreferred: visitor.visit(case: 5)
     case .reassign(let partition, let target, let version):
-      visitor.visit(case: 6, partition)
-      visitor.visit(target)
+      visitor.visit(case: 6, partition, target)
       visitor.visit(version)
     }
   }

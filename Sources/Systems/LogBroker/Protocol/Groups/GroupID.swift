@@ -2,13 +2,9 @@ import Determinism
 import ProtocolKit
 
 /// Consumers that share the partitions of a topic among them, and the offsets up to which they are done.
-struct GroupID: WrappedNumber {
+struct GroupID: MemberwiseNumber {
   /// The place of the group among those of the scenario.
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// The group of all consumers in a scenario.
   static let only = GroupID(0)
@@ -20,13 +16,9 @@ extension GroupID: SentenceSubject {
 }
 
 /// A period in which every partition has at most one owner; later ones have higher numbers.
-struct Generation: WrappedNumber {
+struct Generation: MemberwiseNumber {
   /// How many there were before.
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Before the first: of consumers that belong to none.
   static let none = Generation(0)

@@ -56,8 +56,7 @@ extension GroupOffset: BinaryCodable, Visitable, CustomStringConvertible {
 
 extension GroupAssignment: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(member)
-    visitor.visit(partitions)
+    visitor.visit(member, partitions)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

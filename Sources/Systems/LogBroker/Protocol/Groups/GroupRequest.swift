@@ -92,20 +92,13 @@ extension GroupRequest: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id, group, member)
     switch body {
-    case .join(let generation, let partitions):
-      visitor.visit(case: 1, generation)
-      visitor.visit(partitions)
-    case .sync(let generation, let assignments):
-      visitor.visit(case: 2, generation)
-      visitor.visit(assignments)
+    case .join(let generation, let partitions): visitor.visit(case: 1, generation, partitions)
+    case .sync(let generation, let assignments): visitor.visit(case: 2, generation, assignments)
     case .heartbeat(let generation): visitor.visit(case: 3, generation)
     case .leave: visitor.visit(case: 4)
-    case .commit(let generation, let offsets):
-      visitor.visit(case: 5, generation)
-      visitor.visit(offsets)
+    case .commit(let generation, let offsets): visitor.visit(case: 5, generation, offsets)
     case .add(let generation, let offsets, let stamp):
-      visitor.visit(case: 6, generation)
-      visitor.visit(offsets)
+      visitor.visit(case: 6, generation, offsets)
       visitor.visit(stamp)
     }
   }
@@ -135,20 +128,15 @@ extension GroupReply: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(id)
     switch body {
-    case .joined(let generation, let members):
-      visitor.visit(case: 1, generation)
-      visitor.visit(members)
+    case .joined(let generation, let members): visitor.visit(case: 1, generation, members)
     case .owns(let generation, let partitions, let offsets):
-      visitor.visit(case: 2, generation)
-      visitor.visit(partitions)
+      visitor.visit(case: 2, generation, partitions)
       visitor.visit(offsets)
     case .done: visitor.visit(case: 3)
     case .refused(let refusal):
       visitor.visit(case: 4)
       visitor.visit(refusal.rawValue)
-    case .notCoordinator(let hint):
-      visitor.visit(case: 5)
-      visitor.visit(hint)
+    case .notCoordinator(let hint): visitor.visit(case: 5, hint)
     }
   }
 

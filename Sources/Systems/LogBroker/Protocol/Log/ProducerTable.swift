@@ -93,8 +93,7 @@ struct ProducerTable: Sendable {
 
 extension ProducerTable: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(isPartial)
-    visitor.visit(producers.count)
+    visitor.visit(isPartial, producers.count)
     for (id, producer) in producers {
       visitor.visit(id, producer)
     }
@@ -111,8 +110,7 @@ extension ProducerTable: BinaryCodable, Visitable {
 
 extension ProducerTable.Producer: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(epoch)
-    visitor.visit(recent)
+    visitor.visit(epoch, recent)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -122,8 +120,7 @@ extension ProducerTable.Producer: BinaryCodable, Visitable {
 
 extension ProducerTable.Batch: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(sequence)
-    visitor.visit(count)
+    visitor.visit(sequence, count)
     visitor.visit(base)
   }
 

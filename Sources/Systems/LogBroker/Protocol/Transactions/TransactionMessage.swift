@@ -2,12 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// Names a producer across its lives: a life that begins under the name ends what the one before left open (KIP-98).
-struct TransactionalID: WrappedNumber {
+struct TransactionalID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// The identity under which partitions know it.
   var producer: ProducerID { ProducerID(1 << 32 | number) }
@@ -130,12 +126,8 @@ extension TransactionReply: Visitable, CustomStringConvertible {
     case .joined(let epoch, let partition): visitor.visit(case: 2, epoch, partition)
     case .busy: visitor.visit(case: 3)
     case .fenced: visitor.visit(case: 4)
-    case .notCoordinator(let hint):
-      visitor.visit(case: 5)
-      visitor.visit(hint)
-    case .listed(let states):
-      visitor.visit(case: 6)
-      visitor.visit(states)
+    case .notCoordinator(let hint): visitor.visit(case: 5, hint)
+    case .listed(let states): visitor.visit(case: 6, states)
     }
   }
 

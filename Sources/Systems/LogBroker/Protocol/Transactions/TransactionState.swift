@@ -60,8 +60,7 @@ extension TransactionState {
 extension TransactionState: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(producer, epoch, stage.rawValue)
-    visitor.visit(partitions)
-    visitor.visit(last)
+    visitor.visit(partitions, last)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

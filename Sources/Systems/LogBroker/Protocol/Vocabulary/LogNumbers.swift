@@ -2,12 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// The place of a record in its partition, counted from zero.
-struct Offset: WrappedNumber {
+struct Offset: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// The place of the very first record.
   static let zero = Offset(0)
@@ -21,17 +17,11 @@ extension Offset: CustomStringConvertible {
 }
 
 /// The time of one leader of a partition; the controller numbers them.
-struct LeaderEpoch: WrappedNumber {
+struct LeaderEpoch: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Before the first leader.
   static let zero = LeaderEpoch(0)
-
-  var next: LeaderEpoch { LeaderEpoch(number + 1) }
 }
 
 extension LeaderEpoch: SentenceSubject {
@@ -40,21 +30,13 @@ extension LeaderEpoch: SentenceSubject {
 }
 
 /// One life of a broker, as the controller has registered it (KIP-903).
-struct BrokerEpoch: WrappedNumber {
+struct BrokerEpoch: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 /// Identifies a producer to the partitions that it writes to (KIP-98).
-struct ProducerID: WrappedNumber {
+struct ProducerID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 extension ProducerID: SentenceSubject {
@@ -67,14 +49,8 @@ extension ProducerID: SentenceSubject {
 }
 
 /// Tells the lives of one producer apart: what an earlier one still has under way is refused.
-struct ProducerEpoch: WrappedNumber {
+struct ProducerEpoch: MemberwiseNumber {
   let number: UInt64
 
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
   static let zero = ProducerEpoch(0)
-
-  var next: ProducerEpoch { ProducerEpoch(number + 1) }
 }

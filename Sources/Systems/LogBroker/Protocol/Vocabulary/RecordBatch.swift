@@ -65,9 +65,7 @@ struct RecordBatch: Hashable, Sendable {
 
 extension Record: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(signed: intent)
-    visitor.visit(value)
+    visitor.visit(key, intent, value)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -88,16 +86,13 @@ extension Record: BinaryCodable, Visitable, CustomStringConvertible {
 extension Record.Value: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .number(let number):
-      visitor.visit(case: 1)
-      visitor.visit(signed: number)
+    case .number(let number): visitor.visit(case: 1, number)
     case .transaction(let state): visitor.visit(case: 2, state)
     case .marker(let end): visitor.visit(case: 3, end)
     case .group(let record): visitor.visit(case: 10, record)
     case .removed: visitor.visit(case: 4)
     case .bytes(let bytes):
-      visitor.visit(case: 11)
-      visitor.visit(bytes.count)
+      visitor.visit(case: 11, bytes.count)
       for byte in bytes { visitor.visit(UInt64(byte)) }
     }
   }
@@ -132,10 +127,8 @@ extension ProducerStamp: BinaryCodable, Visitable {
 
 extension RecordBatch: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(base, epoch)
-    visitor.visit(signed: written.nanoseconds)
-    visitor.visit(producer)
-    visitor.visit(records)
+    visitor.visit(base, epoch, written.nanoseconds)
+    visitor.visit(producer, records)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

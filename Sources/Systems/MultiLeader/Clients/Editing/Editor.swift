@@ -84,9 +84,7 @@ struct Editor: StateMachine {
 extension Editor {
   private mutating func think(_ effects: inout Effects<Message>) {
     guard client.place < workload.editors else { return }
-    effects.setTimer(
-      Timer.think,
-      after: effects.choose().between(workload.thinkShortest, workload.thinkLongest))
+    effects.setTimer(Timer.think, between: workload.thinkShortest, and: workload.thinkLongest)
   }
 
   /// Plans a round; an editor that has done enough only looks.

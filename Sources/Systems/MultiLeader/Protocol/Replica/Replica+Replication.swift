@@ -7,7 +7,7 @@ extension Replica {
   mutating func askSources(_ effects: inout Effects<Message>) {
     for source in links.sources { effects.send(.known(store.known), to: source) }
     let interval = configuration.exchangeInterval
-    effects.setTimer(Timer.exchange, after: effects.choose().between(interval / 2, interval))
+    effects.setTimer(Timer.exchange, between: interval / 2, and: interval)
   }
 
   /// Sends somebody what it lacks: changes as long as they are there, and what they led to otherwise.

@@ -67,9 +67,7 @@ extension ReplicaRecord: BinaryCodable, Visitable {
       visitor.visit(change)
     case .received(let change): visitor.visit(case: 3, change)
     case .merged(let delta): visitor.visit(case: 4, delta)
-    case .receivedTogether(let changes):
-      visitor.visit(case: 5)
-      visitor.visit(changes)
+    case .receivedTogether(let changes): visitor.visit(case: 5, changes)
     }
   }
 }
@@ -81,8 +79,7 @@ extension Served: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(sequence)
-    visitor.visit(isDone)
+    visitor.visit(sequence, isDone)
   }
 }
 
@@ -98,8 +95,7 @@ extension ReplicaSnapshot: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(actor)
-    visitor.visit(served.count)
+    visitor.visit(actor, served.count)
     for (session, last) in served {
       visitor.visit(session, last)
     }

@@ -44,8 +44,7 @@ extension Action: Visitable, CustomStringConvertible {
     case .readAccounts: visitor.visit(case: 2)
     case .edit(let key, let edit): visitor.visit(case: 3, key, edit)
     case .transfer(let source, let target, let amount):
-      visitor.visit(case: 4, source, target)
-      visitor.visit(signed: amount)
+      visitor.visit(case: 4, source, target, amount)
     }
   }
 
@@ -64,23 +63,19 @@ extension Action: Visitable, CustomStringConvertible {
 extension Edit: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .write(let value):
-      visitor.visit(case: 1)
-      visitor.visit(value)
+    case .write(let value): visitor.visit(case: 1, value)
     case .claim(let value): visit(2, element: value, &visitor)
     case .add(let element): visit(3, element: element, &visitor)
     case .remove(let element): visit(4, element: element, &visitor)
     case .insert(let element, let side, let neighbour):
       visit(5, element: element, &visitor)
-      visitor.visit(case: side.rawValue)
-      visitor.visit(neighbour)
+      visitor.visit(case: side.rawValue, neighbour)
     case .increment(let amount): visit(6, element: amount, &visitor)
     }
   }
 
   private func visit(_ number: UInt8, element: Int64, _ visitor: inout some FieldVisitor) {
-    visitor.visit(case: number)
-    visitor.visit(signed: element)
+    visitor.visit(case: number, element)
   }
 
   /// What is done, ending before the key.

@@ -50,21 +50,13 @@ extension Update: BinaryCodable, Visitable {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .write(let contents):
-      visitor.visit(case: 1)
-      visitor.visit(contents)
+    case .write(let contents): visitor.visit(case: 1, contents)
     case .replace(let seen, let contents):
-      visitor.visit(case: 2)
-      visitor.visit(seen)
+      visitor.visit(case: 2, seen)
       visitor.visit(contents != nil)
       if let contents { visitor.visit(contents) }
-    case .count(let amount):
-      visitor.visit(case: 3)
-      visitor.visit(signed: amount)
-    case .insert(let element, let place):
-      visitor.visit(case: 4)
-      visitor.visit(signed: element)
-      visitor.visit(place)
+    case .count(let amount): visitor.visit(case: 3, amount)
+    case .insert(let element, let place): visitor.visit(case: 4, element, place)
     case .erase(let dot): visitor.visit(case: 5, dot)
     }
   }
@@ -89,8 +81,7 @@ extension Change: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(stamp, causes)
-    visitor.visit(updates)
+    visitor.visit(stamp, causes, updates)
   }
 }
 

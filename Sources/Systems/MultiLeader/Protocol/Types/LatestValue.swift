@@ -57,7 +57,6 @@ extension LatestValue: BinaryCodable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(contents)
-    visitor.visit(stamp)
+    visitor.visit(contents, stamp)
   }
 }

@@ -139,9 +139,7 @@ extension SharedText: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(letters.count)
     for (dot, letter) in letters {
-      visitor.visit(Stamp(dot, at: letter.time))
-      visitor.visit(signed: letter.element)
-      visitor.visit(letter.place)
+      visitor.visit(Stamp(dot, at: letter.time), letter.element, letter.place)
       visitor.visit(letter.isErased)
     }
   }

@@ -45,8 +45,7 @@ extension TaggedValues: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(entries.count)
     for (tag, contents) in entries {
-      visitor.visit(tag)
-      visitor.visit(contents)
+      visitor.visit(tag, contents)
     }
   }
 }

@@ -41,19 +41,12 @@ extension BrokerMessage: WireMessage {
 extension BrokerMessage: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .quorum(let message): show(1, content: message, &visitor)
-    case .mirrors(let message): show(2, content: message, &visitor)
-    case .request(let request): show(3, content: request, &visitor)
-    case .reply(let reply): show(4, content: reply, &visitor)
-    case .deliveries(let list): show(5, content: list, &visitor)
+    case .quorum(let message): visitor.visit(case: 1, message)
+    case .mirrors(let message): visitor.visit(case: 2, message)
+    case .request(let request): visitor.visit(case: 3, request)
+    case .reply(let reply): visitor.visit(case: 4, reply)
+    case .deliveries(let list): visitor.visit(case: 5, list)
     }
-  }
-
-  private func show(
-    _ number: UInt8, content: some Visitable, _ visitor: inout some FieldVisitor
-  ) {
-    visitor.visit(case: number)
-    visitor.visit(content)
   }
 
   var description: String {
@@ -69,8 +62,7 @@ extension BrokerMessage: Visitable, CustomStringConvertible {
 
 extension DeliveryList: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(channel, changedAt)
-    visitor.visit(deliveries)
+    visitor.visit(channel, changedAt, deliveries)
   }
 
   var description: String {

@@ -102,8 +102,7 @@ extension MirrorSign: Visitable, CustomStringConvertible {
 
 extension MirrorUpdate: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(reign, counted)
-    visitor.visit(content)
+    visitor.visit(reign, counted, content)
     visitor.visit(pending)
   }
 

@@ -15,9 +15,7 @@ extension MirrorRecord: BinaryCodable, Visitable {
     case .copy(let reign, let content, let pending):
       visitor.visit(case: 1, reign, content)
       visitor.visit(pending)
-    case .commands(let commands):
-      visitor.visit(case: 2)
-      visitor.visit(commands)
+    case .commands(let commands): visitor.visit(case: 2, commands)
     }
   }
 

@@ -81,9 +81,7 @@ extension QueueResponse: Visitable, CustomStringConvertible {
     case .settled(let tag, let channel, let message):
       visitor.visit(case: 2, tag, channel)
       visitor.visit(message)
-    case .holds(let count):
-      visitor.visit(case: 3)
-      visitor.visit(count)
+    case .holds(let count): visitor.visit(case: 3, count)
     case .done: visitor.visit(case: 4)
     }
   }

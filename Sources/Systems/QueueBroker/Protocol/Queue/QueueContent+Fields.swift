@@ -61,8 +61,7 @@ extension Delivery: BinaryCodable, Visitable {
 
 extension Channel: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(id, life)
-    visitor.visit(prefetch)
+    visitor.visit(id, life, prefetch)
     visitor.visit(deliveries)
     visitor.visit(lastTag, lastTurn, changedAt)
   }

@@ -2,12 +2,8 @@ import Determinism
 import ProtocolKit
 
 /// Identifies a message to those who publish and consume it.
-struct MessageID: WrappedNumber, SentenceSubject {
+struct MessageID: MemberwiseNumber, SentenceSubject {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Histories know a message as the value of an enqueue or a dequeue.
   var subject: Subject { Subject("value", name: self) }
@@ -15,48 +11,28 @@ struct MessageID: WrappedNumber, SentenceSubject {
 }
 
 /// A publisher, in one of its lives.
-struct PublisherID: WrappedNumber {
+struct PublisherID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Another queue, whose dead letters come here.
   static let queue = PublisherID(0)
 }
 
 /// The place of a message in its queue: no other message gets it, even while the message is away.
-struct Place: WrappedNumber {
+struct Place: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
-  var next: Place { Place(number + 1) }
 }
 
 /// A consumer's connection to a queue; one that is closed never opens again.
-struct ChannelID: WrappedNumber {
+struct ChannelID: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 }
 
 /// Which delivery of its channel something is, from one on: AMQP 0-9-1, section 3.1.
-struct DeliveryTag: WrappedNumber {
+struct DeliveryTag: MemberwiseNumber {
   let number: UInt64
 
-  init(_ number: UInt64) {
-    self.number = number
-  }
-
   static let none = DeliveryTag(0)
-
-  var next: DeliveryTag { DeliveryTag(number + 1) }
 
   /// The delivery in a note or a violation; tags start again on every channel.
   func words(on channel: ChannelID) -> Sentence {

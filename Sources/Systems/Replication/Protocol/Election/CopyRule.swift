@@ -30,8 +30,7 @@ struct CopyRule: Hashable, Sendable {
 
 extension CopyRule: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(members)
-    visitor.visit(copies)
+    visitor.visit(members, copies)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -96,8 +96,7 @@ extension Tenure.Version: BinaryCodable, Visitable {
 
 extension Directory.Command: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(shard)
-    visitor.visit(expected)
+    visitor.visit(shard, expected)
     visitor.visit(tenure)
   }
 

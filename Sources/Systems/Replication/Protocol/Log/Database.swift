@@ -114,8 +114,7 @@ extension Database: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(rows.count)
     for (key, values) in rows {
-      visitor.visit(key)
-      visitor.visit(values)
+      visitor.visit(key, values)
     }
     visitor.visit(users.count)
     for (user, last) in users {

@@ -2,17 +2,11 @@ import Determinism
 import ProtocolKit
 
 /// The time of one leader, numbered from one; the log of each later one may fork from those before.
-struct Epoch: WrappedNumber {
+struct Epoch: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Before the first leader.
   static let zero = Epoch(0)
-
-  var next: Epoch { Epoch(number + 1) }
 }
 
 extension Epoch: SentenceSubject {
@@ -23,17 +17,11 @@ extension Epoch: SentenceSubject {
 }
 
 /// A place in a log: how many records there are up to it.
-struct LogPosition: WrappedNumber {
+struct LogPosition: MemberwiseNumber {
   let number: UInt64
-
-  init(_ number: UInt64) {
-    self.number = number
-  }
 
   /// Before the first record.
   static let start = LogPosition(0)
-
-  var next: LogPosition { LogPosition(number + 1) }
 }
 
 extension LogPosition: CustomStringConvertible {

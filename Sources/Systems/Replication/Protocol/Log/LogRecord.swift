@@ -32,9 +32,7 @@ struct LogRecord: Hashable, Sendable {
 
 extension LogRecord: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(epoch)
-    visitor.visit(signed: written.nanoseconds)
-    visitor.visit(deed)
+    visitor.visit(epoch, written.nanoseconds, deed)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

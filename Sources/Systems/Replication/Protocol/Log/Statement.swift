@@ -53,9 +53,7 @@ extension Statement: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .action(let action): visitor.visit(case: 1, action)
-    case .register(let owner):
-      visitor.visit(case: 2)
-      visitor.visit(signed: owner)
+    case .register(let owner): visitor.visit(case: 2, owner)
     case .transaction(let transaction): visitor.visit(case: 3, transaction)
     }
   }
@@ -132,8 +130,7 @@ extension Outcome: BinaryCodable, Visitable {
 
 extension Change: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(values)
+    visitor.visit(key, values)
     visitor.visit(isAddition)
   }
 

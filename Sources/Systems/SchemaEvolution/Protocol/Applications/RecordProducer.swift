@@ -52,8 +52,7 @@ struct RecordProducer: StateMachine {
       if writer.inner.isBusy { writer.act(&effects) { $0.retry(&$1) } }
     case .think:
       guard effects.now < configuration.changesEnd else { return }
-      let pause = effects.choose().between(options.thinkShortest, options.thinkLongest)
-      effects.setTimer(timer, after: pause)
+      effects.setTimer(timer, between: options.thinkShortest, and: options.thinkLongest)
       if !writer.inner.isBusy { produce(&effects) }
     }
   }

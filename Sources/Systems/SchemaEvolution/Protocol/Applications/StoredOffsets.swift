@@ -9,8 +9,7 @@ struct StoredOffsets: Hashable, Sendable {
 
 extension StoredOffsets: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(release)
-    visitor.visit(positions)
+    visitor.visit(release, positions)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

@@ -55,9 +55,7 @@ extension Row {
 extension FieldValue: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .integer(let number):
-      visitor.visit(case: 1)
-      visitor.visit(signed: number)
+    case .integer(let number): visitor.visit(case: 1, number)
     case .text(let text):
       visitor.visit(case: 2)
       visitor.visit(text)
@@ -84,8 +82,7 @@ extension Field: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(tag)
     visitor.visit(name)
-    visitor.visit(case: type.rawValue)
-    visitor.visit(defaultValue)
+    visitor.visit(case: type.rawValue, defaultValue)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -104,8 +101,7 @@ extension Field: BinaryCodable, Visitable, CustomStringConvertible {
 
 extension Schema: BinaryCodable, Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(fields)
-    visitor.visit(reserved)
+    visitor.visit(fields, reserved)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

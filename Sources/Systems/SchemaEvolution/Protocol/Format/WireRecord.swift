@@ -1,10 +1,8 @@
 import Determinism
 
 /// The registry's number for a schema, which is the same in every subject.
-struct SchemaID: WrappedNumber, CustomStringConvertible {
+struct SchemaID: MemberwiseNumber, CustomStringConvertible {
   let number: UInt64
-
-  init(_ number: UInt64) { self.number = number }
 
   var description: String { "\(number)" }
 }

@@ -24,8 +24,7 @@ struct SchemaLogEntry: Hashable, Sendable {
 
 extension SchemaLogEntry: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(barrier.instance, barrier.number)
-    visitor.visit(registration)
+    visitor.visit(barrier.instance, barrier.number, registration)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

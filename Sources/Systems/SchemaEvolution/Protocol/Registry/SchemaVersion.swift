@@ -30,8 +30,7 @@ struct SchemaVersion: Hashable, Sendable {
 
 extension SchemaVersion: BinaryCodable, Visitable, SentenceSubject {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(topic)
-    visitor.visit(number)
+    visitor.visit(topic, number)
     visitor.visit(id, schema)
   }
 

@@ -79,10 +79,8 @@ extension GroupCommand: Visitable, BinaryCodable, CustomStringConvertible {
 
 extension Write: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(client)
-    visitor.visit(sequence)
-    visitor.visit(key)
-    visitor.visit(value)
+    visitor.visit(client, sequence)
+    visitor.visit(key, value)
     visitor.visit(expected != nil)
     if let expected { visitor.visit(expected) }
   }
@@ -96,8 +94,7 @@ extension Write: Visitable, BinaryCodable {
 
 extension Ownership: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(map, serving)
-    visitor.visit(incoming)
+    visitor.visit(map, serving, incoming)
     visitor.visit(outgoing)
   }
 

@@ -40,16 +40,11 @@ extension Selector: Visitable, CustomStringConvertible {
 
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
-    case .key(let key):
-      visitor.visit(case: 1)
-      visitor.visit(key)
+    case .key(let key): visitor.visit(case: 1, key)
     case .keys(let first, let last):
-      visitor.visit(case: 2)
-      visitor.visit(first)
+      visitor.visit(case: 2, first)
       visitor.visit(last)
-    case .term(let term):
-      visitor.visit(case: 3)
-      visitor.visit(term)
+    case .term(let term): visitor.visit(case: 3, term)
     }
   }
 
@@ -85,8 +80,7 @@ extension GroupResponse: Visitable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     switch self {
     case .rows(let rows, let slots):
-      visitor.visit(case: 1)
-      visitor.visit(rows)
+      visitor.visit(case: 1, rows)
       visitor.visit(slots)
     case .wrongShard(let slots): visitor.visit(case: 2, slots)
     case .outcome(let outcome): visitor.visit(case: 3, outcome)

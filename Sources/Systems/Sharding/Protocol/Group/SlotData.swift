@@ -64,8 +64,7 @@ struct Transfer: Hashable, Sendable {
 
 extension Row: Visitable, BinaryCodable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(value)
+    visitor.visit(key, value)
     visitor.visit(version)
   }
 
@@ -78,8 +77,7 @@ extension Row: Visitable, BinaryCodable, CustomStringConvertible {
 
 extension Session: Visitable, BinaryCodable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(slot)
-    visitor.visit(client)
+    visitor.visit(slot, client)
     visitor.visit(sequence)
     visitor.visit(outcome)
   }
@@ -96,8 +94,7 @@ extension Session: Visitable, BinaryCodable, CustomStringConvertible {
 extension Posting: Visitable, BinaryCodable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term)
-    visitor.visit(row)
-    visitor.visit(isLive)
+    visitor.visit(row, isLive)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -109,10 +106,8 @@ extension Posting: Visitable, BinaryCodable, CustomStringConvertible {
 
 extension SlotData: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(rows)
-    visitor.visit(sessions)
-    visitor.visit(postings)
-    visitor.visit(outbox)
+    visitor.visit(rows, sessions)
+    visitor.visit(postings, outbox)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {
@@ -124,8 +119,7 @@ extension SlotData: Visitable, BinaryCodable {
 
 extension Migration: Visitable, BinaryCodable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(epoch)
-    visitor.visit(source)
+    visitor.visit(epoch, source)
     visitor.visit(destination)
     visitor.visit(slots)
   }

@@ -33,14 +33,12 @@ struct ShardMap: Hashable, Sendable {
 
 extension ShardMap: Visitable, BinaryCodable, CustomStringConvertible {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(epoch)
-    visitor.visit(steps)
+    visitor.visit(epoch, steps)
     visitor.visit(members.count)
     for member in members { visitor.visit(member) }
     visitor.visit(partitions.count)
     for partition in partitions {
-      visitor.visit(partition.start)
-      visitor.visit(partition.owner)
+      visitor.visit(partition.start, partition.owner)
     }
   }
 

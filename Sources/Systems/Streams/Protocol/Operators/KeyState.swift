@@ -68,9 +68,7 @@ struct KeyedFunction: Sendable {
 
 extension OpenWindow: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(signed: start)
-    visitor.visit(signed: end)
-    visitor.visit(events)
+    visitor.visit(start, end, events)
     visitor.visit(hasFired)
   }
 
@@ -83,10 +81,8 @@ extension OpenWindow: BinaryCodable, Visitable {
 
 extension KeyState: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(key)
-    visitor.visit(windows)
-    visitor.visit(buffered)
-    visitor.visit(revision)
+    visitor.visit(key, windows)
+    visitor.visit(buffered, revision)
   }
 
   init(from reader: inout ByteReader) throws(DecodingFailure) {

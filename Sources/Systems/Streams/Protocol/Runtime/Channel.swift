@@ -29,10 +29,8 @@ struct ChannelID: Hashable, Sendable, Visitable {
   }
 
   func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(from.attempt)
-    visitor.visit(from.vertex.rawValue)
-    visitor.visit(from.index)
-    visitor.visit(to)
+    visitor.visit(from.attempt, from.vertex.rawValue)
+    visitor.visit(from.index, to)
   }
 }
 
