@@ -29,12 +29,15 @@ public struct DeterminismComparison: Sendable {
   }
 
   private let experiments: [Experiment]
-  private let runs: UInt64
+  private let seeds: ClosedRange<UInt64>
 
   /// Creates a comparison of the seeds from one to `runs` of some experiments.
   public init(_ experiments: [Experiment], runs: UInt64) {
-    self.experiments = experiments
-    self.runs = runs
+    self.init(experiments, seeds: 1...max(1, runs))
+  }
+
+  package init(_ experiments: [Experiment], seeds: ClosedRange<UInt64>) {
+    (self.experiments, self.seeds) = (experiments, seeds)
   }
 
   /// Compares an experiment's runs with those of a worker until one differs or `isEnough` says so.
@@ -44,7 +47,7 @@ public struct DeterminismComparison: Sendable {
     let experiment = experiments[number]
     var comparisons: UInt64 = 0
     // Backwards, so that whatever a process keeps from earlier runs differs as well.
-    for seed in (1...runs).reversed() where !isEnough() {
+    for seed in seeds.reversed() where !isEnough() {
       let own = experiment.run(seed: seed).outcome.digest
       switch try worker.outcome(of: number, seed: seed) {
       case .died(let death): return .died(scenario: number, seed: seed, death)

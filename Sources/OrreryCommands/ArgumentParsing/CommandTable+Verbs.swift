@@ -214,8 +214,10 @@ extension CommandSpecification {
     options: [
       .value(
         .runs, "N", .integer(1 ... .max),
-        help: "Seeds per scenario (default: 20) or per audit (default: 1000)."),
-      .value(.seed, "N", .seed, help: "For stories: the seed of scenarios without @SEED."),
+        help: "Seeds per scenario (default: 20, or 1 with a seed) or per audit (default: 1000)."),
+      .value(
+        .seed, "N", .seed,
+        help: "For determinism and stories: the seed of scenarios without @SEED."),
       .value(.with, "PROGRAM", .text, help: "Compare with another build of orrery."),
     ],
     example: "\(Program.name) doctor determinism raft/swarm --runs 100")
@@ -232,6 +234,7 @@ extension CommandSpecification {
       .value(.jobs, "N", .integer(1...256), help: "For workers: measure only this worker count."),
       .value(
         .runs, "N", .integer(1 ... .max), help: "For workers: runs per sample (default: 200)."),
+      .value(.seed, "N", .seed, help: "For workers: derive the seeds from N (default: 1)."),
       .flag(.check, help: "Fail if slower than the committed threshold."),
       .flag(
         .scale, help: "Measure scaling by size instead, and write docs/internals/performance.md."),
@@ -274,6 +277,7 @@ extension CommandSpecification {
         .runs, "N", .integer(1 ... .max),
         help: "Make this many runs without reading stdin, and exit."),
       .value(.part, "K/N", .part, help: "Of those the Kth of N parts."),
+      .value(.seed, "N", .seed, help: "Derive their seeds from N (default: 1)."),
     ],
     example: "\(Program.name) worker raft/swarm", isHidden: true)
 

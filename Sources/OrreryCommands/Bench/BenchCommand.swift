@@ -29,12 +29,16 @@ struct BenchCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
+    if context.arguments[.seed] != nil, context.arguments.words.first != "workers" {
+      throw CommandFailure("\(Program.name) bench: --seed is for workers\n", code: .usage)
+    }
     guard let what = context.arguments.words.first else { return try measureRuns() }
     let subject = context.arguments.words.dropFirst().first
     switch what {
     case "check": return try CheckBench(context: context, folder: subject).run()
     case "workers":
-      return try WorkerBench(context: context, scenario: subject ?? "raft/swarm").run()
+      let (names, seed) = try context.scenarios(withSeedIn: [subject ?? "raft/swarm"])
+      return try WorkerBench(context: context, scenario: names[0], seed: seed ?? 1).run()
     default:
       throw CommandFailure(
         "\(Program.name) bench: cannot measure \"\(what)\"\n  try: \(Program.name) bench check, "

@@ -28,6 +28,8 @@ struct WorkerBench {
 
   let context: CommandContext
   let scenario: String
+  /// The seeds of the runs derive from it.
+  let seed: UInt64
 
   func run() throws(CommandFailure) -> ExitCode {
     Interrupt.install()
@@ -67,7 +69,7 @@ struct WorkerBench {
     for number in 1...count {
       let words = [
         "worker", file.reference, "--scenarios", file.folder, "--runs", "\(runs)", "--part",
-        "\(number)/\(count)",
+        "\(number)/\(count)", "--seed", "\(seed)",
       ]
       do throws(ProcessError) {
         children.append(try ChildProcess.spawnSelf(words + ProgramPermission.options))
@@ -87,7 +89,7 @@ struct WorkerBench {
   ) throws(CommandFailure) -> Double {
     let began = Date()
     var campaign = try Campaign(
-      of: [file.scenario.name], seeds: WorkerCommand.ownSeeds, runLimit: runs, workers: count,
+      of: [file.scenario.name], seeds: .drawn(from: seed), runLimit: runs, workers: count,
       in: ProcessWorkers([file]))
     var result = CampaignResult(of: [file.underTest.experiment])
     try campaign.run(isEnough: { false }) { outcome, run in

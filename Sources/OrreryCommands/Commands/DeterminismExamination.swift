@@ -11,12 +11,12 @@ struct DeterminismExamination {
 
   private let context: CommandContext
   private let files: [ScenarioFile]
-  private let runs: UInt64
+  private let seeds: ClosedRange<UInt64>
 
-  init(_ context: CommandContext, files: [ScenarioFile], runs: UInt64) {
+  init(_ context: CommandContext, files: [ScenarioFile], seeds: ClosedRange<UInt64>) {
     self.context = context
     self.files = files
-    self.runs = runs
+    self.seeds = seeds
   }
 
   /// The surroundings that are tried; a program given with `--with` joins in.
@@ -36,7 +36,7 @@ struct DeterminismExamination {
 
   /// Compares all runs in all surroundings, until two differ or somebody asks to stop.
   func run() throws(CommandFailure) -> Result {
-    let comparison = DeterminismComparison(files.map(\.experiment), runs: runs)
+    let comparison = DeterminismComparison(files.map(\.experiment), seeds: seeds)
     var comparisons: UInt64 = 0
     for surroundings in surroundings {
       var worker = try SoleWorker(in: ProcessWorkers(files, in: surroundings))

@@ -25,11 +25,10 @@ struct DoctorCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
-    if context.arguments[.seed] != nil, context.arguments.words.first != "stories" {
+    let takesSeed: Bool = ["stories", "determinism"].contains(context.arguments.words.first)
+    if context.arguments[.seed] != nil, !takesSeed {
       throw CommandFailure(
-        "\(Program.name) doctor: --seed is for stories\n"
-          + "  \(Program.name) replay SCENARIO@SEED checks that one run is deterministic\n",
-        code: .usage)
+        "\(Program.name) doctor: --seed is for determinism and stories\n", code: .usage)
     }
     if let what = context.arguments.words.first {
       let subjects = context.arguments.words.dropFirst()
@@ -65,19 +64,23 @@ struct DoctorCommand {
     _ references: ArraySlice<String>
   ) throws(CommandFailure) -> ExitCode {
     Interrupt.install()
+    let (names, seed) = try context.scenarios(withSeedIn: Array(references))
     var files: [ScenarioFile] = []
-    for reference in references.isEmpty ? context.product.allowedScenarios()[...] : references {
+    for reference in names.isEmpty ? context.product.allowedScenarios() : names {
       files.append(try context.product.scenario(reference))
     }
     for file in files { try file.requireReplay() }
-    let runs = UInt64(context.arguments[.runs] ?? 20)
-    let examination = DeterminismExamination(context, files: files, runs: runs)
+    let first: UInt64 = seed ?? 1
+    let further = min(UInt64(context.arguments[.runs] ?? (seed == nil ? 20 : 1)) - 1, .max - first)
+    let runs: UInt64 = further + 1
+    let examination = DeterminismExamination(context, files: files, seeds: first...first + further)
     switch try examination.run() {
     case .identical(let comparisons):
       show([
         Examination(
           status: .ok,
-          text: "\(files.count) scenarios x \(runs) seeds: "
+          text: "\(TextLayout.counted(files.count, noun: "scenario")) x "
+            + "\(TextLayout.counted(runs, noun: "seed")): "
             + "\(TextLayout.grouped(comparisons)) comparisons, all identical")
       ])
       for surroundings in examination.surroundings {
@@ -207,7 +210,7 @@ struct DoctorCommand {
     if let notice = file.realTimeNotice {
       return Examination(status: .warn, text: "\(file.scenario.name): \(notice[0])")
     }
-    let examination = DeterminismExamination(context, files: [file], runs: 3)
+    let examination = DeterminismExamination(context, files: [file], seeds: 1...3)
     switch try examination.run() {
     case .mismatch(let mismatch, let surroundings):
       let run = RunReference(scenario: file.scenario.name, seed: mismatch.seed)

@@ -7,9 +7,6 @@ import Reporting
 /// line behind it. Ends when its input does. `--ballast N` holds N blocks of memory of odd sizes, so
 /// that everything else comes to lie elsewhere.
 struct WorkerCommand {
-  /// The seeds of a worker that asks no campaign for them.
-  static let ownSeeds = CampaignSeeds.drawn(from: 1)
-
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
@@ -43,8 +40,9 @@ struct WorkerCommand {
   /// Makes runs without a campaign, to see what a campaign costs.
   private func runAlone(_ experiment: Experiment, count: UInt64) {
     let part = context.arguments[.part] ?? .all
+    let seeds: CampaignSeeds = .drawn(from: context.arguments[.seed] ?? 1)
     for ordinal in stride(from: part.number - 1, to: count, by: Int(part.count)) {
-      if let seed = Self.ownSeeds.seed(ordinal) { _ = experiment.run(seed: seed) }
+      if let seed = seeds.seed(ordinal) { _ = experiment.run(seed: seed) }
     }
   }
 }

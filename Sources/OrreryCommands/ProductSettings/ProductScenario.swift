@@ -25,14 +25,6 @@ struct ProductScenario: Sendable {
   private let source: SourceText
   private let protocolName: String
 
-  /// Parses a file and translates it.
-  init(
-    _ source: SourceText, overrides: [ScenarioSetting], reading read: FileReader
-  ) throws(ScenarioError) {
-    try self.init(
-      JSON5Parser.parse(source), of: source, overrides: overrides, resolving: { $0 }, reading: read)
-  }
-
   /// Translates a file; defaults yield to files, files to the section, and that to overrides.
   init(
     _ written: JSON5Value, of source: SourceText, overrides all: [ScenarioSetting],

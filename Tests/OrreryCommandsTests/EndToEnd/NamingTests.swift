@@ -83,6 +83,12 @@ import Testing
     ("check h.edn --consistency snapshot", 64, #"did you mean "snapshot-isolation"?"#),
     ("exhaust --losses 1", 64, "--losses needs a MODEL"),
     ("fuzz raft/steady@1 raft/swarm@2", 64, "the same seeds"),
+    ("doctor determinism raft/steady?chaos=100ms@7", 0, "1 scenario x 1 seed:"),
+    ("doctor determinism raft/steady?chaos=100ms --seed 7 --runs 2", 0, "x 2 seeds"),
+    ("doctor determinism raft/steady@7 --seed 7", 64, "exclude each other"),
+    ("doctor determinism raft/steady@7 raft/swarm", 64, "the same seed"),
+    ("bench workers raft/steady@7 --seed 7", 64, "exclude each other"),
+    ("bench --seed 7", 64, "--seed is for workers"),
     ("fuzz raft/steady@1 --runs 5", 64, "SCENARIO@SEED and --runs exclude each other"),
   ])
   func `a name leads on`(line: String, code: Int32, advice: String) throws {

@@ -1,0 +1,14 @@
+import Scenarios
+import Text
+
+@testable import OrreryCommands
+
+extension ProductScenario {
+  /// Parses a file and translates it.
+  init(
+    _ source: SourceText, overrides: [ScenarioSetting], reading read: FileReader
+  ) throws(ScenarioError) {
+    try self.init(
+      JSON5Parser.parse(source), of: source, overrides: overrides, resolving: { $0 }, reading: read)
+  }
+}
