@@ -20,6 +20,18 @@ extension Effects {
   public mutating func setTimer(_ timer: some RawRepresentable<UInt64>, after delay: Duration) {
     setTimer(timer, after: Nanoseconds(duration: min(delay, .seconds(365 * 86_400))))
   }
+
+  /// Sets or moves a timer with a random delay, which takes one choice; the same limit applies.
+  @_disfavoredOverload
+  @inlinable
+  public mutating func setTimer(
+    _ timer: some RawRepresentable<UInt64>, between shortest: Duration, and longest: Duration
+  ) {
+    let year: Duration = .seconds(365 * 86_400)
+    setTimer(
+      timer, between: Nanoseconds(duration: min(shortest, year)),
+      and: Nanoseconds(duration: min(longest, year)))
+  }
 }
 
 extension LocalTime {

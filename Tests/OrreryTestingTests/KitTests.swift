@@ -73,6 +73,18 @@ struct KitTests {
     #expect(digest(Term(1)) != digest(Term(2)))
   }
 
+  @Test func `a timer draws its delay between two durations`() throws {
+    var node = ScriptedNode<Number>(NodeID(0))
+    let delays = try (0..<8).map { _ in
+      node.perform {
+        $0.setTimer(Failover.Timer.silence, between: .seconds(0.25), and: .seconds(0.5))
+      }
+      return try #require(node.timers[0])
+    }
+    #expect(delays.allSatisfy { $0 >= .milliseconds(250) && $0 <= .milliseconds(500) })
+    #expect(Set(delays).count > 1)
+  }
+
   @Test func `a timer takes a duration`() {
     var node = ScriptedNode<Number>(NodeID(0))
     node.perform { $0.setTimer(Failover.Timer.silence, after: .seconds(0.25)) }
