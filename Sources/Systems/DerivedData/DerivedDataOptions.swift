@@ -42,7 +42,7 @@ extension PipelineConfiguration {
         serversOf: sections[3], defects: names,
         maxSlotRetained: defects.contains(.ignoredSlot) ? nil : connector.maxSlotRetained,
         streamsFlushed: connector.decodesEarly(for: pipeline.publishing), modelsPostgres: true),
-      log: try .init(sections[4], defects: names), workload: workload,
+      log: try .init(sections[4], defects: names, values: ChangeEvent.self), workload: workload,
       clients: Membership(cluster.clients), publisher: cluster.nodes(of: Self.connectorRole).first,
       stores: StoreKind.allCases.flatMap { kind in
         cluster.nodes(of: kind.rawValue).map { ($0, kind) }

@@ -26,6 +26,12 @@ import Testing
     #expect(!page.output.replacing("http://www.w3.org/2000/svg", with: "").contains("://"))
   }
 
+  @Test func `the cells of a change topic show rows`() throws {
+    let run = "derived-data/defects/cdc-snapshot-overwrites-newer@0xf332ebe51dc1fa33"
+    let page = try workbench.orrery("report \(run) --no-story -o -").output
+    #expect(page.contains(#"1\u001fkey 3 = 1201 (version 20)"#))
+  }
+
   @Test func `a history has a page, with the operations that no order fits`() throws {
     let history = """
       {:process 0, :type :invoke, :f :write, :value "</pre><script>alert(1)</script>"}

@@ -112,6 +112,12 @@ extension ChangeEvent {
   }
 }
 
+extension ChangeEvent: TopicValue {
+  static func text(of record: TopicRecord) -> String {
+    ChangeEvent(record)?.words.text ?? "a tombstone of key \(record.key)"
+  }
+}
+
 extension RowVersion: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(key, version, value)

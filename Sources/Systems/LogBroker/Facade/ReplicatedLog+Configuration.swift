@@ -46,6 +46,16 @@ extension ReplicatedLog {
       self.init(brokers, in: scenario, defects: defects)
     }
 
+    /// The same for a host whose records the views of partitions decode.
+    package init(
+      _ scenario: Scenario, defects: [String], values: any TopicValue.Type
+    ) throws(ScenarioError) {
+      let brokers: BrokerConfiguration = try BrokerConfiguration(
+        scenario, hasGroup: false, first: BrokerConfiguration.hostOptions
+      ) { $0.hostValues = values }
+      self.init(brokers, in: scenario, defects: defects)
+    }
+
     /// The same for a host that needs a number of partitions, and writes some of them with `LogTransaction`.
     ///
     /// The role `reader` leaves those to the host's rules. Transactions time out after an hour by default,

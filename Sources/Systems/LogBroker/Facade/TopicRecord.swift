@@ -80,3 +80,9 @@ extension Record {
       key: record.key, intent: intent, value: record.value.isEmpty ? nil : .bytes(record.value))
   }
 }
+
+/// What a host encodes in its records.
+package protocol TopicValue: SendableMetatype {
+  /// A record in words, as the view of a partition shows it.
+  static func text(of record: TopicRecord) -> String
+}

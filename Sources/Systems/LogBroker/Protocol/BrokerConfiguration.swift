@@ -65,6 +65,8 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var reads = Reads.leader
   var connections: Connections = .unordered
   var polling: Polling = .periodic
+  /// Decodes a host's records for the view of a partition.
+  var hostValues: (any TopicValue.Type)?
   var reassignment = Reassignment.never
   /// Until when partitions move, if they do.
   var reassignmentsEnd = LocalTime(nanoseconds: .min)
