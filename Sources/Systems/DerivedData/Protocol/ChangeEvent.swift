@@ -114,7 +114,10 @@ extension ChangeEvent {
 
 extension ChangeEvent: TopicValue {
   static func text(of record: TopicRecord) -> String {
-    ChangeEvent(record)?.words.text ?? "a tombstone of key \(record.key)"
+    guard let event = ChangeEvent(record) else { return "key \(record.key): tombstone" }
+    // A narrow cell shows only the beginning.
+    guard event.kind == .read else { return event.words.text }
+    return "\(event.row.words.text) (version \(event.row.version), from a snapshot)"
   }
 }
 
