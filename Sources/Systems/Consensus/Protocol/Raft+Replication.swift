@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Workloads
 
 /// How entries reach a majority: dissertation, section 3.5, with its faster back-off.
 ///
@@ -123,6 +124,7 @@ extension Raft {
       commit(upTo: min(append.commitIndex, log.lastIndex), &effects)
     }
     let matched: LogIndex = defects.contains(.ackWholeLog) ? log.lastIndex : last
+    guard narratesReplication else { return matched }
     effects.note(
       """
       \(id) has entries up to \(log.lastIndex), and the leader's message ends at \(last); it \
@@ -211,7 +213,7 @@ extension Raft {
         progress.resendIndex = progress.nextIndex
         progress.inFlight = 0
         if defects.contains(.nackHintAsMatch) { progress.matchIndex = progress.nextIndex.previous }
-        effects.note(note(ofBackingOff: progress, for: follower))
+        if narratesReplication { effects.note(note(ofBackingOff: progress, for: follower)) }
       }
     }
     role.updateLeadership { $0.followers[follower] = progress }
@@ -242,9 +244,13 @@ extension Raft {
     if log.term(at: agreed) == term { commit(upTo: agreed, &effects) }
   }
 
+  /// The story of a host is about its application, which routine replication would crowd out.
+  private var narratesReplication: Bool { Application.self == KeyValueStore.self }
+
   @inline(__always)
   private func note(_ reply: AppendReply, _ effects: inout Effects<Message>) {
-    guard effects.isNarrated, case .matched(let last) = reply.outcome, last > durableIndex
+    guard effects.isNarrated, narratesReplication, case .matched(let last) = reply.outcome,
+      last > durableIndex
     else { return }
     let unsynced = (durableIndex.number..<last.number).suffix(64).map { LogIndex($0 + 1).subject }
     effects.note(
