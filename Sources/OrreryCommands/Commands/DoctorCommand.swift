@@ -71,7 +71,8 @@ struct DoctorCommand {
     }
     for file in files { try file.requireReplay() }
     let first: UInt64 = seed ?? 1
-    let further = min(UInt64(context.arguments[.runs] ?? (seed == nil ? 20 : 1)) - 1, .max - first)
+    let asked: UInt64 = UInt64(context.arguments[.runs] ?? (seed == nil ? 20 : 1))
+    let further: UInt64 = min(asked - 1, .max - first)
     let runs: UInt64 = further + 1
     let examination = DeterminismExamination(context, files: files, seeds: first...first + further)
     switch try examination.run() {
