@@ -58,6 +58,12 @@ struct DataSummaryTests {
     #expect(first.contains(isNone ? "lost: none in 1 of 2 runs" : "not ruled out"))
   }
 
+  @Test func `a setting that suffices is not named again in a combination`() {
+    let causes = ["a: 1", "a: 1 with b: 2", "a: 12 with c: 3"].map { DataAnswer.Cause(setting: $0) }
+    let all = lines(of: [outcome([DataAnswer(.stale, is: .uncounted, because: causes)])])
+    #expect(all.contains("stale: not counted; allowed by a: 1; a: 12 with c: 3"))
+  }
+
   @Test func `each cause has its count, in any order and any parts`() {
     let outcomes = [["b"], ["a", "b"], [], ["a"], ["a"]].map { settings in
       let causes = settings.map { DataAnswer.Cause(setting: $0) }
@@ -93,6 +99,20 @@ struct DataSummaryTests {
     ])
     #expect(names.annotating("allowed by log.timeout") == "allowed by log.timeout (t.ms=9000)")
     #expect(names.annotating("the timeout ends.") == "the timeout ends.")
+  }
+
+  @Test(arguments: [
+    ("retention", "retention (r.ms=1)"), ("the retention ends", "the retention ends"),
+    ("read_levels; x", "read_levels (level=ONE); x"),
+    ("read_levels and write_levels", "read_levels and write_levels (level=ONE)"),
+  ])
+  func `a key without a dot gets the product's name, once`(text: String, annotated: String) {
+    let names = ProductNames([
+      ProductNames.entry("system.options.retention", value: "1ms"): "r.ms=1",
+      ProductNames.entry("clients.read_levels", value: "{ one: 1 }"): "level=ONE",
+      ProductNames.entry("clients.write_levels", value: "{ one: 1 }"): "level=ONE",
+    ])
+    #expect(names.annotating(text) == annotated)
   }
 
   @Test(arguments: [

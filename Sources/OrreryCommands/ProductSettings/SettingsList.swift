@@ -16,7 +16,7 @@ struct SettingsList {
     let modelled: Bool
     /// The scenario's keys that it decides, each as an override.
     let sets: [String]
-    let remark: String?
+    var remark: String?
   }
 
   let context: CommandContext
@@ -24,9 +24,7 @@ struct SettingsList {
   func run(_ word: String?) throws(CommandFailure) {
     guard let word else { return writeProducts() }
     let products: [RealProduct] = RealProduct.all.filter { ($0.name + "-").hasPrefix(word + "-") }
-    guard products.isEmpty else {
-      return write(products.flatMap { rows(of: $0.defaults(for: $0.protocols[0]), in: $0) })
-    }
+    guard products.isEmpty else { return write(products.flatMap(defaults)) }
     let file: ScenarioFile = try ScenarioFile(word, of: context.product)
     write(
       file.products.sections.flatMap { product, translation in
@@ -37,6 +35,22 @@ struct SettingsList {
               sets: [], remark: nil)
           }
       })
+  }
+
+  /// The settings that any of a product's protocols models; each sets the keys of the first that does.
+  private func defaults(of product: RealProduct) -> [Row] {
+    let lists: [[Row]] = product.protocols.map { rows(of: product.defaults(for: $0), in: product) }
+    var seen: Set<String> = []
+    return lists.joined().filter { seen.insert($0.name).inserted }.map { row in
+      let hosts: [String] = zip(product.protocols, lists).compactMap { host, list in
+        list.contains { $0.name == row.name } ? host : nil
+      }
+      guard hosts.count < lists.count else { return row }
+      var limited: Row = row
+      let limit: String = "modelled only in \(hosts.joined(separator: ", "))"
+      limited.remark = row.remark.map { "\(limit); \($0)" } ?? limit
+      return limited
+    }
   }
 
   private func rows(of entries: [Translation.Entry], in product: RealProduct) -> [Row] {
@@ -83,7 +97,8 @@ struct SettingsList {
         if index > 0 { context.print() }
         context.print(context.palette.apply(.bold, to: row.product))
       }
-      let value: String = row.modelled ? " = \(row.value ?? "(unset)")" : ": not modelled"
+      let text: String = row.value.map { $0.isEmpty ? "''" : $0 } ?? "(unset)"
+      let value: String = row.modelled ? " = \(text)" : ": not modelled"
       context.print(InertLine("  \(row.name)\(value)  (\(row.origin))").description)
       for detail in row.sets + (row.remark.map { [$0] } ?? []) {
         for line in TextLayout.wrap(detail, width: context.output.width - 6) {

@@ -113,9 +113,11 @@ package struct DataSummary {
   /// Which settings allow what was not counted, and which weaker properties held in all of those runs.
   private func waiver(in uncounted: [Entry]) -> String? {
     guard let first = uncounted.first else { return nil }
-    let settings: [String] = uncounted.flatMap { entry in
+    let all: [String] = uncounted.flatMap { entry in
       entry.answer.causes.compactMap(\.setting).map { words(for: $0, in: entry.scenario) }
     }.distinct
+    // Where a setting suffices by itself, that setting "with" or "without" another adds nothing.
+    let settings: [String] = all.filter { one in !all.contains { one.hasPrefix($0 + " with") } }
     let kept: [String] = first.answer.causes.filter { cause in
       uncounted.allSatisfy { $0.answer.causes.contains(cause) }
     }.compactMap(\.property)

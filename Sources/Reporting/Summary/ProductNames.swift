@@ -13,25 +13,31 @@ package struct ProductNames: Sendable {
   /// The text with the product's words behind each `key: value` that has some: `acks: "leader" (acks=1)`.
   ///
   /// Rules shorten a key to its last parts. The value has to agree too, so a key that the scenario or an
-  /// override sets to something else gets no words.
+  /// override sets to something else gets no words. Words that several keys share follow the last of them.
   package func annotating(_ text: String) -> String {
     guard !words.isEmpty else { return text }
-    let parts: [Substring] = text.split(separator: " ", omittingEmptySubsequences: false)
-    return parts.indices.map { place -> String in
+    var parts: [Substring] = text.split(separator: " ", omittingEmptySubsequences: false)
+    var said: Set<String> = []
+    for place in parts.indices.reversed() {
       let part: Substring = parts[place]
       let tail: Int = part.reversed().prefix { ",;)".contains($0) }.count
-      let found: Set<String> = Set(
-        meanings(of: part.dropLast(tail), after: place > 0 ? parts[place - 1] : ""))
-      guard !found.isEmpty else { return String(part) }
-      return
-        "\(part.dropLast(tail)) (\(found.sorted().joined(separator: " or ")))\(part.suffix(tail))"
-    }.joined(separator: " ")
+      let previous: Substring? = parts.count == 1 ? nil : place > 0 ? parts[place - 1] : ""
+      let found: [String] = meanings(of: part.dropLast(tail), after: previous)
+        .filter { said.insert($0).inserted }.sorted()
+      guard !found.isEmpty else { continue }
+      parts[place] =
+        "\(part.dropLast(tail)) (\(found.joined(separator: " or ")))\(part.suffix(tail))"
+    }
+    return parts.joined(separator: " ")
   }
 
-  /// The words for a value behind its key, or for a key with a dot that stands without a value.
-  private func meanings(of word: Substring, after previous: Substring) -> [String] {
-    guard previous.hasSuffix(":") else {
-      guard word.contains("."), !word.hasSuffix(":") else { return [] }
+  /// The words for a value behind its key, or for a key without a value.
+  ///
+  /// That is no plain word of a sentence: it has a dot or an underscore, or stands alone, with nil before it.
+  private func meanings(of word: Substring, after previous: Substring?) -> [String] {
+    guard let previous, previous.hasSuffix(":") else {
+      let isKey: Bool = previous == nil || word.contains { "._".contains($0) }
+      guard isKey, !word.hasSuffix(":") else { return [] }
       return words.filter { ".\($0.key)".contains(".\(word): ") }.map(\.value)
     }
     let key: Substring = previous.dropLast().drop { $0 == "(" }

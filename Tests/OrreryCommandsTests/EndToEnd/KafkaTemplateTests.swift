@@ -67,6 +67,28 @@ import Testing
     #expect(both.errors.contains("not modelled") == false && both.output.contains("acks = 1"))
   }
 
+  @Test(arguments: [
+    ("postgresql", "synchronized_standby_slots = ''  (default)", "modelled only in derived-data"),
+    ("kafka", "transaction.max.timeout.ms = 900000  (default)", "modelled only in streams"),
+  ])
+  func `a product lists the settings of all its protocols`(
+    product: String, setting: String, remark: String
+  ) throws {
+    let lines = try Workbench().orrery("list settings \(product)").lines
+    let place = try #require(lines.firstIndex { $0.hasSuffix(setting) })
+    let details = lines[(place + 1)...].prefix { $0.hasPrefix("      ") }
+    #expect(details.contains { $0.hasSuffix(remark) })
+  }
+
+  /// A campaign in which no power loss drops a record is inconclusive.
+  @Test func `power is also lost during an fsync`() throws {
+    let workbench = try Workbench()
+    try #require(try workbench.orrery("new scenario kafka").code == 0)
+    let result = try workbench.orrery(
+      "run kafka.json5?log.flush.interval.messages=1 --seed 2 --no-story")
+    #expect(result.code == 0 && result.output.contains("records-lost"))
+  }
+
   /// A producer stays with a leader that has lost its followers and its controllers.
   @Test(arguments: [("1", 1), ("all", 0)])
   func `only acks=1 loses a record when a leader is cut off`(acks: String, code: Int32) throws {

@@ -59,6 +59,8 @@ extension ScenarioTemplate {
           max_down: 1,
           crash: { every: "3m", lasts: ["5s", "2m"] },
           "power-loss": { every: "4m", lasts: ["5s", "2m"] },
+          // So that power is also lost during an fsync, if you turn fsync on.
+          "stalled-disk": { every: "1m", lasts: ["5s", "30s"], victims: "broker" },
           pause: { every: "5m", lasts: ["1s", "90s"] },
           partition: { every: "5m", lasts: ["5s", "2m"] },
           // The worst moment for an outage: between a checkpoint and its commit.

@@ -72,6 +72,8 @@ extension ScenarioTemplate {
           max_down: 1,
           crash: { every: "1m", lasts: ["2s", "60s"] },
           "power-loss": { every: "40s", lasts: ["5s", "60s"] },
+          // So that power is also lost during an fsync, if you turn fsync on.
+          "stalled-disk": { every: "20s", lasts: ["5s", "30s"], victims: "broker" },
           pause: { every: "1m", lasts: ["1s", "20s"] },
           partition: { every: "1m", lasts: ["5s", "60s"] },
         },
