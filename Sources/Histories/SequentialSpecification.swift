@@ -52,7 +52,7 @@ public protocol SequentialSpecification: Sendable {
   /// For each of some actions, one that may stand in for it in every order of `all` an object's.
   ///
   /// Writes of two values that nothing reads or expects may get the same one. A search then tries
-  /// one such write with an unknown outcome instead of every subset. `actions` is always right.
+  /// one such open write instead of every subset. `actions` is always right.
   func representatives(of actions: [Action], among all: [Action]) -> [Action]
 
   /// The part of the world that the operation touches, or nil when it may touch everything.

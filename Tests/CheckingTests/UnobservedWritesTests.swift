@@ -4,7 +4,7 @@ import Testing
 @testable import CheckerAudit
 @testable import Checking
 
-/// Writes with unknown outcomes whose values nothing observes are tried as one.
+/// Open writes whose values nothing observes are tried as one.
 struct UnobservedWritesTests {
   /// A register that tells the search nothing about which writes are alike.
   private struct PlainRegister: DeterministicSpecification {
@@ -39,6 +39,13 @@ struct UnobservedWritesTests {
     return history
   }
 
+  /// Possible states are listed in the order in which a search came across them.
+  private func explanation(of verdict: Verdict) -> Explanation? {
+    var explanation = verdict.explanation
+    explanation?.possibleStates.sort()
+    return explanation
+  }
+
   @Test func `each refusal uses up one write, whichever it is`() throws {
     let limits = SearchLimits(configurations: 1_000)
     let checker = LinearizabilityChecker(RegisterSpecification(), limits: limits)
@@ -49,7 +56,25 @@ struct UnobservedWritesTests {
     #expect(plain.explanation == nil, "trying every subset reaches the limit")
   }
 
-  @Test func `verdicts and explanations are those of the search that tries every write`() throws {
+  @Test func `concurrent writes that nothing reads take effect in one order`() throws {
+    var history = History()
+    let writes = (Int64(0)...24).map {
+      history.invoke(Invocation(process: ProcessID($0), function: "write", input: .integer($0)))
+    }
+    for write in writes { history.complete(write, as: .ok(.none)) }
+    let read = history.invoke(Invocation(process: ProcessID(0), function: "read", input: .none))
+    history.complete(read, as: .ok(.integer(0)))
+    let limits = SearchLimits(configurations: 5_000)
+    let checker = LinearizabilityChecker(RegisterSpecification(), limits: limits)
+    #expect(try checker.check(history).linearization != nil)
+    let plain = try LinearizabilityChecker(PlainRegister(), limits: limits).check(history)
+    #expect(plain.linearization == nil, "trying every subset reaches the limit")
+  }
+
+  @Test(arguments: [(3, 45), (6, 5)])
+  func `verdicts and explanations are those of the search that tries every write`(
+    clients: Int, crashPercent: Int
+  ) throws {
     let values = (1...9).map { Value.integer($0) }
     let pairs = [(0, 1), (1, 0), (0, 6), (0, 7), (1, 8), (2, 3)].map { expected, new in
       Value.list([values[expected], values[new]])
@@ -59,13 +84,13 @@ struct UnobservedWritesTests {
       calls: RandomHistories.calls("read", outputs: [.none] + values)
         + RandomHistories.calls("write", inputs: Array(values[..<6]))
         + RandomHistories.calls("cas", inputs: pairs, outputs: [.none, .boolean(false)]),
-      clients: 3, operations: 16, crashPercent: 45, spoiltPercent: 30)
+      clients: clients, operations: 16, crashPercent: crashPercent, spoiltPercent: 30)
     var valid = 0
     for seed: UInt64 in 1...400 {
       let history = try histories.make(seed: seed)
       let verdict = try LinearizabilityChecker(RegisterSpecification()).check(history)
       let plain = try LinearizabilityChecker(PlainRegister()).check(history)
-      #expect(verdict.explanation == plain.explanation, "seed \(seed)")
+      #expect(explanation(of: verdict) == explanation(of: plain), "seed \(seed)")
       guard let order = verdict.linearization else { continue }
       let verifier = LinearizationVerifier(RegisterSpecification())
       #expect(try verifier.complaint(about: order, of: history) == nil, "seed \(seed)")

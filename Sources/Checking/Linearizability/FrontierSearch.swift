@@ -10,8 +10,9 @@ import Histories
 /// Six rules keep the number visited small; none loses an order that matters.
 /// 1. Branch only when a completion is due whose operation has not taken effect yet (Lowe 2017).
 /// 2. Let a pure operation take effect as soon as it is legal: later steps see the same state.
-/// 3. Of interchangeable indeterminate operations, use the one invoked first. They may differ in
-///    what nothing observes, unless the states themselves are asked for.
+/// 3. Of interchangeable open operations, use the one that completes first, and of indeterminate ones
+///    the one invoked first: the other can take its place in any order. They may differ in what
+///    nothing observes, unless the states themselves are asked for.
 /// 4. Do not use an indeterminate operation where it changes nothing, or where the next operation
 ///    wipes out what it changed before anything observed it: the order without it is as good.
 /// 5. Try first what makes the operation that is due possible; the others come after.
@@ -159,10 +160,25 @@ struct FrontierSearch {
 
   /// Whether an operation is a choice at all in a configuration of the path.
   private func isAvailable(_ entry: Int, at top: Int) -> Bool {
-    guard !hasTakenEffect(slot: projection.entries[entry].slot, at: top) else { return false }
+    guard !hasTakenEffect(slot: projection.entries[entry].slot, at: top),
+      !hasMoreUrgentLookalike(entry, at: top)
+    else { return false }
     let twin = findsAllStates ? projection.entries[entry].twin : projection.entries[entry].lookalike
     guard let twin else { return true }
     return hasTakenEffect(slot: projection.entries[twin].slot, at: top)
+  }
+
+  /// Whether an interchangeable operation that completes earlier has yet to take effect.
+  private func hasMoreUrgentLookalike(_ entry: Int, at top: Int) -> Bool {
+    let kind = { (entry: Int) -> UInt32 in
+      findsAllStates ? projection.entries[entry].action : projection.entries[entry].representative
+    }
+    return projection.openMutators.places(in: path[top].layer).prefix(path[top].candidate)
+      .contains { place in
+        let other: Int = projection.openMutators[place]
+        return kind(other) == kind(entry)
+          && !hasTakenEffect(slot: projection.entries[other].slot, at: top)
+      }
   }
 
   private func hasTakenEffect(slot: Int, at top: Int) -> Bool {

@@ -24,6 +24,8 @@ struct Projection {
     var twin: Int?
     /// The same for actions that only differ in what nothing observes.
     var lookalike: Int?
+    /// The number of an action that may stand in for its own.
+    var representative: UInt32
   }
 
   let key: Value?
@@ -72,7 +74,8 @@ struct Projection {
 
   /// Adds the next invocation and returns the number of its entry.
   mutating func invoke(position: Int, action: UInt32, isPure: Bool) -> Int {
-    entries.append(Entry(position: position, action: action, isPure: isPure))
+    entries.append(
+      Entry(position: position, action: action, isPure: isPure, representative: action))
     return entries.count - 1
   }
 
@@ -112,15 +115,19 @@ struct Projection {
     }
   }
 
-  /// Links the indeterminate entries that have one representative, after `finish`.
+  /// Gives entries their representatives, and links the indeterminate ones that share one, after `finish`.
   mutating func linkLookalikes(of object: NumberedObject) {
-    guard indeterminate.count > 1 else { return }
-    let actions = object.representatives(
-      indeterminate.map { entries[$0].action }, entries.map(\.action))
+    // With few operations open, trying every subset costs less than finding those that are alike.
+    guard indeterminate.count > 1 || concurrency > 4 else { return }
+    let actions: [UInt32] = entries.map(\.action)
+    for (entry, action) in object.representatives(actions, actions).enumerated() {
+      entries[entry].representative = action
+    }
     var latest = NumberTable()
-    for (entry, action) in zip(indeterminate, actions) {
-      entries[entry].lookalike = latest[UInt64(action)].map(Int.init)
-      latest[UInt64(action)] = UInt32(entry)
+    for entry in indeterminate {
+      let action: UInt64 = UInt64(entries[entry].representative)
+      entries[entry].lookalike = latest[action].map(Int.init)
+      latest[action] = UInt32(entry)
     }
   }
 
