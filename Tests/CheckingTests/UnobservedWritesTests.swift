@@ -71,7 +71,7 @@ struct UnobservedWritesTests {
     #expect(plain.linearization == nil, "trying every subset reaches the limit")
   }
 
-  @Test(arguments: [(3, 45), (6, 5)])
+  @Test(arguments: [(3, 45), (12, 5)])
   func `verdicts and explanations are those of the search that tries every write`(
     clients: Int, crashPercent: Int
   ) throws {

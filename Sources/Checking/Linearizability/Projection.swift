@@ -118,7 +118,7 @@ struct Projection {
   /// Gives entries their representatives, and links the indeterminate ones that share one, after `finish`.
   mutating func linkLookalikes(of object: NumberedObject) {
     // With few operations open, trying every subset costs less than finding those that are alike.
-    guard indeterminate.count > 1 || concurrency > 4 else { return }
+    guard indeterminate.count > 1 || concurrency > 8 else { return }
     let actions: [UInt32] = entries.map(\.action)
     for (entry, action) in object.representatives(actions, actions).enumerated() {
       entries[entry].representative = action
