@@ -91,6 +91,7 @@ struct UnobservedWritesTests {
       let verdict = try LinearizabilityChecker(RegisterSpecification()).check(history)
       let plain = try LinearizabilityChecker(PlainRegister()).check(history)
       #expect(explanation(of: verdict) == explanation(of: plain), "seed \(seed)")
+      if clients <= 8 { #expect(verdict.explanation == plain.explanation, "seed \(seed)") }
       guard let order = verdict.linearization else { continue }
       let verifier = LinearizationVerifier(RegisterSpecification())
       #expect(try verifier.complaint(about: order, of: history) == nil, "seed \(seed)")

@@ -118,14 +118,14 @@ struct Projection {
   /// Gives entries their representatives, and links the indeterminate ones that share one, after `finish`.
   mutating func linkLookalikes(of object: NumberedObject) {
     // With few operations open, trying every subset costs less than finding those that are alike.
-    guard indeterminate.count > 1 || concurrency > 8 else { return }
+    let isCrowded: Bool = concurrency > 8
+    guard indeterminate.count > 1 || isCrowded else { return }
     let actions: [UInt32] = entries.map(\.action)
-    for (entry, action) in object.representatives(actions, actions).enumerated() {
-      entries[entry].representative = action
-    }
+    let alike: [UInt32] = object.representatives(actions, actions)
+    for entry in entries.indices where isCrowded { entries[entry].representative = alike[entry] }
     var latest = NumberTable()
     for entry in indeterminate {
-      let action: UInt64 = UInt64(entries[entry].representative)
+      let action: UInt64 = UInt64(alike[entry])
       entries[entry].lookalike = latest[action].map(Int.init)
       latest[action] = UInt32(entry)
     }
