@@ -3,15 +3,21 @@
 import Foundation
 import PackageDescription
 
+/// Warnings are errors only with `ORRERY_STRICT=1`, as in the gate.
+///
+/// Xcode's build system suppresses the warnings of dependencies, and refuses a target that asks for both.
+let warnings: [SwiftSetting] =
+  Context.environment["ORRERY_STRICT"] == "1" ? [.treatAllWarnings(as: .error)] : []
+
 /// Settings shared by every target: the strictest the toolchain offers, and no exceptions.
-let strict: [SwiftSetting] = [
-  .enableUpcomingFeature("ExistentialAny"),
-  .enableUpcomingFeature("InternalImportsByDefault"),
-  .enableUpcomingFeature("MemberImportVisibility"),
-  .enableUpcomingFeature("InferIsolatedConformances"),
-  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-  .treatAllWarnings(as: .error),
-]
+let strict: [SwiftSetting] =
+  [
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("InternalImportsByDefault"),
+    .enableUpcomingFeature("MemberImportVisibility"),
+    .enableUpcomingFeature("InferIsolatedConformances"),
+    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+  ] + warnings
 
 /// Specialises public generics across modules; without it the event loop runs many times slower.
 let specialized: [SwiftSetting] = [
