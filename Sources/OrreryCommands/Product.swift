@@ -131,9 +131,9 @@ struct Product: Sendable {
     guard
       let text = FileManager.default.contents(atPath: path),
       [Scenario.maelstromProtocol, Scenario.serversProtocol].contains(where: text.contains(text:)),
-      let programs = try? scenarioToInspect(path).experiment.programs
+      let file = try? scenarioToInspect(path)
     else { return false }
-    return !ProgramPermission.allows(programs)
+    return !ProgramPermission.allows(file)
   }
 
   /// The protocol of each readable scenario in a subfolder.

@@ -37,19 +37,12 @@ final class HostProgram: @unchecked Sendable {
     guard client != nil || clients == 0 else { throw TestFailure("clients need a closure client:") }
     let judges: [HistoryJudge] = try model.map(Self.judge).map { [$0] } ?? []
     let deployment: Deployment = Deployment(
-      of: HostMachine.self, running: ExternalPrograms(commands: [], realTimeReason: nil)
+      of: HostMachine.self, running: nil
     ) { HostWorld(self, isJudged: model != nil) }
     var setup: Setup<HostMachine> = Setup(deployment, judges: judges, waitingFunctions: [])
     // Clients show liveness by returning.
     setup.judgesProgress = false
-    let whole: Experiment = try cluster.experiment(of: setup, sizeName: "servers")
-    // Like processes, tasks cannot be copied. But they are cheap to run again, and a partition owes a lost message.
-    let (cut, lost): (String, String) = ("links-cut", "messages-cut")
-    var experiment: Experiment = Experiment(
-      name: whole.name, goals: [], owedEvidence: whole.owedEvidence.map { $0 == cut ? lost : $0 },
-      futures: whole.futures, run: whole.run)
-    experiment.reach = whole.reach
-    return experiment
+    return try cluster.experiment(of: setup, sizeName: "servers")
   }
 
   private static func judge(named name: String) throws(TestFailure) -> HistoryJudge {

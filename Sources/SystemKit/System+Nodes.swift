@@ -32,8 +32,8 @@ extension System {
     let entries: [StrictValue] = try scenario.nodeOptions().flatMap(\.entries)
     guard !entries.isEmpty else { return }
     // A mistake in the common options comes first: it would keep the probe from the later ones.
-    let isExternal: Bool = try simulateAlike(scenario, []).programs != nil
-    let options: ValueForm = (isExternal ? nil : formOfOptions(in: scenario)) ?? .anything
+    let sharesState: Bool = try !simulateAlike(scenario, []).canBeCopied
+    let options: ValueForm = (sharesState ? nil : formOfOptions(in: scenario)) ?? .anything
     guard !options.perNodeKeys.isEmpty else {
       throw entries[0].failure(
         "no option of \(name) can differ by node", hint: "set it for all in system.options")

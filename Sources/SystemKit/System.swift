@@ -141,7 +141,7 @@ public struct System: Sendable {
     let defects = scenario.system.defects.map(\.name) + planted
     try requirePerNodeOptions(in: scenario)
     let fixed = try simulate(scenario, defects: defects)
-    guard fixed.programs == nil || scenario.extremes == nil else {
+    guard fixed.deployment.programs == nil || scenario.extremes == nil else {
       throw scenario.system.protocolValue.failure(
         "external programs have no options with extreme values", hint: "remove extremes")
     }
@@ -159,9 +159,7 @@ public struct System: Sendable {
     for variant in try scenario.variants() {
       try variant.system.require(roles)
       try requirePerNodeOptions(in: variant)
-      let programs = try simulate(variant, defects: defects).programs
-      guard programs?.commands == fixed.programs?.commands,
-        programs?.realTimeReason == fixed.programs?.realTimeReason
+      guard try simulate(variant, defects: defects).deployment.startsSame(as: fixed.deployment)
       else {
         throw (scenario.system.options ?? scenario.system.protocolValue).failure(
           "the command and the mode cannot vary", hint: "write a scenario for each")

@@ -13,9 +13,9 @@ extension Ablation {
     var limits = limits
     limits.events = min(
       limits.events, max(Search.leastEvents, record.outcome.events * Search.eventsPerEvent))
-    if experiment.programs != nil {
-      limits.runs = min(limits.runs, Search.programRuns)
-      limits.events = min(limits.events, Search.programEvents)
+    if experiment.isExpensiveToRerun {
+      limits.runs = min(limits.runs, Search.expensiveRuns)
+      limits.events = min(limits.events, Search.expensiveEvents)
     }
     var search = Search(
       suspects: Suspects(record, since: since),
@@ -38,8 +38,8 @@ private struct Search {
   static let eventsPerEvent: UInt64 = 1_000
   static let leastEvents: UInt64 = 200_000
   /// An event of an external program costs a thousand times as much, and its runs cannot be forked.
-  static let programRuns: Int = 24
-  static let programEvents: UInt64 = 40_000
+  static let expensiveRuns: Int = 24
+  static let expensiveEvents: UInt64 = 40_000
   /// How many faults are tested singly at the most, and how many runs delta debugging may take.
   private static let mostSingles: Int = 10
   private static let mostRemovals: Int = 60

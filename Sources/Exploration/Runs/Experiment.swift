@@ -13,8 +13,10 @@ public struct Experiment: Sendable {
   /// The names of the evidence that a campaign must show: every trouble that is configured.
   public let owedEvidence: [String]
 
-  /// The external programs that it runs, if any; `study` gives nothing for them, since its users fork worlds.
+  /// The external programs that a run starts, if any: for their permission, their files and their replay.
   package var programs: ExternalPrograms?
+  /// Whether a run takes a thousand times as long as one of state machines, so that whatever repeats runs does less.
+  package var isExpensiveToRerun: Bool { programs != nil }
   /// What makes the world of a seed, if there is one.
   package var simulation: (@Sendable (_ seed: UInt64) -> SimulationExperiment)?
 

@@ -36,7 +36,7 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
   }
 
   /// The likely cause of a difference between two runs of supervised programs.
-  package static func likelyCause(ofDifferenceIn fields: [String]) -> String {
+  fileprivate static func likelyCause(ofDifferenceIn fields: [String]) -> String {
     fields == ["content"]
       ? "a node put something into a message that is not simulated, such as rdrand "
         + "(C++ random_device), a thread ID, its directory's name, a file's time or /proc"
@@ -55,6 +55,16 @@ extension Outcome {
 }
 
 extension Experiment {
+  /// Whether `verifyingReplay` runs each finding again, so that nobody else has to.
+  package var verifiesFindings: Bool { programs != nil }
+
+  /// What may have made two runs of one seed differ in some fields of an event, with its label.
+  package func causes(ofDifferenceIn fields: [String]) -> String {
+    programs == nil
+      ? "common causes: \(ReplayObstacle.usualCauses)"
+      : "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
+  }
+
   /// The same outcome; a finding of external programs is run again, and says so if that run differs.
   package func verifyingReplay(of outcome: Outcome) -> Outcome {
     guard let programs, outcome.finding != nil else { return outcome }

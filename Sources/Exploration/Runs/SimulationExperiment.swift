@@ -32,8 +32,8 @@ public struct SimulationExperiment: Sendable {
     self.judges = judges
   }
 
-  /// The external programs that it runs, if any.
-  package var programs: ExternalPrograms? { deployment.programs }
+  /// Whether a run can be forked; if not, each future is a run from the start.
+  package var canBeCopied: Bool { deployment.canBeCopied }
 
   /// The names of the evidence that a campaign must show: every trouble that is configured.
   public var owedEvidence: [String] {
@@ -46,7 +46,7 @@ public struct SimulationExperiment: Sendable {
     // No run can pay these, so a campaign with such a domain is inconclusive.
     let domains = profile.unreachableDomains(in: world.cluster).map { "\($0) of the domain \($1)" }
     let owed = kinds.map(\.evidence) + world.links.owedEvidence + drifts + domains
-    guard programs != nil, !world.hasHosts else { return owed }
+    guard deployment.programs?.areServers == false else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
     let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
     return owed.filter { $0 != ordered.name }
@@ -127,9 +127,9 @@ public struct SimulationExperiment: Sendable {
       var past = world(seed: seed, recording: .none)
       return (try? past.run(before: turn.event)) == nil ? nil : past
     }
-    let shared: Simulator? = programs == nil ? makePast() : nil
+    let shared: Simulator? = canBeCopied ? makePast() : nil
     return (0..<UInt64(turn.count)).compactMap { number in
-      guard var world = programs == nil ? shared : makePast() else { return nil }
+      guard var world = canBeCopied ? shared : makePast() else { return nil }
       if number > 0 { world.drawAnew(number) }
       if turn.isSkipped { world.skipEvent() }
       return complete(&world, seed: seed, until: turn.horizon)

@@ -105,7 +105,7 @@ public struct StudiedRun: Sendable {
       present, seed: seed, violation: end?.violation, isWhole: end != nil)
   }
 
-  private var canCopy: Bool { experiment.programs == nil }
+  private var canCopy: Bool { experiment.canBeCopied }
 
   /// The latest world that is known and lies before an event, with all that is done by hand.
   private func nearest(before event: EventID) -> Simulator {

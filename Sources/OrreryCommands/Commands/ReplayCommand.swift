@@ -123,10 +123,7 @@ struct ReplayCommand {
 
   private func hint(about fields: [String], hasChanged: Bool, file: ScenarioFile, seed: UInt64) {
     guard hasChanged else {
-      let cause =
-        file.experiment.programs == nil
-        ? "common causes: \(ReplayObstacle.usualCauses)"
-        : "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
+      let cause: String = file.experiment.causes(ofDifferenceIn: fields)
       for line in TextLayout.wrap(cause, width: 76) { context.hint("  " + line) }
       return
     }

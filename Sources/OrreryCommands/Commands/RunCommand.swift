@@ -27,7 +27,7 @@ struct RunCommand {
     ScenarioFile.reportHiddenField(in: record)
     var outcome = file.experiment.verifyingReplay(of: record.outcome)
     // A story is told from a rerun, which must be the same run.
-    if outcome.finding != nil, file.experiment.programs == nil, StoryTelling(context).isWanted {
+    if outcome.finding != nil, !file.experiment.verifiesFindings, StoryTelling(context).isWanted {
       let rerun = file.experiment.run(seed: seed).outcome
       outcome = outcome.noting(ReplayObstacle(between: outcome, and: rerun))
     }

@@ -91,7 +91,7 @@ struct ScenarioFile {
     let placed: [FaultPlan.Entry]? = simulation?.placedFaults(seed: seed)
     let draft = try system.variants(of: scenario).scenario(for: seed)
       .draft(for: seed, placed: placed)
-    return experiment.programs?.folder.map(draft.finding(filesIn:)) ?? draft
+    return folderOfServers.map(draft.finding(filesIn:)) ?? draft
   }
 
   /// A run with all that its story needs; says on stderr if a message hides a field, or a record does not read back.

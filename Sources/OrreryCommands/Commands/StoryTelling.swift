@@ -26,9 +26,9 @@ struct StoryTelling {
     return try story(of: outcome.seed, in: file, isTested: isTested)
   }
 
-  /// Whether the verdict is printed before the story is made: reruns of programs can take minutes.
+  /// Whether the verdict is printed before the story is made: expensive reruns can take minutes.
   func comesLast(for file: ScenarioFile) -> Bool {
-    file.experiment.programs != nil && !context.options.wantsJSON
+    file.experiment.isExpensiveToRerun && !context.options.wantsJSON
   }
 
   /// The story of a run whose verdict has been printed; that stands even if the story is interrupted.
@@ -51,9 +51,9 @@ struct StoryTelling {
     }
   }
 
-  /// For programs it is not without faults, nor where each rerun is long or runs into a limit.
+  /// Where reruns are expensive it is not without faults, nor where each is long or runs into a limit.
   private static func isWorthAblation(_ outcome: Outcome, in file: ScenarioFile) -> Bool {
-    file.experiment.programs == nil
+    !file.experiment.isExpensiveToRerun
       || !file.experiment.owedEvidence.isEmpty && outcome.events <= 10_000
         && outcome.finding?.property != ReplayObstacle.limitsProperty
   }

@@ -10,8 +10,8 @@ import Terminal
 struct WhyCommand {
   /// How many futures are tried from each moment on, unless the command line says otherwise.
   private static let usualTries = 20
-  /// Each future of external programs is a run from the start.
-  private static let triesOfPrograms: Int = 8
+  /// The same where a rerun is expensive.
+  private static let expensiveTries: Int = 8
 
   let context: CommandContext
 
@@ -31,7 +31,7 @@ struct WhyCommand {
     let record = file.experiment.run(seed: run.seed, recording: .events)
     let tries =
       context.arguments[.futures]
-      ?? (file.experiment.programs == nil ? Self.usualTries : Self.triesOfPrograms)
+      ?? (file.experiment.isExpensiveToRerun ? Self.expensiveTries : Self.usualTries)
     guard var points = TurningPoints(record, named: run.description, tries: tries) else {
       StandardError.write("\(Program.name) why: \(run) violates no property\n")
       return .inconclusive

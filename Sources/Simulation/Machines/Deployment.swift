@@ -7,13 +7,13 @@ public import ProtocolKit
 public struct Deployment: Sendable {
   /// The rules that are checked after every event.
   public let rules: [Rule]
-  /// The external programs behind the machines, if there are any; such a world cannot be copied.
+  /// The external programs behind the machines, if there are any.
   package let programs: ExternalPrograms?
   let makeMachines:
     @Sendable (_ nodeCount: Int, _ isNarrated: Bool, _ seed: UInt64) -> (
       any AnyMachines, (any Hosts)?
     )
-  /// What the rules are told, and every node without a configuration of its own; nil for external programs.
+  /// What the rules are told, and every node without a configuration of its own; nil if each world makes its own.
   let common: (any Sendable)?
   /// The configurations of the nodes that have their own.
   var exceptions: [(node: NodeID, configuration: any Sendable)] = []
@@ -28,9 +28,9 @@ public struct Deployment: Sendable {
     }
   }
 
-  /// Creates the deployment of machines that run programs; each world gets a configuration of its own.
+  /// Creates the deployment of machines that share an object, such as processes or tasks; each world makes its own.
   package init<Machine: StateMachine>(
-    of machine: Machine.Type, running programs: ExternalPrograms,
+    of machine: Machine.Type, running programs: ExternalPrograms?,
     told configuration: @escaping @Sendable () -> Machine.Configuration
   ) {
     (rules, self.programs, common) = (Machine.Rules.rules, programs, nil)
@@ -51,10 +51,21 @@ public struct Deployment: Sendable {
     }
   }
 
+  /// Whether a world is a value through and through, so that a copy of it goes on by itself.
+  ///
+  /// If not, a part of it lives outside: no study goes back in it, and a second run need not be the same.
+  package var canBeCopied: Bool { common != nil }
+
+  /// Whether it starts the same commands as another deployment, in the same mode.
+  package func startsSame(as other: Deployment) -> Bool {
+    let (own, others): (ExternalPrograms?, ExternalPrograms?) = (programs, other.programs)
+    return own?.commands == others?.commands && own?.realTimeReason == others?.realTimeReason
+  }
+
   /// Gives some nodes the configuration of another deployment of the same machines.
   package mutating func configure(_ nodes: [NodeID], like other: Deployment) {
     guard let configuration = other.common else {
-      preconditionFailure("external programs have no configuration for one node")
+      preconditionFailure("machines that share an object have no configuration for one node")
     }
     exceptions += nodes.map { ($0, configuration) }
   }
@@ -83,4 +94,7 @@ package struct ExternalPrograms: Sendable {
 
   /// Why they run in real time, where no seed repeats a run; nil if they run on virtual time.
   package var realTimeReason: String? { obstacle() }
+
+  /// Whether they are real servers, and not Maelstrom's nodes.
+  package var areServers: Bool { folder != nil }
 }

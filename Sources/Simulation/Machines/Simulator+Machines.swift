@@ -19,8 +19,8 @@ extension Simulator {
     guard !configuration.checksInvariants else { return caveats }
     var unobserved: Caveats = Caveats()
     unobserved.absent = caveats.absent
-    // External programs are measured by their supervisor.
-    if deployment.programs != nil {
+    // What lives outside of the world is measured there, not by its rules.
+    if !deployment.canBeCopied {
       (unobserved.metrics, unobserved.remarks) = (caveats.metrics, caveats.remarks)
       (unobserved.claims, unobserved.historyWaiver) = (caveats.claims, caveats.historyWaiver)
     }

@@ -20,19 +20,19 @@ extension Experiment {
     self.init(
       name: unvaried.name, goals: unvaried.judges.goals, owedEvidence: unvaried.owedEvidence,
       futures: { variant($0).experiment.futures(seed: $0, from: $1) },
-      study: { unvaried.programs == nil ? variant($0).experiment.study(seed: $0) : nil },
+      study: { unvaried.canBeCopied ? variant($0).experiment.study(seed: $0) : nil },
       run: { seed, recording, omissions in
         let (scenario, experiment) = variant(seed)
         var record = experiment.run(seed: seed, recording: recording, without: omissions)
         record.outcome.drawn = scenario.drawn
-        // An external program may not repeat its run, so a second one would refute nothing.
-        guard omissions == Omissions(), unvaried.programs == nil, experiment.failsAtEnd(record)
+        // What lives outside of the world may not repeat its run, so a second one would refute nothing.
+        guard omissions == Omissions(), unvaried.canBeCopied, experiment.failsAtEnd(record)
         else { return record }
         let backlog = BacklogTest(
           system: variants.system, scenario: scenario, defects: defects, seed: seed)
         return backlog.reconsider(record, recording: recording)
       })
-    programs = unvaried.programs
+    programs = unvaried.deployment.programs
     simulation = { variant($0).experiment }
     let base = variants.base
     reach = unvaried.reach(dataRoles: variants.system.dataRoles(in: base.cluster))

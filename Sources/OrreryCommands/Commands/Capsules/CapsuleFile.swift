@@ -37,9 +37,7 @@ enum CapsuleFile {
     return ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
       guard let file = try? product.scenarioToInspect(path) else { return true }
       // Tests of different programs share their workload's name.
-      guard file.experiment.programs.map({ ProgramPermission.allows($0) }) ?? true else {
-        return false
-      }
+      guard ProgramPermission.allows(file) else { return false }
       let scenario = file.scenario
       return scenario.capsule != nil && names.contains(scenario.name.prefix { $0 != "?" })
     }

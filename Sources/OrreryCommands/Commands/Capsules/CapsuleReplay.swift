@@ -13,8 +13,8 @@ import Terminal
 struct CapsuleReplay {
   /// How many other seeds must be clean before something counts as mended.
   private static let neighbourCount: UInt64 = 200
-  /// The same for external programs, whose runs take a thousand times as long.
-  private static let neighbourCountOfPrograms: Int = 20
+  /// The same where a rerun is expensive.
+  private static let expensiveNeighbourCount: Int = 20
 
   /// Those seeds, for a capsule with a seed of its own.
   static func neighbours(of seed: UInt64) -> [UInt64] {
@@ -145,7 +145,7 @@ struct CapsuleReplay {
   private static func mended(
     _ path: String, capsule: Capsule, after outcomes: [Outcome], in file: ScenarioFile
   ) -> Result {
-    guard file.experiment.programs == nil || outcomes.contains(where: { $0.verdict == .valid })
+    guard !file.runsPrograms || outcomes.contains(where: { $0.verdict == .valid })
     else {
       let reason = outcomes[0].properties.first(where: \.isInconclusive)?.detail ?? ""
       return Result(path: path, state: .stale, detail: "no run could be judged: \(reason)")
@@ -176,8 +176,8 @@ struct CapsuleReplay {
     of seed: UInt64, in file: ScenarioFile, team: inout WorkerTeam<ProcessWorkers>
   ) throws(CommandFailure) -> [Outcome] {
     var seeds = Self.neighbours(of: seed)
-    if file.experiment.programs != nil {
-      seeds = Array(seeds.prefix(Self.neighbourCountOfPrograms))
+    if file.experiment.isExpensiveToRerun {
+      seeds = Array(seeds.prefix(Self.expensiveNeighbourCount))
       if !context.options.isQuiet {
         StandardError.write("the capsule's own seed finds nothing; trying \(seeds.count) others\n")
       }

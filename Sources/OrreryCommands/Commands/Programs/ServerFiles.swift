@@ -21,7 +21,7 @@ struct ServerFiles {
   /// Refuses the options that need real servers, and a capture that cannot be written.
   func prepare() throws(CommandFailure) {
     guard keepsAlways || capture != nil else { return }
-    guard file.experiment.programs?.folder != nil, capture != "-" else {
+    guard file.runsServers, capture != "-" else {
       throw CommandFailure(
         "\(Program.name): --keep and --pcap FILE need a scenario of the protocol programs\n",
         code: .usage)
@@ -31,7 +31,7 @@ struct ServerFiles {
 
   /// Makes a run, and notes what it leaves if it is one of real servers.
   mutating func observing(_ run: () -> RunRecord) -> RunRecord {
-    guard file.experiment.programs?.folder != nil else { return run() }
+    guard file.runsServers else { return run() }
     let recording = ServerRecording(capturing: capture != nil)
     self.recording = recording
     return recording.observing(run)
@@ -39,7 +39,7 @@ struct ServerFiles {
 
   /// Repeats a failing run of a campaign, whose workers keep nothing, and keeps its files.
   func keepFinding(of seed: UInt64) throws(CommandFailure) {
-    guard file.experiment.programs?.folder != nil, !Interrupt.isRequested else { return }
+    guard file.runsServers, !Interrupt.isRequested else { return }
     var files: ServerFiles = self
     files.recording = try file.limits.watch(
       "the files of \(RunReference(scenario: file.reference, seed: seed))"

@@ -1,8 +1,14 @@
 import Exploration
 import Simulation
 
-/// What cannot be done with a scenario of external programs.
+/// What is special to a scenario of external programs.
 extension ScenarioFile {
+  /// Whether its nodes are processes: Maelstrom's nodes, or real servers.
+  var runsPrograms: Bool { experiment.programs != nil }
+  var runsServers: Bool { folderOfServers != nil }
+  /// Where the start scripts and drivers lie, if its nodes are real servers.
+  var folderOfServers: String? { experiment.programs?.folder }
+
   /// Why none of its runs can be replayed, in paragraphs; nil unless its programs run in real time.
   var realTimeNotice: [String]? {
     experiment.programs?.realTimeReason.map(ReplayObstacle.lines(inRealTimeBecause:))

@@ -20,8 +20,9 @@ enum ProgramPermission {
       : AllowedCommands.all.flatMap { ["--allow", text(of: $0)] }
   }
 
-  static func allows(_ programs: ExternalPrograms) -> Bool {
-    programs.commands.allSatisfy(AllowedCommands.all.contains)
+  /// Whether all programs of a scenario are allowed; true if it has none.
+  static func allows(_ file: ScenarioFile) -> Bool {
+    file.experiment.programs?.commands.allSatisfy(AllowedCommands.all.contains) ?? true
   }
 
   /// Allows the commands of `--allow`.
@@ -49,7 +50,7 @@ enum ProgramPermission {
     let missing: [String] = programs.commands.filter { !AllowedCommands.all.contains($0) }
       .map { "  --allow \(ShellWord(text(of: $0)))\n" }
     guard missing.isEmpty else {
-      let isOne: Bool = programs.folder == nil
+      let isOne: Bool = !programs.areServers
       throw CommandFailure(
         "\(Program.name): \(file.path) starts \(isOne ? "a program" : "programs"), which a file may not do by itself\n"
           + (isOne

@@ -12,7 +12,7 @@ struct DebuggerHandOver {
   func run(before event: UInt64) throws(CommandFailure) -> ExitCode {
     let (file, run) = try context.run()
     try file.requireReplay()
-    guard file.experiment.programs != nil, let simulation = file.experiment.simulation?(run.seed)
+    guard file.runsPrograms, let simulation = file.experiment.simulation?(run.seed)
     else {
       throw failure("it is for external programs; \(Program.name) study steps through other runs")
     }
