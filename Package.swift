@@ -293,17 +293,27 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryCommandsTests",
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
-      "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform",
+      "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench",
     ]
   ),
+  ("ProgramTests", ["orrery", "Supervisor", "OrreryWorkbench"]),
   ("OrreryPlatformTests", ["OrreryPlatform"]),
   ("OrreryTestingTests", ["OrreryTesting"]),
   ("OrreryExhaustionTests", ["OrreryExhaustion", "OrreryModels", "OrreryTesting", "ProtocolKit"]),
 ]
 
-/// A test target that depends on one of these is not built: the tests of the catalog and of the program
+/// A test target that depends on one of these is not built: the tests of the catalog and of the commands
 /// run scenarios of every family.
-let untestable = omitted.isEmpty ? [] : omitted.union(["Catalog", "orrery"])
+let untestable = omitted.isEmpty ? [] : omitted.union(["Catalog", "OrreryCommands"])
+
+/// The test targets that are built: all that can be, unless `ORRERY_TESTS=ProgramTests,TidyTests` chooses some.
+///
+/// SwiftPM links all test targets into one program, so `--filter` alone saves no compilation.
+let testable = testTargets.filter {
+  let chosen = (Context.environment["ORRERY_TESTS"] ?? "").split(separator: ",")
+  return untestable.isDisjoint(with: $0.dependencies)
+    && (chosen.isEmpty || chosen.contains($0.name[...]))
+}
 
 /// What needs an omitted family in `Tests/SystemsTests`: its folder, and the files that import it.
 func omittedTests() -> [String] {
@@ -360,6 +370,10 @@ let otherTargets: [Target] = [
     name: "TestKit",
     dependencies: ["OrreryScripting", "OrreryPlatform", "ProtocolKit", "Histories", "Determinism"],
     path: "Tests/TestKit", swiftSettings: strict),
+  // What the end-to-end tests share: a scratch folder in which they start the program.
+  .target(
+    name: "OrreryWorkbench", dependencies: ["OrreryPlatform"], path: "Tests/OrreryWorkbench",
+    swiftSettings: strict),
   // What a test of journals in real files starts and kills.
   .executableTarget(
     name: "JournalWriter", dependencies: ["OrreryPlatform", "ProtocolKit", "TestKit"],
@@ -367,7 +381,7 @@ let otherTargets: [Target] = [
     swiftSettings: strict),
 ]
 
-let tests: [Target] = testTargets.filter { untestable.isDisjoint(with: $0.dependencies) }.map {
+let tests: [Target] = testable.map {
   .testTarget(
     name: $0.name, dependencies: $0.dependencies.map { .byName(name: $0) },
     exclude: pages(in: "Tests/\($0.name)") + ($0.name == "SystemsTests" ? omittedTests() : []),

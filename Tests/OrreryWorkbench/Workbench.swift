@@ -1,43 +1,46 @@
-import Foundation
+package import Foundation
 import OrreryPlatform
 import Testing
 
 /// A folder with copies of the scenarios and of a golden run, in which the built program runs as users
 /// run it: with its output going to files, and no terminal anywhere.
-final class Workbench {
+package final class Workbench {
   /// What a command left behind.
-  struct Result {
-    let code: Int32
-    let output: String
-    let errors: String
+  package struct Result {
+    package let code: Int32
+    package let output: String
+    package let errors: String
 
-    var lines: [Substring] { output.split(separator: "\n") }
+    package var lines: [Substring] { output.split(separator: "\n") }
 
     /// The only JSON document, or one record, of the output.
-    func record(_ line: Substring? = nil) throws -> [String: Any] {
+    package func record(_ line: Substring? = nil) throws -> [String: Any] {
       let text = try #require(line ?? lines.first)
       return try #require(
         try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
     }
   }
 
-  static let trace = "traces/raft-steady-0x1.trace"
-  static let repository = URL(fileURLWithPath: #filePath)
+  package static let trace = "traces/raft-steady-0x1.trace"
+  package static let repository = URL(fileURLWithPath: #filePath)
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
   /// The program under test: the debug build beside the test bundle, unless `ORRERY_PROGRAM` names another.
-  static let program =
+  package static let program =
     ProcessInfo.processInfo.environment["ORRERY_PROGRAM"].map { URL(fileURLWithPath: $0) }
     ?? debugProgram
-  static let debugProgram = URL(fileURLWithPath: OwnProcess.executable).resolvingSymlinksInPath()
+  package static let debugProgram = URL(fileURLWithPath: OwnProcess.executable)
+    .resolvingSymlinksInPath()
     .deletingLastPathComponent().appending(path: "orrery")
 
-  let folder: URL
+  package let folder: URL
   private var commands = 0
 
-  init() throws {
+  /// Makes the folder; a test that names no bundled scenario saves the copies.
+  package init(withScenarios: Bool = true) throws {
     let manager = FileManager.default
     folder = manager.temporaryDirectory.appending(path: "orrery-\(UUID().uuidString)")
+    try manager.createDirectory(at: folder, withIntermediateDirectories: true)
+    guard withScenarios else { return }
     try manager.createDirectory(
       at: folder.appending(path: "traces"), withIntermediateDirectories: true)
     for name in ["Scenarios", Self.trace] {
@@ -48,23 +51,25 @@ final class Workbench {
 
   deinit { try? FileManager.default.removeItem(at: folder) }
 
-  func read(_ path: String) throws -> String {
+  package func read(_ path: String) throws -> String {
     try String(contentsOf: folder.appending(path: path), encoding: .utf8)
   }
 
-  func write(_ text: String, to path: String) throws {
+  package func write(_ text: String, to path: String) throws {
     try Data(text.utf8).write(to: folder.appending(path: path))
   }
 
   /// Replaces a text in a file, which must contain it.
-  func edit(_ path: String, _ old: String, _ new: String) throws {
+  package func edit(_ path: String, _ old: String, _ new: String) throws {
     let text = try read(path)
     try #require(text.contains(old))
     try write(text.replacing(old, with: new, maxReplacements: 1), to: path)
   }
 
   /// Runs a command line to its end; what is said to be JSON has to be as the schema says.
-  func orrery(_ line: String, input: String = "", by program: URL = program) throws -> Result {
+  package func orrery(_ line: String, input: String = "", by program: URL = program) throws
+    -> Result
+  {
     let result = try start(line, input: input, by: program).result()
     if line.hasSuffix(" --json") || line.contains(" --json ") {
       try JSONSchema.expectValid(result.lines, from: line)
@@ -73,7 +78,7 @@ final class Workbench {
   }
 
   /// Runs a shell command for at most two minutes, without the signal mask of the test's thread.
-  func shell(_ command: String) throws -> Result {
+  package func shell(_ command: String) throws -> Result {
     try start(
       "--default-signal timeout -s KILL 120 sh -c", by: URL(fileURLWithPath: "/usr/bin/env"),
       followedBy: [command]
@@ -81,7 +86,7 @@ final class Workbench {
   }
 
   /// Starts a command line.
-  func start(
+  package func start(
     _ line: String, input: String = "", by program: URL = program,
     environment: [String: String] = [:], followedBy words: [String] = []
   ) throws -> RunningCommand {
@@ -103,14 +108,14 @@ final class Workbench {
 }
 
 /// A command line that may not have ended yet.
-struct RunningCommand {
-  let process: Process
-  let workbench: Workbench
-  let output: String
-  let errors: String
+package struct RunningCommand {
+  package let process: Process
+  package let workbench: Workbench
+  package let output: String
+  package let errors: String
 
   /// Waits for the end.
-  func result() throws -> Workbench.Result {
+  package func result() throws -> Workbench.Result {
     process.waitUntilExit()
     let isSignal = process.terminationReason == .uncaughtSignal
     return Workbench.Result(
@@ -119,12 +124,12 @@ struct RunningCommand {
   }
 
   /// Waits until stderr has a text.
-  func waitForErrors(containing text: String) throws {
+  package func waitForErrors(containing text: String) throws {
     try wait { try workbench.read(errors).contains(text) }
   }
 
   /// Waits for the child processes of the command and returns their numbers.
-  func waitForChildren(_ count: Int) throws -> [pid_t] {
+  package func waitForChildren(_ count: Int) throws -> [pid_t] {
     try wait { children.count >= count }
     return children
   }
@@ -137,7 +142,7 @@ struct RunningCommand {
   }
 
   /// Polls until a condition holds; fails the test if it never does.
-  func wait(until condition: () throws -> Bool) throws {
+  package func wait(until condition: () throws -> Bool) throws {
     let deadline = Date(timeIntervalSinceNow: 10)
     while try !condition() {
       try #require(Date() < deadline)

@@ -200,7 +200,7 @@ import Testing
   }
 
   @Test func `a new cluster is the example of its name`() throws {
-    let bench = try Workbench()
+    let bench = try Workbench(withScenarios: false)
     let examples = Workbench.repository.appending(path: "examples/servers").path
     for name in try FileManager.default.contentsOfDirectory(atPath: examples) {
       #expect(try bench.orrery("new cluster \(name)").code == 0)

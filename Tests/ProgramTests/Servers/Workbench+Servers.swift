@@ -1,9 +1,8 @@
 import Foundation
-import Supervisor
 import Testing
 
 extension Workbench {
-  static var canHost: Bool { canSupervise && HostPlan.obstacle == nil }
+  static let canHost = can("host")
 
   /// Writes `s.json5` with one server and one test program, each a mode of `hosted.py`.
   func hosting(

@@ -1,16 +1,23 @@
 import Foundation
-import Supervisor
 import Testing
 
 /// The nodes in `Tests/Nodes`, which need Python.
 extension Workbench {
   static let python = "/usr/bin/python3"
-  static let canSupervise =
-    FileManager.default.isExecutableFile(atPath: python) && Supervision.obstacle == nil
+  static let machineCan = repository.appending(path: "scripts/machine-can").path
+  static let canSupervise = can("supervise")
+
+  /// Asks the kernel, not the code under test; only a plain "no" switches tests off.
+  static func can(_ feature: String) -> Bool {
+    guard FileManager.default.isExecutableFile(atPath: python) else { return false }
+    let answer = try? Workbench(withScenarios: false)
+      .start("", by: URL(filePath: python), followedBy: [machineCan, feature]).result()
+    return answer?.code != 1 || answer?.output == ""
+  }
 
   /// A workbench with the nodes in its folder.
   static func withNodes() throws -> Workbench {
-    let bench = try Workbench()
+    let bench = try Workbench(withScenarios: false)
     for name in ["echo.py", "store.py", "no_ptrace.py", "probe.py", "sockets.py", "hosted.py"] {
       try FileManager.default.copyItem(
         at: repository.appending(path: "Tests/Nodes/\(name)"),

@@ -2,18 +2,18 @@ import Foundation
 import Testing
 
 /// As much of JSON Schema (2020-12) as orrery's own uses.
-struct JSONSchema {
+package struct JSONSchema {
   private let root: [String: Any]
 
   /// The schema of what orrery prints.
-  init() throws {
+  package init() throws {
     let file = Workbench.repository.appending(path: "docs/output.schema.json")
     root = try #require(
       try JSONSerialization.jsonObject(with: try Data(contentsOf: file)) as? [String: Any])
   }
 
   /// Expects the lines of an output to be as the schema says.
-  static func expectValid(_ lines: [Substring], from command: String) throws {
+  package static func expectValid(_ lines: [Substring], from command: String) throws {
     let schema = try JSONSchema()
     for line in lines {
       let value = try JSONSerialization.jsonObject(with: Data(line.utf8))
@@ -22,7 +22,7 @@ struct JSONSchema {
   }
 
   /// What is wrong with a document, nil if nothing is.
-  func complaint(about value: Any) -> String? { complaint(about: value, root) }
+  package func complaint(about value: Any) -> String? { complaint(about: value, root) }
 
   private func complaint(about value: Any, _ schema: [String: Any]) -> String? {
     if let reference = schema["$ref"] as? String {

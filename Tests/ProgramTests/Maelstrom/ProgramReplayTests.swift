@@ -15,7 +15,7 @@ import Testing
     "run test.json5 --allow /usr/bin/touch",
   ])
   func `a file starts no program by itself`(line: String) throws {
-    let bench = try Workbench()
+    let bench = try Workbench(withScenarios: false)
     let mark = bench.folder.appending(path: "started").path
     try #require(
       try bench.orrery("maelstrom test --bin /usr/bin/touch \(mark) -o test.json5").code == 0)
