@@ -101,9 +101,24 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     ]
   ),
   (
+    "OrreryDrivers",
+    [
+      "SystemKit", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
+      "Simulation", "ProtocolKit", "Histories", "Determinism",
+    ]
+  ),
+  (
+    "OrreryServers",
+    [
+      "OrreryDrivers", "Supervisor", "SystemKit", "Exploration", "Scenarios", "Text",
+      "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
+    ]
+  ),
+  (
     "Maelstrom",
     [
-      "Supervisor", "SystemKit", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
+      "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration", "Scenarios",
+      "Text", "PropertyCheckers", "Checking",
       "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
@@ -169,6 +184,9 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
 
 /// What links Swift Testing or hooks into the runtime, and so is for test targets alone.
 let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting", "OrreryHosts"]
+
+/// What has no public declaration, and comes with `Maelstrom`.
+let unlisted: Set<String> = ["OrreryDrivers", "OrreryServers"]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
 /// protocols it builds on; the catalog sees all.
@@ -264,7 +282,10 @@ let testTargets: [(name: String, dependencies: [String])] = [
   ),
   (
     "MaelstromTests",
-    ["Maelstrom", "Supervisor", "OrreryPlatform", "ProtocolKit", "Histories", "Determinism"]
+    [
+      "Maelstrom", "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration",
+      "OrreryPlatform", "ProtocolKit", "Histories", "Determinism",
+    ]
   ),
   ("TextTests", ["Text", "Determinism"]),
   ("ScenariosTests", ["Scenarios", "Text", "Simulation", "ProtocolKit", "Determinism"]),
@@ -392,7 +413,9 @@ let package = Package(
   name: "orrery",
   platforms: [.macOS(.v15)],
   products: [
-    .library(name: "Orrery", targets: libraries.map(\.name).filter { !forTests.contains($0) }),
+    .library(
+      name: "Orrery",
+      targets: libraries.map(\.name).filter { !forTests.contains($0) && !unlisted.contains($0) }),
     // What the author of a system needs, under one import.
     .library(name: "OrreryKit", targets: ["OrreryKit"]),
     // The same for a test target, with simulations as Swift Testing tests.

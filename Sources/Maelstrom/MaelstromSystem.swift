@@ -1,5 +1,7 @@
 import Determinism
 import Exploration
+import OrreryDrivers
+import OrreryServers
 import ProtocolKit
 import Scenarios
 import Simulation
@@ -17,6 +19,9 @@ extension System {
       workloads: WorkloadOptions.Name.ofMaelstrom.map(\.rawValue), judges: Judge.maelstrom
     ) { (scenario, _) throws(ScenarioError) in try scenario.maelstromSetup() }
   }
+
+  /// Unmodified servers and their clients, on a simulated network and disk.
+  public static var programs: System { realServers }
 }
 
 extension Scenario {
@@ -47,7 +52,8 @@ extension Scenario {
         and: [Directory.serviceHost], play: session, others: session)
     }
     var setup = Setup<Cluster>(
-      deployment, judges: workload.judges(of: directory), waitingFunctions: [])
+      deployment, judges: workload.judges(ofFinalReads: directory.judgeFinalReads),
+      waitingFunctions: [])
     (setup.links, setup.judgesProgress) = (reliableLinks, false)
     return setup
   }

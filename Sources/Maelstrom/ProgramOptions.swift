@@ -1,4 +1,5 @@
 import Determinism
+import OrreryServers
 import ProtocolKit
 import Scenarios
 import Supervisor
@@ -6,7 +7,7 @@ import SystemKit
 import Text
 
 /// The section `system.options`: which program the nodes run, and how.
-struct ProgramOptions: ValidatedConfiguration {
+struct ProgramOptions: SupervisorOptions {
   enum Mode: String, CaseIterable {
     /// On virtual time if the machine allows it.
     case auto
@@ -15,8 +16,7 @@ struct ProgramOptions: ValidatedConfiguration {
 
   var command: [String] = []
   var mode: Mode = .auto
-  /// How likely a system call lets another thread run.
-  var switching: Ratio = .percent(10)
+  var switching: Ratio = Self.usualSwitching
   var limits: ProgramLimits = ProgramLimits()
   /// Within what time after its node a program starts; unless zero, the seed also sets the wall clock.
   var startSpread: Nanoseconds = .zero
@@ -28,11 +28,6 @@ struct ProgramOptions: ValidatedConfiguration {
     mode == .realTime ? "the scenario asks for real time" : Supervision.obstacle
   }
 
-  /// `switching` as the supervisor takes it.
-  var switchingPerMillion: UInt64 {
-    UInt64(UInt128(switching.numerator) * 1_000_000 / UInt128(switching.denominator))
-  }
-
   var complaint: ConfigurationComplaint? {
     guard command.first?.isEmpty ?? true || command.contains(where: { $0.utf8.contains(0) }) else {
       return nil
@@ -41,40 +36,16 @@ struct ProgramOptions: ValidatedConfiguration {
       "command", text: "must name a program", hint: #"such as command: ["./node", "an-argument"]"#)
   }
 
-  private var spinLimit: Nanoseconds {
-    get { Nanoseconds(limits.spin) }
-    set { limits.spin = min(newValue, .seconds(86_400)).count }
-  }
-
-  static let all: [ConfigurationOption<ProgramOptions>] = [
-    ConfigurationOption("command") { (value, options) throws(ScenarioError) in
-      options.command = try value.list { (word) throws(ScenarioError) in try word.string() }
-    },
-    .choice("mode", \.mode),
-    ConfigurationOption("leader") { (value, options) throws(ScenarioError) in
-      options.leaderLine = try value.string()
-    },
-    ConfigurationOption("thread_switching") { (value, options) throws(ScenarioError) in
-      options.switching = try value.share()
-    } written: { _ in
-      JSON5Value.decimal("0.1")
-    },
-    .duration("start_spread", \.startSpread, atLeast: .zero),
-    .integer("memory_mib", \.limits.memory, in: 1...1 << 20),
-    .integer("output_mib", \.limits.output, in: 1...1 << 12),
-    .duration("spin_limit", \.spinLimit, atLeast: .milliseconds(100)),
-  ]
-
-  /// Those that real servers have too.
-  static let ofSupervisor: [ConfigurationOption<ProgramOptions>] = all.filter {
-    !["command", "mode", "leader", "start_spread"].contains($0.name)
-  }
-}
-
-extension StrictValue {
-  /// A number from 0 to 1.
-  func share() throws(ScenarioError) -> Ratio {
-    let (numerator, denominator) = try probability()
-    return Ratio(numerator, in: denominator)
-  }
+  static let all: [ConfigurationOption<ProgramOptions>] =
+    [
+      ConfigurationOption("command") { (value, options) throws(ScenarioError) in
+        options.command = try value.list { (word) throws(ScenarioError) in try word.string() }
+      },
+      .choice("mode", \.mode),
+      ConfigurationOption("leader") { (value, options) throws(ScenarioError) in
+        options.leaderLine = try value.string()
+      },
+      switchingOption,
+      .duration("start_spread", \.startSpread, atLeast: .zero),
+    ] + limitOptions
 }

@@ -2,7 +2,7 @@ import Determinism
 import Histories
 import Testing
 
-@testable import Maelstrom
+@testable import OrreryDrivers
 
 @Suite struct DriverRegisterTests {
   /// The requests of one client, whose operations all succeed or all fail.

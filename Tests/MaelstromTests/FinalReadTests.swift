@@ -2,7 +2,7 @@ import Determinism
 import Histories
 import Testing
 
-@testable import Maelstrom
+@testable import OrreryDrivers
 
 @Suite struct FinalReadTests {
   @Test(arguments: 0..<3)

@@ -4,6 +4,7 @@ import ProtocolKit
 import Testing
 
 @testable import Maelstrom
+@testable import OrreryDrivers
 
 @Suite struct ProtocolTests {
   @Test(arguments: [

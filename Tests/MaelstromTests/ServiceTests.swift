@@ -3,6 +3,7 @@ import Histories
 import Testing
 
 @testable import Maelstrom
+@testable import OrreryDrivers
 
 @Suite struct ServiceTests {
   private let randomness = Randomness(seed: 1)

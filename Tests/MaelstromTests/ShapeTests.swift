@@ -1,7 +1,8 @@
 import Histories
 import Testing
 
-@testable import Maelstrom
+@testable import OrreryDrivers
+@testable import OrreryServers
 
 /// How an adaptive nemesis tells the kinds of messages and log lines of external programs apart.
 @Suite struct ShapeTests {

@@ -6,6 +6,7 @@ struct TidyTests {
   /// The modules in which nothing may differ from run to run.
   private static let core: Set<String> = [
     "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Maelstrom",
+    "OrreryDrivers", "OrreryServers",
   ]
 
   private let graph = PackageGraph(manifest: Repository.file("Package.swift")?.text ?? "")
@@ -69,7 +70,9 @@ struct TidyTests {
   /// Across modules nothing is specialised any more that touches what is imported in that way.
   @Test func `no module is imported for the package alone`() {
     // No module specialises their code.
-    let exempt: Set<String> = ["OrreryConcurrency", "OrreryTesting"]
+    let exempt: Set<String> = [
+      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers",
+    ]
     for file in Repository.sources where !exempt.contains(file.module) {
       expectNone(file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init), file)
     }
@@ -93,7 +96,10 @@ struct TidyTests {
   }
 
   @Test func `no order of a hash table can reach behaviour`() {
-    let modules = ["Simulation", "ProtocolKit", "Workloads", "Exploration", "Maelstrom"]
+    let modules = [
+      "Simulation", "ProtocolKit", "Workloads", "Exploration", "Maelstrom", "OrreryDrivers",
+      "OrreryServers",
+    ]
     for file in Repository.sources where file.isOfFamily || modules.contains(file.module) {
       expectNone(Laws.hashedCollections(in: file.code), file)
     }

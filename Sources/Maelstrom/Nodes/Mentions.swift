@@ -1,4 +1,5 @@
 import Determinism
+import OrreryDrivers
 import ProtocolKit
 
 /// The numbers in a program's messages and log lines, by which a story finds the events about a value.

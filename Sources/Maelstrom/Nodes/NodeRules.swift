@@ -1,8 +1,8 @@
 import Determinism
-import Exploration
+import OrreryDrivers
+import OrreryServers
 import ProtocolKit
 import Supervisor
-import Text
 
 /// What every program owes, whatever the workload.
 enum NodeRule: Int, RuleName {
@@ -19,11 +19,7 @@ enum NodeRule: Int, RuleName {
       Rule(
         "node-keeps-running", "a node runs until it is killed",
         because: "An exit or a fatal signal that no fault caused is a crash of the program itself.")
-    case .withinLimits:
-      Rule(
-        ReplayObstacle.limitsProperty,
-        "a node stays within its limits on output, memory and computing",
-        because: "A node that spins, floods or grows without bound would keep the run from ending.")
+    case .withinLimits: ProgramLimits.rule
     case .wellFormed:
       Rule(
         "well-formed-messages",
@@ -73,31 +69,15 @@ struct Misbehaviour: Error {
 
 extension Misbehaviour {
   init(_ failure: ProgramFailure, limits: ProgramLimits, place: String? = nil) {
-    let limited = { (kind: String, detail: String) in (NodeRule.withinLimits, kind, detail) }
     isBeyondSimulation = failure.isBeyondSimulation
-    let spin = DurationText.format(Nanoseconds(limits.spin))
-    (rule, kind, detail) =
+    (kind, detail) = failure.words(under: limits, place: place)
+    rule =
       switch failure {
-      case .notStarted, .notAllowed: (.initializes, "could not be started", failure.description)
-      case .exited: (.keepsRunning, "exited", failure.description)
-      case .killed: (.keepsRunning, "died of a signal", failure.description)
-      case .spins:
-        limited(
-          "spins",
-          "computed for more than \(spin) without waiting (spin_limit)\(place.map { ", in \($0)" } ?? "")"
-        )
-      case .blocks:
-        limited("blocks outside the simulation", "\(failure) for more than \(spin) (spin_limit)")
-      case .floodsOutput:
-        limited(
-          "floods its output",
-          "wrote more than \(limits.output) MiB, or \((limits.output << 20) / ProgramLimits.leastLineBytes) "
-            + "lines, in one second (output_mib)")
-      case .exceedsMemory:
-        limited("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
-      case .lostControl: limited("could not be supervised", failure.description)
-      case .exceedsThreads: limited("has too many threads", failure.description)
-      case .exceedsBuffers: limited("buffers too much", failure.description)
+      case .notStarted, .notAllowed: .initializes
+      case .exited, .killed: .keepsRunning
+      case .spins, .blocks, .floodsOutput, .exceedsMemory, .lostControl, .exceedsThreads,
+        .exceedsBuffers:
+        .withinLimits
       }
   }
 }

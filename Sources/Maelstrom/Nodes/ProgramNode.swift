@@ -1,5 +1,7 @@
 import Determinism
 import Histories
+import OrreryDrivers
+import OrreryServers
 import ProtocolKit
 import Supervisor
 

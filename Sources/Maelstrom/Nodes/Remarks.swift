@@ -1,4 +1,6 @@
 import Determinism
+import OrreryDrivers
+import OrreryServers
 import ProtocolKit
 
 /// What a run has shown besides its verdict that may explain a finding.
@@ -8,22 +10,15 @@ struct Remarks: Sendable {
     case unendedLine, strayReply, replyToSetUpClient
   }
 
-  /// What follows the mention of refused calls.
-  private let doubt: String
   private var mistakes: SortedMap<Mistake, String> = SortedMap()
-  /// The nodes that made each call which the supervisor refused.
-  private var refusals: SortedMap<String, [NodeID]> = SortedMap()
-
-  init(doubt: String = Remarks.doubt) {
-    self.doubt = doubt
-  }
+  private var refusals: RefusedCalls = RefusedCalls()
 
   mutating func note(_ mistake: Mistake, _ text: @autoclosure () -> String) {
     if mistakes[mistake] == nil { mistakes[mistake] = text() }
   }
 
   mutating func noteRefusal(of call: String, to node: NodeID) {
-    if refusals[call]?.contains(node) != true { refusals[call, default: []].append(node) }
+    refusals.add(call, to: node)
   }
 
   mutating func noteUnendedLine(_ text: String, of node: NodeID) {
@@ -34,19 +29,9 @@ struct Remarks: Sendable {
     )
   }
 
-  var sentences: [String] {
-    guard !refusals.isEmpty else { return Array(mistakes.values) }
-    let calls: [String] = refusals.map { call, nodes in
-      "\(call) (\(nodes.count == 1 ? "\(nodes[0])" : "\(nodes.count) nodes"))"
-    }
-    return mistakes.values + [
-      "The supervisor refused \(Sentence.list(calls)), which it does not simulate; \(doubt)"
-    ]
-  }
+  var sentences: [String] { mistakes.values + refusals.remarks(ending: Self.doubt) }
 
   /// What follows the mention of something that is not simulated.
-  static let doubt: String = "\(serverDoubt), and \(realTime)"
+  private static let doubt: String = "\(RefusedCalls.doubt), and \(realTime)"
   static let realTime: String = "--real-time runs the nodes without the supervisor"
-  /// Real servers have no real-time mode.
-  static let serverDoubt: String = "this verdict may be Orrery's fault"
 }

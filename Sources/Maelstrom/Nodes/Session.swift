@@ -1,4 +1,6 @@
 import Determinism
+import OrreryDrivers
+import OrreryServers
 import ProtocolKit
 import Supervisor
 

@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+import OrreryServers
 import ProtocolKit
 import Simulation
 

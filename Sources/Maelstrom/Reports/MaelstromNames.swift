@@ -1,3 +1,4 @@
+import OrreryDrivers
 import SystemKit
 
 /// The words that a command line can use.

@@ -2,6 +2,7 @@ import Checking
 import Determinism
 public import Exploration
 import Histories
+import OrreryDrivers
 import PropertyCheckers
 import ProtocolKit
 

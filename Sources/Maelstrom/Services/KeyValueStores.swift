@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryDrivers
 
 /// Values by the canonical text of their keys.
 typealias KeyValueState = SortedMap<String, JSON>

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryDrivers
 import ProtocolKit
 
 /// The machine that hosts Maelstrom's services; no fault reaches it.

@@ -1,0 +1,95 @@
+import Determinism
+import ProtocolKit
+import Simulation
+import Supervisor
+import Text
+
+/// The start of the cluster, which happens before the world's time zero, in an event loop without faults.
+///
+/// So faults and clients begin when all nodes are ready, and the times in a script, a story or a capsule do
+/// not depend on how long that takes.
+struct Boot {
+  private enum Occurrence {
+    case wake
+    case arrival(Segment)
+    case synced(Int)
+  }
+
+  private static let latency: Int64 = 200_000
+  private static let syncLatency: Int64 = 500_000
+  private static let startSpread: UInt64 = 50_000_000
+
+  private let cluster: Cluster
+  private let log: ClusterLog
+  private let verdicts: Verdicts
+  private var agenda: [(time: Int64, node: HostedNode, what: Occurrence)] = []
+  private var now: Int64 = 0
+
+  init(of cluster: Cluster, log: ClusterLog, verdicts: Verdicts) {
+    (self.cluster, self.log, self.verdicts) = (cluster, log, verdicts)
+  }
+
+  private var options: ServerOptions { cluster.options }
+
+  /// Runs until all servers and drivers are ready, or one has failed; returns how long that took.
+  mutating func run() -> Int64 {
+    while verdicts.failure == nil, let late = cluster.nodes.first(where: isAwaited) {
+      planStarts()
+      let next: Int? = agenda.indices.min { agenda[$0].time < agenda[$1].time }
+      guard let next, agenda[next].time <= options.patience.count else {
+        let limit: String = DurationText.format(options.patience)
+        verdicts.fail(
+          .starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)")
+        break
+      }
+      let (time, node, what) = agenda.remove(at: next)
+      now = time
+      happen(what, to: node)
+      agenda.removeAll { if case .wake = $0.what { $0.node === node } else { false } }
+      run(node)
+    }
+    for (_, node, what) in agenda { happen(what, to: node) }
+    for node in cluster.nodes where node.state == .stopped { node.state = .due(at: 0) }
+    return now
+  }
+
+  private mutating func planStarts() {
+    for node in cluster.nodes where node.state == .stopped && isAwaited(node) && mayStart(node) {
+      let draw: Draw = cluster.randomness.draw(.nodeChoice, 1 << 32 | UInt64(node.id.index))
+      node.state = .due(at: 0)
+      agenda.append((now + Int64(draw.below(Self.startSpread)), node, .wake))
+    }
+  }
+
+  /// A test program starts with the world.
+  private func isAwaited(_ node: HostedNode) -> Bool {
+    node.state != .ready && (!node.isClient || options.workload != nil)
+  }
+
+  private func mayStart(_ node: HostedNode) -> Bool {
+    let earlier: [NodeID] =
+      node.isClient
+      ? options.cluster.servers : node.program.after.map(options.cluster.nodes(of:)) ?? []
+    return earlier.allSatisfy { cluster[$0].state == .ready }
+  }
+
+  private func happen(_ what: Occurrence, to node: HostedNode) {
+    switch what {
+    case .wake: break
+    case .arrival(let segment): node.host.receive(segment, at: now)
+    case .synced(let number): node.host.finishSyncs(through: number)
+    }
+  }
+
+  private mutating func run(_ node: HostedNode) {
+    let activity: Cluster.Activity = cluster.run(node, at: now, wallClock: now + node.wallOffset)
+    for segment in activity.step.segments {
+      log.add(segmentOfBoot: segment, at: now)
+      agenda.append((now + Self.latency, cluster[segment.recipient], .arrival(segment)))
+    }
+    if let number = activity.step.sync {
+      agenda.append((now + Self.syncLatency, node, .synced(number)))
+    }
+    if let wake = activity.wake { agenda.append((wake, node, .wake)) }
+  }
+}

@@ -1,0 +1,67 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+
+/// What the world learns from the log lines of all nodes: their digest, marks, leaders and shapes.
+final class ClusterLog {
+  /// What keeps logs, files and traffic for the user; nil unless a command has asked for them.
+  let recording: ServerRecording?
+  /// Of all log lines, and of the traffic before time zero; every segment carries it into the run's digest.
+  private(set) var digest: Digest = Digest()
+  /// The node of each role that logged its `leader` line last.
+  private(set) var leaders: SortedMap<Int, NodeID> = SortedMap()
+  private var marks: [String] = []
+  /// What a nemesis has not been shown yet; nil unless one has asked.
+  private var shapes: [UInt64]?
+  private var hasHealed: Bool = false
+
+  init(recording: ServerRecording?) {
+    self.recording = recording
+  }
+
+  func add(_ line: String, of node: HostedNode, in role: Int, at now: Int64) {
+    node.log.add(line)
+    digest.absorb(line)
+    noteShape(of: line)
+    recording?.add(line, of: node.id.denseIndex, at: now)
+    let program: ServerProgram = node.program
+    if program.readyLine.map(line.has) == true { node.hasLoggedReadiness = true }
+    if program.leaderLine.map(line.has) == true { leaders[role] = node.id }
+    node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
+  }
+
+  /// Takes in a mark that an assertion has reached.
+  func add(mark: String, of node: HostedNode) {
+    node.marks.append(mark)
+    noteShape(of: mark)
+  }
+
+  /// No event of the world carries such a segment, so only this digest can tell of it.
+  func add(segmentOfBoot segment: Segment, at now: Int64) {
+    digest.absorb(UInt64(now), Digest(of: segment.payload).value)
+  }
+
+  /// Makes the marks of a node those of its present event; false if it has none.
+  func publishMarks(of node: HostedNode) -> Bool {
+    guard !node.marks.isEmpty else { return false }
+    (marks, node.marks) = (marks + node.marks, [])
+    return true
+  }
+
+  func takeMarks() -> [String] {
+    defer { marks = [] }
+    return marks
+  }
+
+  func takeShapes() -> [UInt64] {
+    defer { shapes = [] }
+    return shapes ?? []
+  }
+
+  /// No nemesis acts after the heal, so nobody would take the shapes.
+  func observeHeal() { hasHealed = true }
+
+  private func noteShape(of line: String) {
+    if !hasHealed { shapes?.append(LogShape.of(line)) }
+  }
+}

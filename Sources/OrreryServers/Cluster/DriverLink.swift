@@ -1,0 +1,50 @@
+import Histories
+import OrreryDrivers
+import ProtocolKit
+import Supervisor
+
+/// The stdin and stdout of a node's driver, in Maelstrom's envelope; message IDs go on through all of its lives.
+struct DriverLink {
+  /// What a line on stdout is.
+  enum Reading {
+    /// Libraries print to stdout, so a line that is no message belongs to the log.
+    case logLine
+    /// The body of the answer to the last request.
+    case reply(JSON)
+    /// A message that answers something else, as the rest of a sentence about the node.
+    case stray(String)
+  }
+
+  private let host: any ServerHost
+  private var messageID: Int64 = 0
+
+  init(to host: any ServerHost) {
+    self.host = host
+  }
+
+  /// Tells a driver that has started who it is, and which server to use.
+  mutating func initialize(as id: NodeID, with options: ServerOptions) {
+    let name = { (id: NodeID) -> JSON in .text(options.plan.names[id.denseIndex]) }
+    let fields: [(key: String, value: JSON)] = [
+      ("node_id", name(id)), ("node_ids", .list(options.servers.map(name))),
+      ("server", name(options.server(of: id))),
+      ("workload", .text(options.workload?.workload.rawValue ?? "")),
+    ]
+    send(.body("init", with: fields))
+  }
+
+  mutating func send(_ body: JSON) {
+    messageID += 1
+    let packet: Packet = Packet(
+      from: "c1", to: host.name, body: body.adding("msg_id", value: .integer(messageID)))
+    host.feed(packet.line(numbered: Int(messageID)))
+  }
+
+  func read(_ line: String) -> Reading {
+    guard let body = (try? JSON(parsing: line))?["body"], body.members != nil else {
+      return .logLine
+    }
+    guard body["in_reply_to"]?.integer != messageID else { return .reply(body) }
+    return .stray("wrote \(line.clipped(to: 200)), in which in_reply_to should be \(messageID)")
+  }
+}

@@ -1,0 +1,171 @@
+import Checking
+import Determinism
+import Histories
+import OrreryDrivers
+import PropertyCheckers
+import ProtocolKit
+import Scenarios
+import Simulation
+import Supervisor
+import SystemKit
+import Text
+
+/// A scenario of real servers: `system.options` and `clients`.
+struct ServerOptions: Sendable {
+  private struct Supervised: SupervisorOptions {
+    var switching: Ratio = Self.usualSwitching
+    var limits: ProgramLimits = ProgramLimits()
+  }
+
+  private(set) var cluster: ClusterShape
+  /// One for each role of the cluster, the clients last.
+  private(set) var programs: [ServerProgram] = []
+  private(set) var plan: HostPlan = HostPlan()
+  /// How long a server may take to be ready, and the cluster to serve again after the phases.
+  private(set) var patience: Nanoseconds = .seconds(30)
+  /// Nil if the clients are test programs.
+  private(set) var workload: WorkloadOptions?
+  /// What judges the history that a test program writes.
+  private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
+  /// The nodes over which the clients are spread.
+  private(set) var servers: [NodeID] = []
+  private(set) var chaos: Nanoseconds
+  /// When the quiet phase ends.
+  private(set) var end: LocalTime
+
+  init(of scenario: Scenario) throws(ScenarioError) {
+    (cluster, chaos) = (scenario.cluster, scenario.world.chaos)
+    end = LocalTime(nanoseconds: (chaos + scenario.world.quiet).count)
+    plan.names = (0..<cluster.nodeCount).map { NodeNaming.numbered.name(of: NodeID($0)) }
+    for role in scenario.system.roles
+    where !role.name.isIdentifier(besides: "-") || (plan.names + ["all"]).contains(role.name) {
+      throw role.value.failure(
+        "\"\(role.name)\" cannot name a role", hint: "use letters, digits and dashes, as in etcd")
+    }
+    let roles: [String] = scenario.system.roles.map(\.name)
+    guard let options = scenario.system.options else {
+      throw scenario.system.protocolValue.failure(
+        "real servers need a command for each role",
+        hint: "add options: { programs: { \(roles[0]): { command: [\"./start.sh\"] } } }")
+    }
+    var read: ServerOptions = self
+    let folder: String? = try options.object { (section) throws(ScenarioError) in
+      try read.read(options: &section, roles: roles)
+      return try section.optional("folder")?.string()
+    }
+    try scenario.clients.object { (section) throws(ScenarioError) in
+      try read.read(clients: &section, roles: roles)
+    }
+    self = read
+    findFolder(named: folder, beside: scenario.fileName)
+  }
+
+  private mutating func read(options section: inout StrictObject, roles: [String])
+    throws(ScenarioError)
+  {
+    let example: String = "{ \(roles[0]): { command: [\"./start.sh\"] } }"
+    programs = try section.required("programs", example: example).object {
+      (all) throws(ScenarioError) in
+      var programs: [ServerProgram] = []
+      for (place, role) in roles.enumerated() {
+        programs.append(
+          try all.required(role, example: #"{ command: ["./start.sh"] }"#).object {
+            (one) throws(ScenarioError) in
+            try ServerProgram(ofServer: &one, after: Array(roles[..<place]))
+          })
+      }
+      return programs
+    }
+    patience = try section.optional("ready_within")?.duration() ?? patience
+    plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
+    let names: String? = try section.optional("names")?.choice(
+      of: "model", among: ["ext4", "strict"])
+    plan.commitsNamesWithData = names != "strict"
+    var shared: Supervised = Supervised()
+    shared.limits.spin = Nanoseconds.seconds(10).count
+    try section.read([Supervised.switchingOption] + Supervised.limitOptions, into: &shared)
+    (plan.limits, plan.switching) = (shared.limits, shared.switchingPerMillion)
+  }
+
+  private mutating func read(clients section: inout StrictObject, roles: [String])
+    throws(ScenarioError)
+  {
+    let name: StrictValue? = section.optional("workload")
+    programs.append(try ServerProgram(ofClient: &section))
+    let role: StrictValue? = section.optional("servers")
+    let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
+    servers = cluster.nodes(of: try role?.choice(of: "role", among: used) ?? used[0])
+    guard let name else {
+      _ = try section.required("count")
+      if let value = section.optional("checker") { try read(checker: value) }
+      return
+    }
+    var options = WorkloadOptions(ofDrivers: try name.choice(of: "workload"))
+    let known = WorkloadOptions.known(to: options.workload)
+    try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)
+    workload = options
+  }
+
+  private mutating func read(checker value: StrictValue) throws(ScenarioError) {
+    let name: String = try value.string()
+    if let model = Models.named(name) {
+      checker = { (history) throws(SpecificationError) in Assessment(try model.check(history)) }
+    } else if let named = Checkers.named(name) {
+      checker = { (history) throws(SpecificationError) in try named.check(history) }
+    } else {
+      let hint: String? = Suggestion.hint(
+        for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
+      throw value.failure(
+        "unknown model or checker \"\(name)\"", hint: hint ?? "such as cas-register")
+    }
+  }
+
+  /// Takes the folder that has the most of the files which the scenario names.
+  ///
+  /// A capsule names the folder of its scenario, as seen from where it was made; it may have been moved since.
+  private mutating func findFolder(named folder: String?, beside file: String) {
+    let home: String = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    let named: [String] = folder.map { $0.hasPrefix("/") ? [$0] : [home + $0, $0] } ?? []
+    let words: [String] = programs.flatMap { $0.commands.joined() + $0.files.map { "./" + $0 } }
+    let plans: [HostPlan] = (named + [home, ""]).map { candidate in
+      var plan: HostPlan = plan
+      plan.folder = candidate.isEmpty ? "." : candidate
+      return plan
+    }.filter { $0.hasFolder }
+    let counts: [Int] = plans.map { words.count(where: $0.hasFile) }
+    plan = counts.max().flatMap(counts.firstIndex).map { plans[$0] } ?? plan
+  }
+
+  /// The place of a node's role.
+  func role(of node: NodeID) -> Int {
+    guard let place = cluster.roles.firstIndex(where: { $0.nodes.contains(node) }) else {
+      preconditionFailure("every node has a role")
+    }
+    return place
+  }
+
+  /// The server that a client is to use.
+  func server(of client: NodeID) -> NodeID {
+    servers[(client.denseIndex - cluster.serverCount) % servers.count]
+  }
+
+  /// What the programs of a node find in their environment, besides that of their role.
+  func variables(of node: NodeID) -> [ServerProgram.Pair] {
+    let name = { [plan] (node: NodeID) -> String in plan.names[node.denseIndex] }
+    let own: ClusterShape.Role = cluster.roles[role(of: node)]
+    var pairs: [(String, String)] = [
+      ("ORRERY_NODE", name(node)), ("ORRERY_ROLE", own.name),
+      ("ORRERY_INDEX", "\((own.nodes.firstIndex(of: node) ?? 0) + 1)"),
+      ("ORRERY_ADDRESS", Endpoint.text(of: Endpoint.address(ofNode: node.denseIndex))),
+      ("ORRERY_FOLDER", NodePaths.scenario), ("ANTITHESIS_SDK_LOCAL_OUTPUT", NodePaths.assertions),
+    ]
+    pairs += cluster.roles.map { role in
+      let suffix: String = role.name.uppercased().replacing("-", with: "_")
+      return ("ORRERY_NODES_\(suffix)", role.nodes.map(name).joined(separator: ","))
+    }
+    if cluster.clients.contains(node) {
+      pairs += [("ORRERY_SERVER", name(server(of: node))), ("ORRERY_HISTORY", NodePaths.history)]
+    }
+    return pairs.map { ServerProgram.Pair(name: $0, text: $1) }
+  }
+}

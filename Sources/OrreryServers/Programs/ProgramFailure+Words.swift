@@ -1,0 +1,45 @@
+import Determinism
+import Exploration
+package import ProtocolKit
+package import Supervisor
+import Text
+
+extension ProgramFailure {
+  /// How a finding tells it: the kind is the same for alike cases, and the detail follows the node's name.
+  package func words(under limits: ProgramLimits, place: String?) -> (kind: String, detail: String)
+  {
+    let spin: String = DurationText.format(Nanoseconds(limits.spin))
+    return switch self {
+    case .notStarted, .notAllowed: ("could not be started", description)
+    case .exited: ("exited", description)
+    case .killed: ("died of a signal", description)
+    case .spins:
+      (
+        "spins",
+        "computed for more than \(spin) without waiting (spin_limit)\(place.map { ", in \($0)" } ?? "")"
+      )
+    case .blocks: ("blocks outside the simulation", "\(self) for more than \(spin) (spin_limit)")
+    case .floodsOutput:
+      (
+        "floods its output",
+        "wrote more than \(limits.output) MiB, or \((limits.output << 20) / ProgramLimits.leastLineBytes) "
+          + "lines, in one second (output_mib)"
+      )
+    case .exceedsMemory:
+      ("uses too much memory", "used more than \(limits.memory) MiB (memory_mib)")
+    case .lostControl: ("could not be supervised", description)
+    case .exceedsThreads: ("has too many threads", description)
+    case .exceedsBuffers: ("buffers too much", description)
+    }
+  }
+}
+
+extension ProgramLimits {
+  /// What a program breaks that exceeds one of them.
+  package static var rule: Rule {
+    Rule(
+      ReplayObstacle.limitsProperty,
+      "a node stays within its limits on output, memory and computing",
+      because: "A node that spins, floods or grows without bound would keep the run from ending.")
+  }
+}
