@@ -5,6 +5,7 @@ import Testing
 
 @testable import Maelstrom
 @testable import OrreryDrivers
+@testable import OrreryServers
 
 @Suite struct ProtocolTests {
   @Test(arguments: [

@@ -1,6 +1,7 @@
 import Determinism
 package import Exploration
 package import Histories
+package import SystemKit
 
 extension History {
   /// The history of a set, with the final read that has the fewest acknowledged elements invoked last.

@@ -1,7 +1,7 @@
 package import Determinism
 package import Histories
-package import ProtocolKit
-package import Simulation
+import ProtocolKit
+import Simulation
 
 /// A message of Maelstrom's protocol.
 package struct Packet: WireMessage {

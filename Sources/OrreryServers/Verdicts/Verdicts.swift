@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Simulation
 import Supervisor
 
 /// What a run of real servers has shown about each rule: the violation, the evidence, waivers and doubts.
