@@ -143,6 +143,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
+      "OrreryExamples",
     ]
   ),
   (
@@ -284,7 +285,8 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "MaelstromTests",
     [
       "Maelstrom", "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration",
-      "OrreryPlatform", "ProtocolKit", "Histories", "Determinism",
+      "Scenarios", "Simulation", "Text", "OrreryPlatform", "ProtocolKit", "Histories",
+      "Determinism",
     ]
   ),
   ("TextTests", ["Text", "Determinism"]),
@@ -377,6 +379,7 @@ let familyTargets: [Target] = built.map {
 let otherTargets: [Target] = [
   // Valgrind 3.19, which counts instructions, cannot read a program with clang's DWARF 5 in it.
   .target(name: "CSupervisor", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
+  .target(name: "OrreryExamples", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
   .target(name: "OrreryHooks"),
   .executableTarget(
     name: "orrery",

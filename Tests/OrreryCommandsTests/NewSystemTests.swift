@@ -16,10 +16,10 @@ import Testing
     }
     #expect(
       SystemTemplate.files.map(\.path).sorted() == expected.sorted(),
-      "run scripts/embed-example")
+      "each file needs an entry in OrreryExamples.c")
     for file in SystemTemplate.files {
       let text = try String(contentsOf: Self.example.appending(path: file.path), encoding: .utf8)
-      #expect(file.text == text, "\(file.path): run scripts/embed-example")
+      #expect(file.text == text, "\(file.path)")
     }
   }
 

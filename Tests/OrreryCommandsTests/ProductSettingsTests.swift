@@ -161,7 +161,7 @@ import Text
   func `a template is its example, and its comments show the defaults`(path: String) throws {
     let text = try #require(ScenarioTemplate.all.first { $0.path == path }).text
     let example = Workbench.repository.appending(path: "examples/settings/\(path)")
-    #expect(try String(contentsOf: example, encoding: .utf8) == text, "run scripts/embed-example")
+    #expect(try String(contentsOf: example, encoding: .utf8) == text)
     #expect(text.split(separator: "\n").allSatisfy { $0.count <= 80 })
     let uncommented = text.replacing(/(?m)^( {6})\/\/ ("[^" ]+": )/) { $0.1 + $0.2 }
     #expect(uncommented != text)

@@ -7,6 +7,9 @@ struct SystemTemplate {
     let text: String
   }
 
+  /// Every file of the example.
+  static let files: [File] = File.all(below: exampleName)
+
   /// The name of the example, which every package takes its own in place of.
   private static let exampleName = "own-system"
   /// How the example finds orrery.

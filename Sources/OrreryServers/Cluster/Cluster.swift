@@ -4,7 +4,9 @@ import ProtocolKit
 import Simulation
 import Supervisor
 
-/// The nodes of one run: it installs, starts and runs their programs. Times are those of the programs' clocks.
+/// The nodes of one run: it installs, starts and runs their programs.
+///
+/// Times are those of the programs' clocks.
 final class Cluster {
   /// What a node did, besides what the log and the verdicts have taken note of.
   struct Activity {
@@ -20,7 +22,7 @@ final class Cluster {
   let randomness: Randomness
   /// Empty if the hosts could not be made.
   private(set) var nodes: [HostedNode] = []
-  /// How long the boot took: the programs' clocks are that far ahead of the world's. Nil until it is over.
+  /// How long the boot took, once it is over: the programs' clocks are that far ahead of the world's.
   private(set) var lead: Int64?
   private let log: ClusterLog
   private let verdicts: Verdicts

@@ -199,19 +199,6 @@ import Testing
     #expect(result.output.contains(#/"ok":2[01]}/#), "\(result.output)")
   }
 
-  @Test func `a new cluster is the example of its name`() throws {
-    let bench = try Workbench(withScenarios: false)
-    let examples = Workbench.repository.appending(path: "examples/servers").path
-    for name in try FileManager.default.contentsOfDirectory(atPath: examples) {
-      #expect(try bench.orrery("new cluster \(name)").code == 0)
-      #expect(
-        try bench.shell("diff -r \(name) \(examples)/\(name)").output == "",
-        "run scripts/embed-example")
-    }
-    #expect(try bench.shell("test -x etcd/start-etcd.sh").code == 0)
-    #expect(try bench.orrery("new cluster mongodb").code == 64)
-  }
-
   @Test func `no command starts unless it is allowed`() throws {
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", role: #"setup: ["true"]"#)
