@@ -27,7 +27,8 @@ import Text
 
   /// Its command is not allowed, so the run starts no process.
   private static let scenario = """
-    { orrery: 1, name: "s", clients: { workload: "echo", count: 1 }, phases: { chaos: "1s", quiet: "10s" },
+    { orrery: 1, name: "s", summary: "Echo.",
+      clients: { workload: "echo", count: 1 }, phases: { chaos: "1s", quiet: "10s" },
       system: { protocol: "maelstrom", roles: { server: 1 }, options: { command: ["./none"] } } }
     """
 }
