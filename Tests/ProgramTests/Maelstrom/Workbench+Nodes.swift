@@ -4,6 +4,7 @@ import Testing
 /// The nodes in `Tests/Nodes`, which need Python.
 extension Workbench {
   static let python = "/usr/bin/python3"
+  static let nodes = repository.appending(path: "Tests/Nodes")
   static let machineCan = repository.appending(path: "scripts/machine-can").path
   static let canSupervise = can("supervise")
 
@@ -18,10 +19,10 @@ extension Workbench {
   /// A workbench with the nodes in its folder.
   static func withNodes() throws -> Workbench {
     let bench = try Workbench(withScenarios: false)
-    for name in ["echo.py", "store.py", "no_ptrace.py", "probe.py", "sockets.py", "hosted.py"] {
+    for name in try FileManager.default.contentsOfDirectory(atPath: nodes.path)
+    where name.hasSuffix(".py") {
       try FileManager.default.copyItem(
-        at: repository.appending(path: "Tests/Nodes/\(name)"),
-        to: bench.folder.appending(path: name))
+        at: nodes.appending(path: name), to: bench.folder.appending(path: name))
     }
     return bench
   }
