@@ -67,6 +67,16 @@ def writes(syncs):
             time.sleep(0.1)
 
 
+def names(synced):
+    """Makes a file and then twenty more, syncs the first or its directory, and says which it finds at its start."""
+    print("found", *sorted(os.listdir()))
+    if not os.listdir():
+        for number in range(21):
+            open(f"{number:02}", "w").close()
+        os.fsync(os.open(synced, os.O_RDONLY))
+    idle()
+
+
 def checks_file():
     assert open("data").read() == "data", "corrupt"
     idle()

@@ -1,56 +1,20 @@
 #!/usr/bin/env python3
-"""Makes the calls that the supervisor simulates, and prints on stderr what came of each probe.
-
-With the argument `native` it then ends; otherwise it goes on as an echo node. No result depends on how long a
-call takes, so the lines must be the same with and without the supervisor.
-"""
+"""Probes of timers, signals, locks and pipes, for a Maelstrom node."""
 import ctypes
-import errno
 import fcntl
-import json
 import os
 import select
 import signal
 import socket
 import struct
-import sys
 import threading
 import time
 
-libc = ctypes.CDLL(None, use_errno=True)
-MS = 1_000_000
-probes = []
-
-
-def probe(function):
-    probes.append(function)
-    return function
-
-
-def call(number, *arguments):
-    result = libc.syscall(number, *(ctypes.c_long(a) if isinstance(a, int) else a for a in arguments))
-    return errno.errorcode[ctypes.get_errno()] if result < 0 else result
-
-
-def attempt(function, *arguments):
-    try:
-        return function(*arguments)
-    except OSError as error:
-        return errno.errorcode[error.errno]
-
-
-def later(function, *arguments):
-    thread = threading.Timer(0.03, function, arguments)
-    thread.start()
-    return thread
+from probing import MS, attempt, call, echo, later, libc, mask, probe, report
 
 
 def setting(value, interval=0):
     return struct.pack("4q", *divmod(interval, 10**9), *divmod(value, 10**9))
-
-
-def mask(number):
-    return struct.pack("Q", 1 << number - 1)
 
 
 def is_ready(descriptor, timeout=0):
@@ -264,11 +228,5 @@ def short_write():
     return count < 200_000
 
 
-for function in probes:
-    print("probe", function.__name__, json.dumps(function()), file=sys.stderr, flush=True)
-print("probe count", len(probes), file=sys.stderr, flush=True)
-for line in [] if sys.argv[1:] == ["native"] else sys.stdin:
-    message = json.loads(line)
-    body = message["body"]
-    body.update(type=body["type"] + "_ok", in_reply_to=body.pop("msg_id"))
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+report()
+echo()

@@ -11,16 +11,9 @@ import termios
 import threading
 import time
 
-probes = []
-probe = probes.append
+from probing import attempt, call, probe, report, room
+
 ALL = select.POLLIN | select.POLLOUT | select.POLLRDHUP
-
-
-def attempt(call, *arguments):
-    try:
-        return call(*arguments)
-    except OSError as error:
-        return errno.errorcode.get(error.errno)
 
 
 def events(sock):
@@ -269,6 +262,14 @@ def files():
     return seen + [os.stat("script").st_nlink]
 
 
-for function in probes:
-    print("probe", function.__name__, function(), flush=True)
-print("probe count", len(probes), flush=True)
+@probe
+def older_forms_of_calls():
+    server, name, length = listener(), room("16x"), room("i", 16)
+    sock, epoll = socket.create_connection(server.getsockname()), call("epoll_create", 1)
+    peer = call("accept", server.fileno(), name, length)
+    seen = [struct.unpack("!2xH12x", name)[0] == sock.getsockname()[1], length.raw, call("epoll_create", 0)]
+    seen += [call("epoll_ctl", epoll, 1, peer, struct.pack("=IQ", select.EPOLLIN, 5)), sock.send(b"x")]
+    return seen + [call("epoll_wait", epoll, name, 1, -1), name.raw[:12], sock.getpeername() == server.getsockname()]
+
+
+report()

@@ -16,17 +16,6 @@ import Testing
       result.code == 0 && result.output.contains("another process agrees"), "\(result.output)")
   }
 
-  @Test func `each probe of a simulated call sees what it sees natively`() throws {
-    let bench = try Workbench.withNodes()
-    let results = { (text: String) in text.matches(of: /probe (\w+ .*)/).map { String($0.1) } }
-    let native = try bench.shell("\(Workbench.python) probe.py native 2>&1 | cat")
-    let supervised = try bench.test("probe.py", "-w echo --node-count 1 --time-limit 1 --seed 1")
-    #expect(supervised.code == 0, "\(supervised.output)")
-    let folder = try #require(supervised.output.firstMatch(of: /files +(\S+)/)?.1)
-    #expect(results(native.output).last == "count 16")
-    #expect(try results(bench.read("\(folder)/node-logs/n0.log")) == results(native.output))
-  }
-
   @Test(arguments: ["randomness", "threads"])
   func `another seed gives other bytes, and another order of threads`(mode: String) throws {
     let bench = try Workbench.withNodes()

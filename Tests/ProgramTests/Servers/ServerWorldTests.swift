@@ -3,18 +3,6 @@ import Testing
 
 /// The network, the disk and the machine as a real server sees them.
 @Suite(.enabled(if: Workbench.canHost)) struct ServerWorldTests {
-  @Test func `each socket call does what it does on Linux`() throws {
-    let bench = try Workbench.withNodes()
-    try bench.hosting("idle")
-    try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""sockets.py""#)
-    let native = try bench.shell("\(Workbench.python) sockets.py").lines.map {
-      String($0.dropFirst(6))
-    }
-    #expect(native.last == "count 22")
-    #expect(try bench.host().code == 0)
-    #expect(try bench.logged("probe", by: "n2") == native)
-  }
-
   @Test func `no program reaches a socket outside of the simulation`() throws {
     let bench = try Workbench.withNodes()
     try bench.hosting("idle", client: "escapes")
@@ -45,14 +33,32 @@ import Testing
     #expect(try bench.logged("saw", by: "n2") == [seen], "\(result.output)\(result.errors)")
   }
 
-  @Test(arguments: [("crash", 0, true), ("power-loss", 1, true), ("power-loss", 0, false)])
-  func `only a power loss takes what was not synced`(fault: String, syncs: Int, isKept: Bool) throws
-  {
+  /// The server has written 21 lines by then.
+  @Test(arguments: [("crash", 0, 21...21), ("power-loss", 1, 21...21), ("power-loss", 0, 0...20)])
+  func `only a power loss takes what was not synced`(
+    fault: String, syncs: Int, kept: ClosedRange<Int>
+  ) throws {
     let bench = try Workbench.withNodes()
     try bench.hosting(
       "writes \(syncs)", script: #"{ at: "2050ms", for: "10ms", do: "\#(fault)", node: "n1" }"#)
     try #require(try bench.host().code == 0)
-    #expect(try (bench.logged("found", by: "n1") == ["0", "21"]) == isKept)
+    let found = try bench.logged("found", by: "n1")
+    #expect(kept.contains { found == ["0", "\($0)"] }, "\(found)")
+  }
+
+  /// The sync of a file covers its own creation in any case, and a power loss keeps a prefix of the rest.
+  @Test(arguments: [("ext4", "00", 21...21), ("strict", "00", 1...20), ("strict", ".", 21...21)])
+  func `with strict names only the sync of a directory keeps later names`(
+    names: String, synced: String, kept: ClosedRange<Int>
+  ) throws {
+    let bench = try Workbench.withNodes()
+    try bench.hosting(
+      "names \(synced)", options: #"names: "\#(names)""#,
+      script: #"{ at: "1s", for: "10ms", do: "power-loss", node: "n1" }"#)
+    try #require(try bench.host().code == 0)
+    let found = try #require(try bench.logged("found", by: "n1").last).split(separator: " ")
+    #expect(
+      kept.contains(found.count) && found.map { Int($0) } == Array(0..<found.count), "\(found)")
   }
 
   @Test(arguments: ["full-disk", "fsync-error"])

@@ -1,0 +1,180 @@
+"""Probes of files, names and the machine, for a real server."""
+import mmap
+import os
+import socket
+import stat
+import struct
+
+from probing import AT_FDCWD, attempt, call, probe, report, room, vectors
+
+
+def make(name, data=b"", flags=os.O_RDWR):
+    file = os.open(name, os.O_CREAT | os.O_EXCL | flags, 0o600)
+    os.write(file, data)
+    return file
+
+
+def contents(name):
+    with open(name, "rb") as file:
+        return file.read()
+
+
+def folder(name):
+    os.mkdir(name)
+    return os.open(name, os.O_DIRECTORY)
+
+
+@probe
+def writes_at_offsets():
+    file, parts = make("offsets", b"0123"), [room("2s", b"ab"), room("1s", b"c")]
+    seen = [call("pwrite64", file, b"xy", 2, 6), call("pwritev", file, vectors(*parts), 2, 1, 0)]
+    seen += [call("pwritev2", file, vectors(*parts), 2, offset, 0, 0) for offset in (9, -1)]
+    seen += [call("pwrite64", file, b"x", 1, -1), call("pwrite64", os.pipe()[1], b"x", 1, 0)]
+    for flags in (os.O_WRONLY | os.O_APPEND, os.O_WRONLY | os.O_DSYNC, os.O_RDONLY):
+        seen.append(call("pwrite64", os.open("offsets", flags), b"!", 1, 0))
+    return seen + [os.lseek(file, 0, os.SEEK_CUR), contents("offsets")]
+
+
+@probe
+def sizes():
+    file, seen = make("sized", b"012345"), []
+    for change in (("ftruncate", file, 4), ("truncate", b"sized", 5), ("fallocate", file, 0, 4, 3),
+                   ("fallocate", file, 0, 0, 2), ("fallocate", file, 1, 0, 99), ("fallocate", file, 0, 0, 0),
+                   ("ftruncate", file, -1), ("truncate", b"absent", 0), ("truncate", b".", 0),
+                   ("ftruncate", os.open("sized", os.O_RDONLY), 0)):
+        seen.append((call(*change), contents("sized")))
+    return seen
+
+
+@probe
+def syncs():
+    file, seen = make("synced", b"x"), []
+    for target in (file, os.open(".", os.O_DIRECTORY), os.pipe()[0], 999):
+        seen += [attempt(os.fsync, target), attempt(os.fdatasync, target)]
+    return seen + [call("sync_file_range", file, 0, 0, 2), call("syncfs", file), call("sync")]
+
+
+@probe
+def shared_mapping():
+    file = make("mapped", b"abcd")
+    with mmap.mmap(file, 4) as mapping:
+        mapping[0:1] = b"X"
+        os.pwrite(file, b"Y", 3)
+        return [mapping[:], contents("mapped"), attempt(mmap.mmap, os.open("mapped", os.O_RDONLY), 4)]
+
+
+@probe
+def creation():
+    seen = [os.write(call("creat", b"created", 0o600), b"old"), os.write(call("creat", b"created", 0o600), b"n")]
+    seen += [contents("created"), call("creat", b"absent/file", 0o600), call("creat", b".", 0o600)]
+    return seen + [attempt(make, "created"), oct(os.stat("created").st_mode)]
+
+
+@probe
+def directories():
+    outer = folder("outer")
+    seen = [call("mkdir", b"outer/a", 0o700), call("mkdirat", outer, b"b", 0o700), call("mkdirat", outer, b"a", 0o700)]
+    seen += [call("mkdir", b"absent/a", 0o700), call("rmdir", b"outer"), call("unlinkat", outer, b"a", 0)]
+    seen += [sorted(os.listdir("outer")), call("unlinkat", outer, b"a", 0x200), call("rmdir", b"outer/b")]
+    return seen + [call("rmdir", b"outer/b"), os.listdir("outer")]
+
+
+@probe
+def hard_links():
+    links, file = folder("links"), make("links/a", b"text")
+    seen = [call("link", b"links/a", b"links/b"), call("linkat", links, b"b", links, b"c", 0), os.fstat(file).st_nlink]
+    seen += [call("link", b"links/a", b"links/c"), call("unlink", b"links/a"), call("unlinkat", links, b"b", 0)]
+    seen += [call("unlink", b"links/a"), os.fstat(file).st_nlink, contents("links/c")]
+    return seen + [os.stat("links/c").st_ino == os.fstat(file).st_ino]
+
+
+@probe
+def symbolic_links():
+    links, target = folder("symbols"), room("8x")
+    make("symbols/file", b"text")
+    seen = [call("symlink", b"file", b"symbols/a"), call("symlinkat", b"a", links, b"b"), contents("symbols/b")]
+    seen += [call("symlink", b"file", b"symbols/b"), call("readlink", b"symbols/a", target, 3), target.raw]
+    seen += [call("readlinkat", links, b"b", target, 8), target.raw, call("readlink", b"symbols/file", target, 8)]
+    return seen + [os.readlink("/proc/self/cwd") == os.getcwd()]
+
+
+@probe
+def renames():
+    names = folder("names")
+    for name in "abc":
+        make(f"names/{name}", name.encode())
+    seen = [call("rename", b"names/a", b"names/b"), call("renameat", names, b"b", names, b"d")]
+    seen += [call("renameat2", names, b"c", names, new, 1) for new in (b"d", b"e")]
+    seen += [call("rename", b"names/a", b"names/f"), call("rename", b"names", b"names/below")]
+    return seen + [[(name, contents(f"names/{name}")) for name in sorted(os.listdir("names"))]]
+
+
+@probe
+def file_status():
+    file, seen, identities = make("status", bytes(700)), [], set()
+    os.symlink("status", "status-link")
+    for name, *arguments in (("stat", b"status-link"), ("lstat", b"status-link"), ("fstat", file),
+                             ("newfstatat", AT_FDCWD, b"status"), ("stat", b"absent")):
+        status = room()
+        seen.append(call(name, *arguments, status, 0))
+        device, inode, links, mode, user, size = struct.unpack_from("3Q2I16xq", status)
+        seen.append((links, oct(mode), size, not links or user == os.geteuid()))
+        identities.add((device, inode))
+    return seen + [len(identities), stat.S_ISDIR(os.stat(".").st_mode)]
+
+
+@probe
+def file_times():
+    file, omitted = make("timed"), (1 << 30) - 2
+    seen = [call("utimensat", AT_FDCWD, b"timed", struct.pack("4q", 5, 0, 7, 0), 0), os.stat("timed").st_mtime]
+    seen += [call("utimensat", file, 0, struct.pack("4q", 9, 0, 9, omitted), 0), os.stat("timed").st_mtime]
+    seen += [call("utimensat", file, 0, 0, 0), os.stat("timed").st_mtime > 10**9]
+    return seen + [call("utimensat", AT_FDCWD, b"absent", 0, 0)]
+
+
+@probe
+def file_system_status():
+    seen = []
+    for name, target in (("statfs", b"."), ("fstatfs", os.open(".", os.O_RDONLY))):
+        facts = room()
+        seen.append(call(name, target, facts))
+        size, blocks, free, available, longest_name = struct.unpack_from("8x4q24xq", facts)
+        seen += [size % 512, 0 < available <= free <= blocks, longest_name]
+    return seen + [call("statfs", b"absent", room()), call("fstatfs", 999, room())]
+
+
+@probe
+def listing():
+    listed, entries, buffer = folder("listed"), [], room("64x")
+    file = make("listed/file")
+    os.mkdir("listed/folder")
+    os.symlink("file", "listed/a-link-with-a-long-name")
+    seen = [call("getdents64", os.open("listed", os.O_RDONLY), buffer, 8), call("getdents64", file, buffer, 64)]
+    while count := call("getdents64", listed, buffer, 64):
+        records = buffer[:count]
+        while records:
+            inode, length = struct.unpack_from("Q8xH", records)
+            name, records = records[19:length].split(b"\0")[0], records[length:]
+            entries.append((name, length, name != b"file" or inode == os.fstat(file).st_ino))
+    return seen + sorted(entries)
+
+
+@probe
+def kernel_and_groups():
+    system, groups = os.uname(), room("4096x")
+    seen = [system.sysname, system.machine, system.nodename == socket.gethostname(), system.release[0].isdigit()]
+    return seen + [call("getgroups", 0, 0) == call("getgroups", 1024, groups)]
+
+
+@probe
+def calls_that_a_kernel_may_lack():
+    """Each gives the error that its arguments deserve, or says that it does not exist."""
+    return [
+        call("statx", AT_FDCWD, b"absent", 0, 0, room()) in ("ENOENT", "ENOSYS"),
+        call("openat2", AT_FDCWD, b"absent", bytes(24), 24) in ("ENOENT", "ENOSYS"),
+        call("io_setup", 0, room()) in ("EINVAL", "ENOSYS"),
+        call("sendmmsg", 999, room(), 1, 0) in ("EBADF", "ENOSYS"),
+        call("recvmmsg", 999, room(), 1, 0, 0) in ("EBADF", "ENOSYS")]
+
+
+report()
