@@ -20,7 +20,7 @@ import Text
     )
     .run(seed: 1, recording: .events)
     let log = MaelstromLog(record)
-    #expect(log.standardErrors.map(\.node) == ["n0"])
+    #expect(log.standardErrors.map(\.text) == [""])
     #expect(log.lines(ofStandardError: true, sends: false, receipts: false) == [])
     #expect(MaelstromResults(record, isReplayable: true).figures.map(\.label) == ["messages"])
   }
