@@ -61,8 +61,8 @@ import Testing
 
   @Test func `no source has a copy of an example`() throws {
     let sources = Workbench.repository.appending(path: "Sources").path
-    // The longest line of each file stands for it.
-    let longest = "length > length(line) { line = $0 } END { print line }"
+    // The longest line of each file stands for it; a short one could be anywhere by chance.
+    let longest = "length > length(line) { line = $0 } END { if (length(line) > 40) print line }"
     let search = try bench.shell(
       """
       cd '\(Self.examples)' && for file in servers/*/*.* settings/*.json5; do awk '\(longest)' $file; done \
