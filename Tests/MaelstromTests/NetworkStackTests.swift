@@ -1,5 +1,6 @@
 #if os(Linux) && arch(x86_64)
   import Determinism
+  import Foundation
   import Testing
 
   @testable import Supervisor
@@ -50,7 +51,8 @@
       var link = Link(randomness: Randomness(seed: seed), trouble: 20)
       let (listener, client) = link.connect()
       let pattern = (0..<251).map { UInt8($0) }
-      let data = Array(repeatElement(pattern, count: 10_000).joined())
+      // A debug build is slow at anything that goes byte by byte.
+      let data: [UInt8] = (0..<10_000).reduce(into: []) { data, _ in data += pattern }
       let sender = try #require(client.connection)
       var (written, received) = (0, [UInt8]())
       repeat {
@@ -65,7 +67,7 @@
           reader.consume(reader.incoming.count)
         }
       } while link.step()
-      #expect(received.count == data.count && received.elementsEqual(data))
+      #expect(received.count == data.count && Data(received) == Data(data))
       #expect(listener.waiting.map(\.hasFin) == [true] && sender.error == 0)
     }
 

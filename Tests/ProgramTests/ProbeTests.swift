@@ -35,6 +35,8 @@ struct ProbeTests {
   // A file runs once in each way, for all its probes.
   private static let ofNodes = logs(of: Probe.filesOfNodes) { bench, file in
     let result = try bench.test(file, "-w echo --node-count 1 --time-limit 1 --seed 1")
+    // Where supervision fails, Orrery runs the node natively, which would agree with anything.
+    try #require(!result.output.contains("real time"), "\(result.output)")
     let folder = try #require(result.output.firstMatch(of: /files +(\S+)/)?.1, "\(result.errors)")
     return (result, try bench.read("\(folder)/node-logs/n0.log"))
   }
