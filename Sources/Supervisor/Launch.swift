@@ -24,6 +24,9 @@ package struct Launch: Sendable {
   /// The program's working directory.
   package let directory: String
   package let limits: ProgramLimits
+  /// The name of its node in the call log.
+  package var node: String = ""
+  var isSetup: Bool = false
   /// What differs for a real server, whose paths are those of its sandbox: variables, and the use of stdout.
   var server: (environment: [String], replies: Bool)?
 

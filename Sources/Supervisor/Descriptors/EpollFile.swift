@@ -4,12 +4,6 @@ import OrreryPlatform
 
 /// An epoll instance of a real server: we watch the sockets, and the kernel watches all other files.
 final class EpollFile: SimulatedFile, @unchecked Sendable {
-  /// `epoll_event`, which has no padding on x86-64.
-  struct Event: BitwiseCopyable {
-    var mask: UInt32
-    var data: (UInt32, UInt32)
-  }
-
   /// What is watched; neither keeps a file open, so an interest ends with the file's last descriptor.
   enum Source: @unchecked Sendable {
     case socket(Socket)
@@ -44,7 +38,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
 
   struct Interest: Sendable {
     let source: Source
-    var event: Event
+    var event: EpollEvent
     /// The `changes` of the socket when it was last reported.
     var seen: Int?
     var isArmed: Bool = true
@@ -85,20 +79,20 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
   }
 
   /// What `epoll_wait` returns now.
-  func take(atMost limit: Int) -> [Event] {
+  func take(atMost limit: Int) -> [EpollEvent] {
     var ordered: [Int32] = []
     for (number, interest) in interests where pending(interest) != 0 { ordered.append(number) }
     if let start = ordered.firstIndex(where: { $0 > lastReported }), start > 0 {
       ordered = Array(ordered[start...] + ordered[..<start])
     }
     // The kernel's come first: they are few, such as the pipe that wakes an event loop.
-    var found = [Event](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
+    var found = [EpollEvent](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
       let address = Int(bitPattern: buffer.baseAddress)
       count = max(0, Kernel.epollWait(Int(copy.number), address, min(limit, 64), 0))
     }
     for number in ordered.prefix(limit - found.count) {
       var interest: Interest = interests[existing: number]
-      found.append(Event(mask: pending(interest), data: interest.event.data))
+      found.append(EpollEvent(mask: pending(interest), data: interest.event.data))
       if case .socket(let socket) = interest.source { interest.seen = socket.changes }
       interest.isArmed = interest.event.mask & Self.oneShot == 0
       (interests[number], lastReported) = (interest, number)

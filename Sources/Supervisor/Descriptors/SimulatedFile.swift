@@ -20,9 +20,6 @@ extension ReadableFile {
 ///
 /// It is readable exactly when the file is, so that poll and the kernel's epoll need to know nothing more.
 final class Placeholder {
-  /// `eventfd2`, whose flags are those of `timerfd_create` and `signalfd4`.
-  static let creatingCall: Int = 290
-
   let copy: Descriptor
   private(set) var isReadable: Bool = false
 

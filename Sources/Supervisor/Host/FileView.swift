@@ -41,10 +41,9 @@ final class FileView {
     return (FileTree.link(at: link) ?? "") + (path.isEmpty ? "" : "/\(path)")
   }
 
-  /// The absolute path in an argument of a call, which may follow the descriptor of its directory.
-  func path(at place: Int, besideFolder: Bool = false, for thread: TracedThread) -> String? {
-    let folder: Int32 = besideFolder ? thread.registers.integer(place - 1) : AT_FDCWD
-    return thread.string(at: thread.registers[place]).map { whole($0, in: folder, for: thread) }
+  /// The absolute path that a call names; nil if it cannot be read.
+  func whole(_ path: PathArgument, for thread: TracedThread) -> String? {
+    thread.string(at: path.text).map { whole($0, in: path.folder, for: thread) }
   }
 
   /// A descriptor that only names the file at a path.

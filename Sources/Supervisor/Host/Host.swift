@@ -63,7 +63,7 @@ final class Host: ServerHost {
   }
 
   private func isMapped(_ name: String) -> Bool {
-    program?.processes.contains { process in
+    program?.kernel.table.processes.contains { process in
       !process.hasEnded
         && ProcessFile("maps", of: process.identifier).sharesForWriting(
           "\(NodePaths.directory)/\(name)")
@@ -102,6 +102,7 @@ final class Host: ServerHost {
       plan.hasFile($0) ? "\(NodePaths.scenario)/\($0.trimmingPrefix("./"))" : $0
     }
     var launch = Launch(command: words, directory: NodePaths.directory, limits: plan.limits)
+    (launch.node, launch.isSetup) = (name, command.isSetup)
     let own: [String] = [
       "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
     ]
@@ -133,7 +134,7 @@ final class Host: ServerHost {
   }
 
   private func wakeProgram() {
-    program?.hasChanged = true
+    program?.kernel.scheduler.noteChange()
     programWake = 0
   }
 

@@ -39,6 +39,7 @@ package struct ServerCommand: Hashable, Sendable {
   package let environment: [String]
   /// Whether stdout carries replies; otherwise it is a log like stderr.
   package let replies: Bool
+  var isSetup: Bool = false
 
   package init(written: [String], words: [String], environment: [String], replies: Bool) {
     (self.written, self.words) = (written, words)

@@ -9,8 +9,8 @@ package final class ServerRecording: @unchecked Sendable {
 
   /// Their directories last as long as they do.
   package var hosts: [any ServerHost] = []
-  /// The time of the programs' clocks at which the world began.
-  package var lead: Int64 = 0
+  /// The time of the programs' clocks at which the world began; nil while the cluster starts.
+  package var lead: Int64?
   private var lines: [(place: Int, time: Int64, text: String)] = []
   private var capture: PacketCapture?
 
@@ -42,11 +42,8 @@ package final class ServerRecording: @unchecked Sendable {
 
   /// The log of the node at a place, with the seconds of the run before each line.
   package func log(of place: Int) -> String {
-    lines.filter { $0.place == place }.map { _, time, text in
-      let micro: UInt64 = (time - lead).magnitude / 1_000
-      let fraction: Substring = "\(1_000_000 + micro % 1_000_000)".dropFirst()
-      return "\(time < lead ? "-" : "")\(micro / 1_000_000).\(fraction) \(text)\n"
-    }.joined()
+    lines.filter { $0.place == place }
+      .map { "\(CallLog.seconds(of: $0.time - (lead ?? 0))) \($0.text)\n" }.joined()
   }
 
   /// The history that its test program has written.

@@ -44,7 +44,9 @@ package final class SetupResult: @unchecked Sendable {
       let host: any ServerHost = try recipe.plan.makeHosts(users: users, seed: 0)[recipe.node]
       self.host = host
       _ = host.install(recipe.plan.copies(of: recipe.files))
-      try host.start(recipe.command, seed: UInt64(recipe.node))
+      var command: ServerCommand = recipe.command
+      command.isSetup = true
+      try host.start(command, seed: UInt64(recipe.node))
       defer { host.stop() }
       try run(host)
     } catch {

@@ -15,16 +15,11 @@ final class TracedProcess {
   let hasFilter: Bool
   /// Nil once it has ended, like the handle: a zombie must not cost us descriptors.
   private(set) var memory: MemoryGauge?
-  var hasHadSignal: Bool = false
-  /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
-  var alarm: (deadline: Int64, interval: Int64)?
   /// Where its vDSO reads the time; see `ProgramImage`.
-  var clockAddress: Int?
+  var clockAddress: Pointer<ProgramImage.ClockWords>?
   var publishedTime: (now: Int64, offset: Int64)?
-  /// The code and the sender of the latest signal of each number that we have sent for the program.
-  var origins: [Int32: (code: Int32, sender: pid_t)] = [:]
-  var timers: SortedMap<Int32, SignalTimer> = SortedMap()
-  var timerCount: Int32 = 0
+  var signals: SignalDelivery.Memory = SignalDelivery.Memory()
+  var timers: ProcessTimers = ProcessTimers()
   var files: DescriptorTable
   private var handle: Descriptor?
 
@@ -45,7 +40,7 @@ final class TracedProcess {
   func forgetImage() {
     let closed: [Int32] = files.simulated.keys.filter { (try? copy(of: $0)) == nil }
     files.close(where: closed.contains)
-    timers.removeAll()
+    timers.forgetImage()
   }
 
   /// Whether it is another process, or was started by that one or by its descendants.

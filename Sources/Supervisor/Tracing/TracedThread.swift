@@ -8,15 +8,14 @@ final class TracedThread {
     case nothing
     /// A descriptor may have become ready, or a process has ended.
     case change
-    /// Waiters on one word are woken in the order of their tickets.
-    case futex(address: Int, mask: UInt32, ticket: Int)
+    case futex(FutexQueues.Waiter)
     /// The child of `vfork` calls exec or ends.
     case vfork(child: pid_t)
   }
 
   /// What the supervisor remembers about a call while the thread is held in it.
   struct Call {
-    let kind: SystemCall
+    let row: SystemCall
     /// Whether it has been held before.
     var hasWaited: Bool = false
     var deadline: Int64?
@@ -64,6 +63,9 @@ final class TracedThread {
     virtualIdentifier = virtual ?? process.virtualIdentifier
   }
 
+  /// Whether it is about to make a certain call, or held in it.
+  func isIn(_ other: Kernel) -> Bool { call?.row.number == other.rawValue }
+
   /// The signals that it could take now if it did not block them.
   var pendingSignals: UInt64 {
     ProcessFile("status", of: identifier).signalSets(["SigPnd", "ShdPnd"]).reduce(0, |)
@@ -85,7 +87,7 @@ final class TracedThread {
     case .execute: return
     case .rewrite(let call, let arguments, let finish):
       sequel = Sequel(original: registers, finish: finish)
-      registers.call = call ?? registers.call
+      registers.call = call?.rawValue ?? registers.call
       for (place, value) in arguments { registers[place] = value }
     case .answer(let result): (registers.call, registers.result) = (-1, result)
     case .interrupt(let restartsAlways):
@@ -108,20 +110,21 @@ final class TracedThread {
     transferRegisters(.setRegisters)
   }
 
-  func trace(_ request: TraceRequest, data: Int = 0) {
-    Kernel.ptrace(request.rawValue, Int(identifier), 0, data)
+  @discardableResult
+  func trace(_ request: TraceRequest, address: Int = 0, data: Int = 0) -> Int {
+    Kernel.ptrace(request.rawValue, Int(identifier), address, data)
   }
 
   /// Copies the registers from the thread, or to it.
   func transferRegisters(_ request: TraceRequest) {
-    withUnsafeMutablePointer(to: &registers) { trace(request, data: Int(bitPattern: $0)) }
+    withUnsafeMutablePointer(to: &registers) { _ = trace(request, data: Int(bitPattern: $0)) }
   }
 
   /// Whether a stop at a call is at its beginning.
   var isEnteringCall: Bool {
     var kind: UInt8 = 0
     withUnsafeMutablePointer(to: &kind) {
-      _ = Kernel.ptrace(TraceRequest.getCallInfo.rawValue, Int(identifier), 1, Int(bitPattern: $0))
+      _ = trace(.getCallInfo, address: 1, data: Int(bitPattern: $0))
     }
     return kind == 1
   }
@@ -129,71 +132,10 @@ final class TracedThread {
   /// The number that comes with an event, such as the ID of a new thread.
   var eventMessage: pid_t {
     var message = 0
-    withUnsafeMutablePointer(to: &message) { trace(.getEventMessage, data: Int(bitPattern: $0)) }
+    withUnsafeMutablePointer(to: &message) {
+      _ = trace(.getEventMessage, data: Int(bitPattern: $0))
+    }
     return pid_t(message)
-  }
-
-  /// Some values at an address; nil if that is not readable.
-  func read<Value: BitwiseCopyable>(
-    _ count: Int, of type: Value.Type, at address: Int
-  ) -> [Value]? {
-    let values = [Value](unsafeUninitializedCapacity: count) { buffer, filled in
-      let bytes = UnsafeRawBufferPointer(start: buffer.baseAddress, count: count * stride(of: type))
-      filled = transfer(bytes, at: address, by: .readMemory) ? count : 0
-    }
-    return values.count == count ? values : nil
-  }
-
-  /// The C string at an address, up to the length of a path; nil if it is not readable, or not UTF-8.
-  func string(at address: Int) -> String? {
-    var bytes: [UInt8] = []
-    while bytes.count < 4_096 {
-      // No part crosses the end of a page.
-      let next: Int = address &+ bytes.count
-      guard let part = read(256 - (next & 255), of: UInt8.self, at: next) else { return nil }
-      bytes += part.prefix { $0 != 0 }
-      if part.contains(0) { return String(validating: bytes, as: UTF8.self) }
-    }
-    return nil
-  }
-
-  /// Writes some values to an address; false if that is not writable.
-  @discardableResult
-  func write<Value: BitwiseCopyable>(_ values: [Value], at address: Int) -> Bool {
-    values.withUnsafeBytes { transfer($0, at: address, by: .writeMemory) }
-  }
-
-  /// The same two for one value, without an array.
-  func write(one value: some BitwiseCopyable, at address: Int) {
-    _ = withUnsafeBytes(of: value) { transfer($0, at: address, by: .writeMemory) }
-  }
-
-  @discardableResult
-  func read(into value: inout some BitwiseCopyable, at address: Int) -> Bool {
-    withUnsafeMutableBytes(of: &value) {
-      transfer(UnsafeRawBufferPointer($0), at: address, by: .readMemory)
-    }
-  }
-
-  /// Writes to memory that the process may only execute, in words of eight bytes padded with traps.
-  func overwriteCode(_ code: [UInt8], at address: Int) -> Bool {
-    Swift.stride(from: 0, to: code.count, by: 8).allSatisfy { offset in
-      let bytes = (code[offset...] + repeatElement(0xcc, count: 7)).prefix(8)
-      let word = bytes.reversed().reduce(0) { $0 &<< 8 | Int($1) }
-      return Kernel.ptrace(TraceRequest.pokeText.rawValue, Int(identifier), address + offset, word)
-        == 0
-    }
-  }
-
-  private func stride<Value>(of type: Value.Type) -> Int { MemoryLayout<Value>.stride }
-
-  private func transfer(_ bytes: UnsafeRawBufferPointer, at address: Int, by call: Kernel) -> Bool {
-    guard !bytes.isEmpty else { return true }
-    let vectors = (Int(bitPattern: bytes.baseAddress), bytes.count, address, bytes.count)
-    return withUnsafePointer(to: vectors) {
-      let local = Int(bitPattern: $0)
-      return call(Int(identifier), local, 1, local + 16, 1) == bytes.count
-    }
   }
 }
 #endif

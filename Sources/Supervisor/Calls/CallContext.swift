@@ -1,0 +1,50 @@
+#if os(Linux) && arch(x86_64)
+/// What a register can stand for.
+protocol CallArgument {
+  init(register: Int)
+}
+
+extension CallArgument where Self: FixedWidthInteger {
+  /// The upper half of a C `int` is undefined.
+  init(register: Int) { self.init(truncatingIfNeeded: register) }
+}
+
+extension Int: CallArgument {}
+extension Int32: CallArgument {}
+extension UInt32: CallArgument {}
+
+/// A trapped call: its thread, its arguments, and the kernel that it acts on.
+///
+/// It owns nothing, so the end of a call that is left with its thread may keep it.
+struct CallContext {
+  /// An argument of the C type `int` that a handler may replace.
+  struct Slot {
+    let place: Int
+    let value: Int32
+  }
+
+  unowned let thread: TracedThread
+  unowned let kernel: SimulatedKernel
+
+  var name: String { thread.call?.row.name ?? "" }
+
+  /// An argument, from zero, as the type that the handler asks for.
+  subscript<Value: CallArgument>(place: Int) -> Value { Value(register: thread.registers[place]) }
+
+  func slot(_ place: Int) -> Slot { Slot(place: place, value: self[place]) }
+
+  /// The path in an argument, relative to the working directory.
+  func path(_ place: Int) -> PathArgument { PathArgument(self[place]) }
+
+  /// The descriptor of a directory in an argument, and the path in the next.
+  func pathAt(_ place: Int) -> PathArgument { PathArgument(self[place + 1], in: self[place]) }
+
+  /// The address in an argument, and the length in the next.
+  func buffer(_ place: Int) -> IOVector { IOVector(base: self[place], length: self[place + 1]) }
+
+  /// Where a socket's address goes, and in the next argument its length.
+  func addressBuffer(_ place: Int) -> AddressBuffer {
+    AddressBuffer(self[place], length: self[place + 1])
+  }
+}
+#endif

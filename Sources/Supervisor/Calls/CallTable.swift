@@ -1,0 +1,92 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The table of system calls, as one kind of program meets it; the filter and the dispatch come from it.
+final class CallTable: Sendable {
+  /// The rows under one heading of the reference page.
+  struct Section: Sendable {
+    let title: String
+    let rows: [SystemCall]
+  }
+
+  static let sections: [Section] = [
+    readingAndWriting, polling, descriptors, disk, names, status, sockets, time, signals, processes,
+    memory, machine,
+  ]
+
+  static let ofNodes: CallTable = CallTable(isForServers: false)
+  static let ofServers: CallTable = CallTable(isForServers: true)
+
+  private static let byNumber: [SystemCall?] = {
+    let all: [SystemCall] = sections.flatMap(\.rows)
+    var rows = [SystemCall?](repeating: nil, count: (all.map(\.number).max() ?? 0) + 1)
+    for row in all {
+      precondition(rows[row.number] == nil, "\(row.name) has two rows")
+      rows[row.number] = row
+    }
+    return rows
+  }()
+
+  private let isForServers: Bool
+
+  private init(isForServers: Bool) {
+    self.isForServers = isForServers
+  }
+
+  static func of(_ host: Host?) -> CallTable { host == nil ? ofNodes : ofServers }
+
+  /// The row of the number in a register, whose upper half Linux ignores; one without a row is refused.
+  static func row(of register: Int) -> SystemCall {
+    let number = Int(Int32(truncatingIfNeeded: register))
+    if byNumber.indices.contains(number), let row = byNumber[number] { return row }
+    return SystemCall("syscall_\(number)", [], all: .refused(with: ENOSYS), number: number)
+  }
+
+  func handling(of row: SystemCall) -> SystemCall.Handling {
+    isForServers ? row.forServers : row.forNodes
+  }
+
+  /// The seccomp filter; for the call log it traps the calls that it could answer by itself.
+  func filter(showingAnswers: Bool) -> [UInt] {
+    CallFilter.instructions(
+      for: Self.byNumber.map { row in
+        guard let row else { return .trap }
+        return switch handling(of: row).action {
+        case .allow: .allow
+        case .answer(let code): showingAnswers ? .trap : .answer(code)
+        case .trap: row.condition.map { .trapIf(argument: $0.argument, hasBits: $0.bits) } ?? .trap
+        }
+      })
+  }
+
+  func isPolling(_ row: SystemCall) -> Bool {
+    if case .trap(.poll, _) = handling(of: row).action { true } else { false }
+  }
+
+  /// Whether the filter would let a thread's call pass; a program without one stops at every call.
+  func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
+    if case .allow = handling(of: row).action { return true }
+    return row.condition.map { thread.registers[$0.argument] & Int($0.bits) == 0 } ?? false
+  }
+
+  /// Whether the call of a thread is decided as soon as it is trapped.
+  func isImmediate(_ row: SystemCall, in context: CallContext) -> Bool {
+    switch handling(of: row).action {
+    case .allow, .answer, .trap(.immediate, _): true
+    case .trap(.step, _), .trap(.poll, _): false
+    case .trap(.immediateIf(let condition), _): condition(context)
+    }
+  }
+
+  func decide(_ call: TracedThread.Call, in context: CallContext) -> Treatment {
+    if let result = call.result { return .answer(result) }
+    switch handling(of: call.row).action {
+    case .allow: return .execute
+    case .answer(let code): return .failure(code)
+    case .trap(_, let handler):
+      let treatment: Treatment = handler(context)
+      return context.thread.call?.isMalformed == true ? .failure(EINVAL) : treatment
+    }
+  }
+}
+#endif

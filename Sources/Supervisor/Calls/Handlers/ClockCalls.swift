@@ -1,0 +1,40 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Clocks and sleeps.
+struct ClockCalls: CallHandler {
+  let call: CallContext
+
+  func read(_ identifier: Int32, into time: Pointer<TimeSpec>) -> Treatment {
+    let reading: Int64 = clock.reading(of: VirtualClock.Kind(identifier: identifier))
+    return answer(0, writing: TimeSpec(nanoseconds: reading), to: time)
+  }
+
+  func readResolution(into time: Pointer<TimeSpec>) -> Treatment {
+    answer(0, writing: TimeSpec(nanoseconds: 1), to: time)
+  }
+
+  func readTimeOfDay(into time: Pointer<TimeValue>, zone: Pointer<ZoneOffset>) -> Treatment {
+    thread.write(ZoneOffset(), to: zone)
+    return answer(0, writing: TimeValue(nanoseconds: clock.reading(of: .wall)), to: time)
+  }
+
+  func readSeconds(into time: Pointer<Int64>) -> Treatment {
+    let seconds: Int64 = TimeSpec(nanoseconds: clock.reading(of: .wall)).seconds
+    return answer(Int(seconds), writing: seconds, to: time)
+  }
+
+  func sleep(
+    on identifier: Int32 = CLOCK_MONOTONIC, flags: Int = 0, for time: Pointer<TimeSpec>,
+    remaining: Pointer<TimeSpec>
+  ) -> Treatment {
+    let isAbsolute: Bool = flags & Linux.absoluteTime != 0
+    let origin: Int64 = isAbsolute ? clock.reading(of: .init(identifier: identifier)) : 0
+    if hasExpired((span(at: time) ?? 0) - origin) { return .answer(0) }
+    guard isInterrupted() else { return .hold(.nothing) }
+    return answer(
+      -Int(EINTR), writing: TimeSpec(nanoseconds: remainingTime), to: isAbsolute ? .null : remaining
+    )
+  }
+}
+#endif

@@ -1,0 +1,69 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// The calls that create, copy, lock and close descriptors.
+struct DescriptorCalls: CallHandler {
+  let call: CallContext
+
+  func close(_ number: Int32) -> Treatment {
+    process.files.close(number)
+    return executeChange()
+  }
+
+  func close(from first: UInt32, through last: UInt32, flags: Int) -> Treatment {
+    process.files.close { flags & Linux.onlyMarks == 0 && first <= $0 && $0 <= last }
+    return executeChange()
+  }
+
+  func duplicate(_ old: Int32, as new: Int32) -> Treatment {
+    process.files.duplicate(old, as: new)
+    return executeChange()
+  }
+
+  func duplicate(_ old: Int32) -> Treatment {
+    guard process.files.simulated.contains(key: old) else { return .execute }
+    return .rewrite { new in
+      if new >= 0 { process.files.duplicate(old, as: Int32(new)) }
+      return new
+    }
+  }
+
+  /// `fcntl`.
+  func control(_ number: Int32, command: Int32, argument: Int32) -> Treatment {
+    if command == F_SETFL {
+      simulated(SocketFile.self, number)?.isBlocking = argument & O_NONBLOCK == 0
+    }
+    return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
+  }
+
+  /// Lets the program create a placeholder in place of the file that it asks for.
+  ///
+  /// `eventfd2` has the flags of `timerfd_create` and `signalfd4`.
+  func create(flags: Int, by make: @escaping (Placeholder) -> any SimulatedFile) -> Treatment {
+    guard Int32(truncatingIfNeeded: flags) & ~(O_CLOEXEC | O_NONBLOCK) == 0 else {
+      return .failure(EINVAL)
+    }
+    return .rewrite(call: .createEvent, arguments: [0: 0, 1: flags]) { number in
+      guard number >= 0 else { return number }
+      guard let copy = try? process.copy(of: Int32(number)) else { return -Int(EMFILE) }
+      process.files.simulated[Int32(number)] = make(Placeholder(copy))
+      process.files.hasReadableFiles = true
+      return number
+    }
+  }
+
+  /// A lock belongs to the open file, so we can take it through our copy, without waiting.
+  func lock(_ number: Int32, operation: Int32) -> Treatment {
+    guard let copy = try? process.copy(of: number) else { return .execute }
+    guard flock(copy.number, operation | LOCK_NB) != 0 else {
+      if kernel.table.threads.contains(where: { $0.isIn(.lockFile) && $0 !== thread }) {
+        kernel.scheduler.noteChange()
+      }
+      return .answer(0)
+    }
+    guard errno == EWOULDBLOCK, operation & LOCK_NB == 0 else { return .failure(errno) }
+    return awaitChange()
+  }
+}
+#endif

@@ -1,0 +1,127 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Alarms, timerfd and POSIX timers; those on a clock of processor time, which profilers use, never fire.
+struct TimerCalls: CallHandler {
+  /// The arguments that `timerfd_settime` and `timer_settime` share.
+  struct Change {
+    let flags: Int
+    let new: Pointer<TimerSetting<TimeSpec>>
+    let old: Pointer<TimerSetting<TimeSpec>>
+  }
+
+  let call: CallContext
+
+  /// What is left until the alarm, which is not zero while it is set.
+  private var untilAlarm: Int64 {
+    process.timers.alarm.map { max(TimeValue.unit, $0.deadline - clock.now) } ?? 0
+  }
+
+  func setAlarm(seconds: Int32) -> Treatment {
+    let (left, second) = (untilAlarm, TimeSpec.second)
+    process.timers.setAlarm(after: Int64(max(0, seconds)) * second, interval: 0, by: clock)
+    return .answer(Int((left + second - 1) / second))
+  }
+
+  /// `setitimer`, or `getitimer` without a new setting.
+  func setAlarm(
+    _ kind: Int32, to new: Pointer<TimerSetting<TimeValue>>, old: Pointer<TimerSetting<TimeValue>>
+  ) -> Treatment {
+    guard kind == Linux.realTimer else {
+      return answer(0, writing: TimerSetting(interval: 0, value: 0), to: old)
+    }
+    let before = TimerSetting<TimeValue>(
+      interval: process.timers.alarm?.interval ?? 0, value: untilAlarm)
+    if let interval = span(at: new.field(\.interval)), let value = span(at: new.field(\.value)) {
+      process.timers.setAlarm(after: value, interval: interval, by: clock)
+    }
+    return answer(0, writing: before, to: old)
+  }
+
+  func createFile(on identifier: Int32, flags: Int) -> Treatment {
+    let clocks: [Int32] = [
+      CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME, CLOCK_REALTIME_ALARM, CLOCK_BOOTTIME_ALARM,
+    ]
+    guard clocks.contains(identifier) else { return .failure(EINVAL) }
+    return DescriptorCalls(call).create(flags: flags) {
+      TimerFile($0, clock: VirtualClock.Kind(identifier: identifier))
+    }
+  }
+
+  func setFile(_ number: Int32, by change: Change) -> Treatment {
+    guard let file = simulated(TimerFile.self, number) else { return .execute }
+    file.placeholder.lower()
+    return set(&file.timer, by: change)
+  }
+
+  func describeFile(_ number: Int32, into setting: Pointer<TimerSetting<TimeSpec>>) -> Treatment {
+    guard let file = simulated(TimerFile.self, number) else { return .execute }
+    return answer(0, writing: file.timer.setting(at: clock.now), to: setting)
+  }
+
+  func read(_ file: TimerFile, into transfer: Transfer) -> Treatment {
+    let size: Int = MemoryLayout<Int64>.size
+    guard let buffer = transfer.buffers(in: thread)?.first, buffer.length >= size else {
+      return .failure(EINVAL)
+    }
+    let count: Int64 = file.timer.takeExpiries(until: clock.now)
+    guard count > 0 else { return awaitInput(of: file) }
+    file.placeholder.lower()
+    clock.noteProgress()
+    return answer(size, writing: count, to: buffer.base.cast())
+  }
+
+  func createTimer(
+    on identifier: Int32, sending given: Pointer<SignalEvent>, into result: Pointer<Int32>
+  ) -> Treatment {
+    let number: Int32 = process.timers.count
+    let standard = SignalEvent(value: Int64(number), signal: SIGALRM)
+    guard let event = given.isNull ? standard : thread.read(given) else { return .failure(EFAULT) }
+    let isSilent: Bool = event.notification == SignalEvent.silent
+    let isToThread: Bool = event.notification == SignalEvent.toThread
+    let target: TracedThread? = isToThread ? kernel.table.thread(named: event.thread) : nil
+    guard isSilent || (1...Linux.lastSignal).contains(event.signal),
+      !isToThread || target?.process === process
+    else { return .failure(EINVAL) }
+    let signal = SignalInfo(
+      signal: event.signal, code: SignalInfo.ofTimer, sender: number, value: event.value)
+    process.timers.add(
+      ProcessTimers.SignalTimer(
+        timer: IntervalTimer(clock: .init(identifier: identifier)), signal: isSilent ? nil : signal,
+        thread: target?.identifier))
+    return answer(0, writing: number, to: result)
+  }
+
+  func setTimer(_ number: Int32, by change: Change) -> Treatment {
+    guard var entry = process.timers[number] else { return .failure(EINVAL) }
+    defer { process.timers[number] = entry }
+    return set(&entry.timer, by: change)
+  }
+
+  func describeTimer(_ number: Int32, into setting: Pointer<TimerSetting<TimeSpec>>) -> Treatment {
+    guard let entry = process.timers[number] else { return .failure(EINVAL) }
+    return answer(0, writing: entry.timer.setting(at: clock.now), to: setting)
+  }
+
+  func countOverrun(of number: Int32) -> Treatment {
+    process.timers[number].map { .answer(Int($0.overrun)) } ?? .failure(EINVAL)
+  }
+
+  func deleteTimer(_ number: Int32) -> Treatment {
+    process.timers[number].take() == nil ? .failure(EINVAL) : .answer(0)
+  }
+
+  private func set(_ timer: inout IntervalTimer, by change: Change) -> Treatment {
+    let before: TimerSetting<TimeSpec> = timer.setting(at: clock.now)
+    guard let interval = span(at: change.new.field(\.interval)),
+      let value = span(at: change.new.field(\.value)), thread.call?.isMalformed == false
+    else { return .failure(EINVAL) }
+    let origin: Int64 = change.flags & Linux.absoluteTime != 0 ? clock.reading(of: timer.clock) : 0
+    let isArmed: Bool = value != 0 && timer.clock != .processor && value - origin < 1 << 60
+    // A deadline in the past stays there: the periods since then count.
+    timer.deadline = isArmed ? clock.now + value - origin : nil
+    timer.interval = min(interval, 1 << 60)
+    return answer(0, writing: before, to: change.old)
+  }
+}
+#endif

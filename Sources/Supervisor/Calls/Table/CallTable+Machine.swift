@@ -1,0 +1,85 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+extension CallTable {
+  static let memory: Section = Section(
+    title: "Memory",
+    rows: [
+      SystemCall(
+        "mmap", [.address, .long, .bits, .bits, .descriptor, .long], probe: "shared_mapping",
+        servers: .partial(.immediate) { DiskCalls($0).map($0[4], protection: $0[2], flags: $0[3]) },
+        onlyWith: (argument: 3, bits: UInt32(MAP_SHARED)),
+        note:
+          "Only `MAP_SHARED` is trapped. [A power loss cannot undo](programs.md#the-disk) a store into such a mapping."
+      ),
+      SystemCall("mprotect", [], note: "A shared mapping that it makes writable is not seen."),
+      SystemCall("userfaultfd", [], note: "The wait of a thread that faults is not simulated."),
+    ]
+      + SystemCall.native(
+        """
+        brk munmap mremap madvise mlock mlock2 munlock mlockall munlockall remap_file_pages mseal
+        map_shadow_stack membarrier pkey_mprotect pkey_alloc pkey_free shmget shmat shmctl shmdt
+        """)
+      + SystemCall.native(
+        "mincore mbind set_mempolicy set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
+        note: "The answer depends on the real machine's memory."))
+
+  static let machine: Section = Section(
+    title: "The machine",
+    rows: [
+      SystemCall(
+        "getrandom", [.received, .long, .bits], probe: "random_bytes",
+        all: .partial { ReadCalls($0).fill($0.buffer(0)) },
+        note: "The bytes are seeded. Flags are ignored, and a null buffer is no error."),
+      SystemCall(
+        "sched_getaffinity", [.identifier, .long, .address], probe: "processors",
+        all: .partial { MachineCalls($0).readAffinity(into: $0[2], size: $0[1]) },
+        note: processorNote),
+      SystemCall(
+        "sched_setaffinity", [.identifier, .long, .address], probe: "processors", all: .ignored,
+        note: processorNote),
+      SystemCall(
+        "getcpu", [.address, .address], probe: "processors",
+        all: .partial { MachineCalls($0).readPlace(processor: $0[0], node: $0[1]) },
+        note: processorNote),
+      SystemCall(
+        "getrusage", [.int, .address], probe: "usage_and_memory",
+        all: .partial { MachineCalls($0).readUsage(into: $0[1]) },
+        note: usageNote),
+      SystemCall(
+        "times", [.address], probe: "usage_and_memory",
+        all: .partial { MachineCalls($0).readTimes(into: $0[0]) },
+        note: usageNote),
+      SystemCall(
+        "sysinfo", [.address], probe: "usage_and_memory",
+        all: .partial { MachineCalls($0).describe(into: $0[0]) },
+        note: "The machine has 8 GiB, half of it free, and no load."),
+      SystemCall(
+        "uname", [.address], probe: "kernel_and_groups",
+        servers: .simulated(.immediate) { StatusCalls($0).describeKernel(into: $0[0]) },
+        note: "A server sees its node's name and Linux 6.1.0."),
+    ]
+      + SystemCall.native(
+        """
+        mount umount2 pivot_root chroot open_tree open_tree_attr move_mount fsopen fsconfig fsmount
+        fspick mount_setattr unshare setns listns sethostname setdomainname
+        """, note: "The supervisor does not follow a program into other mounts or namespaces.")
+      + SystemCall.native(
+        """
+        syslog acct swapon swapoff reboot vhangup iopl ioperm init_module finit_module delete_module
+        kexec_load kexec_file_load bpf add_key request_key keyctl
+        """, note: "They act on the real machine, as far as the program's privileges reach.")
+      + SystemCall.native(
+        """
+        uselib _sysctl create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg
+        afs_syscall tuxcall security vserver lookup_dcookie epoll_ctl_old epoll_wait_old uretprobe
+        uprobe
+        """, note: "They are obsolete, reserved, or for the kernel's own use."))
+
+  private static let processorNote: String =
+    "There is one processor."
+
+  private static let usageNote: String =
+    "The user time is the cost of all trapped calls of the program; everything else is zero."
+}
+#endif

@@ -1,0 +1,133 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+extension CallTable {
+  static let processes: Section = Section(
+    title: "Processes and threads",
+    rows: SystemCall.native(
+      "clone clone3 fork vfork",
+      note: "The supervisor follows the child, and the parent gets its virtual ID.") + [
+        SystemCall(
+          "execve", [.path, .words, .address], probe: "exec_and_exit",
+          all: .simulated(.immediate) { ProcessCalls($0).exec() },
+          note: "A 32-bit program is killed."),
+        SystemCall(
+          "execveat", [.descriptor, .path, .words, .address, .bits], probe: "exec_and_exit",
+          all: .simulated(.immediate) { ProcessCalls($0).exec() },
+          note: "A 32-bit program is killed."),
+        SystemCall(
+          "exit", [.int], probe: "exec_and_exit", all: .simulated { ProcessCalls($0).exit() }),
+        SystemCall(
+          "wait4", [.identifier, .address, .bits, .address], probe: "exec_and_exit",
+          all: .partial { ProcessCalls($0).wait(for: $0.slot(0), options: $0[2], usage: $0[3]) },
+          note: waitNote),
+        SystemCall(
+          "waitid", [.int, .identifier, .address, .bits, .address], probe: "identifiers",
+          all: .partial {
+            ProcessCalls($0).wait(
+              for: $0.slot(1), ofKind: $0[0], details: $0[2], options: $0[3], usage: $0[4])
+          }, note: waitNote),
+        SystemCall(
+          "sched_yield", [], probe: "processors",
+          all: .simulated(.poll) { ProcessCalls($0).yield() }),
+        SystemCall(
+          "getpid", [], probe: "identifiers",
+          all: .simulated { ProcessCalls($0).processIdentifier() },
+          note: "IDs are seeded."),
+        SystemCall(
+          "getppid", [], probe: "identifiers",
+          all: .partial { ProcessCalls($0).parentIdentifier() },
+          note: "The first process has the parent 1, and an orphan keeps the parent that it had."),
+        SystemCall(
+          "gettid", [], probe: "identifiers",
+          all: .simulated(.immediate) { ProcessCalls($0).threadIdentifier() },
+          note: "IDs are seeded."),
+        SystemCall(
+          "getpgrp", [], probe: "groups_and_sessions",
+          all: .partial(.immediate) { ProcessCalls($0).groupIdentifier() },
+          note: groupNote),
+        SystemCall(
+          "getpgid", [.identifier], probe: "groups_and_sessions",
+          all: .partial(.immediate) { ProcessCalls($0).groupIdentifier() },
+          note: groupNote),
+        SystemCall(
+          "getsid", [.identifier], probe: "groups_and_sessions",
+          all: .partial(.immediate) { ProcessCalls($0).groupIdentifier() },
+          note: groupNote),
+        SystemCall(
+          "setpgid", [.identifier, .identifier], probe: "groups_and_sessions", all: .ignored,
+          note: groupNote),
+        SystemCall("setsid", [], probe: "groups_and_sessions", all: .ignored, note: groupNote),
+        SystemCall(
+          "getpriority", [.int, .identifier], probe: "scheduling_by_identifier",
+          all: translating(1), note: priorityNote),
+        SystemCall(
+          "setpriority", [.int, .identifier, .int], probe: "scheduling_by_identifier",
+          all: translating(1), note: priorityNote),
+        SystemCall(
+          "sched_getparam", [.identifier, .address], probe: "scheduling_by_identifier",
+          all: translating(0), note: priorityNote),
+        SystemCall(
+          "sched_setparam", [.identifier, .address], probe: "scheduling_by_identifier",
+          all: translating(0), note: priorityNote),
+        SystemCall(
+          "sched_getscheduler", [.identifier], probe: "scheduling_by_identifier",
+          all: translating(0), note: priorityNote),
+        SystemCall(
+          "sched_setscheduler", [.identifier, .int, .address], probe: "scheduling_by_identifier",
+          all: translating(0),
+          note: priorityNote),
+        SystemCall(
+          "sched_getattr", [.identifier, .address, .int, .bits], probe: "scheduling_by_identifier",
+          all: translating(0),
+          note: priorityNote),
+        SystemCall(
+          "sched_setattr", [.identifier, .address, .bits], probe: "scheduling_by_identifier",
+          all: translating(0), note: priorityNote),
+        SystemCall(
+          "prlimit64", [.identifier, .int, .address, .address], probe: "scheduling_by_identifier",
+          all: translating(0),
+          note: "It takes a virtual ID, and is otherwise native."),
+        SystemCall(
+          "getgroups", [.int, .address], probe: "kernel_and_groups", servers: .ignored,
+          note: "A server has no supplementary groups."),
+        SystemCall(
+          "rseq", [.address, .int, .bits, .bits], probe: "restartable_sequences",
+          all: .missing(with: ENOSYS),
+          note:
+            "It would tell the real processor. glibc tries it in every thread, and does without."),
+        SystemCall("set_tid_address", [], note: "It returns the real thread ID."),
+      ]
+      + SystemCall.native(
+        """
+        ptrace process_vm_readv process_vm_writev kcmp pidfd_getfd process_madvise process_mrelease
+        ioprio_set ioprio_get sched_rr_get_interval perf_event_open
+        """, note: "They do not know virtual IDs.")
+      + SystemCall.native(
+        """
+        exit_group prctl arch_prctl personality modify_ldt set_thread_area get_thread_area
+        getrlimit setrlimit sched_get_priority_max sched_get_priority_min rseq_slice_yield
+        seccomp landlock_create_ruleset landlock_add_rule landlock_restrict_self
+        lsm_get_self_attr lsm_set_self_attr lsm_list_modules
+        """)
+      + SystemCall.native(
+        """
+        getuid geteuid getresuid getgid getegid getresgid setuid setreuid setresuid setfsuid setgid
+        setregid setresgid setfsgid setgroups capget capset
+        """, note: "A server's user namespace has one user and one group."))
+
+  private static let waitNote: String =
+    "A wait for a process group is one for any child, and a child's resource usage is zero."
+
+  private static let groupNote: String =
+    "All processes stay in one process group and session."
+
+  private static let priorityNote: String =
+    "It takes a virtual ID, and is otherwise native. Priorities play no part in the schedule."
+
+  /// For a call that is real, but for the process or thread ID in one argument.
+  private static func translating(_ place: Int) -> SystemCall.Handling {
+    .partial(.immediate) { ProcessCalls($0).translate($0.slot(place)) }
+  }
+}
+#endif

@@ -1,0 +1,72 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+extension CallTable {
+  static let signals: Section = Section(
+    title: "Signals and locks",
+    rows: [
+      SystemCall(
+        "kill", [.identifier, .signal], probe: "signalfd_and_sigqueue",
+        all: .partial { SignalCalls($0).send($0[1], toProcess: $0[0]) }, note: signalNote),
+      SystemCall(
+        "tkill", [.identifier, .signal], probe: "signals_to_a_thread",
+        all: .partial { SignalCalls($0).send($0[1], toThread: $0[0]) }, note: signalNote),
+      SystemCall(
+        "tgkill", [.identifier, .identifier, .signal], probe: "identifiers",
+        all: .partial { SignalCalls($0).send($0[2], toThread: $0[1]) }, note: signalNote),
+      SystemCall(
+        "rt_sigqueueinfo", [.identifier, .signal, .address], probe: "signalfd_and_sigqueue",
+        all: .partial { SignalCalls($0).queue($0[1], with: $0[2], to: $0[0], isThread: false) },
+        note: queueNote),
+      SystemCall(
+        "rt_tgsigqueueinfo", [.identifier, .identifier, .signal, .address],
+        probe: "signals_to_a_thread",
+        all: .partial { SignalCalls($0).queue($0[2], with: $0[3], to: $0[1], isThread: true) },
+        note: queueNote),
+      SystemCall(
+        "pause", [], probe: "alarms", all: .simulated { SignalCalls($0).suspend(under: .null) }),
+      SystemCall(
+        "rt_sigsuspend", [.address], probe: "signals_to_a_thread",
+        all: .simulated { SignalCalls($0).suspend(under: $0[0]) }),
+      SystemCall(
+        "rt_sigtimedwait", [.address, .address, .timeSpec], probe: "posix_timer",
+        all: .partial { SignalCalls($0).take(oneOf: $0[0], into: $0[1], timeout: $0[2]) },
+        note: "A wrong size of the set is no error."),
+      SystemCall(
+        "signalfd", [.descriptor, .address, .long], probe: "signals_to_a_thread",
+        all: .simulated { SignalCalls($0).setFile($0[0], mask: $0[1], size: $0[2], flags: 0) }),
+      SystemCall(
+        "signalfd4", [.descriptor, .address, .long, .bits], probe: "signalfd_and_sigqueue",
+        all: .simulated { SignalCalls($0).setFile($0[0], mask: $0[1], size: $0[2], flags: $0[3]) }),
+      SystemCall(
+        "futex", [.address, .futexOperation, .futexValue, .futexTimeout], probe: "futex_operations",
+        all: .partial(.immediateIf { FutexCalls($0).takesLock }) { FutexCalls($0).decide() },
+        note:
+          "Waiters are woken first in, first out. Requeues with priority inheritance are refused. "
+          + "Alignment and the bitset are not checked."
+      ),
+    ]
+      + SystemCall.refused(
+        "futex_waitv pidfd_open pidfd_send_signal", with: ENOSYS,
+        note: "The supervisor would not see their waits and signals.")
+      + SystemCall.native(
+        "futex_wait futex_wake futex_requeue",
+        note: "They do not meet the waiters of `futex`, and the wait is not simulated.")
+      + SystemCall.native(
+        """
+        rt_sigaction rt_sigprocmask rt_sigreturn rt_sigpending sigaltstack restart_syscall
+        set_robust_list get_robust_list
+        """)
+      + SystemCall.native(
+        """
+        semget semop semtimedop semctl msgget msgsnd msgrcv msgctl mq_open mq_unlink mq_timedsend
+        mq_timedreceive mq_notify mq_getsetattr
+        """, note: "Their waits are not simulated. A server has an IPC namespace of its own."))
+
+  private static let queueNote: String =
+    "As `kill`. The `si_uid` that a server receives depends on the real user."
+
+  private static let signalNote: String =
+    "A signal reaches only the program's own processes. `SIGSTOP` and `SIGTSTP` stop nothing."
+}
+#endif

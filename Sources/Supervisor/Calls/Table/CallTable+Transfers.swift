@@ -1,0 +1,148 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+extension CallTable {
+  static let readingAndWriting: Section = Section(
+    title: "Reading and writing",
+    rows: [
+      SystemCall(
+        "read", [.descriptor, .received, .long], probe: "reads_and_writes",
+        all: .partial { ReadCalls($0).read($0[0], into: .buffer($0.buffer(1))) },
+        note: readNote),
+      SystemCall(
+        "readv", [.descriptor, .receivedVectors, .int], probe: "reads_and_writes",
+        all: .partial { ReadCalls($0).read($0[0], into: .vectors($0[1], count: $0[2])) },
+        note: readNote),
+      SystemCall(
+        "pread64", [.descriptor, .received, .long, .long], probe: "reads_and_writes",
+        all: .partial { ReadCalls($0).read($0[0], into: .positioned($0.buffer(1))) },
+        note: "On `/dev/urandom` a negative offset is no error."),
+      SystemCall(
+        "write", [.descriptor, .sent, .long], probe: "reads_and_writes",
+        all: .partial { WriteCalls($0).write($0[0], from: .buffer($0.buffer(1))) },
+        note: writeNote),
+      SystemCall(
+        "writev", [.descriptor, .sentVectors, .int], probe: "reads_and_writes",
+        all: .partial { WriteCalls($0).write($0[0], from: .vectors($0[1], count: $0[2])) },
+        note: writeNote),
+      SystemCall(
+        "pwrite64", [.descriptor, .sent, .long, .long], probe: "writes_at_offsets",
+        servers: .partial {
+          DiskCalls($0).write($0[0], from: .buffer($0.buffer(1)), at: $0[3] as Int)
+        },
+        note: "As `write`."),
+      SystemCall(
+        "pwritev", [.descriptor, .sentVectors, .int, .long], probe: "writes_at_offsets",
+        servers: .partial {
+          DiskCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
+        }, note: "As `write`."),
+      SystemCall(
+        "pwritev2", [.descriptor, .sentVectors, .int, .long, .long, .bits],
+        probe: "writes_at_offsets",
+        servers: .partial {
+          DiskCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3], flags: $0[5])
+        },
+        note:
+          "On the simulated disk every `RWF_` flag fails. A write to any other file is not seen."),
+      SystemCall(
+        "sendfile", [.descriptor, .descriptor, .address, .long], probe: "send_file",
+        nodes: .refused(with: ENOSYS),
+        servers: .partial {
+          SocketTransfers($0).sendFile(to: $0[0], from: $0[1], offset: $0[2], count: $0[3])
+        }, note: "A server can send only to a TCP socket; anything else fails with `EINVAL`."),
+    ]
+      + SystemCall.refused(
+        "splice tee vmsplice copy_file_range", with: ENOSYS,
+        note: "They would bypass the simulated pipes and disk.")
+      + SystemCall.native(
+        "preadv preadv2",
+        note: "They read real bytes from `/dev/urandom`, and do not reach a simulated socket.")
+      + SystemCall.native("lseek readahead fadvise64")
+      + [
+        SystemCall(
+          "io_setup", [.int, .address], probe: "calls_that_a_kernel_may_lack",
+          servers: .refused(with: ENOSYS),
+          note: "Asynchronous I/O would bypass the simulated disk."),
+        SystemCall(
+          "io_uring_setup", [.int, .address], all: .refused(with: ENOSYS),
+          note: "The supervisor would see neither its I/O nor its waits."),
+      ]
+      + SystemCall.native(
+        """
+        io_destroy io_getevents io_pgetevents io_submit io_cancel io_uring_enter io_uring_register
+        """, note: "They are of no use where their setup call is refused."))
+
+  private static let readNote: String =
+    "`/dev/urandom` is seeded. A signalfd gives one signal at a time. A read of a pipe's writing end waits."
+
+  private static let writeNote: String =
+    "On the simulated disk `O_DSYNC` syncs the whole file, and a full disk gives no short write."
+
+  static let polling: Section = Section(
+    title: "Waiting for descriptors",
+    rows: [
+      SystemCall(
+        "poll", [.pollRequests, .int, .int], probe: "selects_and_polls",
+        all: .partial { PollCalls($0).poll($0[0], count: $0[1], timeout: .milliseconds($0[2])) },
+        note: pollNote),
+      SystemCall(
+        "ppoll", [.pollRequests, .int, .timeSpec, .address], probe: "selects_and_polls",
+        all: .partial {
+          PollCalls($0).poll($0[0], count: $0[1], timeout: .span($0[2]), mask: $0[3])
+        },
+        note: pollNote + " The time left is not written back."),
+      SystemCall(
+        "select", [.int, .address, .address, .address, .timeValue], probe: "selects_and_polls",
+        all: .partial { PollCalls($0).select(sets(of: $0), timeout: $0[4] as Pointer<TimeValue>) },
+        note: "A negative timeout counts as zero."),
+      SystemCall(
+        "pselect6", [.int, .address, .address, .address, .timeSpec, .address],
+        probe: "selects_and_polls",
+        all: .simulated {
+          PollCalls($0).select(sets(of: $0), timeout: $0[4] as Pointer<TimeSpec>, mask: $0[5])
+        }),
+      SystemCall(
+        "epoll_create", [.int], probe: "older_forms_of_calls",
+        servers: .simulated(.immediate) { PollCalls($0).createEpoll() },
+        note: "A server's instance also watches its simulated sockets."),
+      SystemCall(
+        "epoll_create1", [.bits], probe: "epoll_modes",
+        servers: .simulated(.immediate) { PollCalls($0).createEpoll() },
+        note: "A server's instance also watches its simulated sockets."),
+      SystemCall(
+        "epoll_ctl", [.descriptor, .int, .descriptor, .interest], probe: "epoll_waits",
+        all: .simulated {
+          PollCalls($0).changeInterest(of: $0[0], operation: $0[1], in: $0[2], to: $0[3])
+        }),
+      SystemCall(
+        "epoll_wait", [.descriptor, .events, .int, .int], probe: "epoll_waits",
+        all: .partial {
+          PollCalls($0).awaitEvents(
+            of: $0[0], into: $0[1], atMost: $0[2], timeout: .milliseconds($0[3]))
+        }, note: epollNote),
+      SystemCall(
+        "epoll_pwait", [.descriptor, .events, .int, .int, .address], probe: "epoll_waits",
+        all: .partial {
+          PollCalls($0).awaitEvents(
+            of: $0[0], into: $0[1], atMost: $0[2], timeout: .milliseconds($0[3]), mask: $0[4])
+        }, note: epollNote),
+      SystemCall(
+        "epoll_pwait2", [.descriptor, .events, .int, .timeSpec, .address], probe: "epoll_waits",
+        all: .partial {
+          PollCalls($0).awaitEvents(
+            of: $0[0], into: $0[1], atMost: $0[2], timeout: .span($0[3]), mask: $0[4])
+        }, note: epollNote),
+    ])
+
+  private static let pollNote: String =
+    "Files and simulated sockets never report `POLLRDNORM` or `POLLWRNORM`."
+
+  private static let epollNote: String =
+    "Reading a datagram from a simulated socket makes a new edge for `EPOLLET`. "
+    + "While nothing is ready, a descriptor that is no epoll instance is no error."
+
+  private static func sets(of call: CallContext) -> PollCalls.Sets {
+    PollCalls.Sets(bound: call[0], reading: call[1], writing: call[2], exceptional: call[3])
+  }
+}
+#endif

@@ -1,0 +1,77 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The memory that a read fills or a write takes, in the form in which its call gives it.
+enum Transfer {
+  /// `read`, `write` and `pwrite64`.
+  case buffer(IOVector)
+  /// `pread64`.
+  case positioned(IOVector)
+  /// `readv`, `writev` and `pwritev`.
+  case vectors(Pointer<IOVector>, count: Int32)
+  /// `recvfrom` and `sendto`.
+  case addressed(IOVector, flags: Int, peer: AddressBuffer)
+  /// `recvmsg` and `sendmsg`.
+  case message(Pointer<MessageHeader>, flags: Int)
+
+  /// Whether its call is for any file, and uses the file's offset.
+  var isPlain: Bool {
+    switch self {
+    case .buffer, .vectors: true
+    case .positioned, .addressed, .message: false
+    }
+  }
+
+  /// The `MSG_` flags.
+  var flags: Int {
+    switch self {
+    case .addressed(_, let flags, _), .message(_, let flags): flags
+    case .buffer, .positioned, .vectors: 0
+    }
+  }
+
+  /// Whether its call would wait on a real pipe or socket that is not ready.
+  func mayWait(on copy: Descriptor) -> Bool { flags & MSG_DONTWAIT == 0 && copy.isBlocking }
+
+  /// The address that a write names; null for none.
+  func recipient(in thread: TracedThread) -> Pointer<SocketAddress> {
+    switch self {
+    case .addressed(_, _, let peer): peer.address
+    case .message(let header, _): thread.read(header)?.name ?? .null
+    case .buffer, .positioned, .vectors: .null
+    }
+  }
+
+  /// Its buffers; nil for a bad address.
+  func buffers(in thread: TracedThread) -> [IOVector]? {
+    let list = { (vectors: Pointer<IOVector>, count: Int) in
+      thread.read(min(max(0, count), Linux.mostVectors), at: vectors)
+    }
+    let given: [IOVector]? =
+      switch self {
+      case .buffer(let one), .positioned(let one), .addressed(let one, _, _): [one]
+      case .vectors(let vectors, let count): list(vectors, Int(count))
+      case .message(let header, _): thread.read(header).flatMap { list($0.vectors, $0.vectorCount) }
+      }
+    return given?.map { IOVector(base: $0.base, length: max(0, $0.length)) }
+  }
+
+  /// Some of what a write is to write, and whether more follows; nil for a bad address.
+  ///
+  /// The default of 16 MiB makes a longer write a short one.
+  func bytes(
+    in thread: TracedThread, from start: Int = 0, atMost limit: Int = 1 << 24
+  ) -> (bytes: [UInt8], hasMore: Bool)? {
+    guard let buffers = buffers(in: thread) else { return nil }
+    var (bytes, toSkip, hasMore): ([UInt8], Int, Bool) = ([], start, false)
+    for buffer in buffers {
+      let skipped: Int = min(toSkip, buffer.length)
+      let count: Int = min(buffer.length - skipped, limit - bytes.count)
+      guard let part = thread.read(count, at: buffer.base.advanced(by: skipped)) else { return nil }
+      bytes = bytes.isEmpty ? part : bytes + part
+      (toSkip, hasMore) = (toSkip - skipped, hasMore || skipped + count < buffer.length)
+    }
+    return (bytes, hasMore)
+  }
+}
+#endif

@@ -1,0 +1,19 @@
+#if os(Linux) && arch(x86_64)
+/// What becomes of a trapped call.
+enum Treatment {
+  /// The kernel executes it; it is known not to wait.
+  case execute
+  /// The kernel executes it, or another call, with some arguments replaced; `finish` maps the result.
+  case rewrite(call: Kernel? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
+  /// It is skipped, and returns this.
+  case answer(Int)
+  /// A signal ends its wait: it begins again after a handler with `SA_RESTART`, or after any.
+  case interrupt(restartsAlways: Bool = false)
+  /// The thread stays at its stop; the call is decided again when the wait may be over.
+  case hold(TracedThread.Wait)
+  /// The same until the world's time has caught up with the program's.
+  case postpone
+
+  static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }
+}
+#endif

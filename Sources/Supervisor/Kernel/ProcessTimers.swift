@@ -1,0 +1,109 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// The setting of a timerfd or POSIX timer.
+///
+/// As in the kernel, one that has expired wakes nobody again until that was noticed, and then counts the rest.
+struct IntervalTimer {
+  let clock: VirtualClock.Kind
+  /// The first expiry that has not been counted.
+  var deadline: Int64?
+  var interval: Int64 = 0
+
+  /// Counts the expiries up to an instant.
+  mutating func takeExpiries(until now: Int64) -> Int64 {
+    guard let first = deadline, first <= now else { return 0 }
+    let count: Int64 = interval == 0 ? 1 : (now - first) / interval + 1
+    deadline = interval == 0 ? nil : first + count * interval
+    return count
+  }
+
+  func setting(at now: Int64) -> TimerSetting<TimeSpec> {
+    var ahead: IntervalTimer = self
+    _ = ahead.takeExpiries(until: now)
+    return TimerSetting(interval: interval, value: (ahead.deadline ?? now) - now)
+  }
+}
+
+/// The alarm and the POSIX timers of a process.
+struct ProcessTimers {
+  /// A timer of `timer_create`.
+  struct SignalTimer {
+    var timer: IntervalTimer
+    /// What it sends; nil for `SIGEV_NONE`.
+    let signal: SignalInfo?
+    let thread: pid_t?
+    /// Whether its signal is pending.
+    fileprivate(set) var isQueued: Bool = false
+    fileprivate(set) var overrun: Int32 = 0
+
+    /// When it sends its signal next, or `Int64.max`.
+    fileprivate var deadline: Int64 { isQueued || signal == nil ? .max : timer.deadline ?? .max }
+  }
+
+  /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
+  private(set) var alarm: (deadline: Int64, interval: Int64)?
+  /// The ID of the next timer.
+  private(set) var count: Int32 = 0
+  private var timers: SortedMap<Int32, SignalTimer> = SortedMap()
+
+  /// When the next signal is due, or `Int64.max`.
+  var deadline: Int64 {
+    guard !timers.isEmpty else { return alarm?.deadline ?? .max }
+    return timers.values.reduce(alarm?.deadline ?? .max) { min($0, $1.deadline) }
+  }
+
+  subscript(identifier: Int32) -> SignalTimer? {
+    get { timers[identifier] }
+    set { timers[identifier] = newValue }
+  }
+
+  mutating func add(_ timer: SignalTimer) {
+    timers[count] = timer
+    count += 1
+  }
+
+  /// An alarm outlasts exec, and the timers do not.
+  mutating func forgetImage() { timers.removeAll() }
+
+  /// A span of zero cancels the alarm.
+  mutating func setAlarm(after span: Int64, interval: Int64, by clock: VirtualClock) {
+    alarm = span == 0 ? nil : clock.deadline(after: span).map { ($0, interval) }
+  }
+
+  /// Whether the alarm is due; it is then set again, or ends.
+  mutating func takeAlarm(by clock: VirtualClock) -> Bool {
+    guard let (deadline, interval) = alarm, deadline <= clock.now else { return false }
+    setAlarm(after: interval, interval: interval, by: clock)
+    return true
+  }
+
+  /// The signals of the timers that are due, each with its thread; they count as pending from now on.
+  mutating func takeSignals(until now: Int64) -> [(signal: SignalInfo, thread: pid_t?)] {
+    var due: [(signal: SignalInfo, thread: pid_t?)] = []
+    guard !timers.isEmpty else { return due }
+    for (identifier, entry) in timers where entry.deadline <= now {
+      timers[identifier]?.isQueued = true
+      if let signal = entry.signal { due.append((signal, entry.thread)) }
+    }
+    return due
+  }
+
+  /// Notes that the signal of a timer has been taken; returns how many more expiries it stands for.
+  mutating func takeOverrun(of identifier: Int32, at now: Int64) -> Int32 {
+    guard var entry = timers[identifier] else { return 0 }
+    entry.overrun = Int32(clamping: max(0, entry.timer.takeExpiries(until: now) - 1))
+    entry.isQueued = false
+    timers[identifier] = entry
+    return entry.overrun
+  }
+
+  /// The same where only the signal's number is known: it may have been that of any timer with that number.
+  mutating func takeOverruns(ofSignal signal: Int32, at now: Int64) {
+    for (identifier, entry) in timers where entry.isQueued && entry.signal?.signal == signal {
+      _ = takeOverrun(of: identifier, at: now)
+    }
+  }
+}
+#endif

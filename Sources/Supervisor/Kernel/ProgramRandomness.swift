@@ -1,0 +1,27 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+
+/// The draws of one program, each keyed by its purpose and its ordinal.
+final class ProgramRandomness {
+  enum Purpose: UInt64 {
+    case schedule, randomBytes, processIdentifier
+  }
+
+  private let randomness: Randomness
+  private var counts: [UInt64] = [0, 0, 0]
+
+  init(seed: UInt64) {
+    randomness = Randomness(seed: seed)
+  }
+
+  func draw(_ purpose: Purpose) -> Draw {
+    counts[Int(purpose.rawValue)] += 1
+    return randomness.draw(.nodeChoice, purpose.rawValue, counts[Int(purpose.rawValue)])
+  }
+
+  func bytes(count: Int) -> [UInt8] {
+    let words: [UInt64] = (0..<(count + 7) / 8).map { _ in draw(.randomBytes).bits }
+    return words.withUnsafeBytes { Array($0.prefix(count)) }
+  }
+}
+#endif

@@ -1,0 +1,111 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Signals, which stay within the program.
+///
+/// Signals are real. One becomes pending while its thread is stopped, so it is delivered at a known place.
+struct SignalDelivery {
+  /// Who has sent a signal, and by which call.
+  typealias Origin = (code: Int32, sender: pid_t)
+
+  /// What it remembers about one process.
+  struct Memory {
+    fileprivate(set) var hasHadSignal: Bool = false
+    /// Of the latest signal of each number that we have sent for the program.
+    fileprivate var origins: [Int32: Origin] = [:]
+  }
+
+  private static let ignoredByDefault: UInt64 =
+    [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP].reduce(0) { $0 | 1 << ($1 - 1) }
+
+  let table: ProcessTable
+  let clock: VirtualClock
+
+  /// Lets the held threads of a process, or one of them, look whether a signal interrupts them.
+  func noteSignal(to process: TracedProcess, only target: TracedThread? = nil) {
+    process.signals.hasHadSignal = true
+    for thread in target.map({ [$0] }) ?? table.threads where thread.process === process {
+      thread.mayHaveSignal = true
+      if thread.call != nil { thread.isRunnable = true }
+    }
+  }
+
+  /// Whether a signal is pending that ends a wait, under the thread's mask or that of its call.
+  func interrupts(_ thread: TracedThread, under mask: UInt64?) -> Bool {
+    // A mask of the call's own may unblock a signal that has been pending for long.
+    guard thread.mayHaveSignal || mask != nil && thread.process.signals.hasHadSignal else {
+      return false
+    }
+    thread.mayHaveSignal = false
+    let sets: [UInt64] = ProcessFile("status", of: thread.identifier)
+      .signalSets(["SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"])
+    let ignored: UInt64 = sets[3] | Self.ignoredByDefault & ~sets[4]
+    return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
+  }
+
+  /// Like the kernel, it prefers the first thread; whichever we resumed next would take a shared signal.
+  private func receiver(of signal: Int32, in process: TracedProcess) -> TracedThread? {
+    table.threads.first {
+      $0.identifier == process.identifier && !$0.isIn(.exit)
+        && ProcessFile("status", of: $0.identifier).signalSets(["SigBlk"])[0] >> (signal - 1) & 1
+          == 0
+    }
+  }
+
+  func send(
+    _ signal: Int32, to process: TracedProcess, thread: TracedThread? = nil,
+    from origin: Origin? = nil
+  ) {
+    if let origin { process.signals.origins[signal] = origin }
+    let target: TracedThread? = thread ?? receiver(of: signal, in: process)
+    if let target {
+      Kernel.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
+    } else {
+      kill(process.identifier, signal)
+    }
+    noteSignal(to: process, only: target)
+  }
+
+  /// The same for a signal with a value; the kernel refuses one that claims to come from itself or `kill`.
+  func queue(_ info: SignalInfo, to process: TracedProcess, thread: TracedThread?) {
+    let target: TracedThread? = thread ?? receiver(of: info.signal, in: process)
+    let result: Int = withUnsafePointer(to: info) { pointer in
+      let (identifier, signal) = (Int(process.identifier), Int(info.signal))
+      guard let target else {
+        return Kernel.queueSignal(identifier, signal, Int(bitPattern: pointer))
+      }
+      return Kernel.queueToThread(
+        identifier, Int(target.identifier), signal, Int(bitPattern: pointer))
+    }
+    guard result == 0 else { return send(info.signal, to: process, thread: target) }
+    noteSignal(to: process, only: target)
+  }
+
+  /// Makes a signal that a process takes look as if the program, not the supervisor, had sent it.
+  ///
+  /// glibc drops a cancellation that comes from another process.
+  func disguise(_ info: inout SignalInfo, takenBy process: TracedProcess) {
+    if info.code == SignalInfo.ofTimer {
+      info.userOrOverrun = process.timers.takeOverrun(of: info.sender, at: clock.now)
+    } else if info.isAboutChild {
+      info.sender = table.virtualIdentifier(ofProcess: info.sender)
+      // The processor time of a child is real.
+      (info.childUserTime, info.childSystemTime) = (0, 0)
+    } else if info.code <= 0, info.sender == getpid() {
+      (info.code, info.sender) =
+        process.signals.origins[info.signal] ?? (info.code, process.virtualIdentifier)
+    } else if info.code <= 0 {
+      info.sender = table.virtualIdentifier(ofProcess: info.sender)
+    }
+  }
+
+  /// The same for one that a call has written to an address, which may be null.
+  @discardableResult
+  func disguise(at pointer: Pointer<SignalInfo>, in thread: TracedThread) -> SignalInfo? {
+    guard var info = thread.read(pointer) else { return nil }
+    disguise(&info, takenBy: thread.process)
+    thread.write(info, to: pointer)
+    return info
+  }
+}
+#endif

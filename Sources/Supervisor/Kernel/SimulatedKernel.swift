@@ -1,0 +1,86 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// The part of Linux that one supervised program sees in place of the real one: what its calls act on.
+final class SimulatedKernel {
+  let clock: VirtualClock = VirtualClock()
+  let randomness: ProgramRandomness
+  let table: ProcessTable
+  let scheduler: ThreadScheduler
+  let futexes: FutexQueues
+  let signals: SignalDelivery
+  var streams: Streams
+  /// Why the program has ended, or must.
+  var failure: ProgramFailure?
+  /// The node of a real server, which owns the program.
+  unowned let host: Host?
+  let log: CallLogger?
+  private(set) lazy var view: FileView = FileView(of: table.group)
+  private let outputInodes: [Inode]
+
+  /// Starts the program, which is then stopped after its exec.
+  init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
+    (self.host, randomness) = (host, ProgramRandomness(seed: seed))
+    streams = try Streams(limits: launch.limits)
+    outputInodes = streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
+    let (hasFilter, listener) = (!HandOver.isPrepared, CallLog.listener(to: launch.node))
+    let filter: [UInt] = CallTable.of(host).filter(showingAnswers: listener != nil)
+    let group: pid_t = try streams.connect(
+      to: launch, group: 0, filter: hasFilter ? filter : [],
+      confine: host.map { host in { host.sandbox.confining(host, texts: $0, work: $1) } })
+    table = ProcessTable(group: group, hasFilter: hasFilter, randomness: randomness)
+    scheduler = ThreadScheduler(of: table, randomness: randomness, switching: switching)
+    futexes = FutexQueues(of: table)
+    signals = SignalDelivery(table: table, clock: clock)
+    log = listener.map { [table, clock] in
+      CallLogger(of: launch, to: $0, table: table, clock: clock)
+    }
+  }
+
+  /// What a descriptor of a process stands for; nil if it is not open.
+  func file(_ number: Int32, of process: TracedProcess) -> DescriptorTable.File? {
+    do throws(ProgramFailure) {
+      return try process.file(number, outputs: outputInodes, disk: host?.disk)
+    } catch {
+      failure = error
+      return nil
+    }
+  }
+
+  /// Fails a call that is not simulated, and remembers it for the findings.
+  func refuse(_ name: String, with code: Int32) -> Treatment {
+    if !streams.step.refusedCalls.contains(name) { streams.step.refusedCalls.append(name) }
+    return .failure(code)
+  }
+
+  /// Lets the timers expire that are due; returns the next deadline, or `Int64.max`.
+  func ringTimers() -> Int64 {
+    var earliest: Int64 = .max
+    for process in table.processes where !process.hasEnded {
+      if process.timers.takeAlarm(by: clock) { signals.send(SIGALRM, to: process) }
+      if process.files.hasReadableFiles { earliest = min(earliest, ringTimerFiles(of: process)) }
+      for (signal, thread) in process.timers.takeSignals(until: clock.now) {
+        let target: TracedThread? = thread.flatMap(table.thread(named:))
+        if thread == nil || target != nil { signals.queue(signal, to: process, thread: target) }
+      }
+      earliest = min(earliest, process.timers.deadline)
+    }
+    return earliest
+  }
+
+  private func ringTimerFiles(of process: TracedProcess) -> Int64 {
+    var earliest: Int64 = .max
+    for case let file as TimerFile in process.files.simulated.values
+    where !file.placeholder.isReadable {
+      guard let deadline = file.timer.deadline, deadline <= clock.now else {
+        earliest = min(earliest, file.timer.deadline ?? .max)
+        continue
+      }
+      file.placeholder.raise()
+      scheduler.noteChange()
+    }
+    return earliest
+  }
+}
+#endif

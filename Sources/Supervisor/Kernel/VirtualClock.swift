@@ -1,0 +1,103 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The time of a supervised program: that of its node, plus what its calls have cost since.
+final class VirtualClock {
+  /// The clocks that a program can read.
+  enum Kind {
+    case monotonic, wall, processor
+
+    /// The clock with an ID of Linux; negative ones measure the processor time of a thread or process.
+    init(identifier: Int32) {
+      self =
+        switch identifier {
+        case CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM, CLOCK_TAI: .wall
+        case CLOCK_PROCESS_CPUTIME_ID, CLOCK_THREAD_CPUTIME_ID, ..<0: .processor
+        default: .monotonic
+        }
+    }
+  }
+
+  /// What the wall clock shows when a run starts: 2026-01-01T00:00:00Z.
+  static let epoch: Int64 = 1_767_225_600_000_000_000
+  /// What the monotonic clock shows then; some runtimes take zero for "unset".
+  private static let uptime: Int64 = 1_000_000_000_000
+  private static let callCost: Int64 = 200
+  /// What calls cost once a program is busy waiting, so that loops on the clock end soon.
+  private static let busyCost: Int64 = 100_000
+  private static let busyPolls: Int = 2_000
+  private static let busyCalls: Int = 50_000
+  /// After so many empty polls in a row, the next one waits for input or for `dozingTime`.
+  private static let mostEmptyPolls: Int = 20
+  private static let dozingTime: Int64 = 5_000_000
+  /// How far a program may compute ahead of the world, and how far it may sleep ahead of it.
+  private static let computingLead: Int64 = 1_000_000
+  private static let sleepingLead: Int64 = 200_000
+  /// How far it may be ahead when it writes a message: less than any default latency, so that no message
+  /// arrives before the time at which its sender's clock says that it was sent.
+  private static let sendingLead: Int64 = 50_000
+
+  private(set) var now: Int64 = 0
+  private var world: Int64 = 0
+  private var wallOffset: Int64 = 0
+  private var processorTime: Int64 = 0
+  /// Since the program was last idle or wrote any output.
+  private var calls: Int = 0
+  private var polls: Int = 0
+  private var busySince: Int64?
+  /// How many polls in a row have found nothing, without waiting.
+  private var emptyPolls: Int = 0
+
+  var isFarAhead: Bool { now - world > Self.computingLead }
+  var maySend: Bool { now - world <= Self.sendingLead }
+
+  func catchUp(with world: Int64, wallClock: Int64) {
+    (self.world, now, wallOffset) = (world, max(now, world), wallClock - world)
+  }
+
+  func charge(isPolling: Bool) {
+    calls += 1
+    if isPolling { polls += 1 }
+    let cost = polls > Self.busyPolls || calls > Self.busyCalls ? Self.busyCost : Self.callCost
+    now += cost
+    processorTime += cost
+  }
+
+  /// Goes to a deadline at once if it is near, which spares the world an event.
+  func skip(to deadline: Int64) -> Bool {
+    guard deadline - world <= Self.sleepingLead else { return false }
+    now = max(now, deadline)
+    return true
+  }
+
+  func noteIdleness() { (calls, polls, busySince) = (0, 0, nil) }
+
+  /// Notes that a poll, read or write has found something to do.
+  func noteProgress() { emptyPolls = 0 }
+
+  /// Counts a poll that has found nothing; returns how long it waits, nil for ever.
+  func noteEmptyPoll(timeout: Int64?) -> Int64? {
+    emptyPolls = timeout == 0 ? emptyPolls + 1 : 0
+    return emptyPolls > Self.mostEmptyPolls ? Self.dozingTime : timeout
+  }
+
+  /// Whether the program has been idle, has written, or has worked for a second since this was last true.
+  func takeRest() -> Bool {
+    if let busySince, now - busySince < 1_000_000_000 { return false }
+    busySince = now
+    return true
+  }
+
+  /// Nanoseconds on one of the clocks.
+  func reading(of kind: Kind) -> Int64 {
+    switch kind {
+    case .monotonic: Self.uptime + now
+    case .wall: Self.epoch + now + wallOffset
+    case .processor: processorTime
+    }
+  }
+
+  /// The instant that lies a span ahead; nil for a span so long that it means "never".
+  func deadline(after span: Int64) -> Int64? { span < 1 << 60 ? now + max(0, span) : nil }
+}
+#endif

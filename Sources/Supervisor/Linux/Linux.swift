@@ -1,0 +1,41 @@
+#if os(Linux) && arch(x86_64)
+/// The constants of Linux that Swift's C library lacks, or has with an unwieldy type.
+enum Linux {
+  /// `_NSIG`.
+  static let lastSignal: Int32 = 64
+  /// `__WALL`: threads too.
+  static let allChildren: Int32 = 0x4000_0000
+  /// `P_ALL` and `P_PID`.
+  static let (anyChild, oneChild): (Int32, Int32) = (0, 1)
+  /// `TIMER_ABSTIME`, and the same for a timerfd.
+  static let absoluteTime: Int = 1
+  /// `ITIMER_REAL`.
+  static let realTimer: Int32 = 0
+
+  /// `__O_TMPFILE`.
+  static let temporaryFile: Int32 = 0x40_0000
+  /// `RENAME_NOREPLACE`.
+  static let noReplace: Int32 = 1
+  /// `FALLOC_FL_KEEP_SIZE`.
+  static let keepSize: Int32 = 1
+  /// `CLOSE_RANGE_CLOEXEC`.
+  static let onlyMarks: Int = 4
+  /// `UIO_MAXIOV`.
+  static let mostVectors: Int = 1_024
+
+  /// `SOCK_STREAM`, `SOCK_DGRAM` and `SOCK_TYPE_MASK`.
+  static let (stream, datagram, socketTypeMask): (Int32, Int32, Int32) = (1, 2, 0xf)
+  /// `IPPROTO_IP`, `IPPROTO_TCP`, `IPPROTO_UDP` and `IPPROTO_IPV6`.
+  static let (ip, tcp, udp, ipv6): (Int32, Int32, Int32, Int32) = (0, 6, 17, 41)
+  /// `EPOLL_CTL_ADD`, `EPOLL_CTL_DEL` and `EPOLL_CTL_MOD`.
+  static let (addInterest, removeInterest, changeInterest): (Int32, Int32, Int32) = (1, 2, 3)
+
+  /// The requests of `ioctl` that matter to a real server.
+  enum Request: Int32 {
+    /// `TIOCOUTQ`, `FIONREAD` and `FIONBIO`.
+    case countUnsent = 0x5411, countUnread = 0x541b, setNonBlocking = 0x5421
+    /// `FICLONE` and `FICLONERANGE`.
+    case clone = 0x4004_9409, cloneRange = 0x4020_940d
+  }
+}
+#endif

@@ -1,0 +1,94 @@
+#if os(Linux) && arch(x86_64)
+/// An address in the memory of a supervised program, and what lies there.
+struct Pointer<Value: BitwiseCopyable>: BitwiseCopyable, Equatable, CallArgument {
+  let address: Int
+
+  init(_ address: Int) {
+    self.address = address
+  }
+
+  init(register: Int) {
+    address = register
+  }
+
+  static var null: Self { Self(0) }
+  var isNull: Bool { address == 0 }
+
+  /// The address of one field; that of a null pointer is null.
+  func field<Field>(_ path: KeyPath<Value, Field>) -> Pointer<Field> {
+    guard let offset = MemoryLayout.offset(of: path) else {
+      preconditionFailure("only a stored property has an address")
+    }
+    return Pointer<Field>(isNull ? 0 : address &+ offset)
+  }
+
+  func advanced(by count: Int) -> Self { Self(address &+ count &* MemoryLayout<Value>.stride) }
+
+  /// The same address, where values of another type lie.
+  func cast<Other>() -> Pointer<Other> { Pointer<Other>(address) }
+}
+
+/// Reading and writing the memory of a thread.
+extension TracedThread {
+  /// The value at an address; nil if that is not readable.
+  func read<Value>(_ pointer: Pointer<Value>) -> Value? {
+    guard !pointer.isNull else { return nil }
+    return withUnsafeTemporaryAllocation(of: Value.self, capacity: 1) { buffer in
+      let bytes = UnsafeRawBufferPointer(start: buffer.baseAddress, count: MemoryLayout<Value>.size)
+      return transfer(bytes, at: pointer.address, by: .readMemory) ? buffer[0] : nil
+    }
+  }
+
+  /// The same for some values in a row.
+  func read<Value>(_ count: Int, at pointer: Pointer<Value>) -> [Value]? {
+    let values = [Value](unsafeUninitializedCapacity: count) { buffer, filled in
+      let bytes = UnsafeRawBufferPointer(
+        start: buffer.baseAddress, count: count * MemoryLayout<Value>.stride)
+      filled = transfer(bytes, at: pointer.address, by: .readMemory) ? count : 0
+    }
+    return values.count == count ? values : nil
+  }
+
+  /// The bytes of a C string, up to the length of a path; nil if it is not readable.
+  func text(at pointer: Pointer<UInt8>) -> [UInt8]? {
+    var bytes: [UInt8] = []
+    while bytes.count < 4_096 {
+      // No part crosses the end of a page.
+      let next: Pointer<UInt8> = pointer.advanced(by: bytes.count)
+      guard let part = read(256 - (next.address & 255), at: next) else { return nil }
+      bytes += part.prefix { $0 != 0 }
+      if part.contains(0) { return bytes }
+    }
+    return nil
+  }
+
+  /// The same as a string; nil also if it is not UTF-8.
+  func string(at pointer: Pointer<UInt8>) -> String? {
+    text(at: pointer).flatMap { String(validating: $0, as: UTF8.self) }
+  }
+
+  /// Writes a value; false if the address is not writable.
+  @discardableResult
+  func write<Value>(_ value: Value, to pointer: Pointer<Value>) -> Bool {
+    !pointer.isNull
+      && withUnsafeBytes(of: value) { transfer($0, at: pointer.address, by: .writeMemory) }
+  }
+
+  /// The same for some values in a row.
+  @discardableResult
+  func write<Value>(all values: [Value], to pointer: Pointer<Value>) -> Bool {
+    values.withUnsafeBytes { transfer($0, at: pointer.address, by: .writeMemory) }
+  }
+
+  private func transfer(_ bytes: UnsafeRawBufferPointer, at address: Int, by call: Kernel) -> Bool {
+    guard !bytes.isEmpty else { return true }
+    let local = IOVector(base: Pointer(Int(bitPattern: bytes.baseAddress)), length: bytes.count)
+    let remote = IOVector(base: Pointer(address), length: bytes.count)
+    return withUnsafePointer(to: local) { local in
+      withUnsafePointer(to: remote) { remote in
+        call(Int(identifier), Int(bitPattern: local), 1, Int(bitPattern: remote), 1) == bytes.count
+      }
+    }
+  }
+}
+#endif

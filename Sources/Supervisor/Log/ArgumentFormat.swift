@@ -1,0 +1,19 @@
+#if os(Linux) && arch(x86_64)
+/// How the call log shows one argument.
+enum ArgumentFormat: Sendable {
+  case int, long, bits, mode, address
+  case descriptor, signal, clock, openFlags
+  /// A process or thread ID, which is shown as the virtual one.
+  case identifier
+  case path
+  /// A list of strings that a null pointer ends.
+  case words
+  /// What a call takes; the next argument has the length of a buffer, or the number of vectors.
+  case sent, sentVectors, sentMessage
+  case socketAddress, timeSpec, timeValue, timerSetting, interest
+  case futexOperation, futexValue, futexTimeout
+  /// What a call gives.
+  case received, receivedVectors, receivedMessage
+  case returnedAddress, returnedTime, status, pollRequests, events
+}
+#endif

@@ -1,0 +1,182 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// Puts the arguments of one call into words, much as strace does.
+struct ArgumentText {
+  /// The bytes that are shown of a buffer, and the items of a list.
+  private static let (mostBytes, mostItems): (Int, Int) = (64, 16)
+
+  let thread: TracedThread
+  /// As they were when the call was trapped.
+  let registers: Registers
+  let table: ProcessTable
+  /// The working directory of a Maelstrom node, whose name differs from run to run.
+  let directory: String?
+
+  /// An argument when the call begins.
+  func text(_ format: ArgumentFormat, at place: Int) -> String {
+    let (value, int) = (registers[place], Int32(truncatingIfNeeded: registers[place]))
+    let text: String? =
+      switch format {
+      case .int: String(int)
+      case .long: String(value)
+      case .bits: value == 0 ? "0" : nil
+      case .mode: int == 0 ? "0" : "0" + String(int & 0o7777, radix: 8)
+      case .descriptor: int == AT_FDCWD ? "AT_FDCWD" : String(int)
+      case .signal: ConstantNames.signals[Int(int)]
+      case .clock: ConstantNames.clocks[Int(int)]
+      case .openFlags: Self.openFlags(int)
+      case .identifier: String(virtual(int))
+      case .path: path(at: Pointer(value))
+      case .words: words(at: Pointer(value))
+      case .sent, .sentVectors, .sentMessage: contents(format, at: place, count: 1 << 24)
+      case .socketAddress: address(at: Pointer(value))
+      case .timeSpec: thread.read(Pointer<TimeSpec>(value)).map(Self.time)
+      case .timeValue: thread.read(Pointer<TimeValue>(value)).map(Self.time)
+      case .timerSetting:
+        thread.read(Pointer<TimerSetting<TimeSpec>>(value)).map {
+          "{value=\(Self.time($0.value)), interval=\(Self.time($0.interval))}"
+        }
+      case .interest: thread.read(Pointer<EpollEvent>(value)).map { Self.events($0.mask) }
+      case .futexOperation: Self.futexOperation(int)
+      // `pthread_join` waits on a word that holds a real thread ID.
+      case .futexValue: String(waits && int > 300 ? virtual(int) : int)
+      case .futexTimeout: waits ? self.text(.timeSpec, at: place) : "-"
+      case .pollRequests: requests(at: place, returned: false)
+      case .address, .received, .receivedVectors, .receivedMessage, .returnedAddress, .returnedTime,
+        .status, .events:
+        nil
+      }
+    return text ?? (value == 0 ? "NULL" : "0x" + String(UInt(bitPattern: value), radix: 16))
+  }
+
+  /// What a call that has succeeded has put there; nil for an argument that it only reads.
+  func text(_ format: ArgumentFormat, at place: Int, after result: Int) -> String? {
+    let value: Int = registers[place]
+    return switch format {
+    case .received, .receivedVectors, .receivedMessage: contents(format, at: place, count: result)
+    case .returnedAddress: address(at: Pointer(value))
+    case .returnedTime: thread.read(Pointer<TimeSpec>(value)).map(Self.time)
+    case .status:
+      thread.read(Pointer<stat>(value)).map {
+        "{mode=0\(String($0.st_mode, radix: 8)), size=\($0.st_size), mtime=\($0.st_mtim.tv_sec)}"
+      }
+    case .pollRequests: requests(at: place, returned: true)
+    case .events:
+      list(result, at: Pointer<EpollEvent>(value)) {
+        "{\(Self.events($0.mask)), data=0x\(String(UInt64($0.data.1) << 32 | UInt64($0.data.0), radix: 16))}"
+      }
+    default: nil
+    }
+  }
+
+  /// Whether a futex operation has a timeout.
+  private var waits: Bool {
+    let code = Int32(truncatingIfNeeded: registers[1]) & FutexCalls.Operation.mask
+    return [.wait, .waitBitset, .lock, .lockOnClock].contains(FutexCalls.Operation(rawValue: code))
+  }
+
+  private func virtual(_ identifier: pid_t) -> pid_t {
+    table.thread(named: identifier)?.virtualIdentifier
+      ?? table.virtualIdentifier(ofProcess: identifier)
+  }
+
+  private func path(at pointer: Pointer<UInt8>) -> String? {
+    guard let bytes = thread.text(at: pointer) else { return nil }
+    guard let directory, bytes.starts(with: directory.utf8) else { return Self.quoted(bytes) }
+    return Self.quoted("$TMPDIR".utf8 + bytes.dropFirst(directory.utf8.count))
+  }
+
+  private func words(at pointer: Pointer<Pointer<UInt8>>) -> String {
+    let words: [Pointer<UInt8>] = (0...Self.mostItems).lazy
+      .map { thread.read(pointer.advanced(by: $0)) ?? .null }.prefix { !$0.isNull }.map(\.self)
+    return Self.list(words.map { path(at: $0) ?? "?" }, of: words.count)
+  }
+
+  /// The first bytes of a transfer; a checksum of all stands for the rest, so that equal lines mean equal data.
+  private func contents(_ format: ArgumentFormat, at place: Int, count: Int) -> String? {
+    let (value, next) = (registers[place], registers[place + 1])
+    let transfer: Transfer =
+      switch format {
+      case .sent, .received: .buffer(IOVector(base: Pointer(value), length: next & 0xffff_ffff))
+      case .sentVectors, .receivedVectors: .vectors(Pointer(value), count: Int32(register: next))
+      default: .message(Pointer(value), flags: 0)
+      }
+    guard let (bytes, _) = transfer.bytes(in: thread, atMost: count) else { return nil }
+    guard bytes.count > Self.mostBytes else { return Self.quoted(bytes) }
+    let checksum = String(Digest(of: bytes).value >> 32, radix: 16)
+    return "\(Self.quoted(bytes.prefix(Self.mostBytes)))...#\(checksum)"
+  }
+
+  private func address(at pointer: Pointer<SocketAddress>) -> String? {
+    guard let family = thread.read(pointer.field(\.family)) else { return nil }
+    guard family != AF_UNIX else { return path(at: pointer.field(\.port).cast()) }
+    return thread.read(pointer)?.endpoint?.description ?? "{family=\(family)}"
+  }
+
+  private func requests(at place: Int, returned: Bool) -> String? {
+    list(Int(Int32(register: registers[place + 1])), at: Pointer<pollfd>(registers[place])) {
+      let found: String =
+        returned && $0.revents != 0
+        ? " => " + Self.events(UInt32(UInt16(bitPattern: $0.revents))) : ""
+      return "{\($0.fd), \(Self.events(UInt32(UInt16(bitPattern: $0.events))))\(found)}"
+    }
+  }
+
+  private func list<Value>(
+    _ count: Int, at pointer: Pointer<Value>, text: (Value) -> String
+  ) -> String? {
+    thread.read(min(max(0, count), Self.mostItems), at: pointer).map {
+      Self.list($0.map(text), of: count)
+    }
+  }
+
+  private static func list(_ items: [String], of count: Int) -> String {
+    "[" + (items.prefix(mostItems) + (count > mostItems ? ["..."] : [])).joined(separator: ", ")
+      + "]"
+  }
+
+  private static func time(_ time: some TimeFormat) -> String {
+    CallLog.seconds(of: time.nanoseconds, digits: 9) + "s"
+  }
+
+  private static func events(_ mask: UInt32) -> String {
+    let names: [String] = ConstantNames.flags(
+      of: Int32(bitPattern: mask), among: ConstantNames.events)
+    return names.isEmpty ? "0" : names.joined(separator: "|")
+  }
+
+  private static func openFlags(_ flags: Int32) -> String {
+    let others: [String] = ConstantNames.flags(
+      of: flags & ~O_ACCMODE, among: ConstantNames.openFlags)
+    return ([ConstantNames.accessModes[Int(flags & O_ACCMODE)]] + others).joined(separator: "|")
+  }
+
+  private static func futexOperation(_ flags: Int32) -> String {
+    typealias Operation = FutexCalls.Operation
+    return ConstantNames.futexOperations[Int(flags & Operation.mask)]
+      + (flags & Operation.isPrivate != 0 ? "_PRIVATE" : "")
+      + (flags & Operation.isOnWallClock != 0 ? "|FUTEX_CLOCK_REALTIME" : "")
+  }
+
+  /// A C string literal in ASCII, so that no byte of a program can steer a terminal.
+  private static func quoted(_ bytes: some Sequence<UInt8>) -> String {
+    var text: String = "\""
+    for byte in bytes {
+      switch Unicode.Scalar(byte) {
+      case "\n": text += "\\n"
+      case "\r": text += "\\r"
+      case "\t": text += "\\t"
+      case "\0": text += "\\0"
+      case "\"": text += "\\\""
+      case "\\": text += "\\\\"
+      case "0"..."9" where text.hasSuffix("\\0"): text += "\\x" + String(byte, radix: 16)
+      case " "..."~": text.unicodeScalars.append(Unicode.Scalar(byte))
+      default: text += (byte < 16 ? "\\x0" : "\\x") + String(byte, radix: 16)
+      }
+    }
+    return text + "\""
+  }
+}
+#endif

@@ -1,0 +1,35 @@
+import OrreryPlatform
+
+/// Lines in a temporary file without a name, since a run can make millions of calls.
+///
+/// All are added before the first is read, and one reader reads at a time.
+package final class SpooledLines: Sequence {
+  private let file: UnsafeMutablePointer<FILE>
+
+  /// Nil if no such file can be made.
+  package init?() {
+    guard let file = tmpfile() else { return nil }
+    self.file = file
+  }
+
+  deinit { fclose(file) }
+
+  /// Whether every line so far has reached the file.
+  package var isComplete: Bool { fflush(file) == 0 && ferror(file) == 0 }
+
+  package func add(_ line: String) {
+    var line: String = line + "\n"
+    line.withUTF8 { _ = fwrite($0.baseAddress, 1, $0.count, file) }
+  }
+
+  package func makeIterator() -> AnyIterator<String> {
+    rewind(file)
+    return AnyIterator { [self] in
+      var (text, room): (UnsafeMutablePointer<CChar>?, Int) = (nil, 0)
+      defer { free(text) }
+      let count: Int = getline(&text, &room, file)
+      guard count > 0 else { return nil }
+      return String(decoding: UnsafeRawBufferPointer(start: text, count: count - 1), as: UTF8.self)
+    }
+  }
+}

@@ -1,0 +1,85 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.
+///
+/// A call that would wait is held at its seccomp stop, so the program is quiescent exactly when no thread
+/// is runnable. Time passes only by the cost of calls and between two calls of `run`.
+final class SupervisedProgram: ExternalProgram {
+  let kernel: SimulatedKernel
+  private let tracer: Tracer
+  private let watchdog: Watchdog
+  private let limits: ProgramLimits
+  private var isDead: Bool = false
+
+  init(
+    _ launch: Launch, seed: UInt64, switching: UInt64, on host: Host? = nil
+  ) throws(ProgramFailure) {
+    limits = launch.limits
+    kernel = try SimulatedKernel(launch, seed: seed, switching: switching, on: host)
+    watchdog = Watchdog(group: kernel.table.group, limits: limits)
+    tracer = Tracer(of: kernel, watchdog: watchdog)
+    try tracer.adoptFirstProcess()
+  }
+
+  deinit { kill() }
+
+  var unendedLine: String { kernel.streams.unendedLine }
+
+  func feed(_ line: String) { kernel.streams.feed(line) }
+
+  func run(at now: Int64, wallClock: Int64) -> ProgramStep {
+    guard !isDead else { return ProgramStep() }
+    kernel.clock.catchUp(with: now, wallClock: wallClock)
+    if kernel.streams.flushInput() { kernel.scheduler.noteChange() }
+    if !kernel.table.hasFilter, HandOver.isDue {
+      HandOver.release(kernel)
+      return ProgramStep()
+    }
+    let wake: Int64? = TimeStampTrap.sharing(runThreads)
+    watchdog.pause(endingStretch: kernel.clock.takeRest())
+    if kernel.failure == nil, residentBytes > limits.memory << 20 {
+      kernel.failure = .exceedsMemory
+    }
+    if kernel.failure != nil || watchdog.verdict != nil { kill() }
+    let failure: ProgramFailure? = watchdog.verdict ?? kernel.failure
+    var step: ProgramStep = kernel.streams.takeStep(at: kernel.clock.now, failure: failure)
+    if step.failure == nil { step.wake = wake }
+    kernel.log?.flush(with: step)
+    return step
+  }
+
+  private var residentBytes: Int {
+    kernel.table.processes.reduce(0) { $0 + ($1.memory?.resident.anonymous ?? 0) }
+  }
+
+  /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
+  private func runThreads() -> Int64? {
+    let (clock, scheduler) = (kernel.clock, kernel.scheduler)
+    while kernel.failure == nil {
+      guard !clock.isFarAhead else { return clock.now }
+      // A timer may end a wait, so the timers come first.
+      let timer: Int64 = kernel.ringTimers()
+      let deadline: Int64 = min(timer, scheduler.wakeThreads(at: clock.now))
+      if let thread = scheduler.nextThread() {
+        guard tracer.takeTurn(of: thread) else { return clock.now }
+      } else if kernel.streams.flushInput() {
+        scheduler.noteChange()
+      } else if deadline == .max || !clock.skip(to: deadline) {
+        clock.noteIdleness()
+        return deadline == .max ? nil : deadline
+      }
+    }
+    return nil
+  }
+
+  func kill() {
+    guard !isDead else { return }
+    isDead = true
+    watchdog.dismiss()
+    if kernel.failure == nil { kernel.log?.noteKill() }
+    Reaper(kernel: kernel).killAll()
+    kernel.log?.flush()
+  }
+}
+#endif

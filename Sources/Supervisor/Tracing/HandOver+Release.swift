@@ -1,0 +1,49 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+import Synchronization
+
+extension HandOver {
+  /// Leaves a program to a debugger.
+  static func release(_ kernel: SimulatedKernel) {
+    let (table, clock) = (kernel.table, kernel.clock)
+    let living: [TracedProcess] = table.processes.filter { !$0.hasEnded }
+    let size = { (process: TracedProcess) in table.threads.count { $0.process === process } }
+    // The node is neither the wrapper script that started it nor the small helper of its runtime.
+    guard let node = living.reversed().max(by: { size($0) < size($1) }) else { return }
+    // Time stands almost still, so that no timeout expires while somebody steps through the code.
+    let now: Int64 = clock.reading(of: .monotonic)
+    let words = ProgramImage.ClockWords(
+      readingsLeft: .max, monotonic: now, wallOffset: clock.reading(of: .wall) - now)
+    for process in living {
+      process.files.close { _ in false }
+      table.thread(named: process.identifier)?.write(words, to: process.clockAddress ?? .null)
+    }
+    for thread in table.threads { rewind(thread, with: Reaper(kernel: kernel)) }
+    // The others find the stop of their process pending when they are let go.
+    Kernel.tkill(Int(node.identifier), Int(SIGSTOP))
+    table.thread(named: node.identifier)?.trace(.detach)
+    for _ in 0..<2_000 where !ProcessFile("stat", of: node.identifier).text.contains(") T ") {
+      usleep(1_000)
+    }
+    for thread in table.threads { thread.trace(.detach) }
+    let released = Released(process: node.identifier, outputs: kernel.streams.outputs)
+    stage.withLock { $0 = .done(released) }
+  }
+
+  /// Switches the trap of `rdtsc` off in place of a held call, and sets the thread before that call again.
+  private static func rewind(_ thread: TracedThread, with reaper: Reaper) {
+    guard let call = thread.call else { return }
+    let original: Registers = thread.registers
+    thread.apply(TimeStampTrap.removal)
+    thread.proceed()
+    _ = reaper.nextReport()
+    (thread.sequel, thread.registers) = (nil, original)
+    if let result = call.result {
+      thread.registers.result = result
+    } else {
+      thread.registers.repeatCall()
+    }
+    thread.transferRegisters(.setRegisters)
+  }
+}
+#endif

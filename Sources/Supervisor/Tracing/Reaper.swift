@@ -1,0 +1,72 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Waits for the stops and deaths of a program's threads, and carries out what follows from a death.
+struct Reaper {
+  /// What `waitpid` has reported.
+  struct Report {
+    let thread: pid_t
+    let status: Int32
+
+    var isStop: Bool { status & 0xff == 0x7f }
+    var signal: Int32 { status >> 8 & 0xff }
+    var event: TraceEvent? { TraceEvent(rawValue: status >> 16) }
+  }
+
+  let kernel: SimulatedKernel
+
+  /// The next stop or death of one thread, or else of any of the program; nil if none is left.
+  func nextReport(of one: pid_t? = nil) -> Report? {
+    var status: Int32 = 0
+    while true {
+      let identifier: pid_t = waitpid(one ?? -kernel.table.group, &status, Linux.allChildren)
+      if identifier > 0 { return Report(thread: identifier, status: status) }
+      guard errno == EINTR else { return nil }
+    }
+  }
+
+  /// Waits until every thread of a dying process is gone, so that its end is one step.
+  func awaitEnd(of process: TracedProcess) {
+    while !process.hasEnded, let report = nextReport() {
+      if !report.isStop { bury(report) }
+    }
+  }
+
+  /// The kernel reports the first thread of a process last.
+  func bury(_ death: Report) {
+    guard let thread = kernel.table.removeThread(death.thread) else { return }
+    kernel.futexes.wakeHeirs()
+    let process: TracedProcess = thread.process
+    guard death.thread == process.identifier else { return }
+    kernel.log?.noteEnd(of: thread, status: death.status)
+    process.end()
+    release(process)
+    guard let parent = process.parent else {
+      kernel.failure = kernel.failure ?? ProgramFailure(waitStatus: death.status)
+      return
+    }
+    kernel.signals.noteSignal(to: parent)
+    kernel.table.forgetReaped(besides: process)
+  }
+
+  /// What follows when a process gives up its memory and descriptors, by exec or by its end.
+  func release(_ process: TracedProcess) {
+    process.forgetImage()
+    kernel.scheduler.noteChange()
+    for thread in kernel.table.threads where thread.wait == .vfork(child: process.identifier) {
+      thread.isRunnable = true
+    }
+  }
+
+  /// Kills and reaps all processes.
+  func killAll() {
+    // Without a thread that we have not reaped, the number of the group may be somebody else's.
+    if !kernel.table.threads.isEmpty {
+      kill(-kernel.table.group, SIGKILL)
+      while nextReport() != nil {}
+    }
+    kernel.table.removeAll()
+    kernel.scheduler.yield()
+  }
+}
+#endif
