@@ -42,7 +42,8 @@ extension Scenario {
     let (timeLimit, slack) = (world.chaos, try spareTime(after: workload))
     let directory = Directory(servers: cluster.servers, clientCount: workload.count)
     let programs = ExternalPrograms(
-      commands: [options.command], realTimeReason: options.realTimeReason)
+      commands: [options.command], nodes: cluster.servers.map(NodeNaming.maelstrom.name),
+      transcribe: ProgramTranscript.of, realTimeReason: options.realTimeReason)
     let deployment = Deployment(of: Cluster.self, running: programs) {
       let session = Session(options: options, directory: directory, workload: workload)
       return Cluster.Configuration(

@@ -28,7 +28,8 @@ extension Scenario {
       if !$0.contains($1) { $0.append($1) }
     }
     let programs = ExternalPrograms(
-      commands: commands, folder: options.plan.folder, realTimeReason: nil)
+      commands: commands, nodes: options.plan.names, folder: options.plan.folder,
+      transcribe: ProgramTranscript.of, realTimeReason: nil)
     let deployment = Deployment(of: ServerMachine.self, running: programs) { seed in
       ServerSession(options, seed: seed)
     }

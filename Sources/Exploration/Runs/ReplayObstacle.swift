@@ -12,10 +12,15 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
   public let cause: String
   /// The first event in which two runs differed, in the one and in the other; empty if none is known.
   public let difference: [String]
+  /// Likewise the first trapped system call, and the first log line; nil if none differs.
+  package fileprivate(set) var call: [String]?
+  package fileprivate(set) var logLine: [String]?
 
   private enum CodingKeys: String, CodingKey {
     case isRealTime = "real_time"
     case cause, difference
+    case call = "first_call"
+    case logLine = "first_log_line"
   }
 
   /// What usually keeps a state machine from repeating its run, each with its remedy.
@@ -87,22 +92,39 @@ extension Experiment {
         cause: "the same limit was exceeded at another event, since real resources are measured",
         difference: [])
     }
+    return locatingDifference(ofSeed: outcome.seed)
+      ?? ReplayObstacle(
+        isRealTime: false,
+        cause:
+          "only the first run differs, so it probably left a file outside its working directory",
+        difference: [])
+  }
+
+  /// Where further runs of programs part; nil if a few of them agree, or if it runs no programs.
+  package func locatingDifference(ofSeed seed: UInt64) -> ReplayObstacle? {
+    guard let (one, transcript) = transcribedRun(seed: seed) else { return nil }
     for _ in 0..<3 {
-      let other = run(seed: outcome.seed, recording: .events).recorder
-      guard
-        let number = DeterminismComparison.firstDivergence(
-          second.recorder.digests, Array(other.digests))
+      guard let (other, otherTranscript) = transcribedRun(seed: seed),
+        let number = DeterminismComparison.firstDivergence(one.digests, Array(other.digests))
       else { continue }
-      let (here, there) = (second.recorder.fields(of: number), other.fields(of: number))
-      return ReplayObstacle(
+      let (here, there) = (one.fields(of: number), other.fields(of: number))
+      var obstacle = ReplayObstacle(
         isRealTime: false,
         cause: ReplayObstacle.likelyCause(ofDifferenceIn: here.differences(from: there)),
         difference: [here.text, there.text])
+      let difference = ProgramDifference(between: transcript, and: otherTranscript)
+      (obstacle.call, obstacle.logLine) = (difference.call, difference.logLine)
+      return obstacle
     }
-    return ReplayObstacle(
-      isRealTime: false,
-      cause: "only the first run differs, so it probably left a file outside its working directory",
-      difference: [])
+    return nil
+  }
+
+  private func transcribedRun(seed: UInt64) -> (TraceRecorder, ProgramTranscript?)? {
+    var recorder: TraceRecorder?
+    let transcript: ProgramTranscript? = programs?.transcribe {
+      recorder = run(seed: seed, recording: .events).recorder
+    }
+    return recorder.map { ($0, transcript) }
   }
 }
 

@@ -44,10 +44,10 @@ final class Session: @unchecked Sendable {
   func start(_ node: NodeID, seed: UInt64) throws(ProgramFailure) {
     let directories = if let directories { directories } else { try WorkingDirectories() }
     self.directories = directories
-    let launch = Launch(
-      command: options.command,
-      directory: directories.directory(of: NodeNaming.maelstrom.name(of: node)),
-      limits: options.limits)
+    let name: String = NodeNaming.maelstrom.name(of: node)
+    var launch = Launch(
+      command: options.command, directory: directories.directory(of: name), limits: options.limits)
+    launch.node = name
     if pin == nil, options.realTimeReason == nil { pin = ProcessorPin() }
     programs[node.denseIndex] =
       options.realTimeReason == nil

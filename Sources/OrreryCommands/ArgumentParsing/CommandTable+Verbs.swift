@@ -76,6 +76,7 @@ extension CommandSpecification {
       .value(
         .debug, "EVENT", .integer(1 ... .max),
         help: "Stop an external program before this event, for gdb or delve."),
+      .value(.calls, "NODE", .text, help: "Print the system calls of an external program."),
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .value(.pcap, "FILE", .text, help: "Write the traffic of real servers, for Wireshark."),
     ] + storyOptions,

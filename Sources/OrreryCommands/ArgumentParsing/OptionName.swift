@@ -105,6 +105,7 @@ extension OptionName<String> {
   static let directory = OptionName("directory")
   static let scenarios = OptionName("scenarios")
   static let allow = OptionName("allow")
+  static let calls: OptionName = OptionName("calls")
   static let pcap: OptionName = OptionName("pcap")
   static let workload = OptionName("workload")
   static let bin = OptionName("bin")

@@ -15,7 +15,7 @@ struct ReplayCommand {
     let isAboutOneRun =
       context.arguments.has(.log) || context.arguments[.expectDigest] != nil
       || context.arguments[.debug] != nil || context.arguments[.pcap] != nil
-      || context.arguments.has(.keep)
+      || context.arguments.has(.keep) || context.arguments[.calls] != nil
     if runs.isEmpty, context.arguments.has(.record) {
       throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
@@ -36,6 +36,7 @@ struct ReplayCommand {
     let file = try context.product.scenario(reference.scenario)
     var files: ServerFiles = files(of: file)
     try files.prepare()
+    let calls: CallPrinter? = try CallPrinter(context, for: file)
     let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
     // A capsule bears the name of its origin, but is another run.
@@ -50,7 +51,7 @@ struct ReplayCommand {
       return show(outcome, of: file, story: nil, partner: nil)
     }
     let level: RecordingLevel = wantsLog ? .events : .digests
-    let record = files.observing { file.experiment.run(seed: seed, recording: level) }
+    let record = files.observing(calls: calls) { file.experiment.run(seed: seed, recording: level) }
     if wantsLog { EventLog(context).write(record) }
     let digests = record.recorder.digests
     if let position = DeterminismComparison.firstDivergence(digests, others) {
@@ -96,6 +97,8 @@ struct ReplayCommand {
     let code: ExitCode = hasChanged ? .violation : .nondeterminism
     let own = file.experiment.event(divergence.event, ofSeed: seed)
     let fields = divergence.other.map(own.differences(from:)) ?? []
+    let located: ReplayObstacle? =
+      hasChanged ? nil : file.experiment.locatingDifference(ofSeed: seed)
     if context.options.wantsJSON {
       context.print(
         StableJSON.line(
@@ -103,20 +106,23 @@ struct ReplayCommand {
             kind: hasChanged ? "changed" : "nondeterminism", scenario: file.scenario.name,
             seed: RunReport.seedText(seed),
             first_divergent_event: divergence.event, differing_fields: fields, here: own.text,
-            there: divergence.other?.text)))
+            there: divergence.other?.text, first_call: located?.call,
+            first_log_line: located?.logLine)))
       return code
     }
     let agreed = TextLayout.counted(divergence.event - 1, noun: "event")
     let head = "\(hasChanged ? "CHANGED" : "NONDETERMINISM")  runs agree for \(agreed), then differ"
     context.print(context.palette.apply(.failure, to: head))
+    let details: [String] = located?.linesOfPrograms ?? []
     context.print("  here              \(own.text)")
     if let golden = divergence.golden {
       context.print("  recorded          another event (\(golden))")
-    } else {
+    } else if own.text != divergence.other?.text || details.isEmpty {
       context.print("  another process   \(divergence.other?.text ?? "")")
       let parts = fields.isEmpty ? ["a field that the message's description omits"] : fields
       context.print("  differs in        \(parts.joined(separator: ", "))")
     }
+    for line in details.flatMap({ TextLayout.wrap($0, width: 76) }) { context.print("  " + line) }
     hint(about: fields, hasChanged: hasChanged, file: file, seed: seed)
     return code
   }
@@ -214,6 +220,8 @@ struct DivergenceRecord: Encodable {
   let differing_fields: [String]
   let here: String
   let there: String?
+  var first_call: [String]?
+  var first_log_line: [String]?
 }
 
 /// The machine form of a run with another digest than expected.

@@ -82,14 +82,20 @@ package struct ExternalPrograms: Sendable {
   package let commands: [[String]]
   /// Where the scenario's own files lie, if the programs are real servers.
   package let folder: String?
+  /// The names of the nodes that run one.
+  package let nodes: [String]
+  /// Makes a run, and keeps what the programs do in it if it can.
+  package let transcribe: @Sendable (_ run: () -> Void) -> ProgramTranscript?
   private let obstacle: @Sendable () -> String?
 
   /// Describes programs; the reason is evaluated only when it is asked for.
   package init(
-    commands: [[String]], folder: String? = nil,
+    commands: [[String]], nodes: [String], folder: String? = nil,
+    transcribe: @escaping @Sendable (_ run: () -> Void) -> ProgramTranscript?,
     realTimeReason: @autoclosure @escaping @Sendable () -> String?
   ) {
     (self.commands, self.folder, obstacle) = (commands, folder, realTimeReason)
+    (self.nodes, self.transcribe) = (nodes, transcribe)
   }
 
   /// Why they run in real time, where no seed repeats a run; nil if they run on virtual time.
@@ -97,4 +103,14 @@ package struct ExternalPrograms: Sendable {
 
   /// Whether they are real servers, and not Maelstrom's nodes.
   package var areServers: Bool { folder != nil }
+}
+
+/// What the programs of one run did, a line each, in order.
+package struct ProgramTranscript {
+  package let calls: AnySequence<String>
+  package let logLines: AnySequence<String>
+
+  package init(calls: AnySequence<String>, logLines: AnySequence<String>) {
+    (self.calls, self.logLines) = (calls, logLines)
+  }
 }

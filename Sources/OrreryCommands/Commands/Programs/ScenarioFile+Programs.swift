@@ -1,5 +1,6 @@
 import Exploration
 import Simulation
+import Terminal
 
 /// What is special to a scenario of external programs.
 extension ScenarioFile {
@@ -31,7 +32,19 @@ extension ReplayObstacle {
   var lines: [String] {
     guard !isRealTime else { return Self.lines(inRealTimeBecause: cause) }
     return ["NOT REPLAYABLE: the same seed gave another run; likely cause: \(cause)"]
-      + zip(["first difference: ", "in another run: "], difference).map(+)
+      + linesOfPrograms + Self.lines(of: difference, labelled: "first difference")
+  }
+
+  /// The first call and the first log line that differ.
+  var linesOfPrograms: [String] {
+    Self.lines(of: call ?? [], labelled: "first call that differs")
+      + Self.lines(of: logLine ?? [], labelled: "first log line that differs")
+  }
+
+  /// Two events can differ in what their texts omit, and equal lines would explain nothing.
+  private static func lines(of pair: [String], labelled label: String) -> [String] {
+    guard pair.first != pair.last else { return [] }
+    return zip([label, "in another run"], pair).map { "\($0): \(PrintableText($1))" }
   }
 
   /// The exit code, unless that of the violation stands.

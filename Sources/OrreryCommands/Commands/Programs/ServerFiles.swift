@@ -30,11 +30,10 @@ struct ServerFiles {
   }
 
   /// Makes a run, and notes what it leaves if it is one of real servers.
-  mutating func observing(_ run: () -> RunRecord) -> RunRecord {
-    guard file.runsServers else { return run() }
-    let recording = ServerRecording(capturing: capture != nil)
-    self.recording = recording
-    return recording.observing(run)
+  mutating func observing(calls: CallPrinter? = nil, run: () -> RunRecord) -> RunRecord {
+    recording = file.runsServers ? ServerRecording(capturing: capture != nil) : nil
+    func recorded() -> RunRecord { recording?.observing(run) ?? run() }
+    return calls?.observing(recording, run: recorded) ?? recorded()
   }
 
   /// Repeats a failing run of a campaign, whose workers keep nothing, and keeps its files.
