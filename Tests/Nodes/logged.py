@@ -1,11 +1,13 @@
 """Servers and test programs for the tests of the call log: `logged.py MODE ARGUMENTS`."""
+import ctypes
 import os
 import signal
 import socket
 import sys
+import threading
 import time
 
-from probing import attempt, call
+from probing import attempt, call, libc
 
 SET_TID_ADDRESS = 218
 
@@ -18,7 +20,12 @@ def holds():
 
 
 def leaks():
-    """Logs its real thread ID, at the end of a long line."""
+    """Logs its real thread ID, at the end of a long line; before that, libc uses the ID in harmless ways."""
+    thread = threading.Thread(target=time.sleep, args=(0.01,))
+    thread.start()
+    time.clock_gettime(time.pthread_getcpuclockid(thread.ident))
+    libc.pthread_setname_np(ctypes.c_ulong(thread.ident), b"worker")
+    thread.join()
     print("x" * 300 + str(call(SET_TID_ADDRESS, 0)))
     holds()
 

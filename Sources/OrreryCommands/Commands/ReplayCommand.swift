@@ -58,11 +58,7 @@ struct ReplayCommand {
       let other = try worker.event(position, of: 0, seed: seed).answer
       return tell(Divergence(event: position, other: other), file: file, seed: seed)
     }
-    if context.arguments.has(.record) {
-      try golden.write(digests)
-      context.print("wrote \(golden.path) (\(TextLayout.counted(digests.count, noun: "event")))")
-      return .clean
-    }
+    if context.arguments.has(.record) { return try write(digests, to: golden) }
     // A user who names a digest wants this very run, whatever the reason for another one.
     if let expected = context.arguments[.expectDigest], expected != record.outcome.digest.value {
       return tell(record.outcome, expected: Digest(resuming: expected))
@@ -71,6 +67,13 @@ struct ReplayCommand {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
     return try show(record.outcome, files: files, hasGolden: recorded != nil)
+  }
+
+  private func write(_ digests: [UInt64], to golden: GoldenFile) throws(CommandFailure) -> ExitCode
+  {
+    try golden.write(digests)
+    context.print("wrote \(golden.path) (\(TextLayout.counted(digests.count, noun: "event")))")
+    return .clean
   }
 
   private func files(of file: ScenarioFile) -> ServerFiles {

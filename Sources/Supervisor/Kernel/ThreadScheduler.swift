@@ -18,8 +18,8 @@ final class ThreadScheduler {
   /// Lets the threads that wait for a `change` look again.
   func noteChange() { hasChanged = true }
 
-  /// Lets the next turn go to any runnable thread with equal probability.
-  func yield() { current = nil }
+  /// Forgets which thread ran last, so that the next turn goes to any runnable one with equal probability.
+  func forgetCurrent() { current = nil }
 
   /// Makes runnable the threads whose waits may be over; returns the earliest deadline that is left.
   func wakeThreads(at now: Int64) -> Int64 {

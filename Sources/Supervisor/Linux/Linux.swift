@@ -5,8 +5,8 @@ enum Linux {
   static let lastSignal: Int32 = 64
   /// `__WALL`: threads too.
   static let allChildren: Int32 = 0x4000_0000
-  /// `P_ALL` and `P_PID`.
-  static let (anyChild, oneChild): (Int32, Int32) = (0, 1)
+  /// `P_PID`.
+  static let oneChild: Int32 = 1
   /// `TIMER_ABSTIME`, and the same for a timerfd.
   static let absoluteTime: Int = 1
   /// `ITIMER_REAL`.

@@ -11,8 +11,7 @@ struct ArgumentText {
   /// As they were when the call was trapped.
   let registers: Registers
   let table: ProcessTable
-  /// The working directory of a Maelstrom node, whose name differs from run to run.
-  let directory: String?
+  let launch: Launch
 
   /// An argument when the call begins.
   func text(_ format: ArgumentFormat, at place: Int) -> String {
@@ -25,7 +24,7 @@ struct ArgumentText {
       case .mode: int == 0 ? "0" : "0" + String(int & 0o7777, radix: 8)
       case .descriptor: int == AT_FDCWD ? "AT_FDCWD" : String(int)
       case .signal: ConstantNames.signals[Int(int)]
-      case .clock: ConstantNames.clocks[Int(int)]
+      case .clock: clock(int)
       case .openFlags: Self.openFlags(int)
       case .identifier: String(virtual(int))
       case .path: path(at: Pointer(value))
@@ -40,8 +39,7 @@ struct ArgumentText {
         }
       case .interest: thread.read(Pointer<EpollEvent>(value)).map { Self.events($0.mask) }
       case .futexOperation: Self.futexOperation(int)
-      // `pthread_join` waits on a word that holds a real thread ID.
-      case .futexValue: String(waits && int > 300 ? virtual(int) : int)
+      case .futexValue: futexValue(int)
       case .futexTimeout: waits ? self.text(.timeSpec, at: place) : "-"
       case .pollRequests: requests(at: place, returned: false)
       case .address, .received, .receivedVectors, .receivedMessage, .returnedAddress, .returnedTime,
@@ -82,10 +80,26 @@ struct ArgumentText {
       ?? table.virtualIdentifier(ofProcess: identifier)
   }
 
+  /// A negative ID has that of a thread or process in it.
+  private func clock(_ identifier: Int32) -> String {
+    identifier < 0
+      ? "CPU clock of \(virtual(~(identifier >> 3)))" : ConstantNames.clocks[Int(identifier)]
+  }
+
+  /// `pthread_join` and robust mutexes wait on a word with a real thread ID; a small value is rather a count.
+  private func futexValue(_ value: Int32) -> String {
+    let owner: pid_t = value & FutexQueues.LockWord.owner
+    guard waits, owner > 300, virtual(owner) != owner else { return String(value) }
+    return String(virtual(owner)) + (value < 0 ? "|FUTEX_WAITERS" : "")
+  }
+
   private func path(at pointer: Pointer<UInt8>) -> String? {
     guard let bytes = thread.text(at: pointer) else { return nil }
-    guard let directory, bytes.starts(with: directory.utf8) else { return Self.quoted(bytes) }
-    return Self.quoted("$TMPDIR".utf8 + bytes.dropFirst(directory.utf8.count))
+    guard bytes.starts(with: "/proc/".utf8) else { return Self.quoted(launch.steadying(bytes)) }
+    let parts: [String] = String(decoding: bytes, as: UTF8.self)
+      .split(separator: "/", omittingEmptySubsequences: false)
+      .map { part in pid_t(part).map { String(virtual($0)) } ?? String(part) }
+    return Self.quoted(parts.joined(separator: "/").utf8)
   }
 
   private func words(at pointer: Pointer<Pointer<UInt8>>) -> String {
@@ -103,7 +117,8 @@ struct ArgumentText {
       case .sentVectors, .receivedVectors: .vectors(Pointer(value), count: Int32(register: next))
       default: .message(Pointer(value), flags: 0)
       }
-    guard let (bytes, _) = transfer.bytes(in: thread, atMost: count) else { return nil }
+    guard let (real, _) = transfer.bytes(in: thread, atMost: count) else { return nil }
+    let bytes: [UInt8] = launch.steadying(real)
     guard bytes.count > Self.mostBytes else { return Self.quoted(bytes) }
     let checksum = String(Digest(of: bytes).value >> 32, radix: 16)
     return "\(Self.quoted(bytes.prefix(Self.mostBytes)))...#\(checksum)"
@@ -138,7 +153,8 @@ struct ArgumentText {
   }
 
   private static func time(_ time: some TimeFormat) -> String {
-    CallLog.seconds(of: time.nanoseconds, digits: 9) + "s"
+    guard !time.isMalformed else { return "{tv_sec=\(time.seconds), tv_nsec=\(time.fraction)}" }
+    return CallLog.seconds(of: time.nanoseconds, digits: 9) + "s"
   }
 
   private static func events(_ mask: UInt32) -> String {
@@ -177,6 +193,13 @@ struct ArgumentText {
       }
     }
     return text + "\""
+  }
+}
+
+extension Launch {
+  /// Puts `$TMPDIR` in place of the directory of a Maelstrom node, whose name differs from run to run.
+  func steadying(_ bytes: [UInt8]) -> [UInt8] {
+    server == nil ? bytes.replacing(directory.utf8, with: "$TMPDIR".utf8) : bytes
   }
 }
 #endif

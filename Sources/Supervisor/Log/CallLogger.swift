@@ -48,6 +48,7 @@ final class CallLogger {
         self.finish(thread, result: result)
         return result
       }
+    case .hold where thread.process.hasEnded: end(thread, arguments: nil, outcome: "?")
     case .hold:
       guard let entry = entries[thread.identifier], !entry.hasWaited else { break }
       entries[thread.identifier]?.hasWaited = true
@@ -97,7 +98,8 @@ final class CallLogger {
   func flush(with step: ProgramStep = ProgramStep()) {
     for line in lines { listener.take(line) }
     lines = []
-    for (time, text) in step.errors {
+    for (time, real) in step.errors {
+      let text = String(decoding: launch.steadying(Array(real.utf8)), as: UTF8.self)
       listener.take(CallLog.Line(of: launch, time: time, thread: nil, text: text))
     }
   }
@@ -115,9 +117,7 @@ final class CallLogger {
   }
 
   private func text(of thread: TracedThread, registers: Registers) -> ArgumentText {
-    ArgumentText(
-      thread: thread, registers: registers, table: table,
-      directory: launch.server == nil ? launch.directory : nil)
+    ArgumentText(thread: thread, registers: registers, table: table, launch: launch)
   }
 }
 #endif

@@ -66,7 +66,7 @@ struct Reaper {
       while nextReport() != nil {}
     }
     kernel.table.removeAll()
-    kernel.scheduler.yield()
+    kernel.scheduler.forgetCurrent()
   }
 }
 #endif

@@ -108,5 +108,16 @@
       let path = verb.hasPrefix("run") ? "finding.replay_obstacle.first_call" : "first_call"
       #expect(try json.value(path, as: [String].self)?.count == 2)
     }
+
+    @Test(.enabled(if: Workbench.canSupervise))
+    func `the name of a node's directory is no difference`() throws {
+      let bench = try Workbench.withNodes()
+      try bench.edit(
+        "echo.py", "def leaks():\n", "def leaks():\n    print(os.getcwd(), file=sys.stderr)\n")
+      let text = try bench.test("echo.py leaks", "-w echo --node-count 1 --time-limit 1").output
+        .replacing(/\s+/, with: " ")
+      #expect(text.contains(/first call that differs: n0 \[\d+\] write\(1,/), "\(text)")
+      #expect(!text.contains("first log line"), "\(text)")
+    }
   }
 #endif

@@ -16,6 +16,11 @@ struct DescriptorCalls: CallHandler {
     return executeChange()
   }
 
+  func shutDown(_ number: Int32, how: Int32) -> Treatment {
+    simulated(SocketFile.self, number).map { SocketCalls(call).shutDown($0, how: how) }
+      ?? executeChange()
+  }
+
   func duplicate(_ old: Int32, as new: Int32) -> Treatment {
     process.files.duplicate(old, as: new)
     return executeChange()

@@ -23,7 +23,7 @@ struct ProcessCalls: CallHandler {
   }
 
   func yield() -> Treatment {
-    kernel.scheduler.yield()
+    kernel.scheduler.forgetCurrent()
     return .answer(0)
   }
 

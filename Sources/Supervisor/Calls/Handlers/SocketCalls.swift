@@ -115,9 +115,7 @@ struct SocketCalls: ServerCallHandler {
     }
   }
 
-  /// Maelstrom's nodes come here too, with socket pairs.
-  func shutDown(_ number: Int32, how: Int32) -> Treatment {
-    guard let file = simulated(SocketFile.self, number) else { return executeChange() }
+  func shutDown(_ file: SocketFile, how: Int32) -> Treatment {
     guard (SHUT_RD...SHUT_RDWR).contains(Int(how)) else { return .failure(EINVAL) }
     let (socket, reading, writing) = (file.socket, how != SHUT_WR, how != SHUT_RD)
     kernel.scheduler.noteChange()

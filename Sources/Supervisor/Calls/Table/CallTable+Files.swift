@@ -33,10 +33,12 @@ extension CallTable {
         all: .simulated(.immediate) { DescriptorCalls($0).duplicate($0[0]) }),
       SystemCall(
         "dup2", [.descriptor, .descriptor], probe: "copies_of_descriptors",
-        all: .simulated { DescriptorCalls($0).duplicate($0[0], as: $0[1]) }),
+        all: .partial { DescriptorCalls($0).duplicate($0[0], as: $0[1]) },
+        note: "Even one that fails closes a simulated file at the new number."),
       SystemCall(
         "dup3", [.descriptor, .descriptor, .bits], probe: "copies_of_descriptors",
-        all: .simulated { DescriptorCalls($0).duplicate($0[0], as: $0[1]) }),
+        all: .partial { DescriptorCalls($0).duplicate($0[0], as: $0[1]) },
+        note: "Even one that fails closes a simulated file at the new number."),
       SystemCall(
         "fcntl", [.descriptor, .int, .bits], probe: "copies_of_descriptors",
         all: .partial(.immediate) {
@@ -65,7 +67,7 @@ extension CallTable {
   )
 
   private static let openNote: String =
-    "A server's `O_DIRECT` is ignored, its `O_TMPFILE` fails, and a new name must be UTF-8."
+    "A server's `O_DIRECT` is ignored and its `O_TMPFILE` fails. No power loss undoes a name that is not UTF-8."
 
   static let disk: Section = Section(
     title: "Syncs and sizes",
@@ -87,7 +89,7 @@ extension CallTable {
       SystemCall(
         "sync_file_range", [.descriptor, .long, .long, .bits], probe: "syncs", servers: .ignored,
         note: "It returns at once, and as on Linux makes nothing durable."),
-      SystemCall("msync", [], note: "It takes no time, cannot fail, and makes nothing durable."),
+      SystemCall("msync", [], note: "It takes no time, meets no fault, and makes nothing durable."),
       SystemCall(
         "truncate", [.path, .long], probe: "sizes",
         servers: .partial(.immediate) { DiskCalls($0).truncate($0.path(0), to: $0[1]) },

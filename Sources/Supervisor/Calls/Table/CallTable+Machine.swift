@@ -80,6 +80,6 @@ extension CallTable {
     "There is one processor."
 
   private static let usageNote: String =
-    "The user time is the cost of all trapped calls of the program; everything else is zero."
+    "The user time is the virtual time that the program's calls have taken; everything else is zero."
 }
 #endif

@@ -6,14 +6,16 @@ extension CallTable {
     title: "Processes and threads",
     rows: SystemCall.native(
       "clone clone3 fork vfork",
-      note: "The supervisor follows the child, and the parent gets its virtual ID.") + [
+      note:
+        "The supervisor follows the child, which takes time, and the parent gets its virtual ID.")
+      + [
         SystemCall(
           "execve", [.path, .words, .address], probe: "exec_and_exit",
-          all: .simulated(.immediate) { ProcessCalls($0).exec() },
+          all: .partial(.immediate) { ProcessCalls($0).exec() },
           note: "A 32-bit program is killed."),
         SystemCall(
           "execveat", [.descriptor, .path, .words, .address, .bits], probe: "exec_and_exit",
-          all: .simulated(.immediate) { ProcessCalls($0).exec() },
+          all: .partial(.immediate) { ProcessCalls($0).exec() },
           note: "A 32-bit program is killed."),
         SystemCall(
           "exit", [.int], probe: "exec_and_exit", all: .simulated { ProcessCalls($0).exit() }),

@@ -26,14 +26,14 @@ extension CallTable {
         note: "Only the nodes of the run can be reached."),
       SystemCall(
         "accept", [.descriptor, .returnedAddress, .address], probe: "older_forms_of_calls",
-        servers: .simulated {
+        servers: .partial {
           SocketCalls($0).accept(on: $0[0], naming: $0.addressBuffer(1), flags: 0)
-        }),
+        }, note: "A Unix socket's `SO_RCVTIMEO` is ignored."),
       SystemCall(
         "accept4", [.descriptor, .returnedAddress, .address, .bits], probe: "connecting",
-        servers: .simulated {
+        servers: .partial {
           SocketCalls($0).accept(on: $0[0], naming: $0.addressBuffer(1), flags: $0[3])
-        }),
+        }, note: "A Unix socket's `SO_RCVTIMEO` is ignored."),
       SystemCall(
         "getsockname", [.descriptor, .returnedAddress, .address], probe: "connecting",
         servers: .simulated(.immediate) {
@@ -46,7 +46,7 @@ extension CallTable {
         }),
       SystemCall(
         "shutdown", [.descriptor, .int], probe: "socket_pair",
-        all: .simulated { SocketCalls($0).shutDown($0[0], how: $0[1]) }),
+        all: .simulated { DescriptorCalls($0).shutDown($0[0], how: $0[1]) }),
       SystemCall(
         "setsockopt", [.descriptor, .int, .int, .sent, .int], probe: "timeouts",
         servers: .partial(.immediate) {

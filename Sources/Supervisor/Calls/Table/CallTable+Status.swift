@@ -43,14 +43,14 @@ extension CallTable {
       SystemCall("getdents", [], note: "The order and the inode numbers are the machine's."),
       SystemCall(
         "readlink", [.path, .received, .int], probe: "symbolic_links",
-        servers: .simulated(.immediate) {
+        servers: .partial(.immediate) {
           StatusCalls($0).readLink($0[0], into: $0[1], room: $0[2])
-        }),
+        }, note: "For `/proc/self/exe` a size of zero is no error."),
       SystemCall(
         "readlinkat", [.descriptor, .path, .received, .int], probe: "symbolic_links",
-        servers: .simulated(.immediate) {
+        servers: .partial(.immediate) {
           StatusCalls($0).readLink($0[1], into: $0[2], room: $0[3])
-        }),
+        }, note: "For `/proc/self/exe` a size of zero is no error."),
       SystemCall(
         "utimensat", [.descriptor, .path, .address, .bits], probe: "file_times",
         servers: .partial(.immediate) { StatusCalls($0).setTimes(of: $0.pathAt(0), to: $0[2]) },
