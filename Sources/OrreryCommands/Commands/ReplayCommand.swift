@@ -69,7 +69,8 @@ struct ReplayCommand {
     return try show(record.outcome, files: files, hasGolden: recorded != nil)
   }
 
-  private func write(_ digests: [UInt64], to golden: GoldenFile) throws(CommandFailure) -> ExitCode
+  private func write(_ digests: ChunkedLog<UInt64>, to golden: GoldenFile) throws(CommandFailure)
+    -> ExitCode
   {
     try golden.write(digests)
     context.print("wrote \(golden.path) (\(TextLayout.counted(digests.count, noun: "event")))")
