@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # What .ci/run and scripts/nightly share; source it at the root of the package.
 
-unset ORRERY_FAMILIES
+unset ORRERY_FAMILIES ORRERY_TESTS
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 skipped=()
+unasked=()
 
 step() { printf '\n== %s (at %ss)\n' "$1" "$SECONDS"; }
 
@@ -14,9 +15,61 @@ skip() {
   skipped+=("$1")
 }
 
+# `cannot_check NAME REASON` is a skip if ORRERY_ALLOW_SKIP has the name, and otherwise makes `finish` fail.
+# So a check that switches itself off cannot pass.
+cannot_check() {
+  if [[ ,${ORRERY_ALLOW_SKIP:-}, == *,"$1",* ]]; then
+    skip "$1: $2"
+  else
+    echo "not checked: $1: $2" >&2
+    unasked+=("$1: $2")
+  fi
+}
+
+# `run_tests COMMAND…` runs a `swift test` command and accounts for the tests that it skipped.
+run_tests() {
+  local name reason
+  rm -f "$scratch"/tests*.xml
+  "$@" --xunit-output "$scratch/tests.xml"
+  scripts/skipped-tests "$scratch"/tests*.xml >"$scratch/skips.tsv"
+  while IFS=$'\t' read -r name reason; do
+    if test "$name" = -; then skip "$reason"; else cannot_check "$name" "$reason"; fi
+  done <"$scratch/skips.tsv"
+}
+
+# `choose_parts [PART…]` sets `parts` to those of the array `all` that are named; without names, to all.
+# shellcheck disable=SC2154
+choose_parts() {
+  local part
+  parts=("$@")
+  test $# -gt 0 || parts=("${all[@]}")
+  for part in "${parts[@]}"; do
+    [[ " ${all[*]} " == *" $part "* ]] || { echo "unknown part \"$part\"; there are: ${all[*]}" >&2; exit 64; }
+  done
+}
+
+# Calls the script's `run_part` for each chosen part, in the order of `all`.
+run_parts() {
+  local part others=()
+  for part in "${all[@]}"; do
+    if [[ " ${parts[*]} " == *" $part "* ]]; then
+      step "$part"
+      run_part "$part"
+    else
+      others+=("$part")
+    fi
+  done
+  test ${#others[@]} -eq 0 || skipped+=("the parts that were not named: ${others[*]}")
+}
+
 finish() {
   step "done"
   for what in "${skipped[@]}"; do echo "skipped: $what"; done
+  test ${#unasked[@]} -gt 0 || return 0
+  printf 'not checked: %s\n' "${unasked[@]}" >&2
+  echo "FAILED: nobody asked to skip these. To ask, set" \
+    "ORRERY_ALLOW_SKIP=$(printf '%s\n' "${unasked[@]%%:*}" | sort -u | paste -sd,)" >&2
+  return 1
 }
 
 # `exits CODE COMMAND…` fails unless the command ends with that exit code.
