@@ -9,7 +9,7 @@ public import SystemKit
 /// A program of anybody's is an `@main` type that calls `run` with its systems; it has every verb,
 /// worker processes and isolation from traps included.
 public enum OrreryMain {
-  static let version = "0.2.0"
+  static let version = "0.3.0"
 
   /// Does what the command line of this process asks for, and ends the process with its exit code.
   ///

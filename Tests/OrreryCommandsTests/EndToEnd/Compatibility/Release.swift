@@ -16,6 +16,7 @@ struct Release: Sendable, CustomStringConvertible {
   static let dc912e9 = Release(description: "dc912e9")
   static let b8dfd47 = Release(description: "b8dfd47")
   static let e9be9229 = Release(description: "e9be9229")
+  static let v9a96c779 = Release(description: "9a96c779")
 
   /// The commit.
   let description: String

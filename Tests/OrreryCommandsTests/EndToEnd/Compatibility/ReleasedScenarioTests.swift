@@ -5,6 +5,7 @@ import Testing
 @Suite struct ReleasedScenarioTests {
   @Test(arguments: [
     (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
+    (Release.v9a96c779, 718, 0),
   ])
   func `every scenario is read, and has a recorded run`(
     release: Release, scenarios: Int, warnings: Int
@@ -14,10 +15,13 @@ import Testing
     #expect(list.lines.count == scenarios)
     #expect(list.errors.split(separator: "\n").count == warnings)
     let names = list.lines.map { String($0.prefix { $0 != "\t" }) }
-    #expect(Set(names) == Set(try release.runs().map(\.scenario)))
+    let recorded = try release.runs().map(\.scenario).filter { !$0.hasPrefix("examples/") }
+    #expect(Set(names) == Set(recorded))
   }
 
-  @Test(arguments: [(Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120)])
+  @Test(arguments: [
+    (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120), (Release.v9a96c779, 250),
+  ])
   func `a sample keeps its runs`(release: Release, step: Int) throws {
     let (workbench, runs) = (try release.workbench(), try release.runs())
     for run in stride(from: step / 2, to: runs.count, by: step).map({ runs[$0] }) {

@@ -20,7 +20,8 @@ import Testing
   init() throws { workbench = try Release.b8dfd47.workbench() }
 
   @Test(
-    .enabled(if: FileManager.default.fileExists(atPath: shared.path), "no folder of stored files"))
+    .enabled(if: FileManager.default.fileExists(atPath: shared.path), "../shared/compat is missing")
+  )
   func `every stored file beside the package has a frozen copy`() throws {
     let manager = FileManager.default
     let paths = try manager.subpathsOfDirectory(atPath: Self.shared.path)
