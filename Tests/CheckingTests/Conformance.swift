@@ -30,6 +30,8 @@ enum Conformance {
   }()
 
   static let isPresent = FileManager.default.fileExists(atPath: root + "/MANIFEST.tsv")
+  /// `scripts/skipped-tests` knows this form of a reason.
+  static let absence: Comment = "../shared/conformance is missing"
 
   /// The rows whose path begins with one of these folders.
   static func rows(in folders: String...) -> [Row] {

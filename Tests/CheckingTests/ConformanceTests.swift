@@ -7,7 +7,7 @@ import Testing
 /// The verdicts on other projects' histories are those of the projects themselves.
 ///
 /// Left out: Knossos' `mutex` and one `cas-register` history in JSON (the EDN twins are here).
-@Suite(.enabled(if: Conformance.isPresent, "the conformance histories are not on this machine"))
+@Suite(.enabled(if: Conformance.isPresent, Conformance.absence))
 struct ConformanceTests {
   private static let rows = Conformance.rows(
     in: "porcupine/", "knossos/", "elle-cli/histories/knossos/", "stateright/"

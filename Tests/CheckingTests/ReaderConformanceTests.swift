@@ -5,7 +5,7 @@ import Testing
 @testable import Checking
 
 /// The histories of other projects can be read, and mean what those projects say.
-@Suite(.enabled(if: Conformance.isPresent, "the conformance histories are not on this machine"))
+@Suite(.enabled(if: Conformance.isPresent, Conformance.absence))
 struct ReaderConformanceTests {
   /// The files, each once; several rows of the manifest may be about one file.
   private static let rows = Conformance.rows(in: "").reduce(into: [Conformance.Row]()) {

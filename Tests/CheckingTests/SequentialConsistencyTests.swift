@@ -91,7 +91,9 @@ struct SequentialConsistencyTests {
     }
   }
 
-  @Test(.enabled(if: Conformance.isPresent), arguments: Conformance.rows(in: "stateright/"))
+  @Test(
+    .enabled(if: Conformance.isPresent, Conformance.absence),
+    arguments: Conformance.rows(in: "stateright/"))
   func `Stateright's verdicts are ours`(row: Conformance.Row) throws {
     let file = try HistoryReader.readFile(try Conformance.content(of: row.path))
     let model = try #require(file.suggestedModel.flatMap(Models.named))

@@ -6,7 +6,7 @@ import Testing
 @testable import PropertyCheckers
 
 /// The isolation checkers say of Elle's, elle-cli's and dbcop's histories what those establish.
-@Suite(.enabled(if: Conformance.isPresent, "the conformance histories are not on this machine"))
+@Suite(.enabled(if: Conformance.isPresent, Conformance.absence))
 struct IsolationConformanceTests {
   private static let verdicts = Conformance.rows(
     in: "elle/inline/", "elle/histories/", "elle-cli/histories/elle/")

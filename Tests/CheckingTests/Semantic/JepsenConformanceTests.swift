@@ -6,7 +6,7 @@ import Testing
 @testable import PropertyCheckers
 
 /// The semantic checkers say of Jepsen's and elle-cli's histories what those projects establish.
-@Suite(.enabled(if: Conformance.isPresent, "the conformance histories are not on this machine"))
+@Suite(.enabled(if: Conformance.isPresent, Conformance.absence))
 struct JepsenConformanceTests {
   /// All rows; none is left out.
   private static let rows = Conformance.rows(in: "jepsen/", "elle-cli/histories/jepsen/")
