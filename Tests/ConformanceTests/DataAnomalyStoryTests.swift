@@ -51,7 +51,7 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
   }
 }
 
-/// The story of lost, duplicated or reordered data shows that data, and names the setting.
+/// The story of lost data shows that data, and names the setting.
 @Suite struct DataAnomalyStoryTests {
   @Test(arguments: [
     AnomalousRun(
@@ -68,22 +68,11 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
     AnomalousRun(
       .loss, "storage-engine/unsynced-writes", by: "sync: false",
       shows: ["Logs batch", "Acknowledges batch", "cuts the power", "as its last"]),
-    AnomalousRun(
-      .loss, "schema-evolution/consumers-first?system.options.registry.compatibility=forward",
-      by: "compatibility: \"forward\"", shows: ["writes record", "acknowledges", "skips it"]),
-    AnomalousRun(
-      .duplication, "queue-broker/exhibits/at-least-once?check.eventually=[]",
-      by: "acknowledge: \"after-processing\"",
-      shows: ["confirms message", "has processed message", "has processed message"]),
-    AnomalousRun(
-      .reordering, "queue-broker/exhibits/competing-consumers?check.eventually=[]",
-      by: "single_active_consumer: false",
-      shows: ["confirms message", "has processed message", "has processed message"]),
   ])
   func `a story follows the data`(run: AnomalousRun) throws { try run.expectStory() }
 }
 
-/// The same for the other families and settings.
+/// The same for duplicated and reordered data, and for the other families and settings.
 @Suite(.enabled(if: isAuditing)) struct DataAnomalyStoryAudits {
   private static let blackout: String =
     "faults={script: [{at: '500ms', for: '100ms', do: 'power-loss', node: 'broker'}]}"
@@ -189,6 +178,17 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
     AnomalousRun(
       .duplication, "end-to-end/payments-per-hop?check={}", by: "deduplication: \"per-hop\"",
       shows: ["has committed", "has committed"]),
+    AnomalousRun(
+      .loss, "schema-evolution/consumers-first?system.options.registry.compatibility=forward",
+      by: "compatibility: \"forward\"", shows: ["writes record", "acknowledges", "skips it"]),
+    AnomalousRun(
+      .duplication, "queue-broker/exhibits/at-least-once?check.eventually=[]",
+      by: "acknowledge: \"after-processing\"",
+      shows: ["confirms message", "has processed message", "has processed message"]),
+    AnomalousRun(
+      .reordering, "queue-broker/exhibits/competing-consumers?check.eventually=[]",
+      by: "single_active_consumer: false",
+      shows: ["confirms message", "has processed message", "has processed message"]),
   ])
   func `a story follows the data`(run: AnomalousRun) throws { try run.expectStory() }
 }

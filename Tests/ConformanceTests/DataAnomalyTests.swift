@@ -2,6 +2,7 @@ import Catalog
 import Exploration
 import ProtocolKit
 import SystemKit
+import TestKit
 import Testing
 
 /// Lost, duplicated and reordered data is reported, and its absence is claimed only where it was looked for.
@@ -77,7 +78,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...4 as ClosedRange<UInt64>)
+  @Test(arguments: 1...(isAuditing ? 4 : 1) as ClosedRange<UInt64>)
   func `mirrors keep their promises under one fault at a time`(seed: UInt64) throws {
     let outcome = try Repository.run("queue-broker/failover-swarm", seed: seed).outcome
     #expect(try outcome.result(of: "confirmed-survives").waiver == nil)

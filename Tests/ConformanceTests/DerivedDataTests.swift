@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import ProtocolKit
+import TestKit
 import Testing
 
 /// What whole runs of the pipeline promise, report and measure.
@@ -14,7 +15,9 @@ import Testing
       "derived-data/store-outage", with: ["system.options.pipeline.publish": publish], seed: 3)
   }
 
-  @Test(arguments: ["cdc", "outbox-tailed", "outbox-polled", "two-phase-commit", "dual-write"])
+  @Test(
+    arguments: ["cdc", "dual-write"]
+      + (isAuditing ? ["outbox-tailed", "outbox-polled", "two-phase-commit"] : []))
   func `only a log keeps writes available while a store is down`(publish: String) throws {
     let record = try outage(publish)
     #expect(record.outcome.finding == nil)

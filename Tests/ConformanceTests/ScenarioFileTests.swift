@@ -10,9 +10,9 @@ import Testing
 
 /// Files in `Scenarios/` are tests.
 @Suite struct ScenarioFileTests {
-  /// All of them among the audits; in `swift test` a quarter, some of every system.
+  /// All of them among the audits; in `swift test` a twelfth.
   private static let sample = Repository.files(in: "Scenarios", suffix: ".json5").enumerated()
-    .filter { isAuditing || $0.offset % 4 == 0 }.map(\.element)
+    .filter { isAuditing || $0.offset % 12 == 0 }.map(\.element)
 
   @Test(arguments: sample)
   func `a scenario is read, and begins clean if nothing is said to break`(path: String) throws {

@@ -1,4 +1,5 @@
 import Exploration
+import TestKit
 import Testing
 
 /// A sloppy read that only stand-ins answer shows nothing about the replicas.
@@ -20,7 +21,8 @@ import Testing
     #expect(try outcome.result(of: "convergence").waiver == "quorum: \"sloppy\"")
   }
 
-  @Test func `it is a finding for whoever asks for convergence`() throws {
+  @Test(.enabled(if: isAuditing, "an audit"))
+  func `it is a finding for whoever asks for convergence`() throws {
     let asked: KeyValuePairs = ["check.eventually": "['convergence']"]
     let outcome = try Repository.run("dynamo/options-swarm", with: asked, seed: Self.seed).outcome
     #expect(outcome.finding?.property == "convergence")

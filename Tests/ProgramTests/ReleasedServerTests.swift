@@ -28,7 +28,7 @@ import Testing
     #expect(failing["state"] as? String == "STILL FAILING")
     #expect((failing["detail"] as? String)?.hasPrefix("linearizable: no order allows") == true)
     try bench.edit("lost-write.capsule", #""server.py""#, #""server.py", "--fsync""#)
-    #expect(try report("replay lost-write.capsule")["state"] as? String == "FIXED")
+    #expect(try report("run lost-write.capsule")["verdict"] as? String == "valid")
   }
 
   @Test func `the seed in the stored results loses a write`() throws {

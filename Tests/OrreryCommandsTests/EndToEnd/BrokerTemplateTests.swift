@@ -40,9 +40,12 @@ import Text
     }
   }
 
-  @Test(arguments: [
-    ("x-queue-type=classic", [#"replication: "classic""#]), ("x-queue-type=quorum", []),
+  private static let queues: [(String, [String])] = [
+    ("x-queue-type=classic", [#"replication: "classic""#]),
     ("faults.power-loss.victims=client", []),
+  ]
+  private static let quorumQueues: [(String, [String])] = [
+    ("x-queue-type=quorum", []),
     ("x-queue-type=quorum&auto-ack=true", [#"acknowledge: "before-processing""#]),
     ("x-queue-type=quorum&publisher-confirms=false", [#"publish: "fire-and-forget""#]),
     (
@@ -52,7 +55,9 @@ import Text
     (
       "x-queue-type=quorum&delivery-limit=1&clients.releases_of_1000=300&dead-letter-exchange=x", []
     ),
-  ])
+  ]
+
+  @Test(arguments: queues + ifSlowIsWanted(quorumQueues))
   func `RabbitMQ loses messages only where a setting allows it`(
     overrides: String, causes: [String]
   ) throws {

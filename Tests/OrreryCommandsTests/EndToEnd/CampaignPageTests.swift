@@ -2,9 +2,10 @@ import Testing
 
 /// `--page` of a campaign: every finding with its story, in one file.
 @Suite struct CampaignPageTests {
+  /// A short run, since the reruns behind a story may take a thousand times its events.
   private static let campaign =
-    "fuzz ledgers/defects/bk-recovery-read-unfenced --jobs 1 "
-    + "--seeds 0xffc19a74ff8d1b0f..0xffc19a74ff8d1b0f"
+    "fuzz ledgers/defects/bk-deferred-ensemble-change --jobs 1 "
+    + "--seeds 0x63dde6dc2816bd40..0x63dde6dc2816bd40"
   private let workbench: Workbench
 
   init() throws { workbench = try Workbench() }

@@ -22,7 +22,8 @@ import Testing
     #expect(result.code == 0, "\(result.errors)")
   }
 
-  @Test func `a capsule outlives the bug that it keeps`() throws {
+  @Test(.slowInDebug)
+  func `a capsule outlives the bug that it keeps`() throws {
     let text = try capsule()
     try workbench.write(text, to: "a.capsule")
     let failing = try workbench.orrery("replay a.capsule --no-story")
@@ -35,7 +36,8 @@ import Testing
     #expect(fixed.output.hasPrefix("FIXED"))
   }
 
-  @Test func `a capsule keeps its known bug and the option that the bug ignores`() throws {
+  @Test(.slowInDebug)
+  func `a capsule keeps its known bug and the option that the bug ignores`() throws {
     let bug = "raft/defects/raft-lease-no-drift-bound"
     let found = try workbench.orrery("fuzz \(bug) --seed 1 --max-failures 1 --no-story --plain -q")
     let seed = try #require(found.output.firstMatch(of: /0x[0-9a-f]+/)).0

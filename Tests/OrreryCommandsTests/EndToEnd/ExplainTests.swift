@@ -18,7 +18,8 @@ import Testing
     #expect(result.output == "n2 leads term 5 without entry 1, which n3 committed in term 4.\n")
   }
 
-  @Test func `steps say which rules each event has tested, and which one it broke`() throws {
+  @Test(.slowInDebug)
+  func `steps say which rules each event has tested, and which one it broke`() throws {
     let story = try workbench.orrery("explain \(Self.run)").output
     let steps = try workbench.orrery("explain \(Self.run) --depth steps").output
     #expect(story.contains("WHAT HAPPENED") && !story.contains("EVERY STEP"))
@@ -63,7 +64,8 @@ import Testing
     #expect(unknown.errors.contains("no campaign in this folder has found F-00000000"))
   }
 
-  @Test func `the picture of a story is drawn as well, and the manual shows one`() throws {
+  @Test(.slowInDebug)
+  func `the picture of a story is drawn as well, and the manual shows one`() throws {
     let run = "raft/defects/raft-stale-vote-reply@0x1275be30116e7278"
     let result = try workbench.orrery("explain \(run) --svg story.svg")
     #expect(result.output.contains("\nwrote story.svg\n"))

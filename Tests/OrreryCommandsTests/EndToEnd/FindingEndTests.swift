@@ -10,10 +10,12 @@ import Testing
 
   init() throws { workbench = try Workbench() }
 
-  @Test(arguments: [
-    "run \(scenario) --seed \(seed)", "replay \(scenario)@\(seed)", "explain \(scenario)@\(seed)",
-    "fuzz \(scenario) --seeds \(seed)..\(seed)",
-  ])
+  @Test(
+    .slowInDebug,
+    arguments: [
+      "run \(scenario) --seed \(seed)", "replay \(scenario)@\(seed)", "explain \(scenario)@\(seed)",
+      "fuzz \(scenario) --seeds \(seed)..\(seed)",
+    ])
   func `a finding ends with its headline and its replay command`(line: String) throws {
     let end = Array(try workbench.orrery(line).lines.suffix(4))
     #expect(end[0].hasPrefix("IN SHORT"))
@@ -33,7 +35,8 @@ import Testing
     #expect(end.map { ($0.count + 79) / 80 }.reduce(0, +) < 24)
   }
 
-  @Test func `an isolation anomaly shows its cycle, and no transaction outside it`() throws {
+  @Test(.slowInDebug)
+  func `an isolation anomaly shows its cycle, and no transaction outside it`() throws {
     let output = try workbench.orrery("explain \(Self.anomaly)").output
     #expect(
       output.contains(
@@ -45,7 +48,8 @@ import Testing
     #expect(page[chart.upperBound...].contains("<div class=\"lab\""))
   }
 
-  @Test func `a loss that a partition causes is not mistaken for one that needs no fault`() throws {
+  @Test(.slowInDebug)
+  func `a loss that a partition causes is not mistaken for one that needs no fault`() throws {
     let orders = Workbench.repository.appending(path: "examples/orders.json5").path
     let report = try workbench.orrery("explain \(orders)@0xf332ebe51dc1fa33 --json").record()
     let needed = (report["story"] as? [String: Any])?["needed"] as? [String: Any]

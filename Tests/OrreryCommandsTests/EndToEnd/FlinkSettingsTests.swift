@@ -26,7 +26,7 @@ import Testing
   ) throws {
     let result = try workbench.orrery(
       "run flink.json5?\(setting)&phases.chaos=6m&phases.quiet=4m"
-        + "&check={data_loss:'fail',duplicates:'fail'} --seed \(seed) --width 400")
+        + "&check={data_loss:'fail',duplicates:'fail'} --seed \(seed) --width 400 --no-story")
     #expect(result.code == (cause == nil ? 0 : 1))
     if let cause { #expect(result.output.contains(cause)) }
   }

@@ -31,7 +31,8 @@ import Testing
     #expect(summaries[0] == summaries[1])
   }
 
-  @Test func `three machines report what one would`() throws {
+  @Test(.slowInDebug)
+  func `three machines report what one would`() throws {
     let line = "fuzz \(Self.defect) raft/steady --seed 9 --runs 20 --no-story --json -q"
     let whole = try workbench.orrery(line).lines.last
     for part in 1...3 {

@@ -39,7 +39,8 @@ enum GoldenStories {
 
 /// The one that the guide to findings follows, and what holds for all.
 @Suite struct GoldenStoryTests {
-  @Test func `the story of the stale vote is told in the same words`() throws {
+  @Test(.slowInDebug)
+  func `the story of the stale vote is told in the same words`() throws {
     try GoldenStories.expectToldAlike("raft-stale-vote-reply.txt")
   }
 

@@ -56,7 +56,8 @@ import Testing
     #expect(try workbench.orrery("replay \(scenario) \(seed) --no-story").code == 1)
   }
 
-  @Test func `a comparison does not depend on its processes`() throws {
+  @Test(.slowInDebug)
+  func `a comparison does not depend on its processes`() throws {
     let line = "compare raft/steady?chaos=100ms&quiet=400ms@3 --vary count=1,2,3 --json"
     let outputs = try ["--jobs 1", "--jobs 3", "--in-process"].map {
       try workbench.orrery("\(line) \($0)")

@@ -29,7 +29,8 @@ struct OutputSchemaTests {
     #expect(!(try workbench.orrery("\(line) --json").lines.isEmpty))
   }
 
-  @Test func `a small run is, and so is what becomes of it`() throws {
+  @Test(.slowInDebug)
+  func `a small run is, and so is what becomes of it`() throws {
     let workbench = try Workbench()
     #expect(try workbench.orrery("shrink \(Self.failing)@0x3 --save --json").lines.count == 1)
     #expect(try workbench.orrery("replay traces --json").lines.count == 1)

@@ -136,7 +136,7 @@ import Text
     #expect(output.contains(#""losses":[]"#) == failsOver)
   }
 
-  @Test(arguments: ["", "standby"])
+  @Test(.slowInDebug, arguments: ["", "standby"])
   func `a stream that does not wait for the standby invents a change`(slots: String) throws {
     let output = try pipeline(
       #"slot.failover=true&synchronous_mode=quorum&synchronized_standby_slots="\#(slots)""#,
@@ -145,7 +145,7 @@ import Text
     #expect(output.contains(#""losses":[]"#) == !slots.isEmpty)
   }
 
-  @Test(arguments: ["power-loss", "crash"])
+  @Test(.slowInDebug, arguments: ["power-loss", "crash"])
   func `only a power loss takes unflushed changes from Kafka, and the connector goes on`(
     fault: String
   ) throws {

@@ -64,7 +64,8 @@ import Testing
     #expect(own.contains(#"system.defects=["raft-ack-before-fsync"]"#))
   }
 
-  @Test func `findings are made small without their stories, and listed`() throws {
+  @Test(.slowInDebug)
+  func `findings are made small without their stories, and listed`() throws {
     let result = try workbench.orrery(
       "fuzz \(Self.scenario) --seeds 3..3 --shrink 200ms --no-story --json")
     let signature = try #require(result.output.firstMatch(of: /F-\w{8}/)).output

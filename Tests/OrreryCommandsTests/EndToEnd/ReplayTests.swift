@@ -59,7 +59,8 @@ import Testing
     }
   }
 
-  @Test func `a run of many events is compared whole`() throws {
+  @Test(.slowInDebug)
+  func `a run of many events is compared whole`() throws {
     // The answer of the other process is longer than the longest line that a reader keeps whole.
     try workbench.edit("Scenarios/raft/steady.json5", "chaos: \"1s\"", "chaos: \"34s\"")
     try workbench.edit("Scenarios/raft/steady.json5", "operations: 1000", "operations: 100000")

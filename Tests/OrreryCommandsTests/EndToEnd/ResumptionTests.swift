@@ -36,7 +36,8 @@ import Testing
     #expect(try workbench.orrery("merge found.jsonl --json").lines.last == whole)
   }
 
-  @Test func `a balanced campaign is the same in shards, and when it is resumed`() throws {
+  @Test(.slowInDebug)
+  func `a balanced campaign is the same in shards, and when it is resumed`() throws {
     let line = "fuzz raft/steady raft/partitions --seed 9 --no-story --json -q"
     let whole = try workbench.orrery("\(line) --balance --runs 8")
     #expect(whole.lines.first?.contains(#""shares":[1,3]"#) == true)

@@ -24,9 +24,9 @@ import Testing
     return true
   }
 
-  @Test(arguments: [
-    "replay \(scenario)@\(seed)", "fuzz \(scenario) --seeds \(seed)..\(seed)",
-  ])
+  @Test(
+    arguments: ["replay \(scenario)@\(seed)"]
+      + ifSlowIsWanted(["fuzz \(scenario) --seeds \(seed)..\(seed)"]))
   func `a finding ends with its story, and with the command that repeats it`(line: String) throws {
     let result = try workbench.orrery(line)
     #expect(result.code == 1)
@@ -47,7 +47,8 @@ import Testing
     #expect(report["story"] is NSNull)
   }
 
-  @Test func `a picture that is not wanted is not drawn, and a width is kept`() throws {
+  @Test(.slowInDebug)
+  func `a picture that is not wanted is not drawn, and a width is kept`() throws {
     let result = try workbench.orrery("\(Self.run) --no-diagram --width 60")
     #expect(isInOrder(Array(Self.sections[1...3]), in: result.output))
     #expect(!result.output.contains("IN A PICTURE"))
@@ -58,7 +59,8 @@ import Testing
     }
   }
 
-  @Test func `machines get the same story as data`() throws {
+  @Test(.slowInDebug)
+  func `machines get the same story as data`() throws {
     let report = try workbench.orrery("\(Self.run) --json").record()
     let story = try #require(report["story"] as? [String: Any])
     #expect(
@@ -86,7 +88,8 @@ import Testing
       plain.allSatisfy { $0.split(separator: "\t", omittingEmptySubsequences: false).count == 5 })
   }
 
-  @Test func `the doctor tells whether a story shows the planted defect at work`() throws {
+  @Test(.slowInDebug)
+  func `the doctor tells whether a story shows the planted defect at work`() throws {
     let shown = try workbench.orrery("doctor stories \(Self.scenario)@\(Self.seed)")
     #expect(shown.code == 0 && shown.output.contains("the defect acts in one of"))
     // This defect picks the topology, so no event can show it.
@@ -100,7 +103,8 @@ import Testing
     #expect(try workbench.orrery("doctor stories").code == 64)
   }
 
-  @Test func `a story is the same every time`() throws {
+  @Test(.slowInDebug)
+  func `a story is the same every time`() throws {
     let first = try workbench.orrery("\(Self.run) --json").output
     #expect(try workbench.orrery("\(Self.run) --json").output == first)
   }
