@@ -60,10 +60,11 @@ import Testing
     compiler.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     let modules = Workbench.debugProgram.deletingLastPathComponent().appending(path: "Modules").path
     let file = workbench.folder.appending(path: "Tests.swift").path
-    let headers = Workbench.repository.appending(path: "Sources/CSupervisor/include").path
-    compiler.arguments = [
-      "swiftc", "-typecheck", "-parse-as-library", "-I", modules, "-I", headers, file,
-    ]
+    let headers = ["CSupervisor", "OrreryExamples"].flatMap {
+      ["-I", Workbench.repository.appending(path: "Sources/\($0)/include").path]
+    }
+    compiler.arguments =
+      ["swiftc", "-typecheck", "-parse-as-library", "-I", modules, file] + headers
     try compiler.run()
     compiler.waitUntilExit()
     #expect(compiler.terminationStatus == 0, "\(result.output)")
