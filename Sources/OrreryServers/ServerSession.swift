@@ -16,12 +16,12 @@ final class ServerSession: @unchecked Sendable {
   /// What faults have done that the world has not heard of yet.
   var strikes: [HostStrike] = []
 
-  init(_ options: ServerOptions, seed: UInt64) {
+  init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64) {
     self.options = options
     log = ClusterLog(recording: ServerRecording.takeRequest())
     verdicts = Verdicts(options)
     progress = ClientProgress(options)
-    cluster = Cluster(options, seed: seed, log: log, verdicts: verdicts)
+    cluster = Cluster(options, seed: seed, bootSeed: bootSeed, log: log, verdicts: verdicts)
     network = ClusterNetwork(of: cluster)
   }
 }

@@ -29,11 +29,12 @@ extension Scenario {
       into: []) {
         if !$0.contains($1) { $0.append($1) }
       }
-    let programs = ExternalPrograms(
+    var programs = ExternalPrograms(
       commands: commands, nodes: options.plan.names, folder: options.plan.folder,
       transcribe: ProgramTranscript.of, realTimeReason: nil)
-    let deployment = Deployment(of: ServerMachine.self, running: programs) { seed in
-      ServerSession(options, seed: seed)
+    programs.runsPerBoot = options.runsPerBoot
+    let deployment = Deployment(of: ServerMachine.self, running: programs) { [programs] seed in
+      ServerSession(options, seed: seed, bootSeed: programs.bootSeed(of: seed))
     }
     var setup = Setup<ServerMachine>(
       deployment, judges: options.workload?.judges() ?? [], waitingFunctions: [])

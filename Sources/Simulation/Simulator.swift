@@ -108,8 +108,9 @@ public struct Simulator: Sendable {
       exceptions: configuration.linkExceptions)
     adversary = Adversary(of: configuration)
     disks = DenseMap(repeating: DiskConditions(), count: configuration.cluster.nodeCount)
+    let ofBoot: Randomness = Randomness(seed: deployment.programs?.bootSeed(of: seed) ?? seed)
     nodes = DenseMap(count: configuration.cluster.nodeCount) { node in
-      Self.node(node, configuration: configuration, randomness: randomness)
+      Self.node(node, configuration: configuration, randomness: ofBoot)
     }
     if hosts != nil { evidence.countHostEffects() }
     scheduleBeginnings()

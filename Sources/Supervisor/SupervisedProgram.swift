@@ -80,6 +80,12 @@ final class SupervisedProgram: ExternalProgram {
     return nil
   }
 
+  /// Goes on with the forks of its processes.
+  func move(toGroup group: pid_t) {
+    kernel.table.group = group
+    watchdog.move(toGroup: group)
+  }
+
   func kill() {
     guard !isDead else { return }
     isDead = true

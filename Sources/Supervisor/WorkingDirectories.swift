@@ -17,6 +17,8 @@ package final class WorkingDirectories {
 
   private let root: String
   private let lock: Descriptor
+  /// A fork leaves the directory alone.
+  private let owner: pid_t = getpid()
 
   /// Creates the directory; all have names of one length, which keeps the memory layout of programs alike.
   package init() throws(ProgramFailure) {
@@ -41,7 +43,7 @@ package final class WorkingDirectories {
   }
 
   deinit {
-    Self.remove(root)
+    if owner == getpid() { Self.remove(root) }
     Self.own.withLock { [root] in $0.removeAll { $0 == root } }
   }
 

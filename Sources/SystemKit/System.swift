@@ -165,7 +165,10 @@ public struct System: Sendable {
           "the command and the mode cannot vary", hint: "write a scenario for each")
       }
     }
-    for seed in UInt64(0)..<25 { _ = try simulate(scenario.varied(for: seed), defects: defects) }
+    let step: UInt64 = fixed.deployment.programs?.runsPerBoot ?? 1
+    for boot in UInt64(0)..<25 {
+      _ = try simulate(scenario.varied(for: boot * step), defects: defects)
+    }
   }
 
   /// The roles of a cluster that hold the system's data.

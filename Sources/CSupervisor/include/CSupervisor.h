@@ -27,6 +27,11 @@ const void *_Nullable orrery_vdso(void);
 /// The niceness of this process, which its children inherit and cannot lower.
 int orrery_niceness(void);
 
+/// Forks this process while no thread is between the two other calls; the child dies with the calling thread.
+int orrery_fork(void);
+void orrery_hold_forks(void);
+void orrery_release_forks(void);
+
 /// A checksum of a file's content, against accidents; 0 if the file cannot be read.
 uint64_t orrery_checksum(const char *_Nonnull path);
 

@@ -61,8 +61,7 @@ struct ExactAblation {
     var arm: Laboratory.Arm = suspects.arm(without: [], from: .start)
     arm.horizon = nil
     arm.omit(omitted)
-    let own: Ablation.Effect = try laboratory.ownRun(arm)
-    effects.append((omitted, laboratory.isAlike(own) ? .same : own))
+    effects.append((omitted, try laboratory.wholeRun(arm)))
     return effects[effects.count - 1].effect
   }
 }

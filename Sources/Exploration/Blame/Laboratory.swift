@@ -72,13 +72,24 @@ struct Laboratory {
     let record = source(of: arm, in: simulation).run(0)
     runs += 1
     events += record.outcome.events
-    // Where one run is all the evidence, an undecided one must not count as a pass.
-    if experiment.isExpensiveToRerun, record.outcome.verdict == .unknown {
-      return .other(property: finding.property, kind: "undecided")
-    }
     let effect = effect(of: record, until: arm.horizon)
     let isElsewhere = effect == .same && record.evidence?.subjects != evidence?.subjects
     return isElsewhere ? .other(property: finding.property, kind: finding.kind) : effect
+  }
+
+  /// What the finding's seed shows from its start to its end: `same` for the same property and kind.
+  mutating func wholeRun(_ arm: Arm) throws(Exhausted) -> Ablation.Effect {
+    precondition(arm.fork == .start && arm.horizon == nil)
+    try checkLimits()
+    let rerun: Rerun = Rerun(
+      faults: arm.faults.sorted(), troubles: arm.troubles, mostEntries: mostEntries)
+    let outcome: Outcome =
+      experiment.rerun?(rerun) ?? source(of: arm, in: simulation).run(0).outcome
+    runs += 1
+    events += outcome.events
+    // Where one run is all the evidence, an undecided one must not count as a pass.
+    return outcome.verdict == .unknown
+      ? .other(property: finding.property, kind: "undecided") : effect(of: outcome)
   }
 
   /// What a neighbour shows: `same` for the same property and kind, since its terms and keys differ.
@@ -135,8 +146,12 @@ struct Laboratory {
   }
 
   private func effect(of record: RunRecord, until horizon: Instant?) -> Ablation.Effect {
-    guard let other = record.outcome.finding else { return .none }
     if let horizon, let instant = record.evidence?.instant, instant > horizon { return .none }
+    return effect(of: record.outcome)
+  }
+
+  private func effect(of outcome: Outcome) -> Ablation.Effect {
+    guard let other = outcome.finding else { return .none }
     return other.shows(finding.property, by: finding.kind)
       ? .same : .other(property: other.property, kind: other.kind)
   }

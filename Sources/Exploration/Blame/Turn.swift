@@ -26,9 +26,12 @@ public struct Turn: Codable, Hashable, Sendable {
 
 extension Experiment {
   /// In how many futures of a finding's run the same property is violated in the same way.
-  func count(of finding: Finding, from turn: Turn) -> Int {
-    futures(seed: finding.seed, from: turn).count {
-      $0.outcome.finding?.shows(finding.property, by: finding.kind) ?? false
-    }
+  package func count(of finding: Finding, from turn: Turn) -> Int {
+    let outcomes: [Outcome] =
+      rerun.map { rerun in
+        (0..<UInt64(turn.count)).compactMap { rerun(Rerun(future: $0, from: turn)) }
+      }
+      ?? futures(seed: finding.seed, from: turn).map(\.outcome)
+    return outcomes.count { $0.finding?.shows(finding.property, by: finding.kind) ?? false }
   }
 }

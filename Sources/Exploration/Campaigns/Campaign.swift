@@ -7,6 +7,8 @@ public struct Campaign<Pool: WorkerPool> {
     let number: Int
     var runs: [CampaignRun] = []
     var isDismissed = false
+    /// The last run that it was given, whose boot it has.
+    var latest: CampaignRun?
   }
 
   /// A run's place in a round: a scenario, and which of its turns in the round this is.
@@ -28,6 +30,8 @@ public struct Campaign<Pool: WorkerPool> {
   private var returned: [CampaignRun] = []
   private var nextOrdinal: UInt64
   private var isStopping = false
+  /// That of each scenario, or none if no boots are shared.
+  private var runsPerBoot: [UInt64] = []
 
   /// Creates a campaign of at most `runLimit` runs, each of the named scenarios in turn.
   ///
@@ -53,6 +57,13 @@ public struct Campaign<Pool: WorkerPool> {
     self.pool = pool
     returned = ended.missing.reversed().compactMap { run(at: $0) }
     for _ in 0..<count { workers.append(Worker(number: try self.pool.start())) }
+  }
+
+  /// Gives the runs that have one boot to one worker; call before the first run.
+  package mutating func shareBoots(of experiments: [Experiment]) {
+    guard experiments.contains(where: { $0.runsPerBoot > 1 }) else { return }
+    runsPerBoot = experiments.map(\.runsPerBoot)
+    returned = returned.compactMap { run(at: $0.ordinal) }
   }
 
   /// Runs until the seeds are used up or `isEnough` says so; hands out every outcome as it comes.
@@ -95,13 +106,33 @@ public struct Campaign<Pool: WorkerPool> {
     return run
   }
 
+  /// The first run with the worker's boot, else with a boot that no worker has, else with any.
+  private mutating func nextRun(for worker: Worker) -> CampaignRun? {
+    guard let most = runsPerBoot.max() else { return nextRun() }
+    while returned.count < Int(most) * (turns.count + workers.count), let run = run(at: nextOrdinal)
+    {
+      returned.insert(run, at: 0)
+      nextOrdinal += part.count
+    }
+    let hasBoot = { [runsPerBoot] (worker: Worker, run: CampaignRun) -> Bool in
+      let size: UInt64 = runsPerBoot[run.scenario]
+      return worker.latest.map { $0.scenario == run.scenario && $0.seed / size == run.seed / size }
+        ?? false
+    }
+    let place: Int? =
+      returned.lastIndex { hasBoot(worker, $0) }
+      ?? returned.lastIndex { run in !workers.contains { hasBoot($0, run) } }
+    return place.map { returned.remove(at: $0) } ?? returned.popLast()
+  }
+
   /// The run at a place in the campaign, or nil behind its end.
   private func run(at ordinal: UInt64) -> CampaignRun? {
     guard ordinal < runLimit else { return nil }
     let (round, place) = ordinal.quotientAndRemainder(dividingBy: UInt64(turns.count))
     let turn = turns[Int(place)]
     let share = UInt64(shares[turn.scenario])
-    return seeds.seed(round * share + turn.number).map {
+    let size: UInt64 = runsPerBoot.isEmpty ? 1 : runsPerBoot[turn.scenario]
+    return seeds.seed(round * share + turn.number, runsPerBoot: size).map {
       CampaignRun(ordinal: ordinal, scenario: turn.scenario, seed: $0)
     }
   }
@@ -109,7 +140,8 @@ public struct Campaign<Pool: WorkerPool> {
   private mutating func assign(to index: Int) {
     guard !isStopping, !workers[index].isDismissed else { return }
     let number = workers[index].number
-    while workers[index].runs.count < Self.lookahead, let run = nextRun() {
+    while workers[index].runs.count < Self.lookahead, let run = nextRun(for: workers[index]) {
+      workers[index].latest = run
       workers[index].runs.append(run)
       pool.ask(
         Question(.outcome(planting: nil), scenario: run.scenario, seed: run.seed), of: number)

@@ -1,4 +1,5 @@
 import Determinism
+import Simulation
 
 /// Which seeds a campaign has: the nth is a function of n alone, whatever the number of workers.
 public enum CampaignSeeds: Hashable, Sendable {
@@ -11,8 +12,8 @@ public enum CampaignSeeds: Hashable, Sendable {
   public func allows(_ run: CampaignRun, scenarios: Int, share: Int) -> Bool {
     (0...scenarios).contains { varying in
       let round = run.ordinal / UInt64(max(1, scenarios + varying * (share - 1)))
-      return seed(round) == run.seed
-        || (0..<UInt64(share)).contains { seed(round &* UInt64(share) &+ $0) == run.seed }
+      return mayBe(run.seed, at: round)
+        || (0..<UInt64(share)).contains { mayBe(run.seed, at: round &* UInt64(share) &+ $0) }
     }
   }
 
@@ -20,7 +21,17 @@ public enum CampaignSeeds: Hashable, Sendable {
   package func allows(_ run: CampaignRun, shares: [Int]) -> Bool {
     let round: UInt64 = run.ordinal / UInt64(shares.reduce(0, +))
     let share: UInt64 = UInt64(shares[run.scenario])
-    return (0..<share).contains { seed(round &* share &+ $0) == run.seed }
+    return (0..<share).contains { mayBe(run.seed, at: round &* share &+ $0) }
+  }
+
+  private func mayBe(_ wanted: UInt64, at ordinal: UInt64) -> Bool {
+    (1...ExternalPrograms.mostRunsPerBoot).contains { seed(ordinal, runsPerBoot: $0) == wanted }
+  }
+
+  /// The nth seed of a scenario whose consecutive seeds share a boot: only the boots are drawn.
+  package func seed(_ ordinal: UInt64, runsPerBoot: UInt64) -> UInt64? {
+    guard case .drawn = self else { return seed(ordinal) }
+    return seed(ordinal / runsPerBoot).map { ($0 - $0 % runsPerBoot) &+ ordinal % runsPerBoot }
   }
 
   /// The nth seed, counted from zero, or nil if there are not so many.

@@ -17,6 +17,9 @@ public struct Experiment: Sendable {
   package var programs: ExternalPrograms?
   /// Whether a run takes a thousand times as long as one of state machines, so that whatever repeats runs does less.
   package var isExpensiveToRerun: Bool { programs != nil }
+  package var runsPerBoot: UInt64 { programs?.runsPerBoot ?? 1 }
+  /// Makes the changed runs of the seed under examination faster than `run` and `futures` do.
+  package var rerun: (@Sendable (Rerun) -> Outcome?)?
   /// What makes the world of a seed, if there is one.
   package var simulation: (@Sendable (_ seed: UInt64) -> SimulationExperiment)?
 

@@ -16,6 +16,8 @@ public struct SimulationExperiment: Sendable {
   var interventions: [Intervention]
   /// What is judged besides the machine's own rules.
   public internal(set) var judges: ScenarioJudges
+  /// What the adaptive nemesis adds to the plan of one seed, if that is known.
+  private var pinned: (seed: UInt64, additions: FaultPlan)?
 
   /// Creates the experiment.
   public init(
@@ -76,6 +78,7 @@ public struct SimulationExperiment: Sendable {
   /// The same with the entries that a test has asked for in between, which keep their places.
   private func additions(seed: UInt64) -> FaultPlan {
     guard profile.nemesis == .adaptive else { return FaultPlan() }
+    if let pinned, pinned.seed == seed { return pinned.additions }
     var world: Simulator = watchedWorld(seed: seed, recording: .none)
     let first: Int = world.plan.entries.count
     // A violation ends the run, and so the plan.
@@ -83,6 +86,13 @@ public struct SimulationExperiment: Sendable {
     var added: FaultPlan = FaultPlan(Array(world.plan.entries.dropFirst(first)))
     added.asked = world.plan.asked.map { $0 - first }
     return added
+  }
+
+  /// The same experiment, which need not find out the nemesis's faults again for each changed run of a seed.
+  package func pinningNemesis(of seed: UInt64) -> SimulationExperiment {
+    var experiment: SimulationExperiment = self
+    experiment.pinned = (seed, additions(seed: seed))
+    return experiment
   }
 
   private func watchedWorld(seed: UInt64, recording: RecordingLevel) -> Simulator {
@@ -138,17 +148,25 @@ public struct SimulationExperiment: Sendable {
   /// The first future keeps its chance. The world is run up to the event once, without a record, and
   /// every future begins with a copy of it. Processes cannot be copied, so they run up to it for each.
   public func futures(seed: UInt64, from turn: Turn) -> [RunRecord] {
-    let makePast = { () -> Simulator? in
-      var past = world(seed: seed, recording: .none)
-      return (try? past.run(before: turn.event)) == nil ? nil : past
-    }
-    let shared: Simulator? = canBeCopied ? makePast() : nil
+    let shared: Simulator? = canBeCopied ? past(of: seed, before: turn) : nil
     return (0..<UInt64(turn.count)).compactMap { number in
-      guard var world = canBeCopied ? shared : makePast() else { return nil }
-      if number > 0 { world.drawAnew(number) }
-      if turn.isSkipped { world.skipEvent() }
-      return complete(&world, seed: seed, until: turn.horizon)
+      (canBeCopied ? shared : past(of: seed, before: turn)).map {
+        future(number, of: $0, seed: seed, from: turn)
+      }
     }
+  }
+
+  /// Nil if a rule breaks before the turn.
+  func past(of seed: UInt64, before turn: Turn) -> Simulator? {
+    var past: Simulator = world(seed: seed, recording: .none)
+    return (try? past.run(before: turn.event)) == nil ? nil : past
+  }
+
+  func future(_ number: UInt64, of past: Simulator, seed: UInt64, from turn: Turn) -> RunRecord {
+    var world: Simulator = past
+    if number > 0 { world.drawAnew(number) }
+    if turn.isSkipped { world.skipEvent() }
+    return complete(&world, seed: seed, until: turn.horizon)
   }
 
   /// Runs a seed once up to where its neighbours draw anew, and forks each of them from a copy.

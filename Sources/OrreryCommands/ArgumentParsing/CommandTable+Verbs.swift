@@ -262,6 +262,7 @@ extension CommandSpecification {
         "SCENARIO", kind: .scenario, isRepeated: true, help: "The scenarios to run.")
     ],
     options: [
+      .flag(.snapshots, help: "Begin runs of real servers at snapshots."),
       .value(.ballast, "N", .integer(0...1_000_000), help: "Hold N blocks of memory meanwhile."),
       .value(
         .runs, "N", .integer(1 ... .max),

@@ -145,6 +145,7 @@ enum FlagName: String, Sendable {
   case fullScreen = "full-screen"
   case inProcess = "in-process"
   case noStory = "no-story"
+  case snapshots
   case noDiagram = "no-diagram"
   case logStderr = "log-stderr"
   case logNetSend = "log-net-send"

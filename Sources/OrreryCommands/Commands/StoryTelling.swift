@@ -68,7 +68,9 @@ struct StoryTelling {
     file.adoptNodeNames()
     // Without some fault, what is done by hand would meet other events than it was meant for.
     let isRepeatable = file.scenario.interventions.isEmpty
-    var worker = isTested && isRepeatable ? try SoleWorker(in: ProcessWorkers([file])) : nil
+    var worker =
+      isTested && isRepeatable
+      ? try SoleWorker(in: ProcessWorkers([file], usesSnapshots: true)) : nil
     let rerun: ServerRerun? = file.runsServers ? ServerRerun(of: seed, in: file) : nil
     let record = rerun?.record ?? file.runForStory(seed: seed)
     if record.outcome.finding?.isWorthAblation != true { worker = nil }

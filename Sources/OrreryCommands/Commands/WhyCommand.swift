@@ -20,7 +20,7 @@ struct WhyCommand {
     let (file, run) = try context.run()
     try file.requireReplay()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
-    var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file]))
+    var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file], usesSnapshots: true))
     // A run that kills its process leaves nothing to ask about.
     let outcome = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]
     guard outcome.events > 0 else {

@@ -24,6 +24,7 @@ struct WorkerCommand {
     }
     defer { withExtendedLifetime(ballast) {} }
     if files.contains(where: \.runsServers) { Heartbeat.start() }
+    let snapshots: SnapshotWorker? = context.arguments.has(.snapshots) ? SnapshotWorker(files) : nil
     while let line = readLine() {
       guard let question = StableJSON.read(line, as: Question.self),
         scenarios.indices.contains(question.scenario)
@@ -32,7 +33,7 @@ struct WorkerCommand {
           "\(Program.name) worker: cannot understand \"\(line)\"\n", code: .usage)
       }
       files[question.scenario].adoptNodeNames()
-      let answer = scenarios[question.scenario].answer(question)
+      let answer = snapshots?.answer(question) ?? scenarios[question.scenario].answer(question)
       StandardOutput.writeVerbatim(StableJSON.line(answer) + "\n\n")
     }
     return .clean

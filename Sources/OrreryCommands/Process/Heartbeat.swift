@@ -6,15 +6,17 @@ import Terminal
 enum Heartbeat {
   private static let prefix: String = "orrery-progress "
 
-  /// Called once by the worker.
+  /// Called once by the worker, and by each of its forks.
   static func start() {
     DetachedThread.start(stackSize: 1 << 20) {
       var time: Int64?
       while true {
         usleep(500_000)
-        guard let status = ClusterFeed.take(), status.time != time else { continue }
-        time = status.time
-        StandardError.writeVerbatim("\(prefix)\(status.time) \(PrintableText(status.text))\n")
+        Brancher.betweenForks {
+          guard let status = ClusterFeed.take(), status.time != time else { return }
+          time = status.time
+          StandardError.writeVerbatim("\(prefix)\(status.time) \(PrintableText(status.text))\n")
+        }
       }
     }
   }

@@ -75,12 +75,13 @@ struct ProcessWorkers: WorkerPool {
   /// Creates a pool whose workers know the scenarios of some files.
   init(
     _ files: [ScenarioFile], in surroundings: Surroundings = .plain,
-    interruption: Interruption = .thrown
+    interruption: Interruption = .thrown, usesSnapshots: Bool = false
   ) {
     limits = files.first?.limits ?? WorkLimits()
     scenarios = files.map { ($0.experiment.name, $0.runsPrograms) }
     let folder = files.first.map { ["--scenarios", $0.folder] } ?? []
-    words = ["worker"] + files.map(\.reference) + folder + ProgramPermission.options
+    let mode: [String] = usesSnapshots && SnapshotWorker.setting != "off" ? ["--snapshots"] : []
+    words = ["worker"] + files.map(\.reference) + folder + mode + ProgramPermission.options
     self.surroundings = surroundings
     self.interruption = interruption
     setenv("SWIFT_BACKTRACE", Backtrace.setting, 1)

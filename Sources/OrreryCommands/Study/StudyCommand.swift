@@ -1,4 +1,5 @@
 import OrreryPlatform
+import Supervisor
 import Terminal
 
 /// `orrery study`: a run in somebody's hands.
@@ -6,6 +7,10 @@ struct StudyCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
+    try SharedRun.during { Result { () throws(CommandFailure) in try study() } }.get()
+  }
+
+  private func study() throws(CommandFailure) -> ExitCode {
     let script = try context.arguments[.script].map { (path) throws(CommandFailure) in
       (path, String(decoding: try ScenarioFile.read(path), as: UTF8.self))
     }

@@ -25,7 +25,8 @@ final class Cluster {
   }
 
   let options: ServerOptions
-  let randomness: Randomness
+  /// That of the boot's seed until the boot is over.
+  private(set) var randomness: Randomness
   let desk: ControlDesk
   private let seed: UInt64
   /// Empty if the hosts could not be made.
@@ -40,23 +41,28 @@ final class Cluster {
   private(set) var hasSeenSetup: Bool = false
   private let log: ClusterLog
   let verdicts: Verdicts
+  private var head: TapeHead?
   private var pin: ProcessorPin?
 
-  init(_ options: ServerOptions, seed: UInt64, log: ClusterLog, verdicts: Verdicts) {
-    (self.options, randomness) = (options, Randomness(seed: seed))
+  init(
+    _ options: ServerOptions, seed: UInt64, bootSeed: UInt64, log: ClusterLog, verdicts: Verdicts
+  ) {
+    (self.options, randomness) = (options, Randomness(seed: bootSeed))
     (self.log, self.verdicts) = (log, verdicts)
     (desk, self.seed) = (ControlDesk(options, log: log, verdicts: verdicts), seed)
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
     let programs: [ServerProgram] = ids.map { options.programs[options.role(of: $0)] }
     do throws(ProgramFailure) {
-      let hosts: [any ServerHost] = try options.plan.makeHosts(
-        users: programs.map(\.user), seed: seed)
+      let head: TapeHead = try TapeHead(
+        of: options.plan, users: programs.map(\.user), seed: bootSeed,
+        isWatched: log.recording != nil)
+      self.head = head
       nodes = ids.map { id in
         HostedNode(
-          id, program: programs[id.denseIndex], host: hosts[id.denseIndex],
+          id, program: programs[id.denseIndex], host: TapedHost(id.denseIndex, of: head),
           isClient: id.denseIndex >= options.cluster.serverCount)
       }
-      log.recording?.hosts = hosts
+      log.recording?.hosts = head.hosts
       verdicts.nodes = nodes
     } catch {
       var violation: InvariantViolation = ServerRule.starts.broken(
@@ -66,13 +72,7 @@ final class Cluster {
     }
   }
 
-  deinit {
-    for node in nodes {
-      // This end is no part of the run.
-      node.host.capture = nil
-      node.host.stop()
-    }
-  }
+  deinit { head?.end() }
 
   subscript(id: NodeID) -> HostedNode { nodes[id.denseIndex] }
 
@@ -85,7 +85,13 @@ final class Cluster {
     var boot: Boot = Boot(of: self, log: log, verdicts: verdicts)
     let duration: Int64 = boot.run()
     (lead, started) = (duration, verdicts.failure == nil ? duration : nil)
-    for node in nodes { node.host.endBoot() }
+    if verdicts.failure == nil, head?.offerSnapshot(isOfBoot: true) == true {
+      // Nobody sees this outcome: a branch makes the run.
+      return verdicts.record(
+        ServerRule.starts.broken("the cluster is frozen", detail: "it is a snapshot"))
+    }
+    randomness = Randomness(seed: seed)
+    for node in nodes { node.host.endBoot(drawingFrom: options.runsPerBoot > 1 ? seed : nil) }
     log.recording?.lead = duration
     log.recording?.details?.endBoot(after: duration)
   }
@@ -107,7 +113,7 @@ final class Cluster {
         command: command)
     ) { step, now in
       for line in step.errors { log.recording?.add(line.text, of: node.id.denseIndex, at: nil) }
-      ClusterFeed.offer { status(ofSetupOf: node, at: now) }
+      head?.look { ClusterFeed.offer { status(ofSetupOf: node, at: now) } }
     }
     note(refused: prepared.refusedCalls, to: node, at: 0)
     // That the setup has got on says nothing about the server.
@@ -120,7 +126,7 @@ final class Cluster {
       verdicts.fail(
         .starts, "failed its setup", at: node, detail: "ran its setup, which \(complaint)",
         hints: [hint].compactMap(\.self), cause: prepared.end)
-    } else if prepared.host.map({ node.host.install(filesOf: $0) }) != true {
+    } else if !node.host.install(prepared) {
       verdicts.fail(
         .starts, "lacks a file", at: node, detail: "cannot copy the result of its setup")
     }
@@ -128,10 +134,11 @@ final class Cluster {
 
   /// Lets the program of a node do what it can at an instant; it starts first if that is due.
   func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
+    _ = head?.offerSnapshot(isOfBoot: false)
     signalProcesses(of: node, at: now)
     if let time = node.startTime, time <= now { start(node, at: now) }
     latest = now
-    ClusterFeed.offer { status(at: now) }
+    head?.look { ClusterFeed.offer { status(at: now) } }
     var activity: Activity = Activity(step: node.host.run(at: now, wallClock: wallClock))
     let step: ProgramStep = activity.step.program
     activity.lines = step.errors.map(\.text)

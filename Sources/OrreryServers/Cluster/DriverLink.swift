@@ -17,12 +17,12 @@ struct DriverLink {
     case misfit(HTTPTranslator.Misfit)
   }
 
-  private let host: any ServerHost
+  private let host: TapedHost
   private var messageID: Int64 = 0
   /// Nil unless the driver is Orrery's HTTP client.
   private var translator: HTTPTranslator?
 
-  init(to host: any ServerHost) {
+  init(to host: TapedHost) {
     self.host = host
   }
 

@@ -21,7 +21,7 @@ final class HostedNode {
 
   let id: NodeID
   let program: ServerProgram
-  let host: any ServerHost
+  let host: TapedHost
   let isClient: Bool
   var state: State = .stopped
   var release: Int = 1
@@ -56,7 +56,7 @@ final class HostedNode {
   var isDoneJob: Bool = false
   var composer: TestComposer?
 
-  init(_ id: NodeID, program: ServerProgram, host: any ServerHost, isClient: Bool) {
+  init(_ id: NodeID, program: ServerProgram, host: TapedHost, isClient: Bool) {
     var program: ServerProgram = program
     if let image = host.image { program.adopt(image.settings) }
     (self.id, self.program, self.host, self.isClient) = (id, program, host, isClient)

@@ -40,6 +40,8 @@ struct ServerOptions: Sendable {
   private(set) var control: ControlOptions
   /// The files in `variables`; nil without that key.
   private(set) var variableFiles: [String]?
+  /// How many consecutive seeds have the same boot.
+  private(set) var runsPerBoot: UInt64 = 1
   /// Whether the clients run the test templates in their image.
   private(set) var runsTemplates: Bool = false
 
@@ -117,6 +119,8 @@ struct ServerOptions: Sendable {
     plan.breakpoints.preempts = try section.optional("preemption")?.boolean() ?? false
     plan.breakpoints.hasFailpoints = try section.optional("failpoints")?.boolean() ?? false
     plan.hasTimerSlack = try section.optional("timer_slack")?.boolean() ?? false
+    let most: Int = Int(ExternalPrograms.mostRunsPerBoot)
+    runsPerBoot = UInt64(try section.optional("runs_per_boot")?.integer(in: 1...most) ?? 1)
     var shared: Supervised = Supervised()
     shared.limits.spin = Nanoseconds.seconds(10).count
     try section.read([Supervised.switchingOption] + Supervised.limitOptions, into: &shared)

@@ -46,7 +46,10 @@ public struct ScenarioVariation: Sendable {
 extension Scenario {
   /// The scenario as a seed varies it: the same if it varies nothing.
   public func varied(for seed: UInt64) throws(ScenarioError) -> Scenario {
-    let randomness = Randomness(seed: seed)
+    // The seeds that share a boot share their variant.
+    let runsPerBoot: UInt64 =
+      value(at: ["system", "options", "runs_per_boot"]).flatMap { UInt64($0.settingText) } ?? 1
+    let randomness = Randomness(seed: seed - seed % max(1, runsPerBoot))
     return try varied { $0.choice(for: randomness) }
   }
 

@@ -86,6 +86,8 @@ package struct ExternalPrograms: Sendable {
   package let nodes: [String]
   /// Makes a run, and keeps what the programs do in it if it can.
   package let transcribe: @Sendable (_ run: () -> Void) -> ProgramTranscript?
+  /// How many consecutive seeds have the same boot, the same clocks and the same variant.
+  package var runsPerBoot: UInt64 = 1
   private let obstacle: @Sendable () -> String?
 
   /// Describes programs; the reason is evaluated only when it is asked for.
@@ -97,6 +99,12 @@ package struct ExternalPrograms: Sendable {
     (self.commands, self.folder, obstacle) = (commands, folder, realTimeReason)
     (self.nodes, self.transcribe) = (nodes, transcribe)
   }
+
+  /// The most that `runsPerBoot` may be.
+  package static let mostRunsPerBoot: UInt64 = 64
+
+  /// The seed of all that happens before time zero.
+  package func bootSeed(of seed: UInt64) -> UInt64 { seed - seed % runsPerBoot }
 
   /// Why they run in real time, where no seed repeats a run; nil if they run on virtual time.
   package var realTimeReason: String? { obstacle() }

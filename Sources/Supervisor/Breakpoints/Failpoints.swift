@@ -18,7 +18,7 @@ final class Failpoints {
   private(set) var unresolved: [BreakpointPlan.Mark]
   let isAutomatic: Bool
   private let marks: [BreakpointPlan.Mark]
-  private let randomness: Randomness
+  private var randomness: Randomness
   private var files: [ObjectIdentifier: File] = [:]
 
   init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
@@ -51,6 +51,17 @@ final class Failpoints {
     )
   }
 
+  func drawAnew(from seed: UInt64) {
+    randomness = Randomness(seed: seed)
+    for (key, file) in files {
+      for offset in file.countdowns.keys { files[key]?.countdowns[offset] = countdown(at: offset) }
+    }
+  }
+
+  private func countdown(at offset: Int) -> Int {
+    1 + Int(randomness.draw(.nodeChoice, UInt64(offset)).below(Self.mostEntries))
+  }
+
   private func survey(_ table: FunctionTable) -> File {
     var file = File()
     for mark in marks {
@@ -61,8 +72,7 @@ final class Failpoints {
       }
     }
     for function in isAutomatic ? table.own : [] {
-      let draw: Draw = randomness.draw(.nodeChoice, UInt64(function.offset))
-      file.countdowns[function.offset] = 1 + Int(draw.below(Self.mostEntries))
+      file.countdowns[function.offset] = countdown(at: function.offset)
     }
     return file
   }

@@ -38,9 +38,11 @@ enum CallFilter {
       load(argument: 5), instruction(.ifEqual, UInt32(ORRERY_FIRST_EXEC), elseSkipping: 1),
       instruction(.finish, allow), instruction(.load, number),
     ]
-    let exec = UInt32(Kernel.executeAt.rawValue)
-    code += [instruction(.load, number), instruction(.ifEqual, exec, elseSkipping: start.count)]
-    code += start
+    code.append(instruction(.load, number))
+    // So is the pause in which the fork of a frozen process changes its tracer.
+    for call in [Kernel.executeAt, .pause] {
+      code += [instruction(.ifEqual, UInt32(call.rawValue), elseSkipping: start.count)] + start
+    }
     // One comparison serves a whole run of numbers with the same rule.
     for (place, rule) in rules.enumerated()
     where place + 1 == rules.count || rules[place + 1] != rule {

@@ -49,7 +49,7 @@ final class SharedFiles: @unchecked Sendable {
 
   /// The two ends of a pipe have one inode.
   private struct Key: Hashable {
-    let inode: Inode
+    var inode: Inode
     let access: Int32
 
     init(_ copy: Descriptor) {
@@ -64,6 +64,14 @@ final class SharedFiles: @unchecked Sendable {
   subscript(ownerOf copy: Descriptor) -> FileOwner? {
     get { owners[Key(copy)] }
     set { owners[Key(copy)] = newValue }
+  }
+
+  /// Follows files to the inodes that they have in a branch.
+  func follow(_ moves: [Inode: Inode]) {
+    for (var key, owner) in owners {
+      key.inode = moves[key.inode] ?? key.inode
+      owners[key] = owner
+    }
   }
 
   /// The simulated file for a descriptor that a process has received; nil for a real file.
@@ -82,7 +90,7 @@ final class SharedFiles: @unchecked Sendable {
 
 extension Descriptor {
   /// Whether a change of one's status flags shows in the other; `kcmp` would tell too, but not every kernel has it.
-  fileprivate func isSameOpenFile(as other: Descriptor) -> Bool {
+  func isSameOpenFile(as other: Descriptor) -> Bool {
     let flags: Int32 = fcntl(number, F_GETFL)
     guard fcntl(other.number, F_GETFL) == flags else { return false }
     _ = fcntl(number, F_SETFL, flags ^ O_NONBLOCK)

@@ -48,6 +48,8 @@ extension Descriptor {
     return start < 0 ? nil : start
   }
 
+  func nextHole(from offset: Int) -> Int { lseek(number, offset, Self.seekHole) }
+
   /// The bytes in a range; a long one leaves out its holes, and moves the offset.
   func extents(in range: Range<Int>) -> [Extent] {
     guard range.count > 1 << 16 else {
@@ -56,7 +58,7 @@ extension Descriptor {
     }
     var (found, next): ([Extent], Int) = ([], range.lowerBound)
     while let start = nextData(from: next), range.contains(start) {
-      next = min(lseek(number, start, Self.seekHole), range.upperBound, start + 1 << 26)
+      next = min(nextHole(from: start), range.upperBound, start + 1 << 26)
       found.append((start, bytes(at: start, count: next - start)))
     }
     return found

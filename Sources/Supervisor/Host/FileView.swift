@@ -51,6 +51,12 @@ final class FileView {
     numbers[status.inode] = folders.updateValue(status.inode, forKey: real).flatMap { numbers[$0] }
   }
 
+  /// Follows files to the inodes that they have in a branch.
+  func follow(_ moves: [Inode: Inode]) {
+    numbers.follow(moves)
+    folders = folders.mapValues { moves[$0] ?? $0 }
+  }
+
   /// Call after a rename, since another folder may now take the name.
   func forgetFolders(within path: String) {
     folders = folders.filter { !$0.key.isPath(within: path) }

@@ -175,7 +175,13 @@ final class Host: ServerHost {
     capture?.note(.down, of: place)
   }
 
-  func endBoot() { failpoints.hasBooted = true }
+  func endBoot(drawingFrom seed: UInt64?) {
+    failpoints.hasBooted = true
+    guard let seed else { return }
+    let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(place))
+    failpoints.drawAnew(from: draw.purpose(1).bits)
+    program?.kernel.randomness.drawAnew(from: draw.purpose(2).bits)
+  }
 
   func feed(_ line: String) {
     program?.feed(line)

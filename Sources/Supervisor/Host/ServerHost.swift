@@ -125,8 +125,8 @@ package protocol ServerHost: NetworkFaultTarget {
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the program; the kernel closes its connections.
   func stop()
-  /// Tells it that faults can strike from now on.
-  func endBoot()
+  /// Tells it that faults can strike from now on; after a boot that several seeds share, it gets a seed of its own.
+  func endBoot(drawingFrom seed: UInt64?)
   func feed(_ line: String)
   func receive(_ segment: Segment, at now: Int64)
   /// Ends the syncs up to a number.

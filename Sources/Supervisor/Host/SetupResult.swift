@@ -4,7 +4,7 @@ import Synchronization
 ///
 /// The command runs supervised, alone and with one seed, so its result is the same in every process.
 package final class SetupResult: @unchecked Sendable {
-  package struct Recipe: Equatable {
+  package struct Recipe: Hashable {
     let plan: HostPlan
     let node: Int
     let user: String
@@ -20,7 +20,7 @@ package final class SetupResult: @unchecked Sendable {
   private static let all: Mutex<[SetupResult]> = Mutex([])
   private static let timeLimit: Int64 = 600_000_000_000
 
-  private let recipe: Recipe
+  let recipe: Recipe
   package private(set) var host: (any ServerHost)?
   package private(set) var lastLines: [String] = []
   package private(set) var refusedCalls: [String] = []

@@ -8,7 +8,7 @@ import OrreryPlatform
 /// memory, where the kernel needs them for robust futexes.
 final class ProcessTable {
   /// The first process, which leads the process group of all.
-  let group: pid_t
+  var group: pid_t
   /// False if they stop at every call instead; see `HandOver`.
   let hasFilter: Bool
   /// Every thread that has not ended, in the order of creation.
@@ -28,7 +28,10 @@ final class ProcessTable {
   }
 
   func thread(named identifier: pid_t) -> TracedThread? {
-    threads.first { $0.identifier == identifier || $0.virtualIdentifier == identifier }
+    threads.first {
+      $0.identifier == identifier || $0.virtualIdentifier == identifier
+        || $0.originalIdentifier == identifier
+    }
   }
 
   /// What `/proc` tells of a process's memory and descriptors, it tells through a thread that lives.
@@ -58,8 +61,15 @@ final class ProcessTable {
       ?? processes.first { $0.virtualIdentifier == identifier }?.identifier ?? identifier
   }
 
+  /// The same for a process that its parent waits for.
+  func childIdentifier(of identifier: pid_t) -> pid_t {
+    let real: pid_t = realIdentifier(of: identifier)
+    return processes.last { $0.identifier == real }?.childIdentifier ?? real
+  }
+
   func virtualIdentifier(ofProcess identifier: pid_t) -> pid_t {
-    processes.last { $0.identifier == identifier }?.virtualIdentifier ?? identifier
+    processes.last { $0.identifier == identifier || $0.childIdentifier == identifier }?
+      .virtualIdentifier ?? identifier
   }
 
   /// Adds a process; returns its thread.
@@ -105,7 +115,7 @@ final class ProcessTable {
   /// Call right after a process has ended or been waited for, before the machine can use its ID again.
   func noteReaping() {
     for process in processes where process.hasEnded && !process.isReaped {
-      process.isReaped = kill(process.identifier, 0) != 0
+      process.isReaped = kill(process.childIdentifier, 0) != 0
     }
   }
 
@@ -113,7 +123,7 @@ final class ProcessTable {
   func existingProcess(named identifier: pid_t) -> TracedProcess? {
     thread(named: identifier)?.process
       ?? processes.first {
-        [$0.identifier, $0.virtualIdentifier].contains(identifier) && exists($0)
+        [$0.identifier, $0.childIdentifier, $0.virtualIdentifier].contains(identifier) && exists($0)
       }
   }
 

@@ -7,12 +7,14 @@ final class ProgramRandomness {
     case schedule, randomBytes, processIdentifier, callCost, preemption, hardware, breakpoint
   }
 
-  private let randomness: Randomness
+  private var randomness: Randomness
   private var counts: [UInt64] = Purpose.allCases.map { _ in 0 }
 
   init(seed: UInt64) {
     randomness = Randomness(seed: seed)
   }
+
+  func drawAnew(from seed: UInt64) { randomness = Randomness(seed: seed) }
 
   func draw(_ purpose: Purpose) -> Draw {
     counts[Int(purpose.rawValue)] += 1

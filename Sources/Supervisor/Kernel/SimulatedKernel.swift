@@ -61,6 +61,16 @@ final class SimulatedKernel {
     return streams.addCommand(writingTo: output)
   }
 
+  /// Follows files to the inodes that they have in a branch.
+  func follow(_ moves: [Inode: Inode]) {
+    outputInodes = outputInodes.map { moves[$0] ?? $0 }
+    attributes.follow(moves)
+    view.follow(moves)
+    for process in table.processes where process.parent == nil {
+      process.files.shared.follow(moves)
+    }
+  }
+
   /// What a descriptor of a process stands for; nil if it is not open.
   func file(_ number: Int32, of process: TracedProcess) -> DescriptorTable.File? {
     do throws(ProgramFailure) {

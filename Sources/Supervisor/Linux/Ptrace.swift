@@ -7,12 +7,16 @@ enum TraceRequest: Int {
   case getRegisters = 12
   case setRegisters = 13
   case getFloatingRegisters = 14
+  case attach = 16
   case detach = 17
   case resumeToCall = 24
   case setOptions = 0x4200
   case getEventMessage = 0x4201
   case getSignalInfo = 0x4202
   case setSignalInfo = 0x4203
+  case getRegisterSet = 0x4204
+  case setRegisterSet = 0x4205
+  case peekSignalInfo = 0x4209
   case getSignalMask = 0x420a
   case setSignalMask = 0x420b
   case getCallInfo = 0x420e

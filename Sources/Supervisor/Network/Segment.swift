@@ -41,7 +41,7 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// What one node's kernel sends to another's.
-package struct Segment: Sendable {
+package struct Segment: Hashable, Sendable {
   package enum Kind: UInt8, Sendable {
     case syn, synAck
     /// Bytes of the stream; without any, a mere acknowledgement.

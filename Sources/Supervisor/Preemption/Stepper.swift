@@ -68,7 +68,7 @@ final class Stepper {
 }
 
 extension TracedThread {
-  fileprivate var signalMask: UInt64 {
+  var signalMask: UInt64 {
     get {
       var mask: UInt64 = 0
       withUnsafeMutablePointer(to: &mask) {

@@ -9,7 +9,7 @@ struct MemoryAccount {
   /// A copy on write changes no quick count, so the exact one is repeated after this much virtual time.
   private static let interval: Int64 = 100_000_000
   /// How `maps` names shared memory.
-  private static let sharedNames: [String] = [
+  static let sharedNames: [String] = [
     "/dev/zero", "/dev/shm/", "/SYSV", "/memfd:", "[anon_shmem",
   ]
 

@@ -16,10 +16,13 @@ struct Reaper {
   let kernel: SimulatedKernel
 
   /// The next stop or death of one thread, or else of any of the program; nil if none is left.
-  func nextReport(of one: pid_t? = nil) -> Report? {
+  func nextReport(of one: pid_t? = nil) -> Report? { Self.report(of: one ?? -kernel.table.group) }
+
+  /// The same for the first argument of `waitpid`.
+  static func report(of wanted: pid_t) -> Report? {
     var status: Int32 = 0
     while true {
-      let identifier: pid_t = waitpid(one ?? -kernel.table.group, &status, Linux.allChildren)
+      let identifier: pid_t = waitpid(wanted, &status, Linux.allChildren)
       if identifier > 0 { return Report(thread: identifier, status: status) }
       guard errno == EINTR else { return nil }
     }
@@ -40,6 +43,10 @@ struct Reaper {
     guard death.thread == process.identifier else { return }
     kernel.log?.noteEnd(of: thread, status: death.status)
     process.end()
+    process.standIn?.end(with: death.status)
+    for child in kernel.table.processes where child.parent === process && !child.hasEnded {
+      if let signal = child.standIn?.deathSignal { kill(child.identifier, signal) }
+    }
     release(process)
     if let parent = process.parent {
       kernel.signals.noteSignal(to: parent)

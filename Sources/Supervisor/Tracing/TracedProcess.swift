@@ -7,7 +7,9 @@ final class TracedProcess {
   /// Linux has no real ID from here on.
   static let leastVirtualIdentifier: pid_t = 5_000_000
 
-  let identifier: pid_t
+  private(set) var identifier: pid_t
+  /// Nil unless it and its parent come from a snapshot.
+  var standIn: StandIn?
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
   /// Nil for the first process and a command; an orphan keeps the one that has ended, unless a subreaper adopts it.
@@ -49,6 +51,15 @@ final class TracedProcess {
     files = parent?.files.inherited ?? DescriptorTable()
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
+  }
+
+  /// The real ID that its parent waits for.
+  var childIdentifier: pid_t { standIn?.identifier ?? identifier }
+
+  /// Goes on as a fork of itself.
+  func move(to fork: pid_t) {
+    (identifier, standIn, memory) = (fork, nil, MemoryGauge(of: fork))
+    handle = Descriptor(owning: Int32(Kernel.openProcess(Int(fork), 0)))
   }
 
   var hasEnded: Bool { handle == nil }

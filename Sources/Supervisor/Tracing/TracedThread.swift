@@ -43,7 +43,9 @@ final class TracedThread {
     let finish: (Int) -> Int
   }
 
-  let identifier: pid_t
+  var identifier: pid_t
+  /// Its real ID before any snapshot, which libc has in memory.
+  let originalIdentifier: pid_t
   /// What `gettid` returns.
   let virtualIdentifier: pid_t
   let process: TracedProcess
@@ -67,7 +69,7 @@ final class TracedThread {
 
   /// The first thread of a process has the ID of the process.
   init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {
-    (self.identifier, self.process) = (identifier, process)
+    (self.identifier, originalIdentifier, self.process) = (identifier, identifier, process)
     virtualIdentifier = virtual ?? process.virtualIdentifier
   }
 

@@ -26,7 +26,9 @@ final class Watchdog: Sendable {
   private static let spinsPerStretch: Int64 = 3
   private static let interval: Int64 = 12 * Interrupter.interval
   private static let all: Mutex<[Watchdog]> = Mutex([])
-  private static let thread: pthread_t = {
+  private static let thread: pthread_t = startThread()
+
+  private static func startThread() -> pthread_t {
     var (thread, every, before) = (pthread_t(), sigset_t(), sigset_t())
     // Signals to the process are for the threads that work.
     sigfillset(&every)
@@ -34,14 +36,15 @@ final class Watchdog: Sendable {
     defer { pthread_sigmask(SIG_SETMASK, &before, nil) }
     precondition(pthread_create(&thread, nil, { _ in Watchdog.patrol() }, nil) == 0)
     return thread
-  }()
+  }
 
   /// The `Interrupter` comes first, so that a thread can be preempted at the limit.
   private static let grace: Int64 = 200_000_000
 
   let interrupter: Interrupter
   let limits: ProgramLimits
-  private let group: pid_t
+  private let leader: Atomic<pid_t>
+  private var group: pid_t { leader.load(ordering: .relaxed) }
   /// The number of the turn in the upper half, and the running thread, or zero, in the lower.
   private let turn: Atomic<Int> = Atomic(0)
   /// Likewise the number of the stretch, and the process of the running thread.
@@ -51,10 +54,17 @@ final class Watchdog: Sendable {
   private let looksSinceVerdict: Atomic<Int> = Atomic(0)
 
   init(group: pid_t, limits: ProgramLimits) {
-    (self.group, self.limits, interrupter) = (group, limits, Interrupter(limit: limits.spin))
+    leader = Atomic(group)
+    (self.limits, interrupter) = (limits, Interrupter(limit: limits.spin))
     _ = Self.thread
     Self.all.withLock { $0.append(self) }
   }
+
+  /// No thread survives `fork`.
+  static func restartAfterFork() { _ = startThread() }
+
+  /// Watches a fork of the program from now on.
+  func move(toGroup group: pid_t) { leader.store(group, ordering: .relaxed) }
 
   /// Why the program was killed, if it was.
   var verdict: ProgramFailure? { state.withLock { $0.verdict } }
@@ -81,9 +91,11 @@ final class Watchdog: Sendable {
     while true {
       for _ in 0..<interval / Interrupter.interval {
         usleep(UInt32(Interrupter.interval / 1_000))
-        all.withLock { for watchdog in $0 { watchdog.interrupter.look() } }
+        Brancher.betweenForks {
+          all.withLock { for watchdog in $0 { watchdog.interrupter.look() } }
+        }
       }
-      all.withLock { for watchdog in $0 { watchdog.look() } }
+      Brancher.betweenForks { all.withLock { for watchdog in $0 { watchdog.look() } } }
     }
   }
 

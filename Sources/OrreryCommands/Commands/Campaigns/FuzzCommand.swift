@@ -125,11 +125,13 @@ struct FuzzCommand {
     _ header: CampaignHeader, of files: [ScenarioFile], within extent: CampaignExtent,
     without ended: EndedRuns
   ) throws(CommandFailure) -> Campaign<ProcessWorkers> {
-    try Campaign(
+    var campaign: Campaign<ProcessWorkers> = try Campaign(
       of: header.scenarios,
       shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
       seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: ended,
-      workers: header.jobs, in: ProcessWorkers(files, interruption: .ignored))
+      workers: header.jobs, in: ProcessWorkers(files, interruption: .ignored, usesSnapshots: true))
+    campaign.shareBoots(of: files.map(\.experiment))
+    return campaign
   }
 
   private func runCampaign(

@@ -32,7 +32,8 @@ struct CapsuleMaker {
     try file.requireReplay()
     file.adoptNodeNames()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
-    var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file], interruption: .deferred))
+    var team = try WorkerTeam(
+      of: jobs, in: ProcessWorkers([file], interruption: .deferred, usesSnapshots: true))
     let whole = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]
     guard let finding = whole.finding else { return nil }
     guard !finding.isFailedStart else {

@@ -102,7 +102,7 @@ struct FutexCalls: CallHandler {
     // glibc puts real IDs into its locks, and other code those of `gettid`; all users of one lock agree.
     let isReal: Bool = owner != 0 && owner < TracedProcess.leastVirtualIdentifier
     let own: pid_t =
-      thread.call?.lockOwner ?? (isReal ? thread.identifier : thread.virtualIdentifier)
+      thread.call?.lockOwner ?? (isReal ? thread.originalIdentifier : thread.virtualIdentifier)
     thread.call?.lockOwner = own
     guard owner != 0 else { return answer(0, writing: state | own, to: word) }
     guard owner != own else { return .failure(EDEADLK) }

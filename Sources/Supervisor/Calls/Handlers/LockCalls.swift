@@ -23,7 +23,7 @@ struct LockCalls: ServerCallHandler {
   }
 
   /// `F_OFD_GETLK`, `F_OFD_SETLK` and `F_OFD_SETLKW`.
-  private static let (testOfFile, setOfFile, awaitOfFile): (Int32, Int32, Int32) = (36, 37, 38)
+  static let (testOfFile, setOfFile, awaitOfFile): (Int32, Int32, Int32) = (36, 37, 38)
   /// `IPC_NOWAIT`, `GETPID` and `SEMOPM`.
   private static let (noWait, lastUser, mostOperations): (Int, Int32, Int) = (0o4000, 11, 500)
   /// Where a `flock` has its `l_pid`, in words of 32 bits.

@@ -47,7 +47,7 @@ struct ProcessCalls: CallHandler {
     guard kernel.table.realIdentifier(of: identifier.value) == target.identifier else {
       return .failure(EINVAL)
     }
-    return .rewrite(arguments: [identifier.place: Int(target.identifier)])
+    return .rewrite(arguments: [identifier.place: Int(target.childIdentifier)])
   }
 
   /// The real ID behind a pidfd, which is negative once the process is reaped; nil for any other descriptor.
@@ -58,7 +58,8 @@ struct ProcessCalls: CallHandler {
   /// `wait4`.
   func wait(for child: CallContext.Slot, options: Int32, usage: Pointer<ResourceUsage>) -> Treatment
   {
-    let wanted: pid_t = child.value > 0 ? kernel.table.realIdentifier(of: child.value) : child.value
+    let wanted: pid_t =
+      child.value > 0 ? kernel.table.childIdentifier(of: child.value) : child.value
     guard wanted == -1 || wanted > 0 else {
       guard let member = self.child(inGroup: -Int(wanted)) else { return .failure(ECHILD) }
       return wait(for: member, with: [child.place: Int(member)], options: options, usage: usage)
@@ -77,7 +78,7 @@ struct ProcessCalls: CallHandler {
     switch kind.value {
     case Self.anyChild: break
     case Linux.oneChild:
-      wanted = kernel.table.realIdentifier(of: child.value)
+      wanted = kernel.table.childIdentifier(of: child.value)
       arguments[child.place] = wanted.map { Int($0) }
     case Self.childOfGroup where child.value >= 0:
       guard let member = self.child(inGroup: Int(child.value)) else { return .failure(ECHILD) }
@@ -95,7 +96,7 @@ struct ProcessCalls: CallHandler {
     let children: [TracedProcess] =
       kernel.table.members(ofGroup: group == 0 ? process.group : group)
       .filter { $0.parent === process }
-    return (children.first(where: \.hasEnded) ?? children.first)?.identifier
+    return (children.first(where: \.hasEnded) ?? children.first)?.childIdentifier
   }
 
   /// Waits for the child with a real ID, or else for any, and then lets the kernel reap it.
@@ -104,7 +105,8 @@ struct ProcessCalls: CallHandler {
     details: Pointer<SignalInfo> = .null
   ) -> Treatment {
     let children: [TracedProcess] = kernel.table.processes.filter {
-      $0.parent === process && (wanted == nil || $0.identifier == wanted) && kernel.table.exists($0)
+      $0.parent === process && (wanted == nil || $0.childIdentifier == wanted)
+        && kernel.table.exists($0)
     }
     let wouldWait: Bool =
       options & WNOHANG == 0 && !children.isEmpty && !children.contains(where: \.hasEnded)

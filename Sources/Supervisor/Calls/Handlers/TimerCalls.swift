@@ -108,7 +108,7 @@ struct TimerCalls: CallHandler {
     process.timers.add(
       ProcessTimers.SignalTimer(
         timer: IntervalTimer(clock: .init(identifier: identifier)), signal: isSilent ? nil : signal,
-        thread: target?.identifier))
+        thread: target?.virtualIdentifier))
     return answer(0, writing: number, to: result)
   }
 

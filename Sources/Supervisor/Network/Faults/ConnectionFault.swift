@@ -1,5 +1,5 @@
 /// A fault that strikes one TCP connection between a node and another.
-package struct ConnectionFault: Equatable, Sendable {
+package struct ConnectionFault: Hashable, Sendable {
   package enum Kind: Sendable {
     case reset, drop, lostReply
   }
@@ -24,7 +24,7 @@ package struct ConnectionFault: Equatable, Sendable {
 }
 
 /// A fault that fails the look-ups of a node.
-package struct NameFault: Equatable, Sendable {
+package struct NameFault: Hashable, Sendable {
   package enum Failure: Sendable {
     case serverFailure, unknownName, timeout
   }

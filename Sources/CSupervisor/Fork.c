@@ -1,0 +1,21 @@
+// Forks of the supervisor itself, which Swift does not offer.
+#include "CSupervisor.h"
+
+#include <pthread.h>
+#include <signal.h>
+#include <unistd.h>
+
+static pthread_mutex_t gate = PTHREAD_MUTEX_INITIALIZER;
+
+void orrery_hold_forks(void) { pthread_mutex_lock(&gate); }
+
+void orrery_release_forks(void) { pthread_mutex_unlock(&gate); }
+
+int orrery_fork(void) {
+  orrery_hold_forks();
+  pid_t parent = getpid(), child = fork();
+  orrery_release_forks();
+  if (child != 0) return child;
+  if (orrery_syscall(/* prctl */ 157, /* PR_SET_PDEATHSIG */ 1, SIGKILL, 0, 0, 0, 0) || getppid() != parent) _exit(1);
+  return 0;
+}

@@ -1,0 +1,73 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The life of a fork of a snapshot: it makes one run, along the tape and then with restored programs.
+///
+/// Real time decides only where it takes the next snapshot, which changes no run.
+final class Branch: TapeKeeper {
+  private static let mostDepth: Int = 12
+  /// It runs for so many times the cost of a snapshot before it takes one.
+  private static let spacing: Int = 5
+
+  var tape: HostTape?
+  private let origin: Snapshot
+  private let brancher: Brancher
+  private let request: Brancher.Request
+  private let link: BranchLink
+  private let began: ContinuousClock.Instant = .now
+  /// When the next snapshot is due; nil until the programs are restored.
+  private var due: ContinuousClock.Instant?
+
+  init(
+    of origin: Snapshot, for brancher: Brancher, _ request: Brancher.Request,
+    through link: BranchLink
+  ) {
+    (self.origin, self.brancher, self.request, self.link) = (origin, brancher, request, link)
+    tape = origin.tape
+  }
+
+  func run() {
+    Watchdog.restartAfterFork()
+    brancher.prepareBranch()
+    let reply: Brancher.Reply = TapeHead.lending(to: self) { brancher.work(request.text) }
+    for host in origin.tape.hosts where due != nil { host.stop() }
+    end(with: .reply(reply, stays: false))
+  }
+
+  private func end(with message: BranchLink.Message) -> Never {
+    link.send(message)
+    _exit(0)
+  }
+
+  func noteDivergence(at place: Int) { end(with: .diverged(at: place)) }
+
+  func noteEndOfTape() {
+    let start: ContinuousClock.Instant = .now
+    link.send(.needsProcesses)
+    guard case .processes(let forks) = link.receive() else { _exit(0) }
+    do { try origin.restore(with: forks) } catch { end(with: .failed(error)) }
+    brancher.report(.restored(depth: origin.depth, replay: start - began, restore: .now - start))
+    origin.tape.isComplete = request.takesSnapshots && origin.depth < Self.mostDepth
+    due = .now + (.now - began + origin.cost) * Self.spacing
+  }
+
+  /// Once it is a snapshot, a branch of its own makes the rest of the run.
+  func offerSnapshot(isOfBoot: Bool) -> Bool {
+    guard case let start = ContinuousClock.now, let due, start >= due else { return false }
+    guard let snapshot = try? Snapshot(of: origin.tape, after: origin) else {
+      self.due = .now + (.now - start) * Self.spacing * 4
+      return false
+    }
+    do { try snapshot.freeze() } catch { end(with: .failed(error)) }
+    var next: BranchLink.Message = .request(request)
+    while case .request(let request) = next {
+      var message: BranchLink.Message = snapshot.answer(request, for: brancher)
+      if case .reply(let reply, _) = message { message = .reply(reply, stays: true) }
+      link.send(message)
+      next = link.receive()
+    }
+    snapshot.discard()
+    _exit(0)
+  }
+}
+#endif

@@ -1,0 +1,136 @@
+import CSupervisor
+
+/// Answers requests for runs of real servers, each from the latest snapshot that fits, or else from the start.
+///
+/// It forks this process, so every other thread must do its work `betweenForks`.
+package final class Brancher {
+  struct Request: Codable {
+    let text: String
+    let takesSnapshots: Bool
+  }
+
+  package struct Reply: Codable {
+    package let text: String
+    /// Whether the next requests will be like this one, so that its snapshots should replace the others.
+    let isPromising: Bool
+
+    package init(_ text: String, isPromising: Bool) {
+      (self.text, self.isPromising) = (text, isPromising)
+    }
+  }
+
+  package enum Event {
+    /// `depth` is zero for the snapshot of the boot; `replay` is the time that the run took to get there.
+    case restored(depth: Int, replay: Duration, restore: Duration)
+    case fellBack(reason: String)
+  }
+
+  let work: (String) -> Reply
+  let prepareBranch: () -> Void
+  let report: (Event) -> Void
+  /// Snapshots outlast the pin of their run.
+  private let pin: ProcessorPin = ProcessorPin()
+
+  /// `work` makes one run; in a branch it sees this process as it was when the snapshot was taken.
+  package init(
+    prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
+    work: @escaping (String) -> Reply
+  ) {
+    (self.prepareBranch, self.report, self.work) = (prepareBranch, report, work)
+  }
+
+  /// Does work that takes locks, which a fork would find taken for ever.
+  package static func betweenForks(_ work: () -> Void) {
+    orrery_hold_forks()
+    work()
+    orrery_release_forks()
+  }
+
+  #if os(Linux) && arch(x86_64)
+  /// Makes a run up to the end of its boot, and takes the snapshot there.
+  private final class Boot: TapeKeeper {
+    var tape: HostTape?
+    /// It is unusable if there is an obstacle too.
+    var snapshot: Snapshot?
+    var obstacle: SnapshotObstacle?
+
+    func noteDivergence(at place: Int) {}
+
+    func noteEndOfTape() {}
+
+    func offerSnapshot(isOfBoot: Bool) -> Bool {
+      guard isOfBoot, let tape else { return false }
+      do throws(SnapshotObstacle) {
+        snapshot = try Snapshot(of: tape, after: nil)
+        try snapshot?.freeze()
+      } catch {
+        obstacle = error
+      }
+      // What the run asks from now on is no part of the snapshot.
+      tape.isComplete = false
+      return snapshot != nil
+    }
+  }
+
+  /// The snapshots at the ends of boots, the most promising first.
+  private var boots: [Snapshot] = []
+  /// A failure wastes a boot, and a second branch saves one; at zero all runs begin at the start.
+  private var credit: Int = 3
+
+  deinit { keepBoots(0) }
+
+  /// `takesSnapshots` asks for more of them than the one of the boot.
+  package func answer(_ text: String, takesSnapshots: Bool) -> (text: String, isBranch: Bool) {
+    let request: Request = Request(text: text, takesSnapshots: takesSnapshots)
+    for place in boots.indices {
+      guard let answer = answer(request, fromBootAt: place) else { continue }
+      if answer.isBranch { credit += 1 }
+      return answer
+    }
+    keepBoots(takesSnapshots ? 1 : 0)
+    guard credit > 0 else { return (work(text).text, false) }
+    let boot: Boot = Boot()
+    let reply: Reply = TapeHead.lending(to: boot) { work(text) }
+    guard let snapshot = boot.snapshot else {
+      if let obstacle = boot.obstacle { report(.fellBack(reason: obstacle.reason)) }
+      return (reply.text, false)
+    }
+    snapshot.tape.isComplete = true
+    boots.append(snapshot)
+    if boot.obstacle == nil, let answer = answer(request, fromBootAt: boots.count - 1) {
+      return answer
+    }
+    return fallBack(
+      text, from: boots.count - 1, for: boot.obstacle ?? SnapshotObstacle("a boot did not repeat"))
+  }
+
+  /// Nil if the run has another boot.
+  private func answer(_ request: Request, fromBootAt place: Int) -> (text: String, isBranch: Bool)?
+  {
+    switch boots[place].answer(request, for: self) {
+    case .reply(let reply, _):
+      if reply.isPromising { boots.swapAt(0, place) }
+      return (reply.text, true)
+    case .failed(let obstacle): return fallBack(request.text, from: place, for: obstacle)
+    default: return nil
+    }
+  }
+
+  private func fallBack(_ text: String, from place: Int, for obstacle: SnapshotObstacle) -> (
+    String, Bool
+  ) {
+    boots.remove(at: place).discard()
+    credit -= 1
+    report(.fellBack(reason: obstacle.reason))
+    return (work(text).text, false)
+  }
+
+  private func keepBoots(_ count: Int) {
+    while boots.count > count { boots.removeLast().discard() }
+  }
+  #else
+  package func answer(_ text: String, takesSnapshots: Bool) -> (text: String, isBranch: Bool) {
+    (work(text).text, false)
+  }
+  #endif
+}

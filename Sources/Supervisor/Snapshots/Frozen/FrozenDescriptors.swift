@@ -1,0 +1,142 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// All open files of a node, and who has each under which number: its processes, and the supervisor.
+struct FrozenDescriptors {
+  private let view: FileView?
+  /// A path for each regular file that is rewound.
+  private let paths: [Inode: String]
+  private var files: [FrozenFile] = []
+  private var places: [Inode: [Int]] = [:]
+  private var tables: [FrozenTable] = []
+  private var own: [(number: Int32, file: Int)] = []
+
+  init(in view: FileView?, among folders: [FrozenFolder]) {
+    (self.view, paths) = (view, Dictionary(folders.flatMap(\.files)) { first, _ in first })
+  }
+
+  /// Those that this process has now.
+  static var ownNumbers: [(number: Int32, inode: Inode)] {
+    FileTree.names(in: "/proc/self/fd").compactMap { name in
+      var status: stat = stat()
+      return Int32(name).flatMap { fstat($0, &status) == 0 ? ($0, status.inode) : nil }
+    }
+  }
+
+  mutating func add(_ owner: FrozenProcess, within budget: inout SnapshotBudget)
+    throws(SnapshotObstacle)
+  {
+    var table: FrozenTable = FrozenTable(of: owner)
+    for number in FileTree.names(in: "/proc/\(owner.process.identifier)/fd").compactMap({
+      Int32($0)
+    }) {
+      let copy: Descriptor = try SnapshotObstacle.need(
+        try? owner.process.copy(of: number), "pidfd_getfd")
+      let details: DescriptorDetails = DescriptorDetails(of: number, in: owner.process)
+      let known: Int? = place(of: copy)
+      if known == nil {
+        let isPlaceholder: Bool = owner.process.files.simulated[number] is SocketFile
+        let kind: FrozenFile.Kind =
+          isPlaceholder ? .shared : try kind(of: copy, details, in: owner, within: &budget)
+        add(FrozenFile(copy, as: kind, heldBy: (owner, number)))
+      }
+      try table.add(Int(number), for: known ?? files.count - 1, with: details)
+    }
+    tables.append(table)
+  }
+
+  /// Takes in those of our descriptors that are about the node: copies, ends of pipes and files of its disk.
+  mutating func add(own numbers: [(number: Int32, inode: Inode)]) {
+    for (number, inode) in numbers where places[inode] != nil || paths[inode] != nil {
+      let copy: Descriptor = Descriptor(owning: fcntl(number, F_DUPFD_CLOEXEC, 0))
+      if let known = place(of: copy) {
+        if case .shared = files[known].kind { continue }
+        own.append((number, known))
+      } else if let kind = rewound(inode) ?? pipe(copy) {
+        own.append((number, files.count))
+        add(FrozenFile(copy, as: kind, heldBy: nil))
+      }
+    }
+  }
+
+  private mutating func add(_ file: FrozenFile) {
+    places[file.inode, default: []].append(files.count)
+    files.append(file)
+  }
+
+  private func place(of copy: Descriptor) -> Int? {
+    places[copy.status.inode]?.first { files[$0].copy?.isSameOpenFile(as: copy) == true }
+  }
+
+  private func rewound(_ inode: Inode) -> FrozenFile.Kind? {
+    paths[inode].map { path in .named { Descriptor.open(path, flags: FileView.pathOnly) } }
+  }
+
+  private func pipe(_ copy: Descriptor) -> FrozenFile.Kind? {
+    guard copy.path?.hasPrefix("pipe:") == true else { return nil }
+    return .pipe(capacity: fcntl(copy.number, FrozenFile.getCapacity), unread: [])
+  }
+
+  private func kind(
+    of copy: Descriptor, _ details: DescriptorDetails, in owner: FrozenProcess,
+    within budget: inout SnapshotBudget
+  ) throws(SnapshotObstacle) -> FrozenFile.Kind {
+    guard let view else { preconditionFailure("a node with a process has a view") }
+    let (status, path): (stat, String) = (copy.status, copy.path ?? "")
+    if let count = details.number("eventfd-count:", radix: 16) {
+      return .counter(count, isSemaphore: false)
+    }
+    if path == "anon_inode:[eventpoll]" {
+      return .epoll(try FrozenEpoll(details, of: owner.process))
+    }
+    if path.hasPrefix("socket:") {
+      return .socket(try FrozenSocket(copy, of: owner.inject.thread, in: view), peer: nil)
+    }
+    if let pipe = pipe(copy) { return pipe }
+    if status.st_mode & S_IFMT == S_IFCHR { return .shared }
+    if status.isRegular || status.isDirectory, path.hasPrefix("/") {
+      if view.open(path)?.status.inode == status.inode { return .named { view.open(path) } }
+      if let kind = rewound(status.inode) { return kind }
+      if status.isRegular, status.st_nlink == 0 {
+        return .nameless(try FrozenContents(of: copy, within: &budget))
+      }
+    }
+    throw SnapshotObstacle("a process has \(path) open")
+  }
+
+  /// Closes them everywhere; our numbers stay taken.
+  mutating func freeze() throws(SnapshotObstacle) {
+    for file in files.filter(\.isEpoll) + files.filter({ !$0.isEpoll }) {
+      try file.drain(among: files)
+    }
+    for place in tables.indices { try tables[place].freeze() }
+    for file in files { file.close() }
+    let filler: Descriptor = try SnapshotObstacle.need(
+      Descriptor.open("/", flags: FileView.pathOnly), "open")
+    for (number, _) in own { try replace(number, by: filler) }
+  }
+
+  /// Returns the inode that each file had, and the one that it has.
+  func restore() throws(SnapshotObstacle) -> [(Inode, Inode)] {
+    var (ends, opened): ([Inode: [Descriptor]], [Descriptor]) = ([:], [])
+    for file in files { opened.append(try file.reopen(sharing: &ends, in: view)) }
+    // An end that nobody has must be closed before epoll looks at the other.
+    ends.removeAll()
+    for (number, file) in own { try replace(number, by: opened[file]) }
+    for table in tables { try table.restore(from: opened) }
+    for (file, new) in zip(files, opened) {
+      guard case .epoll(let epoll) = file.kind, let holder = file.holder else { continue }
+      try epoll.restore(into: new, numbered: holder.number, by: holder.process.inject)
+    }
+    return zip(files, opened).map { ($0.inode, $1.status.inode) }
+  }
+
+  private func replace(_ number: Int32, by file: Descriptor) throws(SnapshotObstacle) {
+    let result: Int = withExtendedLifetime(file) {
+      Kernel.duplicate(Int(file.number), Int(number), Int(O_CLOEXEC))
+    }
+    guard result >= 0 else { throw SnapshotObstacle("dup3", code: Int32(-result)) }
+  }
+}
+#endif

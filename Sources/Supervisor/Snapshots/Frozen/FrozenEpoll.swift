@@ -1,0 +1,58 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// What the kernel's side of an epoll instance watches, and which of that it is about to report.
+struct FrozenEpoll {
+  private typealias Interest = (number: Int, event: EpollEvent)
+
+  private var quiet: [Interest] = []
+  /// In the order of the kernel's ready list.
+  private var ready: [Interest] = []
+
+  /// The kernel knows an interest by its file and its number, so the process must still have both.
+  init(_ details: DescriptorDetails, of process: TracedProcess) throws(SnapshotObstacle) {
+    for words in details.lines("tfd:") {
+      guard words.count > 6, let number = Int32(words[0]), let mask = UInt32(words[2], radix: 16),
+        let data = UInt64(words[4], radix: 16), let file = try? process.copy(of: number),
+        words[6] == "ino:" + String(file.status.st_ino, radix: 16)
+      else { throw SnapshotObstacle("epoll watches a descriptor that was closed") }
+      quiet.append(
+        (
+          Int(number),
+          EpollEvent(mask: mask, data: (UInt32(data & 0xffff_ffff), UInt32(data >> 32)))
+        ))
+    }
+  }
+
+  mutating func freeze(_ instance: Descriptor) throws(SnapshotObstacle) {
+    for event in takeEvents(of: instance) {
+      let places: [Int] = quiet.indices.filter { quiet[$0].event.data == event.data }
+      try SnapshotObstacle.unless(
+        places.count == 1, "epoll has the same data for several descriptors")
+      ready.append(quiet.remove(at: places[0]))
+    }
+  }
+
+  /// Adding an interest makes an edge, which the program has already seen unless the interest was ready.
+  func restore(into instance: Descriptor, numbered own: Int32, by inject: Injector)
+    throws(SnapshotObstacle)
+  {
+    func add(_ interests: [Interest]) throws(SnapshotObstacle) {
+      for (number, event) in interests {
+        try inject(.controlEpoll, Int(own), Int(Linux.addInterest), number, inject.lend([event]))
+      }
+    }
+    try add(quiet)
+    _ = takeEvents(of: instance)
+    try add(ready)
+  }
+
+  private func takeEvents(of instance: Descriptor) -> [EpollEvent] {
+    [EpollEvent](unsafeUninitializedCapacity: quiet.count) { buffer, count in
+      count = max(
+        0,
+        Kernel.epollWait(Int(instance.number), Int(bitPattern: buffer.baseAddress), quiet.count, 0))
+    }
+  }
+}
+#endif

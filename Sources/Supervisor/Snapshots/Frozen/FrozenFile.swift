@@ -1,0 +1,126 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// An open file description. Each branch gets a new one, so its last close, its locks and its offset are its own.
+final class FrozenFile {
+  enum Kind {
+    /// It has no state but its flags: a device, or the placeholder of a simulated socket.
+    case shared
+    case named(find: () -> Descriptor?)
+    case nameless(FrozenContents)
+    case pipe(capacity: Int32, unread: [UInt8])
+    case counter(UInt64, isSemaphore: Bool)
+    case epoll(FrozenEpoll)
+    case socket(FrozenSocket, peer: Inode?)
+  }
+
+  /// `F_SETPIPE_SZ` and `F_GETPIPE_SZ`.
+  static let (setCapacity, getCapacity): (Int32, Int32) = (1_031, 1_032)
+  /// `O_LARGEFILE`, which an end of a pipe has only if it was opened by a path.
+  private static let wasOpened: Int32 = 0x8000
+
+  let inode: Inode
+  /// The first process that has it; nil if only we do.
+  let holder: (process: FrozenProcess, number: Int32)?
+  private(set) var kind: Kind
+  /// The original, for as long as it is needed.
+  private(set) var copy: Descriptor?
+  private let flags: Int32
+  private let offset: Int
+
+  init(_ copy: Descriptor, as kind: Kind, heldBy holder: (FrozenProcess, Int32)?) {
+    (self.copy, self.kind, self.holder, inode) = (copy, kind, holder, copy.status.inode)
+    (flags, offset) = (fcntl(copy.number, F_GETFL), lseek(copy.number, 0, SEEK_CUR))
+  }
+
+  var isEpoll: Bool { if case .epoll = kind { true } else { false } }
+
+  /// Reads what cannot be read without a change; epoll instances come first.
+  func drain(among all: [FrozenFile]) throws(SnapshotObstacle) {
+    guard let copy else { return }
+    switch kind {
+    case .shared: return
+    case .named, .nameless:
+      // A mapping would keep these locks.
+      flock(copy.number, LOCK_UN)
+      var everything: [Int] = [Int(F_UNLCK), 0, 0, 0]
+      _ = fcntl(copy.number, LockCalls.setOfFile, &everything)
+    case .pipe(let capacity, _):
+      let count: Int = flags & O_ACCMODE == O_WRONLY ? 0 : copy.unreadCount
+      let unread: [UInt8]? = try? Descriptor.read(copy.number, atMost: count)
+      kind = .pipe(capacity: capacity, unread: try SnapshotObstacle.need(unread, "reading a pipe"))
+    case .counter(let count, _):
+      var taken: UInt64 = 2
+      if count < 2 { write(copy.number, &taken, 8) }
+      read(copy.number, &taken, 8)
+      kind = .counter(count, isSemaphore: taken == 1)
+    case .epoll(var epoll):
+      try epoll.freeze(copy)
+      kind = .epoll(epoll)
+    case .socket(let socket, _):
+      guard socket.address == nil,
+        send(copy.number, "?", 1, Int32(MSG_NOSIGNAL | MSG_DONTWAIT)) == 1
+      else { return }
+      var byte: UInt8 = 0
+      let peer: FrozenFile? = all.first {
+        recv($0.copy?.number ?? -1, &byte, 1, Int32(MSG_DONTWAIT)) == 1
+      }
+      kind = .socket(
+        socket, peer: try SnapshotObstacle.need(peer, "finding the peer of a socket").inode)
+    }
+  }
+
+  func close() {
+    switch kind {
+    case .shared, .nameless: break
+    default: copy = nil
+    }
+  }
+
+  /// `ends` has the pipes and sockets that have been made, by their old inodes.
+  func reopen(sharing ends: inout [Inode: [Descriptor]], in view: FileView?)
+    throws(SnapshotObstacle) -> Descriptor
+  {
+    let new: Descriptor = try SnapshotObstacle.need(
+      try make(sharing: &ends, in: view), "opening a file again")
+    _ = fcntl(new.number, F_SETFL, flags)
+    if offset > 0 { lseek(new.number, offset, SEEK_SET) }
+    if case .socket(let socket, _) = kind { socket.configure(new) }
+    return new
+  }
+
+  private func make(sharing ends: inout [Inode: [Descriptor]], in view: FileView?)
+    throws(SnapshotObstacle) -> Descriptor?
+  {
+    switch kind {
+    case .shared: return copy
+    case .named(let find): return find()?.reopened(as: flags & ~O_NOFOLLOW)
+    case .nameless(let contents):
+      if let copy { try contents.restore(into: copy) }
+      return copy?.reopened(as: flags & ~O_NOFOLLOW)
+    case .pipe(let capacity, let unread):
+      guard let pair = ends[inode] ?? (try? Descriptor.pipe()).map({ [$0, $1] }),
+        fcntl(pair[1].number, Self.setCapacity, capacity) == capacity,
+        write(pair[1].number, unread, unread.count) == unread.count
+      else { return nil }
+      ends[inode] = pair
+      return flags & Self.wasOpened == 0 ? pair[Int(flags & O_WRONLY)] : pair[0].reopened(as: flags)
+    case .counter(let count, let isSemaphore):
+      let new = Descriptor(
+        owning: Int32(Kernel.createEvent(0, Int(O_CLOEXEC) | (isSemaphore ? 1 : 0))))
+      return write(new.number, [count], 8) == 8 ? new : nil
+    case .epoll: return Descriptor(owning: Int32(Kernel.createEpoll(Int(O_CLOEXEC), 0)))
+    case .socket(let socket, let peer):
+      guard ends[inode] == nil, let inject = holder?.process.inject, let view else {
+        return ends[inode]?[0]
+      }
+      if let address = socket.address {
+        return try socket.listen(at: address, by: inject, in: view)
+      }
+      let pair: [Descriptor] = try inject.makeSocketPair(type: socket.type).map(inject.take)
+      if let peer { ends[peer] = [pair[1]] }
+      return pair[0]
+    }
+  }
+}
+#endif

@@ -1,0 +1,86 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// All of a node that lives in the real kernel, and so is not copied by a fork of the supervisor.
+final class FrozenHost {
+  private let host: Host
+  private var processes: [FrozenProcess] = []
+  private var folders: [FrozenFolder] = []
+  /// They keep the paths of the temporary file systems valid.
+  private var mounts: [Descriptor] = []
+  private var descriptors: FrozenDescriptors
+
+  private var kernel: SimulatedKernel? { host.program?.kernel }
+
+  /// Only looks, so the run can go on after an obstacle.
+  init(
+    _ host: Host, own: [(number: Int32, inode: Inode)], within budget: inout SnapshotBudget
+  ) throws(SnapshotObstacle) {
+    (self.host, descriptors) = (host, FrozenDescriptors(in: nil, among: []))
+    if let kernel { try survey(kernel) }
+    for root in [host.disk.root, host.annex] + mounts.map({ "/proc/self/fd/\($0.number)" }) {
+      folders.append(try FrozenFolder(root, within: &budget))
+    }
+    if let place = host.files.layer?.space.outside {
+      // Otherwise each branch would mount it again in the same namespace.
+      try SnapshotObstacle.need(try? host.files.mountLayer(of: host), "mount")
+      folders.append(try FrozenFolder(place + "/root", upper: place + "/files", within: &budget))
+    }
+    descriptors = FrozenDescriptors(in: kernel?.view, among: folders)
+    for process in processes { try descriptors.add(process, within: &budget) }
+    descriptors.add(own: own)
+  }
+
+  private func survey(_ kernel: SimulatedKernel) throws(SnapshotObstacle) {
+    try SnapshotObstacle.unless(kernel.failure == nil, "a program is ending")
+    try SnapshotObstacle.unless(kernel.terminals.all.isEmpty, "a process has a terminal")
+    var seen: Set<String> = []
+    for process in kernel.table.processes where kernel.table.exists(process) {
+      try SnapshotObstacle.unless(!process.hasEnded, "a process is a zombie")
+      processes.append(try FrozenProcess(process, of: kernel, besides: &seen))
+    }
+    let temporary: [String] = host.container == nil ? NodeLayout.temporaryFolders : ["/dev/shm"]
+    for path in temporary + ["/proc", "/sys"] where !host.layout.disk.contains(path) {
+      mounts.append(try SnapshotObstacle.need(kernel.view.open(path), "opening \(path)"))
+    }
+  }
+
+  /// From here on only branches can run.
+  func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
+    for process in processes { try process.freeze(within: &budget) }
+    try descriptors.freeze()
+  }
+
+  /// The first process leads the group.
+  func forkProcesses() throws(SnapshotObstacle) -> [pid_t] {
+    var forks: [pid_t] = []
+    for process in processes { forks.append(try process.fork(into: forks.first ?? 0)) }
+    return forks
+  }
+
+  /// Makes the host run again in a branch, with forks of its processes.
+  func restore(with forks: [pid_t]) throws(SnapshotObstacle) {
+    for path in kernel == nil ? [] : [NodePaths.directory] + host.layout.disk {
+      try SnapshotObstacle.unless(kernel?.view.open(path)?.path == path, "a run has wiped a disk")
+    }
+    for folder in folders { try folder.restore() }
+    for (process, fork) in zip(processes, forks) { try process.adopt(fork) }
+    for child in processes {
+      guard let parent = processes.first(where: { $0.process === child.process.parent }) else {
+        continue
+      }
+      try child.makeStandIn(below: parent)
+    }
+    // This closes files, which would release the locks that come next.
+    for process in processes { try process.restoreMemory() }
+    let moves: [Inode: Inode] = Dictionary(try descriptors.restore() + folders.flatMap(\.moves)) {
+      $1
+    }
+    for process in processes { try process.restoreThreads() }
+    host.disk.files.follow(moves)
+    host.disk.orphans.follow(moves)
+    kernel?.follow(moves)
+    if let group = forks.first { host.program?.move(toGroup: group) }
+  }
+}
+#endif

@@ -1,0 +1,124 @@
+#if os(Linux) && arch(x86_64)
+import CSupervisor
+import OrreryPlatform
+
+/// A process that never runs again; each branch gets a fork of it.
+///
+/// It closes its descriptors, so that it holds no lock and no end of a pipe. It keeps its IDs reserved, which its
+/// forks still have in their memory.
+final class FrozenProcess {
+  /// `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_GET_CHILD_SUBREAPER`.
+  private static let (setDeathSignal, getDeathSignal, getSubreaper): (Int, Int, Int) = (1, 2, 37)
+
+  let process: TracedProcess
+  /// Acts on the original, and in a branch on the fork.
+  private(set) var inject: Injector
+  private let kernel: SimulatedKernel
+  private let directory: (path: String, inode: Inode?)
+  private var memory: FrozenMemory
+  private var threads: [FrozenThread] = []
+  private var deathSignal: Int32 = 0
+  private var sharedObjects: [Int32] = []
+
+  /// Changes nothing yet.
+  init(_ process: TracedProcess, of kernel: SimulatedKernel, besides seen: inout Set<String>)
+    throws(SnapshotObstacle)
+  {
+    let threads: [TracedThread] = kernel.table.threads.filter { $0.process === process }
+    guard let caller = threads.first(where: { $0.call != nil }), threads.allSatisfy(\.isAtRest)
+    else {
+      throw SnapshotObstacle("a thread is in the middle of a fork, an exec or a computation")
+    }
+    (self.process, self.kernel) = (process, kernel)
+    inject = Injector(thread: TracedThread(process.identifier, of: process), base: caller.registers)
+    let path: String = kernel.view.whole("", for: caller)
+    directory = (path, kernel.view.open(path)?.status.inode)
+    memory = try FrozenMemory(of: process, in: kernel.view, besides: &seen)
+  }
+
+  func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
+    threads = kernel.table.threads.filter { $0.process === process }.map(FrozenThread.init)
+    inject.scratch = try inject(
+      .map, 0, Injector.scratchSize, Int(PROT_READ | PROT_WRITE), Int(MAP_PRIVATE | MAP_ANONYMOUS),
+      -1)
+    for place in threads.indices { try threads[place].question(by: inject) }
+    try inject(.control, Self.getDeathSignal, inject.scratch)
+    try inject(.control, Self.getSubreaper, inject.scratch + 4)
+    let settings: [Int32] = try inject.results(2)
+    try SnapshotObstacle.unless(settings[1] == 0, "a process is a subreaper")
+    deathSignal = process.standIn?.deathSignal ?? settings[0]
+    try memory.freeze(by: inject, within: &budget)
+    sharedObjects = try surveySharedObjects()
+  }
+
+  /// The number of System V segments and the modes of its own; a removal cannot be undone.
+  private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
+    func field(_ place: Int, of call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int32
+    {
+      try inject.attempt(call, arguments + [inject.scratch]) < 0
+        ? 0 : inject.results(place + 1)[place]
+    }
+    let (status, queueTotals, segmentTotals, semaphoreTotals) = (2, 12, 14, 19)
+    var found: [Int32] = []
+    for segment in memory.segments {
+      found.append(try field(5, of: .controlSegment, segment, status))
+    }
+    guard process.parent == nil else { return found }
+    let others: Int32 =
+      try field(7, of: .controlSemaphores, 0, 0, semaphoreTotals)
+      + field(0, of: .controlQueue, 0, queueTotals)
+    try SnapshotObstacle.unless(others == 0, "a node has System V semaphores or message queues")
+    return found + [try field(0, of: .controlSegment, 0, segmentTotals)]
+  }
+
+  /// Makes a fork in a process group, zero for its own, which waits untraced until a branch adopts it.
+  func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
+    while try inject.attempt(.wait, [-1, 0, Int(WNOHANG | Linux.allChildren)]) > 0 {}
+    try SnapshotObstacle.unless(
+      try surveySharedObjects() == sharedObjects, "a run has changed System V segments")
+    let child: Injector = try inject.clone(flags: 0)
+    try child(.control, Self.setDeathSignal, Int(SIGKILL))
+    try child(.setGroup, 0, Int(group))
+    child.prepare(.pause, [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
+    child.thread.trace(.detach)
+    return child.thread.identifier
+  }
+
+  /// Takes over a fork, in the branch.
+  func adopt(_ identifier: pid_t) throws(SnapshotObstacle) {
+    inject = inject.moved(to: identifier)
+    try SnapshotObstacle.unless(
+      inject.thread.trace(.attach) == 0, "ptrace may not attach to a fork")
+    try inject.awaitStop()
+    inject.thread.trace(.setOptions, data: TraceEvent.options)
+    process.move(to: identifier)
+    if kernel.view.open(directory.path)?.status.inode != directory.inode {
+      try inject(.changeDirectory, inject.lend(FileName.bytes(of: directory.path)))
+    }
+  }
+
+  /// Call while the fork of the parent has no descriptors.
+  func makeStandIn(below parent: FrozenProcess) throws(SnapshotObstacle) {
+    process.standIn = StandIn(
+      try parent.inject.clone(flags: Int(SIGCHLD)), deathSignal: deathSignal)
+  }
+
+  func restoreMemory() throws(SnapshotObstacle) { try memory.restore(by: inject, in: kernel.view) }
+
+  /// The last step, after which nothing can be injected.
+  func restoreThreads() throws(SnapshotObstacle) {
+    let name: [UInt8] = inject.thread.realName
+    for thread in threads { try thread.recreate(by: inject, named: name) }
+    try inject(.unmap, inject.scratch, Injector.scratchSize)
+    for thread in threads { try thread.settle(by: inject) }
+  }
+}
+
+extension TracedThread {
+  /// Whether its registers are all that the kernel has of what it is doing.
+  fileprivate var isAtRest: Bool {
+    (call != nil || preemption.deadline != nil) && sequel == nil && call?.standIn == nil
+      && !awaitsInterruption
+  }
+}
+#endif

@@ -1,0 +1,79 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A Unix socket that listens, or one end of a `socketpair`; nothing waits in it.
+struct FrozenSocket {
+  /// `SO_PASSCRED` is 16.
+  private static let options: [Int32] = [SO_SNDBUF, SO_RCVBUF, SO_SNDTIMEO, SO_RCVTIMEO, 16]
+  /// `POLLRDHUP`.
+  private static let halfClosed: Int32 = 0x2000
+
+  let type: Int32
+  /// The `sockaddr_un` at which it listens.
+  let address: [UInt8]?
+  private let path: String?
+  private let values: [[Int32]]
+
+  init(_ copy: Descriptor, of thread: TracedThread, in view: FileView) throws(SnapshotObstacle) {
+    type = Self.value(of: SO_TYPE, in: copy)[0]
+    values = Self.options.map { Self.value(of: $0, in: copy) }
+    let own: [UInt8] = Self.name(of: copy, by: getsockname)
+    let events: Int32 = copy.ready(for: POLLIN | Self.halfClosed)
+    try SnapshotObstacle.unless(
+      events == 0 || events & POLLHUP != 0 && copy.unreadCount == 0,
+      "a Unix socket has unread input")
+    try SnapshotObstacle.unless(
+      own.first == UInt8(AF_UNIX)
+        && (copy.isListening || own.count == 2 && Self.name(of: copy, by: getpeername) == own),
+      "a process has a Unix socket that neither listens nor comes from socketpair")
+    let name: String = FileName.text(of: own.dropFirst(2).prefix { $0 != 0 })
+    (address, path) = (
+      copy.isListening ? own : nil, name.isEmpty ? nil : view.whole(name, for: thread)
+    )
+    try SnapshotObstacle.unless(
+      path.map { (view.open($0)?.status.st_mode ?? 0) & S_IFMT == S_IFSOCK } ?? true,
+      "the socket \(name) has moved")
+  }
+
+  /// Binds a new socket in place of the old one's file.
+  func listen(at address: [UInt8], by inject: Injector, in view: FileView) throws(SnapshotObstacle)
+    -> Descriptor
+  {
+    let mode: mode_t? = path.flatMap(view.open)?.status.st_mode
+    let name: Int = inject.lend(FileName.bytes(of: path ?? ""), at: 256)
+    if mode != nil { try inject(.unlink, name) }
+    let number: Int = try inject(.socket, Int(AF_UNIX), Int(type))
+    try inject(.bind, number, inject.lend(address), address.count)
+    if let mode { try inject(.changeMode, name, Int(mode)) }
+    try inject(.listen, number, Int(SOMAXCONN))
+    return try inject.take(number)
+  }
+
+  func configure(_ socket: Descriptor) {
+    for (option, value) in zip(Self.options, values)
+    where Self.value(of: option, in: socket) != value {
+      // The kernel doubles the size of a buffer.
+      let given: [Int32] = option == SO_SNDBUF || option == SO_RCVBUF ? value.map { $0 / 2 } : value
+      setsockopt(socket.number, SOL_SOCKET, option, given, 16)
+    }
+  }
+
+  private static func value(of option: Int32, in socket: Descriptor) -> [Int32] {
+    var (value, size): ([Int32], socklen_t) = ([0, 0, 0, 0], 16)
+    getsockopt(socket.number, SOL_SOCKET, option, &value, &size)
+    return value
+  }
+
+  private static func name(
+    of socket: Descriptor,
+    by call: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
+  ) -> [UInt8] {
+    var (address, size): (sockaddr_storage, socklen_t) = (sockaddr_storage(), 128)
+    return withUnsafeMutableBytes(of: &address) { bytes in
+      let result: Int32 = call(
+        socket.number, bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self), &size)
+      return result == 0 ? Array(bytes.prefix(Int(size))) : []
+    }
+  }
+}
+#endif

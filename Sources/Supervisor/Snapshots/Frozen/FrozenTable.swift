@@ -1,0 +1,106 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The `fdinfo` of one descriptor.
+struct DescriptorDetails {
+  private let rows: [[String]]
+
+  init(of number: Int32, in process: TracedProcess) {
+    rows = ProcessFile("fdinfo/\(number)", of: process.identifier).lines.map { line in
+      line.split { $0 <= 32 }.map { String(decoding: $0, as: UTF8.self) }
+    }
+  }
+
+  /// The words behind a label, for each line with it.
+  func lines(_ label: String) -> [[String]] {
+    rows.filter { $0.first == label }.map { Array($0.dropFirst()) }
+  }
+
+  func number(_ label: String, radix: Int) -> UInt64? {
+    lines(label).first?.first.flatMap { UInt64($0, radix: radix) }
+  }
+}
+
+/// The descriptors and file locks of one process; a fork receives its files through a socket.
+struct FrozenTable {
+  /// `SCM_MAX_FD` is 253, and an even count needs no padding.
+  private static let batch: Int = 252
+
+  private let owner: FrozenProcess
+  /// By number: the place of the file among those of the node.
+  private var slots: [(file: Int, closesOnExec: Bool)?] = [nil, nil]
+  /// A `flock` structure with its command of `fcntl`, or else an operation of `flock`.
+  private var locks: [(number: Int, command: Int32, range: [Int]?)] = []
+  /// The other end has the number behind all slots.
+  private var channel: Descriptor?
+
+  init(of owner: FrozenProcess) {
+    self.owner = owner
+  }
+
+  mutating func add(_ number: Int, for file: Int, with details: DescriptorDetails)
+    throws(SnapshotObstacle)
+  {
+    while slots.count <= number { slots += [nil, nil] }
+    slots[number] = (file, (details.number("flags:", radix: 8) ?? 0) & UInt64(O_CLOEXEC) != 0)
+    for words in details.lines("lock:") {
+      guard words.count == 8, let start = Int(words[6]),
+        ["FLOCK", "POSIX", "OFDLCK"].contains(words[1])
+      else {
+        throw SnapshotObstacle("a process has a lease on a file")
+      }
+      let isExclusive: Bool = words[3] == "WRITE"
+      let range: [Int] = [
+        Int(isExclusive ? F_WRLCK : F_RDLCK), start, Int(words[7]).map { $0 - start + 1 } ?? 0, 0,
+      ]
+      locks.append(
+        words[1] == "FLOCK"
+          ? (number, LOCK_NB | (isExclusive ? LOCK_EX : LOCK_SH), nil)
+          : (number, words[1] == "POSIX" ? F_SETLK : LockCalls.setOfFile, range))
+    }
+  }
+
+  mutating func freeze() throws(SnapshotObstacle) {
+    let inject: Injector = owner.inject
+    try inject(.closeRange, 0, slots.count)
+    let ends: [Int] = try inject.makeSocketPair(type: Linux.datagram)
+    try inject(.duplicate, ends[1], slots.count)
+    try inject(.close, ends[1])
+    channel = try inject.take(ends[0])
+  }
+
+  /// Received files take the lowest free numbers, so the gaps are filled first and closed afterwards.
+  func restore(from files: [Descriptor]) throws(SnapshotObstacle) {
+    guard let channel else { preconditionFailure("only what is frozen is restored") }
+    let inject: Injector = owner.inject
+    for start in stride(from: 0, to: slots.count, by: Self.batch) {
+      let numbers: [Int32] = slots[start...].prefix(Self.batch).map {
+        ($0.map { files[$0.file] } ?? channel).number
+      }
+      let size: Int = 16 + 4 * numbers.count
+      var rights: [Int32] = [Int32(size), 0, SOL_SOCKET, Int32(SCM_RIGHTS)] + numbers
+      let sent: Int = rights.withUnsafeMutableBytes { rights in
+        var message: msghdr = msghdr()
+        (message.msg_control, message.msg_controllen) = (rights.baseAddress, size)
+        return sendmsg(channel.number, &message, 0)
+      }
+      guard sent == 0 else { throw SnapshotObstacle("sendmsg", code: errno) }
+      try inject(
+        .receiveMessage, slots.count, inject.lend([0, 0, 0, 0, inject.scratch + 64, size, 0]),
+        Int(MSG_DONTWAIT))
+      try SnapshotObstacle.unless(
+        try inject.results(6)[5] == size, "a fork did not receive all of its files")
+    }
+    for gap in (slots + [nil]).split(whereSeparator: { $0 != nil }) {
+      try inject(.closeRange, gap.startIndex, gap.endIndex - 1)
+    }
+    for run in slots.split(whereSeparator: { $0?.closesOnExec == false }) {
+      try inject(.closeRange, run.startIndex, run.endIndex - 1, Linux.onlyMarks)
+    }
+    for (number, command, range) in locks {
+      try inject(
+        range == nil ? .lockFile : .controlFile, number, Int(command), inject.lend(range ?? []))
+    }
+  }
+}
+#endif

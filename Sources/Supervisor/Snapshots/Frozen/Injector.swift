@@ -1,0 +1,96 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Makes a stopped thread, all of whose signals are blocked, execute system calls of ours.
+struct Injector {
+  static let scratchSize: Int = 256 << 10
+
+  let thread: TracedThread
+  /// Those of any thread of the process that has stopped at a call; they lead to a `syscall` instruction.
+  let base: Registers
+  /// Memory of ours in the process, for arguments and results.
+  var scratch: Int = 0
+
+  /// The same for another thread of the process, or of a fork of it.
+  func moved(to identifier: pid_t) -> Injector {
+    Injector(thread: TracedThread(identifier, of: thread.process), base: base, scratch: scratch)
+  }
+
+  @discardableResult
+  func callAsFunction(_ call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int {
+    let result: Int = try attempt(call, arguments)
+    guard result >= 0 else {
+      throw SnapshotObstacle("system call \(call.rawValue)", code: Int32(-result))
+    }
+    return result
+  }
+
+  /// The result, or a negated errno.
+  func attempt(_ call: Kernel, _ arguments: [Int]) throws(SnapshotObstacle) -> Int {
+    prepare(call, arguments)
+    var hasEntered: Bool = false
+    while true {
+      thread.trace(.resumeToCall)
+      let stop: Reaper.Report = try awaitStop()
+      try SnapshotObstacle.unless(
+        stop.event != nil || stop.signal == TraceEvent.callSignal,
+        "a thread got signal \(stop.signal)")
+      guard stop.event == nil else { continue }
+      if hasEntered { break }
+      hasEntered = thread.isEnteringCall
+    }
+    thread.transferRegisters(.getRegisters)
+    return thread.registers.result
+  }
+
+  /// Sets the thread before a call; the one at which it may have stopped is skipped.
+  func prepare(_ call: Kernel, _ arguments: [Int]) {
+    thread.registers = base
+    thread.registers.call = call.rawValue
+    for place in 0..<6 { thread.registers[place] = place < arguments.count ? arguments[place] : 0 }
+    thread.registers.repeatCall()
+    thread.registers.call = -1
+    thread.transferRegisters(.setRegisters)
+  }
+
+  @discardableResult
+  func awaitStop() throws(SnapshotObstacle) -> Reaper.Report {
+    guard let report = Reaper.report(of: thread.identifier), report.isStop else {
+      throw SnapshotObstacle("a thread ended while it was copied")
+    }
+    return report
+  }
+
+  /// Makes a thread or a process, which is then stopped.
+  func clone(flags: Int, clearing word: Int = 0) throws(SnapshotObstacle) -> Injector {
+    let child: Injector = moved(to: pid_t(try self(.clone, flags, 0, 0, word)))
+    try child.awaitStop()
+    return child
+  }
+
+  /// Puts values into the scratch memory; returns their address.
+  func lend<Value: BitwiseCopyable>(_ values: [Value], at offset: Int = 0) -> Int {
+    thread.write(all: values, to: Pointer(scratch + offset))
+    return scratch + offset
+  }
+
+  /// What a call has written to the scratch memory.
+  func results<Value: BitwiseCopyable>(_ count: Int) throws(SnapshotObstacle) -> [Value] {
+    try SnapshotObstacle.need(thread.read(count, at: Pointer(scratch)), "reading memory")
+  }
+
+  /// Moves a descriptor from the process to us.
+  func take(_ number: Int) throws(SnapshotObstacle) -> Descriptor {
+    let copy: Descriptor = try SnapshotObstacle.need(
+      try? thread.process.copy(of: Int32(number)), "pidfd_getfd")
+    try self(.close, number)
+    return copy
+  }
+
+  /// The numbers of two connected Unix sockets; ours would belong to the machine's network namespace.
+  func makeSocketPair(type: Int32) throws(SnapshotObstacle) -> [Int] {
+    try self(.socketPair, Int(AF_UNIX), Int(type), 0, scratch)
+    return (try results(2) as [Int32]).map { Int($0) }
+  }
+}
+#endif

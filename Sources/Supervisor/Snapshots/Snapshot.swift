@@ -1,0 +1,71 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A frozen cluster with its tape. It answers a request in a fork of this process, one at a time.
+final class Snapshot {
+  let tape: HostTape
+  /// How many snapshots of the same run lie before it.
+  let depth: Int
+  private(set) var budget: SnapshotBudget
+  /// The real time that taking it has cost.
+  private(set) var cost: Duration = .zero
+  private var hosts: [FrozenHost] = []
+  /// A branch that has become the next snapshot.
+  private var later: BranchLink?
+  private let began: ContinuousClock.Instant = .now
+
+  /// Only looks, so the run can go on after an obstacle.
+  init(of tape: HostTape, after earlier: Snapshot?) throws(SnapshotObstacle) {
+    (self.tape, depth, budget) = (
+      tape, earlier.map { $0.depth + 1 } ?? 0, earlier?.budget ?? SnapshotBudget()
+    )
+    let own: [(number: Int32, inode: Inode)] = FrozenDescriptors.ownNumbers
+    for case let host as Host in tape.hosts {
+      hosts.append(try FrozenHost(host, own: own, within: &budget))
+    }
+  }
+
+  /// Ends the run, even if it fails.
+  func freeze() throws(SnapshotObstacle) {
+    for host in hosts { try host.freeze(within: &budget) }
+    cost = .now - began
+  }
+
+  /// Called in a branch.
+  func restore(with forks: [[pid_t]]) throws(SnapshotObstacle) {
+    for (host, own) in zip(hosts, forks) { try host.restore(with: own) }
+  }
+
+  /// Kills the later snapshots, and then its own programs.
+  func discard() {
+    later = nil
+    for host in tape.hosts { host.stop() }
+  }
+
+  /// Tries the latest snapshot first; where the run leaves that one's tape tells which one fits.
+  func answer(_ request: Brancher.Request, for brancher: Brancher) -> BranchLink.Message {
+    if let later {
+      later.send(.request(request))
+      let message: BranchLink.Message = later.receive()
+      guard case .diverged(let place) = message, place >= tape.calls.count else { return message }
+    }
+    do throws(SnapshotObstacle) {
+      let link: BranchLink = try BranchLink.fork {
+        Branch(of: self, for: brancher, request, through: $0).run()
+      }
+      var message: BranchLink.Message = link.receive()
+      if case .needsProcesses = message {
+        link.send(
+          .processes(try hosts.map { (host) throws(SnapshotObstacle) in try host.forkProcesses() }))
+        message = link.receive()
+      }
+      if case .reply(let reply, stays: true) = message, reply.isPromising || later == nil {
+        later = link
+      }
+      return message
+    } catch {
+      return .failed(error)
+    }
+  }
+}
+#endif

@@ -1,0 +1,110 @@
+import Synchronization
+
+/// The way of one run to its hosts: directly, or along a tape.
+package final class TapeHead {
+  private struct Loan: @unchecked Sendable {
+    let keeper: any TapeKeeper
+  }
+
+  private static let loan: Mutex<Loan?> = Mutex(nil)
+
+  /// Those of its tape, which may be ahead of the run.
+  package var hosts: [any ServerHost] { tape.hosts }
+  private var tape: HostTape
+  private var keeper: (any TapeKeeper)?
+  /// Hosts that nothing was asked of, and the calls that would bring them to its place on the tape.
+  private var spare: (hosts: [any ServerHost], calls: [([any ServerHost]) -> Void])?
+  private var place: Int = 0
+  private var isLive: Bool = true
+  private var isLooking: Bool = false
+
+  /// Gives the runs of some work to a keeper.
+  static func lending<Result>(to keeper: any TapeKeeper, _ work: () -> Result) -> Result {
+    let lent: Loan = Loan(keeper: keeper)
+    loan.withLock { $0 = lent }
+    defer { loan.withLock { $0 = nil } }
+    return work()
+  }
+
+  /// A run that is watched, as for its logs, needs its programs from the start.
+  package init(of plan: HostPlan, users: [String], seed: UInt64, isWatched: Bool)
+    throws(ProgramFailure)
+  {
+    keeper =
+      isWatched ? nil : Self.loan.withLock { $0?.keeper is SharedRun ? $0 : $0.take() }?.keeper
+    if let known = keeper?.tape {
+      (tape, isLive) = (known, false)
+    } else {
+      tape = HostTape(of: try plan.makeHosts(users: users, seed: seed))
+      keeper?.tape = tape
+      tape.isComplete = keeper != nil
+    }
+    if keeper is SharedRun { spare = (try plan.makeHosts(users: users, seed: seed), []) }
+    call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
+  }
+
+  /// `line` tells the kinds of call apart.
+  func call<Result>(
+    on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
+    _ work: @escaping (any ServerHost) -> Result
+  ) -> Result {
+    guard !isLooking, !isLive || tape.isComplete || place < tape.calls.count else {
+      return work(tape.hosts[host])
+    }
+    var hasher: Hasher = Hasher()
+    hasher.combine(line << 32 | host)
+    hasher.combine(input())
+    let hash: Int = hasher.finalize()
+    defer { place += 1 }
+    spare?.calls.append { _ = work($0[host]) }
+    if place < tape.calls.count, tape.calls[place].hash == hash,
+      let result = tape.calls[place].result as? Result
+    {
+      return result
+    }
+    if place < tape.calls.count || !tape.isComplete {
+      diverge()
+    } else if !isLive {
+      keeper?.noteEndOfTape()
+    }
+    isLive = true
+    let result: Result = work(tape.hosts[host])
+    // The run answers these through the objects themselves.
+    if Result.self == [ControlCall].self, (result as? [ControlCall])?.isEmpty == false {
+      tape.isComplete = false
+    }
+    if tape.isComplete { tape.append(hash, result) }
+    return result
+  }
+
+  /// Brings the spare hosts to its place, on a tape of their own.
+  private func diverge() {
+    keeper?.noteDivergence(at: place)
+    guard let (hosts, calls) = spare.take() else { preconditionFailure("a run diverges only once") }
+    for call in calls.dropLast() { call(hosts) }
+    (tape, keeper) = (HostTape(of: hosts), nil)
+    tape.isComplete = false
+  }
+
+  /// Lets some work look at the hosts apart from the run, if they are where the run is.
+  package func look(_ work: () -> Void) {
+    guard isLive else { return }
+    isLooking = true
+    work()
+    isLooking = false
+  }
+
+  /// Call between two steps; true if the hosts have become a snapshot, and the run must end.
+  package func offerSnapshot(isOfBoot: Bool) -> Bool {
+    isLive && tape.isComplete && keeper?.offerSnapshot(isOfBoot: isOfBoot) == true
+  }
+
+  /// Kills the programs, unless a keeper does that.
+  package func end() {
+    for host in hosts where keeper == nil {
+      // This end is no part of the run.
+      host.capture = nil
+      host.stop()
+    }
+  }
+}

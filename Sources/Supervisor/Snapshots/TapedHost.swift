@@ -1,0 +1,101 @@
+package import OrreryCapture
+
+/// A `ServerHost` as a run sees it: every call goes through the run's `TapeHead`, with all of its arguments.
+package struct TapedHost {
+  private let head: TapeHead
+  private let place: Int
+
+  package init(_ place: Int, of head: TapeHead) { (self.place, self.head) = (place, head) }
+
+  private func call<Result>(
+    _ input: @autoclosure () -> some Hashable = 0, line: Int = #line,
+    _ work: @escaping (any ServerHost) -> Result
+  ) -> Result {
+    head.call(on: place, given: input(), line: line, work)
+  }
+
+  package var name: String { head.hosts[place].name }
+  package var image: ContainerImage? { head.hosts[place].image }
+  package var capture: RunCapture? { head.hosts[place].capture }
+  package var doubtAboutDisk: String? { call { $0.doubtAboutDisk } }
+  package var uncopiedPath: String? { call { $0.uncopiedPath } }
+  package var history: [UInt8]? { call { $0.history } }
+  package var writtenXML: [[UInt8]] { call { $0.writtenXML } }
+  package var hasExceededCapacity: Bool { call { $0.hasExceededCapacity } }
+  package var unresolvedMarks: [BreakpointPlan.Mark] { call { $0.unresolvedMarks } }
+  package var diskErrors: (full: Int, failed: Int) { call { $0.diskErrors } }
+  package var hasArmedFault: Bool { call { $0.hasArmedFault } }
+  package var ports: PortSurvey { call { $0.ports } }
+  package var survey: ProgramSurvey { call { $0.survey } }
+  package var processes: [ProcessSummary] { call { $0.processes } }
+
+  package func install(_ files: [(source: String, name: String)]) -> Bool {
+    call(files.map { [$0, $1] }) { $0.install(files) }
+  }
+
+  package func install(_ setup: SetupResult) -> Bool {
+    call(setup.recipe) { setup.host.map($0.install(filesOf:)) ?? false }
+  }
+
+  package func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
+    try call([command, seed] as [AnyHashable]) { host in
+      Result { () throws(ProgramFailure) in try host.start(command, seed: seed) }
+    }.get()
+  }
+
+  package func execute(_ command: ServerCommand) throws(ProgramFailure) -> Int {
+    try call(command) { host in Result { () throws(ProgramFailure) in try host.execute(command) } }
+      .get()
+  }
+
+  package func run(at now: Int64, wallClock: Int64) -> HostStep {
+    call(SIMD2(now, wallClock)) { $0.run(at: now, wallClock: wallClock) }
+  }
+
+  package func receive(_ segment: Segment, at now: Int64) {
+    call(SIMD2(segment.fingerprint, Int(now))) { $0.receive(segment, at: now) }
+  }
+
+  package func losePower(seed: UInt64, tears: Bool) -> (items: [String], isTorn: Bool) {
+    call([seed, tears ? 1 : 0]) { $0.losePower(seed: seed, tears: tears) }
+  }
+
+  package func setDisk(isFull: Bool, failureDropsPages: Bool?) {
+    call([isFull, failureDropsPages]) {
+      $0.setDisk(isFull: isFull, failureDropsPages: failureDropsPages)
+    }
+  }
+
+  package func stop() { call { $0.stop() } }
+  package func endBoot(drawingFrom seed: UInt64?) { call(seed) { $0.endBoot(drawingFrom: seed) } }
+  package func feed(_ line: String) { call(line) { $0.feed(line) } }
+  package func finishSyncs(through last: Int) { call(last) { $0.finishSyncs(through: last) } }
+  package func isListening(on port: UInt16) -> Bool { call(port) { $0.isListening(on: port) } }
+  package func flipBit(at place: UInt64) -> String? { call(place) { $0.flipBit(at: place) } }
+  package func send(_ signal: StopSignal) { call(signal) { $0.send(signal) } }
+  package func kill(command: Int) { call(command) { $0.kill(command: command) } }
+  package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
+  package func askForTracebacks() { call { $0.askForTracebacks() } }
+  package func takeControlCalls() -> [ControlCall] { call { $0.takeControlCalls() } }
+  package func begin(_ fault: ConnectionFault) { call(fault) { $0.begin(fault) } }
+  package func end(_ fault: ConnectionFault) { call(fault) { $0.end(fault) } }
+  package func begin(_ fault: NameFault) { call(fault) { $0.begin(fault) } }
+  package func end(_ fault: NameFault) { call(fault) { $0.end(fault) } }
+  package func setRates(_ rates: [Int64?]) { call(rates) { $0.setRates(rates) } }
+  package func takeNetworkStrikes() -> [NetworkStrike] { call { $0.takeNetworkStrikes() } }
+
+  package func move(hostname: Int, to node: Int) {
+    call([hostname, node]) { $0.move(hostname: hostname, to: node) }
+  }
+}
+
+extension Segment {
+  /// Its hash, which takes the payload at once and not byte by byte.
+  fileprivate var fingerprint: Int {
+    var (hasher, header): (Hasher, Segment) = (Hasher(), self)
+    header.payload = []
+    hasher.combine(header)
+    payload.withUnsafeBytes { hasher.combine(bytes: $0) }
+    return hasher.finalize()
+  }
+}

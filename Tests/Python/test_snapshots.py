@@ -1,0 +1,202 @@
+"""A branch of a snapshot is the run from the start, or Orrery makes that run in its place."""
+import json
+import re
+
+import pytest
+
+HEAD = """
+import ctypes, fcntl, mmap, os, select, shutil, signal, socket, sys, threading, time
+from pathlib import Path
+libc = ctypes.CDLL(None)
+def child(work):
+    return os.fork() or os._exit(work() or 0)
+def fails(call, *arguments):
+    try: call(*arguments)
+    except OSError: return True
+    return False
+def snapshot():
+    print("up"); time.sleep(1)
+"""
+
+# Each program checks what it had at the snapshot, and then destroys that for the next branch.
+STATES = {"files": """
+kept = []
+for top in ["/node/a", "/tmp/a", "/dev/shm/a", "/var/log/a"]:
+    os.makedirs(top + "/b"); Path(top, "b/f").write_text("0123"); os.link(top + "/b/f", top + "/g")
+    os.symlink("g", top + "/l")
+    file = os.open(top + "/g", os.O_RDWR); os.read(file, 1)
+    kept.append((top, file, os.dup(file), os.fstat(file), mmap.mmap(file, 4)))
+os.chdir("a/b")
+snapshot()
+assert os.listdir() == ["f"]
+for top, file, twin, status, pages in kept:
+    assert sorted(os.listdir(top)) == ["b", "g", "l"] and os.stat(top + "/l") == status
+    assert os.read(file, 1) + os.read(twin, 9) == b"123" and not os.get_inheritable(file) and os.get_inheritable(1)
+    pages[:1] = b"x"
+    assert Path(top, "b/f").read_text() == "x123"
+    shutil.rmtree(top); Path(top).write_text("new")
+""", "contents": """
+files = [os.memfd_create("m"), os.open("gone", os.O_RDWR | os.O_CREAT), os.open("f", os.O_RDWR | os.O_CREAT)]
+os.unlink("gone")
+for file in files: os.pwrite(file, b"end", 1 << 20)
+snapshot()
+for file in files:
+    assert os.read(file, 2 << 20) == bytes(1 << 20) + b"end"
+    os.pwrite(file, b"x" * (2 << 20), 0)
+os.sync()
+""", "memory": """
+shared, wiped, hidden = mmap.mmap(-1, 1 << 24), *(mmap.mmap(-1, 4096, mmap.MAP_PRIVATE) for _ in "ab")
+wiped.madvise(18); hidden.madvise(mmap.MADV_DONTFORK)
+shared[0] = wiped[0] = hidden[0] = 7
+writer = child(lambda: time.sleep(1.5) or shared.__setitem__(-1, 9))
+snapshot()
+assert (shared[0], shared[-1], wiped[0], hidden[0]) == (7, 0, 7, 7)
+assert os.waitpid(child(lambda: wiped[0]), 0)[1] == os.waitpid(writer, 0)[1] == 0 and shared[-1] == 9
+shared[0] = 1
+""", "pipes and sockets": """
+(reader, writer), (one, other), listener = os.pipe(), socket.socketpair(), socket.socket(socket.AF_UNIX)
+os.write(writer, b"unread"); listener.bind("door"); listener.listen(); one.setblocking(False)
+counter, semaphore, many = os.eventfd(5), os.eventfd(2, os.EFD_SEMAPHORE), [os.dup(0) for _ in range(300)]
+os.close(many[7])
+snapshot()
+assert os.dup(0) == many[7] and os.dup(0) == many[-1] + 1
+os.close(writer)
+assert (os.read(reader, 9), os.read(reader, 9)) == (b"unread", b"") and fails(one.recv, 1)
+other.send(b"x"); other.close()
+assert (one.recv(9), one.recv(9), os.eventfd_read(counter), os.eventfd_read(semaphore)) == (b"x", b"", 5, 1)
+socket.socket(socket.AF_UNIX).connect("door"); listener.close()
+assert fails(socket.socket(socket.AF_UNIX).connect, "door")
+""", "epoll": """
+poller, (seen, second, first, idle) = select.epoll(), [os.eventfd(0) for _ in range(4)]
+for file in [seen, second, first, idle]: poller.register(file, select.EPOLLIN | select.EPOLLET)
+os.eventfd_write(seen, 1); poller.poll(0); os.eventfd_write(first, 1); os.eventfd_write(second, 1)
+snapshot()
+assert poller.poll(0) == [(first, 1), (second, 1)]
+os.eventfd_write(idle, 1)
+assert poller.poll(0) == [(idle, 1)]
+poller.unregister(idle)
+""", "locks": """
+Path("f").write_text("0123")
+def blocked(lock, *part):
+    return os.waitpid(child(lambda: fails(lock, open("f", "r+"), fcntl.LOCK_EX | fcntl.LOCK_NB, *part)), 0)[1] != 0
+file = open("f", "r+"); fcntl.flock(file, fcntl.LOCK_EX); fcntl.lockf(file, fcntl.LOCK_EX, 2, 1)
+snapshot()
+assert blocked(fcntl.flock) and [blocked(fcntl.lockf, 1, at) for at in range(4)] == [False, True, True, False]
+file.close()
+assert not blocked(fcntl.flock) and not blocked(fcntl.lockf)
+""", "children": """
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])
+reader, writer = os.pipe()
+def parent():
+    child(lambda: libc.prctl(1, 9) or time.sleep(99)); time.sleep(99)
+killed = child(parent); os.close(writer)
+exiting = child(lambda: time.sleep(1.5) or 3)
+snapshot()
+assert os.waitpid(exiting, os.WNOHANG) == (0, 0)
+info = signal.sigwaitinfo([signal.SIGCHLD])
+assert (info.si_pid, info.si_status) == (exiting, 3) and os.wait() == (exiting, 3 << 8)
+handle = os.pidfd_open(killed); signal.pidfd_send_signal(handle, signal.SIGTERM)
+info = os.waitid(os.P_PIDFD, handle, os.WEXITED)
+assert (info.si_pid, info.si_code, info.si_status) == (killed, os.CLD_KILLED, 15) and fails(os.wait)
+assert os.read(reader, 1) == b""
+""", "threads and signals": """
+signal.pthread_sigmask(signal.SIG_BLOCK, [10, 12]); os.kill(os.getpid(), 12)
+def work():
+    libc.prctl(15, b"helper"); libc.fesetround(0x800); signal.sigwait([10])
+    seen.extend([Path("/proc/thread-self/comm").read_text(), libc.fegetround()])
+seen, thread = [], threading.Thread(target=work); thread.start(); time.sleep(0.1)
+snapshot()
+assert signal.sigpending() == {12} and signal.sigwaitinfo([12]).si_pid == os.getpid()
+signal.pthread_kill(thread.ident, 10); thread.join()
+assert seen == ["helper\\n", 0x800] and libc.fegetround() == 0
+"""}
+
+# It computes between its sleeps, so that snapshots pay, and it fails only if it is crashed late.
+BUSY = """
+assert not os.path.exists("late")
+snapshot()
+for lap in range(40):
+    sum(range(2_000_000)); time.sleep(0.02)
+Path("late").touch()
+"""
+FAULTS = [{"at": "1850ms", "for": "10ms", "do": "pause", "node": "n1"},
+          {"at": "2s", "for": "10ms", "do": "crash", "node": "n1"}]
+
+
+def scenario(lab, program, runs_per_boot=4, **more):
+    lab.write("server.py", HEAD + program + '\nprint("done"); time.sleep(999)')
+    server = {"command": ["/usr/bin/python3", "-S", "server.py"], "ready": {"log": "up"}, "marks": {"done": "done"}}
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "phases": {"chaos": "3s", "quiet": "2s"}, "check": {"sometimes": ["done"]},
+        "system": {"protocol": "programs", "roles": {"db": 1},
+                   "options": {"runs_per_boot": runs_per_boot, "programs": {"db": server}}},
+        "clients": {"count": 1, "command": ["/bin/sleep", "4"]}, **more}))
+
+
+def fuzz(lab, flags="--runs 4 --verify-every 1", code=0, mode="log"):
+    return lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --jobs 1 {flags}", code, ORRERY_SNAPSHOTS=mode)
+
+
+@pytest.mark.parametrize("state", STATES)
+def test_every_branch_has_the_state_of_the_snapshot(lab, state):
+    scenario(lab, STATES[state])
+    text = fuzz(lab)
+    assert text.count("snapshot 0 restored") == 4 and "without a snapshot" not in text, text
+
+
+@pytest.mark.parametrize("program, reason", [
+    ("os.mkfifo('p'); os.open('p', os.O_RDWR); snapshot()", "a process has /node/p open"),
+    ("child(int); time.sleep(0.1); snapshot(); os.wait()", "a process is a zombie"),
+    ("libc.semget(1, 1, 0o1600); snapshot()", "a node has System V semaphores"),
+    ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a run has changed System V segments"),
+    ("snapshot(); os.unlink('/etc/profile')", "a run has changed /etc/profile"),
+])
+def test_a_state_that_cannot_be_copied_runs_from_the_start(lab, program, reason):
+    scenario(lab, program)
+    assert f"running without a snapshot: {reason}" in fuzz(lab)
+
+
+@pytest.mark.parametrize("condition, code", [("==", 2), ("!=", 1)])
+def test_a_wrong_branch_is_neither_a_finding_nor_a_pass(lab, condition, code):
+    # set_tid_address tells the real thread ID, which is another in a branch.
+    scenario(lab, f"real = libc.syscall(218, 0); snapshot(); assert libc.syscall(218, 0) {condition} real")
+    assert "differed when it ran from a snapshot" in fuzz(lab, "--runs 4 --no-story", code)
+
+
+def test_seeds_share_their_boot_and_nothing_after_it(lab):
+    scenario(lab, "print('drew', os.urandom(8).hex()); snapshot(); print('drew', os.urandom(8).hex())")
+    logs = [lab.orrery(f"run s.json5 --seed {seed} --follow --allow-scenario") for seed in [4, 7, 8]]
+    boots, rests = zip(*(re.findall(r"drew (\w+)", log) for log in logs))
+    assert boots[0] == boots[1] != boots[2] and len(set(rests)) == 3
+
+
+def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
+    scenario(lab, "snapshot(); assert os.urandom(1)[0] < 128")
+    for part in [1, 2]:
+        fuzz(lab, f"--runs 16 --part {part}/2 --out {part}.jsonl --no-story", 1)
+    whole = fuzz(lab, "--runs 16 --no-story", 1, mode="off")
+    pattern = r"(\d+) of 16 runs.*?@(0x\w+)"
+    assert re.search(pattern, lab.orrery("merge 1.jsonl 2.jsonl", 1)).groups() == re.search(pattern, whole).groups()
+
+
+@pytest.mark.parametrize("verb", ["explain", "why --futures 1 --jobs 1"])
+def test_reruns_begin_at_a_later_snapshot_and_say_the_same(lab, verb):
+    scenario(lab, BUSY, runs_per_boot=1, faults={"script": FAULTS})
+    fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
+                  for mode in ["log", "off"])
+    assert "snapshot 1 restored" in fast and "snapshot" not in slow
+    assert fast[fast.index("{"):] == slow[slow.index("{"):]
+
+
+def test_a_capsule_shrunk_from_snapshots_replays_from_the_start(lab):
+    scenario(lab, BUSY.replace("2_000_000", "1"), runs_per_boot=1, faults={"script": FAULTS})
+    text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --budget 8s", ORRERY_SNAPSHOTS="log")
+    assert "snapshot 0 restored" in text and "does not replay" not in text and "crash" in text and "pause" not in text
+
+
+def test_a_study_starts_its_programs_once(lab):
+    # The real thread ID differs with every start.
+    scenario(lab, "snapshot(); print('real', libc.syscall(218, 0))", runs_per_boot=1)
+    lab.write("steps", "goto 1500ms\ngoto 0s\nrun\ngoto 1500ms\n")
+    seen = re.findall(r"real (\d+)", lab.orrery("study s.json5@1 --allow-scenario --script steps"))
+    assert len(seen) == 2 and seen[0] == seen[1]
