@@ -38,9 +38,12 @@ final class SupervisedProgram: ExternalProgram {
       HandOver.release(kernel)
       return ProgramStep()
     }
+    let began: ContinuousClock.Instant = .now
     let wake: Int64? = TimeStampTrap.sharing(runThreads)
     watchdog.pause(endingStretch: kernel.clock.takeRest())
-    if kernel.failure == nil, kernel.memory.isExceeded(by: kernel.table.processes, at: now) {
+    if kernel.failure == nil,
+      kernel.memory.isExceeded(by: kernel.table.processes, at: now, after: .now - began)
+    {
       kernel.failure = .exceedsMemory
     }
     kernel.streams.step.hasSurvivors =

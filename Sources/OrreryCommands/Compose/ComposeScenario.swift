@@ -50,6 +50,8 @@ struct ComposeScenario {
             ready_within: \(JSON5Writer.line(.duration(min(patience, .seconds(600))))),
             // Switch threads between system calls too, and spare idle Go programs their shortest sleeps.
             preemption: true, timer_slack: true,
+            // A campaign boots once for so many runs, which begin at a snapshot.
+            runs_per_boot: 8,
             // Disk faults hit the folders in `disk`. Those in `files` are copies; yours are never written.
             programs: \(Self.block(.object(of: servers.map { ($0.role, $0.keys) }), at: 6)),
           },

@@ -39,7 +39,7 @@ final class Snapshot {
   /// Kills the later snapshots, and then its own programs.
   func discard() {
     later = nil
-    for host in tape.hosts { host.stop() }
+    for host in hosts { host.discard() }
   }
 
   /// Tries the latest snapshot first; where the run leaves that one's tape tells which one fits.

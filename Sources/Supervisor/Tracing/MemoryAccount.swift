@@ -13,7 +13,12 @@ struct MemoryAccount {
     "/dev/zero", "/dev/shm/", "/SYSV", "/memfd:", "[anon_shmem",
   ]
 
+  /// No kernel clears pages faster.
+  private static let mostBytesPerNanosecond: Int = 64
+
   private let limit: Int
+  /// The real time for which the program has to run before it can have reached the limit.
+  private var respite: Duration = .zero
   /// The last exact count: when it was made, and the quick count above which it could exceed the limit.
   private var last: (time: Int64, ceiling: Int)?
   /// The files of `memfd_create`, which take memory without being mapped.
@@ -29,13 +34,18 @@ struct MemoryAccount {
     }
   }
 
-  mutating func isExceeded(by processes: [TracedProcess], at now: Int64) -> Bool {
+  mutating func isExceeded(by processes: [TracedProcess], at now: Int64, after work: Duration)
+    -> Bool
+  {
+    respite -= work
+    guard respite <= .zero else { return false }
     let open: [stat?] = files.map { file in
       (try? file.process.copy(of: file.number).status).flatMap { $0.inode == file.inode ? $0 : nil }
     }
     files = zip(files, open).filter { $1 != nil }.map(\.0)
     let held: Int = open.reduce(0) { $0 + ($1?.st_blocks ?? 0) * 512 }
     let quick: Int = processes.reduce(held) { $0 + ($1.memory?.resident.total ?? 0) }
+    respite = .nanoseconds((limit - quick) / Self.mostBytesPerNanosecond)
     guard quick > limit else { return false }
     if let last, quick <= last.ceiling, now - last.time < Self.interval { return false }
     let counted: [ino_t] = files.map(\.inode.number)

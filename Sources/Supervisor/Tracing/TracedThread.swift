@@ -111,7 +111,7 @@ final class TracedThread {
       return apply(.failure(EINTR))
     case .hold, .postpone: preconditionFailure("the thread is to run")
     }
-    transferRegisters(.setRegisters)
+    writeCall()
   }
 
   /// Goes back before the call at which it has stopped, so that a pending signal comes first.
@@ -142,6 +142,17 @@ final class TracedThread {
   /// Copies the registers from the thread, or to it.
   func transferRegisters(_ request: TraceRequest) {
     withUnsafeMutablePointer(to: &registers) { _ = trace(request, data: Int(bitPattern: $0)) }
+  }
+
+  /// Writes only the registers of a call, which spares the kernel its checks of the segments and flags.
+  private func writeCall() {
+    withUnsafePointer(to: registers) { values in
+      let vector: IOVector = IOVector(
+        base: Pointer(Int(bitPattern: values)), length: Registers.sizeOfCall)
+      withUnsafePointer(to: vector) {
+        _ = trace(.setRegisterSet, address: 1, data: Int(bitPattern: $0))
+      }
+    }
   }
 
   /// Whether a stop at a call is at its beginning.

@@ -17,6 +17,8 @@ struct Registers: BitwiseCopyable {
   var stack: Int = 0
   private var segments: InlineArray<7, Int> = InlineArray(repeating: 0)
 
+  /// The bytes up to and with `call`.
+  static let sizeOfCall: Int = 16 * 8
   /// The carry, parity, adjust, zero, sign and overflow flags.
   private static let statusMask: Int = 0x8d5
 

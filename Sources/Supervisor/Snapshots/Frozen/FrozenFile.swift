@@ -115,7 +115,7 @@ final class FrozenFile {
         return ends[inode]?[0]
       }
       if let address = socket.address {
-        return try socket.listen(at: address, by: inject, in: view)
+        return try socket.make(at: address, by: inject, in: view)
       }
       let pair: [Descriptor] = try inject.makeSocketPair(type: socket.type).map(inject.take)
       if let peer { ends[peer] = [pair[1]] }

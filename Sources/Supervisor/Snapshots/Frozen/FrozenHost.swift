@@ -51,6 +51,11 @@ final class FrozenHost {
     try descriptors.freeze()
   }
 
+  func discard() {
+    for process in processes { process.reapForks() }
+    host.stop()
+  }
+
   /// The first process leads the group.
   func forkProcesses() throws(SnapshotObstacle) -> [pid_t] {
     var forks: [pid_t] = []

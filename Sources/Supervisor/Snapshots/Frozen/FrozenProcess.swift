@@ -71,9 +71,14 @@ final class FrozenProcess {
     return found + [try field(0, of: .controlSegment, 0, segmentTotals)]
   }
 
+  /// A fork that has ended stays its zombie until then.
+  func reapForks() {
+    while (try? inject(.wait, -1, 0, Int(WNOHANG | Linux.allChildren))) ?? 0 > 0 {}
+  }
+
   /// Makes a fork in a process group, zero for its own, which waits untraced until a branch adopts it.
   func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
-    while try inject.attempt(.wait, [-1, 0, Int(WNOHANG | Linux.allChildren)]) > 0 {}
+    reapForks()
     try SnapshotObstacle.unless(
       try surveySharedObjects() == sharedObjects, "a run has changed System V segments")
     let child: Injector = try inject.clone(flags: 0)

@@ -1,7 +1,7 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// A Unix socket that listens, or one end of a `socketpair`; nothing waits in it.
+/// A Unix socket that is not connected, or one end of a `socketpair`; nothing waits in it.
 struct FrozenSocket {
   /// `SO_PASSCRED` is 16.
   private static let options: [Int32] = [SO_SNDBUF, SO_RCVBUF, SO_SNDTIMEO, SO_RCVTIMEO, 16]
@@ -9,8 +9,9 @@ struct FrozenSocket {
   private static let halfClosed: Int32 = 0x2000
 
   let type: Int32
-  /// The `sockaddr_un` at which it listens.
+  /// The `sockaddr_un` of one that is not connected; without a name it has two bytes.
   let address: [UInt8]?
+  private let isListening: Bool
   private let path: String?
   private let values: [[Int32]]
 
@@ -18,17 +19,20 @@ struct FrozenSocket {
     type = Self.value(of: SO_TYPE, in: copy)[0]
     values = Self.options.map { Self.value(of: $0, in: copy) }
     let own: [UInt8] = Self.name(of: copy, by: getsockname)
+    let peer: [UInt8] = Self.name(of: copy, by: getpeername)
     let events: Int32 = copy.ready(for: POLLIN | Self.halfClosed)
     try SnapshotObstacle.unless(
       events == 0 || events & POLLHUP != 0 && copy.unreadCount == 0,
       "a Unix socket has unread input")
     try SnapshotObstacle.unless(
-      own.first == UInt8(AF_UNIX)
-        && (copy.isListening || own.count == 2 && Self.name(of: copy, by: getpeername) == own),
-      "a process has a Unix socket that neither listens nor comes from socketpair")
+      own.first == UInt8(AF_UNIX), "a socket is on its way to another process")
+    try SnapshotObstacle.unless(
+      peer.isEmpty || own.count == 2 && peer == own, "a process is connected to a named Unix socket"
+    )
+    isListening = copy.isListening
     let name: String = FileName.text(of: own.dropFirst(2).prefix { $0 != 0 })
     (address, path) = (
-      copy.isListening ? own : nil, name.isEmpty ? nil : view.whole(name, for: thread)
+      peer.isEmpty ? own : nil, name.isEmpty ? nil : view.whole(name, for: thread)
     )
     try SnapshotObstacle.unless(
       path.map { (view.open($0)?.status.st_mode ?? 0) & S_IFMT == S_IFSOCK } ?? true,
@@ -36,16 +40,16 @@ struct FrozenSocket {
   }
 
   /// Binds a new socket in place of the old one's file.
-  func listen(at address: [UInt8], by inject: Injector, in view: FileView) throws(SnapshotObstacle)
+  func make(at address: [UInt8], by inject: Injector, in view: FileView) throws(SnapshotObstacle)
     -> Descriptor
   {
     let mode: mode_t? = path.flatMap(view.open)?.status.st_mode
     let name: Int = inject.lend(FileName.bytes(of: path ?? ""), at: 256)
     if mode != nil { try inject(.unlink, name) }
     let number: Int = try inject(.socket, Int(AF_UNIX), Int(type))
-    try inject(.bind, number, inject.lend(address), address.count)
+    if address.count > 2 { try inject(.bind, number, inject.lend(address), address.count) }
     if let mode { try inject(.changeMode, name, Int(mode)) }
-    try inject(.listen, number, Int(SOMAXCONN))
+    if isListening { try inject(.listen, number, Int(SOMAXCONN)) }
     return try inject.take(number)
   }
 

@@ -30,7 +30,7 @@ struct Injector {
     prepare(call, arguments)
     var hasEntered: Bool = false
     while true {
-      thread.trace(.resumeToCall)
+      try SnapshotObstacle.unless(thread.trace(.resumeToCall) == 0, "a frozen process was killed")
       let stop: Reaper.Report = try awaitStop()
       try SnapshotObstacle.unless(
         stop.event != nil || stop.signal == TraceEvent.callSignal,
