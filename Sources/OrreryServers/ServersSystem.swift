@@ -62,6 +62,12 @@ extension Scenario {
 }
 
 extension Scenario {
+  /// The boot's seed draws the variant.
+  func requireFixedBoots(at options: StrictValue) throws(ScenarioError) {
+    guard variations.contains(where: { $0.path == "system.options.runs_per_boot" }) else { return }
+    throw options.failure("runs_per_boot cannot vary", hint: "remove it from varies")
+  }
+
   /// Whether its real servers are preempted between their system calls.
   package var preemptsServers: Bool {
     (try? ServerOptions(of: self))?.plan.breakpoints.preempts == true

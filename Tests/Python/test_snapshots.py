@@ -92,7 +92,7 @@ def parent():
 killed = child(parent); os.close(writer)
 exiting = child(lambda: time.sleep(1.5) or 3)
 snapshot()
-assert os.waitpid(exiting, os.WNOHANG) == (0, 0)
+assert os.waitpid(exiting, os.WNOHANG) == (0, 0) and Path("/proc/self/stat").read_text().split()[37] == "17"
 info = signal.sigwaitinfo([signal.SIGCHLD])
 assert (info.si_pid, info.si_status) == (exiting, 3) and os.wait() == (exiting, 3 << 8)
 handle = os.pidfd_open(killed); signal.pidfd_send_signal(handle, signal.SIGTERM)
@@ -116,7 +116,7 @@ BUSY = """
 assert not os.path.exists("late")
 snapshot()
 for lap in range(40):
-    sum(range(2_000_000)); time.sleep(0.02)
+    sum(range({})); time.sleep(0.02)
 Path("late").touch()
 """
 FAULTS = [{"at": "1850ms", "for": "10ms", "do": "pause", "node": "n1"},
@@ -150,6 +150,13 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("libc.semget(1, 1, 0o1600); snapshot()", "a node has System V semaphores"),
     ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a run has changed System V segments"),
     ("snapshot(); os.unlink('/etc/profile')", "a run has changed /etc/profile"),
+    ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed /etc/default"),
+    ("libc.shmget(1, 9, 0o1600); snapshot()", "no process has a System V segment attached"),
+    ("pages = mmap.mmap(-1, 1, prot=mmap.PROT_READ); snapshot()", "shared memory is write-protected"),
+    ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),
+    ("Path('f').write_text('a'); pages = mmap.mmap(os.open('f', 0), 1, mmap.MAP_PRIVATE); snapshot(); open('f', 'w')",
+     "a run has changed a file that is mapped privately"),
+    ("e = select.epoll(); e.register(os.eventfd(1), 1 | select.EPOLLONESHOT); e.poll(); snapshot()", "epoll has"),
 ])
 def test_a_state_that_cannot_be_copied_runs_from_the_start(lab, program, reason):
     scenario(lab, program)
@@ -161,6 +168,17 @@ def test_a_wrong_branch_is_neither_a_finding_nor_a_pass(lab, condition, code):
     # set_tid_address tells the real thread ID, which is another in a branch.
     scenario(lab, f"real = libc.syscall(218, 0); snapshot(); assert libc.syscall(218, 0) {condition} real")
     assert "differed when it ran from a snapshot" in fuzz(lab, "--runs 4 --no-story", code)
+
+
+def test_a_snapshot_hides_no_memory_from_the_limit(lab):
+    scenario(lab, "early = b'a' * (40 << 20); snapshot(); late = b'a' * (28 << 20)")
+    assert "node-within-limits" in lab.orrery(
+        "fuzz s.json5?system.options.memory_mib=64 --allow-scenario --runs 1 --no-story", 1)
+
+
+def test_runs_per_boot_cannot_vary(lab):
+    scenario(lab, "snapshot()", varies={"system.options.runs_per_boot": [2, 4]})
+    assert "runs_per_boot cannot vary" in fuzz(lab, code=65)
 
 
 def test_seeds_share_their_boot_and_nothing_after_it(lab):
@@ -175,21 +193,21 @@ def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
     for part in [1, 2]:
         fuzz(lab, f"--runs 16 --part {part}/2 --out {part}.jsonl --no-story", 1)
     whole = fuzz(lab, "--runs 16 --no-story", 1, mode="off")
-    pattern = r"(\d+) of 16 runs.*?@(0x\w+)"
+    pattern = r"in 16 runs.*?seen (\d+)x.*?@(0x\w+)"
     assert re.search(pattern, lab.orrery("merge 1.jsonl 2.jsonl", 1)).groups() == re.search(pattern, whole).groups()
 
 
-@pytest.mark.parametrize("verb", ["explain", "why --futures 1 --jobs 1"])
-def test_reruns_begin_at_a_later_snapshot_and_say_the_same(lab, verb):
-    scenario(lab, BUSY, runs_per_boot=1, faults={"script": FAULTS})
+@pytest.mark.parametrize("verb, load, depth", [("explain", 2_000_000, 1), ("why --futures 5 --jobs 1", 1, 0)])
+def test_reruns_begin_at_a_snapshot_and_say_the_same(lab, verb, load, depth):
+    scenario(lab, BUSY.format(load), runs_per_boot=1, faults={"script": FAULTS})
     fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
                   for mode in ["log", "off"])
-    assert "snapshot 1 restored" in fast and "snapshot" not in slow
+    assert f"snapshot {depth} restored" in fast and "snapshot" not in slow
     assert fast[fast.index("{"):] == slow[slow.index("{"):]
 
 
 def test_a_capsule_shrunk_from_snapshots_replays_from_the_start(lab):
-    scenario(lab, BUSY.replace("2_000_000", "1"), runs_per_boot=1, faults={"script": FAULTS})
+    scenario(lab, BUSY.format(1), runs_per_boot=1, faults={"script": FAULTS})
     text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --budget 8s", ORRERY_SNAPSHOTS="log")
     assert "snapshot 0 restored" in text and "does not replay" not in text and "crash" in text and "pause" not in text
 

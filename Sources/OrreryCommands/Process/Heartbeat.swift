@@ -5,6 +5,8 @@ import Terminal
 /// The lines on stderr by which a worker tells its parent that a run of real servers gets on in virtual time.
 enum Heartbeat {
   private static let prefix: String = "orrery-progress "
+  /// Says that the run begins again, and so has all of its time again.
+  static let restart: String = "orrery-restart"
 
   /// Called once by the worker, and by each of its forks.
   static func start() {

@@ -186,6 +186,7 @@ struct ProcessWorkers: WorkerPool {
   /// Hands on what a worker says to people, such as the prints of a protocol under test.
   private mutating func pass(_ line: String, from child: Int) {
     guard let index = workers.firstIndex(where: { $0.child == child }) else { return }
+    if line == Heartbeat.restart { return workers[index].clock = nil }
     if let status = Heartbeat.status(in: line) {
       // Virtual time is bounded, so a run that gets on will end; a limit of the user's choice holds all the same.
       if limits.runTimeout == nil { workers[index].clock = nil }

@@ -64,6 +64,7 @@ final class SnapshotWorker: @unchecked Sendable {
     branchCounts[question.scenario] += 1
     guard outcome.finding != nil || branchCounts[question.scenario] % Self.sampleInterval == 2
     else { return outcome }
+    StandardError.writeVerbatim(Heartbeat.restart + "\n")
     let whole: Outcome = files[question.scenario].experiment.run(seed: question.seed).outcome
     // Real resources are measured, so the same limit may be exceeded at another event.
     let isAtLimit: Bool = [outcome, whole].allSatisfy {
@@ -109,7 +110,9 @@ final class SnapshotWorker: @unchecked Sendable {
   private func makeBrancher(_ run: @escaping (String) -> Outcome?) -> Brancher {
     Brancher(prepareBranch: Heartbeat.start) { [unowned self] event in
       switch event {
-      case .fellBack(let reason): note(reason)
+      case .fellBack(let reason):
+        note(reason)
+        StandardError.writeVerbatim(Heartbeat.restart + "\n")
       case .restored(let depth, let replay, let restore) where Self.setting == "log":
         let (restore, replay) = (Int(restore / .milliseconds(1)), Int(replay / .milliseconds(1)))
         StandardError.write(

@@ -73,6 +73,7 @@ struct ServerOptions: Sendable {
     try scenario.clients.object { (section) throws(ScenarioError) in
       try read.read(clients: &section, roles: roles)
     }
+    try scenario.requireFixedBoots(at: options)
     self = read
     plan.layouts = (0..<cluster.nodeCount).map { read.programs[read.role(of: NodeID($0))].layout }
     plan.breakpoints.marks = (0..<cluster.nodeCount).map {

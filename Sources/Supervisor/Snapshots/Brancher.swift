@@ -29,7 +29,7 @@ package final class Brancher {
   let prepareBranch: () -> Void
   let report: (Event) -> Void
   /// Snapshots outlast the pin of their run.
-  private let pin: ProcessorPin = ProcessorPin()
+  private var pin: ProcessorPin?
 
   /// `work` makes one run; in a branch it sees this process as it was when the snapshot was taken.
   package init(
@@ -88,7 +88,9 @@ package final class Brancher {
       return answer
     }
     keepBoots(takesSnapshots ? 1 : 0)
+    if boots.isEmpty { pin = nil }
     guard credit > 0 else { return (work(text).text, false) }
+    pin = pin ?? ProcessorPin()
     let boot: Boot = Boot()
     let reply: Reply = TapeHead.lending(to: boot) { work(text) }
     guard let snapshot = boot.snapshot else {

@@ -19,6 +19,8 @@ struct MemoryAccount {
   private let limit: Int
   /// The real time for which the program has to run before it can have reached the limit.
   private var respite: Duration = .zero
+  /// At least what its snapshots hide from both counts, by sharing its pages.
+  private var frozen: Int = 0
   /// The last exact count: when it was made, and the quick count above which it could exceed the limit.
   private var last: (time: Int64, ceiling: Int)?
   /// The files of `memfd_create`, which take memory without being mapped.
@@ -34,6 +36,11 @@ struct MemoryAccount {
     }
   }
 
+  /// Call before its processes are first forked.
+  mutating func noteSnapshot(of processes: [TracedProcess]) {
+    for process in processes { frozen += Self.share(of: process.identifier, without: []) }
+  }
+
   mutating func isExceeded(by processes: [TracedProcess], at now: Int64, after work: Duration)
     -> Bool
   {
@@ -43,7 +50,7 @@ struct MemoryAccount {
       (try? file.process.copy(of: file.number).status).flatMap { $0.inode == file.inode ? $0 : nil }
     }
     files = zip(files, open).filter { $1 != nil }.map(\.0)
-    let held: Int = open.reduce(0) { $0 + ($1?.st_blocks ?? 0) * 512 }
+    let held: Int = open.reduce(frozen) { $0 + ($1?.st_blocks ?? 0) * 512 }
     let quick: Int = processes.reduce(held) { $0 + ($1.memory?.resident.total ?? 0) }
     respite = .nanoseconds((limit - quick) / Self.mostBytesPerNanosecond)
     guard quick > limit else { return false }
@@ -52,6 +59,7 @@ struct MemoryAccount {
     let exact: Int = processes.filter { !$0.hasEnded }
       .reduce(held) { $0 + Self.share(of: $1.identifier, without: counted) }
     last = (now, quick + limit - exact)
+    if exact > limit, frozen > 0 { Branch.giveUp(because: "a node is close to its memory_mib") }
     return exact > limit
   }
 

@@ -10,6 +10,8 @@ final class TracedProcess {
   private(set) var identifier: pid_t
   /// Nil unless it and its parent come from a snapshot.
   var standIn: StandIn?
+  /// Whether it comes from a snapshot, so that its real parent is its frozen original.
+  private(set) var isRestored: Bool = false
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
   /// Nil for the first process and a command; an orphan keeps the one that has ended, unless a subreaper adopts it.
@@ -58,7 +60,7 @@ final class TracedProcess {
 
   /// Goes on as a fork of itself.
   func move(to fork: pid_t) {
-    (identifier, standIn, memory) = (fork, nil, MemoryGauge(of: fork))
+    (identifier, standIn, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(fork), 0)))
   }
 

@@ -265,6 +265,9 @@ struct FuzzCommand {
     StandardError.write(
       "NONDETERMINISM  \(file.scenario.name) differed when it was run again in another process\n"
         + "  look:  \(replay)\n")
+    if file.experiment.runsPerBoot > 1 {
+      StandardError.write("  its snapshot may be the cause; ORRERY_SNAPSHOTS=off rules that out\n")
+    }
     return SideCheck(
       "determinism", of: file.path, failure: "a run differed in another process", replay: replay)
   }
@@ -281,5 +284,10 @@ struct FuzzCommand {
     StandardError.write(
       "\(Program.name) fuzz \(names): \(header.seeds), "
         + "\(TextLayout.counted(header.jobs, noun: "job"))\n")
+    for file in files where file.experiment.runsPerBoot > 1 && !file.scenario.variations.isEmpty {
+      context.hint(
+        "\(file.scenario.name) draws from `varies` once for \(file.experiment.runsPerBoot) runs (runs_per_boot)"
+      )
+    }
   }
 }

@@ -32,8 +32,7 @@ struct CapsuleMaker {
     try file.requireReplay()
     file.adoptNodeNames()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
-    var team = try WorkerTeam(
-      of: jobs, in: ProcessWorkers([file], interruption: .deferred, usesSnapshots: true))
+    var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file], interruption: .deferred))
     let whole = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]
     guard let finding = whole.finding else { return nil }
     guard !finding.isFailedStart else {
@@ -45,7 +44,7 @@ struct CapsuleMaker {
     let draft = try ScenarioFile.translating { () throws(ScenarioError) in
       try file.draft(for: run.seed, isFatal: finding.property == "no-trap")
     }
-    guard var shrinker = try ScenarioShrinker(draft, of: finding, in: whole, team: team) else {
+    guard var shrinker = try shrinker(of: draft, in: file, like: whole, team: team) else {
       throw CommandFailure(
         "\(Program.name): \(run) no longer fails when saved as a capsule\n", code: .internalError)
     }
@@ -65,6 +64,24 @@ struct CapsuleMaker {
       draft: shrinker.best.draft, capsule: capsule, finding: finding,
       events: (whole.events, shrinker.outcome.events), attempts: shrinker.state.attempts,
       isMinimal: shrinker.isMinimal)
+  }
+
+  /// It uses snapshots, unless the finding does not show through them.
+  private func shrinker(
+    of draft: ScenarioDraft, in file: ScenarioFile, like whole: Outcome,
+    team: WorkerTeam<ProcessWorkers>
+  ) throws(CommandFailure) -> ScenarioShrinker? {
+    guard let finding = whole.finding else { return nil }
+    if file.runsServers {
+      let pool: ProcessWorkers = ProcessWorkers(
+        [file], interruption: .deferred, usesSnapshots: true)
+      if let fast = try ScenarioShrinker(
+        draft, of: finding, in: whole, team: WorkerTeam(of: team.count, in: pool))
+      {
+        return fast
+      }
+    }
+    return try ScenarioShrinker(draft, of: finding, in: whole, team: team)
   }
 
   /// Repeats the smallest run in a new process; one that outlasts the grace period is kept, with a warning.

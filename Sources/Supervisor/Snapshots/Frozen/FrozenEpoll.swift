@@ -16,6 +16,8 @@ struct FrozenEpoll {
         let data = UInt64(words[4], radix: 16), let file = try? process.copy(of: number),
         words[6] == "ino:" + String(file.status.st_ino, radix: 16)
       else { throw SnapshotObstacle("epoll watches a descriptor that was closed") }
+      // `epoll_ctl` would arm it for errors and hang-ups.
+      try SnapshotObstacle.unless(mask & 0xffff != 0, "epoll has a disarmed one-shot interest")
       quiet.append(
         (
           Int(number),

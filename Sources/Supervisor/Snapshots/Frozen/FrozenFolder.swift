@@ -83,10 +83,8 @@ struct FrozenFolder {
         kept.insert(entry.path)
         continue
       }
-      // An overlay's copy of a folder does no harm. One of a file leaves a whiteout, and nothing removes that.
-      if remove(FileName.bytes(of: root + entry.path)) != 0, errno == ENOTEMPTY, upper != root {
-        continue
-      }
+      // What an overlay has copied up stays, or leaves a whiteout.
+      remove(FileName.bytes(of: root + entry.path))
       try SnapshotObstacle.unless(
         FileTree.status(of: upper + entry.path) == nil,
         "a run has changed \(entry.path.dropFirst(2)) for good")

@@ -48,6 +48,10 @@ final class FrozenHost {
   /// From here on only branches can run.
   func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
     for process in processes { try process.freeze(within: &budget) }
+    try SnapshotObstacle.unless(
+      processes.map(\.segmentCount).reduce(0, +) >= processes.first?.segmentsOfNode ?? 0,
+      "no process has a System V segment attached")
+    kernel?.memory.noteSnapshot(of: processes.map(\.process))
     try descriptors.freeze()
   }
 

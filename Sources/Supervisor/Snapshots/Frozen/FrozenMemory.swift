@@ -10,10 +10,12 @@ struct FrozenMemory {
   private var excluded: [(addresses: Range<Int>, advice: Int)] = []
   /// Mappings of files with a name, whose contents their folder restores.
   private var named: [(mapping: Mapping, inode: Inode, mayWrite: Bool)] = []
+  /// The files behind private mappings.
+  private var backing: [(file: Descriptor, status: stat)] = []
   private var nameless: [Mapping] = []
   private var contents: [(address: Int, bytes: [UInt8])] = []
 
-  /// `seen` has the shared memory that other processes take care of.
+  /// `seen` has the mappings that other processes take care of.
   init(of process: TracedProcess, in view: FileView, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
   {
@@ -28,19 +30,41 @@ struct FrozenMemory {
       excluded += Self.exclusions.filter { flags.contains($0.flag) }.map {
         (mapping.addresses, $0.advice)
       }
-      guard mapping.isShared else { continue }
-      if let file = view.open(mapping.path) {
-        named.append((mapping, file.status.inode, flags.contains("mw")))
-        continue
+      if mapping.isShared {
+        try add(shared: mapping, mayWrite: flags.contains("mw"), isSwapped: isSwapped, in: view)
+      } else if mapping.inode != 0, seen.insert(mapping.path).inserted,
+        let file = view.open(mapping.path)
+      {
+        backing.append((file, file.status))
       }
-      try SnapshotObstacle.unless(!isSwapped, "shared memory is swapped out")
+    }
+    // A JIT compiler maps its code twice, once for writing.
+    let (all, writable): ([Mapping], [Mapping]) = (nameless, nameless.filter(\.isWritable))
+    nameless = writable.filter { seen.insert($0.identity).inserted }
+    try SnapshotObstacle.unless(
+      all.allSatisfy { seen.contains($0.identity) }, "shared memory is write-protected")
+  }
+
+  private mutating func add(
+    shared mapping: Mapping, mayWrite: Bool, isSwapped: Bool, in view: FileView
+  ) throws(SnapshotObstacle) {
+    if let file = view.open(mapping.path) {
+      return named.append((mapping, file.status.inode, mayWrite))
+    }
+    try SnapshotObstacle.unless(!isSwapped, "shared memory is swapped out")
+    try SnapshotObstacle.unless(
+      mapping.addresses.count <= Injector.scratchSize * Self.page,
+      "a process maps over 1 GiB of shared memory")
+    if mayWrite { nameless.append(mapping) }
+  }
+
+  /// A write to a file shows through its private mappings, and a truncation destroys their pages.
+  func requireUnchangedFiles() throws(SnapshotObstacle) {
+    for (file, old) in backing {
+      let new: timespec = file.status.st_mtim
       try SnapshotObstacle.unless(
-        !mapping.path.hasPrefix("/[aio]")
-          && mapping.addresses.count <= Injector.scratchSize * Self.page,
-        "a process maps \(mapping.addresses.count >> 20) MiB of \(mapping.path)")
-      let key: String =
-        "\(mapping.device) \(mapping.inode) \(mapping.offset) \(mapping.addresses.count) \(mapping.path)"
-      if mapping.isWritable, seen.insert(key).inserted { nameless.append(mapping) }
+        (new.tv_sec, new.tv_nsec) == (old.st_mtim.tv_sec, old.st_mtim.tv_nsec),
+        "a run has changed a file that is mapped privately")
     }
   }
 
@@ -91,5 +115,10 @@ struct FrozenMemory {
       try inject(.advise, addresses.lowerBound, addresses.count, advice)
     }
   }
+}
+
+extension Mapping {
+  /// Equal for mappings of the same pages.
+  fileprivate var identity: String { "\(device) \(inode) \(offset) \(addresses.count) \(path)" }
 }
 #endif

@@ -20,6 +20,10 @@ final class FrozenProcess {
   private var deathSignal: Int32 = 0
   private var sharedObjects: [Int32] = []
 
+  /// The System V segments that it restores, and for the first process all that there are.
+  var segmentCount: Int { memory.segments.count }
+  var segmentsOfNode: Int { Int(sharedObjects.last ?? 0) }
+
   /// Changes nothing yet.
   init(_ process: TracedProcess, of kernel: SimulatedKernel, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
@@ -79,9 +83,10 @@ final class FrozenProcess {
   /// Makes a fork in a process group, zero for its own, which waits untraced until a branch adopts it.
   func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
     reapForks()
+    try memory.requireUnchangedFiles()
     try SnapshotObstacle.unless(
       try surveySharedObjects() == sharedObjects, "a run has changed System V segments")
-    let child: Injector = try inject.clone(flags: 0)
+    let child: Injector = try inject.clone(flags: Int(SIGCHLD))
     try child(.control, Self.setDeathSignal, Int(SIGKILL))
     try child(.setGroup, 0, Int(group))
     child.prepare(.pause, [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
