@@ -122,6 +122,9 @@
   {"servers/patroni/failover.json5", (const unsigned char[]){
 #embed "../../examples/servers/patroni/failover.json5" suffix(,)
   0}},
+  {"servers/patroni/lost-settings.json5", (const unsigned char[]){
+#embed "../../examples/servers/patroni/lost-settings.json5" suffix(,)
+  0}},
   {"servers/patroni/patroni.yml", (const unsigned char[]){
 #embed "../../examples/servers/patroni/patroni.yml" suffix(,)
   0}},

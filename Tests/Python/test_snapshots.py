@@ -44,6 +44,23 @@ for file in files:
     assert os.read(file, 2 << 20) == bytes(1 << 20) + b"end"
     os.pwrite(file, b"x" * (2 << 20), 0)
 os.sync()
+""", "free space": """
+for name in range(40): Path(str(name)).write_text("x")
+free = os.statvfs(".").f_bfree
+for name in range(20): os.unlink(str(name))
+os.sync()
+snapshot()
+assert os.statvfs(".").f_bfree == free + 20
+for name in range(20, 40): os.unlink(str(name))
+os.sync()
+""", "memory map": """
+def grow():
+    pages = mmap.mmap(-1, 1 << 24, mmap.MAP_PRIVATE, 7); pages[0] = 1
+    return pages
+first = grow()
+snapshot()
+second = grow()
+assert Path("/proc/self/maps").read_text().count("rwxp") == 1
 """, "memory": """
 shared, wiped, hidden = mmap.mmap(-1, 1 << 24), *(mmap.mmap(-1, 4096, mmap.MAP_PRIVATE) for _ in "ab")
 wiped.madvise(18); hidden.madvise(mmap.MADV_DONTFORK)

@@ -133,7 +133,7 @@ final class NodeDisk {
   }
 
   /// No call shows the last close of a file, so this is found out when the room matters.
-  private func releaseOrphans() {
+  func releaseOrphans() {
     guard !orphans.isEmpty else { return }
     let held: Set<Int> = heldOrphans()
     for (inode, file) in orphans where !held.contains(file.number) { release(inode) }

@@ -39,7 +39,7 @@ struct MemoryMap {
   init(of process: TracedProcess, in tree: ProcTree) {
     (self.tree, program) = (tree, FileTree.link(at: "/proc/\(process.identifier)/exe"))
     var left: Int = tree.host.plan.limits.memory << 20
-    for mapping in ProcessFile("maps", of: process.identifier).mappings(onlyShared: false) {
+    for mapping in Self.mappings(of: process) {
       let isStack: Bool =
         mapping.path.isEmpty
         && parts.last.map {
@@ -51,6 +51,18 @@ struct MemoryMap {
       let resident: Int = min(mapping.addresses.count, bound, left)
       parts.append((mapping, resident))
       left -= resident
+    }
+  }
+
+  /// Like neighbours are joined: whether the real kernel does that depends on its version, and on earlier forks.
+  private static func mappings(of process: TracedProcess) -> [Mapping] {
+    ProcessFile("maps", of: process.identifier).mappings(onlyShared: false).reduce(into: []) {
+      all, next in
+      guard let last = all.last, last.addresses.upperBound == next.addresses.lowerBound,
+        next.inode == 0, !next.isShared,
+        last.path == next.path, last.permissions == next.permissions
+      else { return all.append(next) }
+      all[all.count - 1].addresses = last.addresses.lowerBound..<next.addresses.upperBound
     }
   }
 

@@ -1,7 +1,7 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// A frozen cluster with its tape. It answers a request in a fork of this process, one at a time.
+/// A frozen cluster with its tape, which answers a request in a fork of this process, one at a time.
 final class Snapshot {
   let tape: HostTape
   /// How many snapshots of the same run lie before it.

@@ -1,6 +1,6 @@
 import OrreryPlatform
 
-/// Why a cluster cannot be copied or restored. It is never the programs' fault: the run is made from the start.
+/// Why a cluster cannot be copied or restored; no program is to blame, and the run is made from the start.
 struct SnapshotObstacle: Error, Codable {
   /// A clause.
   let reason: String

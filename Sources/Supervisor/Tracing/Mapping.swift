@@ -3,7 +3,7 @@ import OrreryPlatform
 
 /// A line of `/proc/PID/maps`.
 struct Mapping {
-  let addresses: Range<Int>
+  var addresses: Range<Int>
   /// Such as `rw-p`.
   let permissions: String
   /// Where it begins in its file.

@@ -78,7 +78,7 @@ extension CallTable {
           default: UserCalls($0).control($0[0], value: $0[1])
           }
         },
-        onlyWith: (argument: 0, bits: 8 | UInt32(MachineCalls.getName)),
+        onlyWith: (argument: 0, bits: 1 | 2 | 8 | 32 | UInt32(MachineCalls.getName)),
         note:
           "It is native, but `PR_SET_KEEPCAPS` is noted, and `PR_GET_NAME` gives a name that was written to `comm`."
       ),

@@ -1,7 +1,7 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// An open file description. Each branch gets a new one, so its last close, its locks and its offset are its own.
+/// An open file description; each branch gets a new one, so its last close, its locks and its offset are its own.
 final class FrozenFile {
   enum Kind {
     /// It has no state but its flags: a device, or the placeholder of a simulated socket.

@@ -47,6 +47,8 @@ final class FrozenHost {
 
   /// From here on only branches can run.
   func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
+    // A file that a branch makes again may get the inode of an orphan that is gone.
+    host.disk.releaseOrphans()
     for process in processes { try process.freeze(within: &budget) }
     try SnapshotObstacle.unless(
       processes.map(\.segmentCount).reduce(0, +) >= processes.first?.segmentsOfNode ?? 0,
