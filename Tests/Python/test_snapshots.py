@@ -187,6 +187,18 @@ def test_a_wrong_branch_is_neither_a_finding_nor_a_pass(lab, condition, code):
     assert "differed when it ran from a snapshot" in fuzz(lab, "--runs 4 --no-story", code)
 
 
+def test_a_preempted_process_is_restored_where_it_spins(lab):
+    scenario(lab, """
+pages = mmap.mmap(-1, 4); lock = ctypes.byref(ctypes.c_int.from_buffer(pages))
+libc.pthread_spin_init(lock, 1); libc.pthread_spin_lock(lock)
+child(lambda: libc.pthread_spin_lock(lock)); time.sleep(0.01)
+snapshot()
+libc.pthread_spin_unlock(lock)
+assert os.wait()[1] == 0
+""")
+    assert fuzz(lab).count("snapshot 0 restored") == 4
+
+
 def test_a_snapshot_hides_no_memory_from_the_limit(lab):
     scenario(lab, "early = b'a' * (40 << 20); snapshot(); late = b'a' * (28 << 20)")
     assert "node-within-limits" in lab.orrery(

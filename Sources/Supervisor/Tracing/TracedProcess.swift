@@ -35,6 +35,8 @@ final class TracedProcess {
   var nextDraw: Int64 = 0
   /// How often it has called `nanosleep` with no other call between.
   var sleepsInRow: Int = 0
+  /// The registers at its last trapped call, which lead to a `syscall` instruction.
+  var lastCall: Registers?
   var isReaped: Bool = false
   /// When something other than a timeout last ended a wait of it for a descriptor or a child.
   var lastInput: Int64?
@@ -49,7 +51,7 @@ final class TracedProcess {
     (session, group) = (parent?.session ?? Int(virtual), parent?.group ?? Int(virtual))
     credentials = parent?.credentials
     (clockAddress, code) = (parent?.clockAddress, parent?.code ?? [])
-    nextDraw = parent?.nextDraw ?? 0
+    (nextDraw, lastCall) = (parent?.nextDraw ?? 0, parent?.lastCall)
     files = parent?.files.inherited ?? DescriptorTable()
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
@@ -74,7 +76,7 @@ final class TracedProcess {
     files.close(where: closed.contains)
     timers.forgetImage()
     credentials?.noteExec()
-    hasExecuted = true
+    (hasExecuted, lastCall) = (true, nil)
   }
 
   /// Our own descriptor for one of the process's open files.

@@ -175,7 +175,7 @@ final class Tracer {
   /// Looks at a trapped call; returns whether the turn goes on.
   private func trap(_ thread: TracedThread) -> Bool {
     thread.transferRegisters(.getRegisters)
-    thread.restart = nil
+    (thread.restart, thread.process.lastCall) = (nil, thread.registers)
     let row: SystemCall = CallTable.row(of: thread.registers.call)
     guard !calls.isNative(row, for: thread) else { return goOn(thread, after: .goesOn) }
     let (call, context) = (TracedThread.Call(row: row), CallContext(thread: thread, kernel: kernel))

@@ -29,13 +29,13 @@ final class FrozenProcess {
     throws(SnapshotObstacle)
   {
     let threads: [TracedThread] = kernel.table.threads.filter { $0.process === process }
-    guard let caller = threads.first(where: { $0.call != nil }), threads.allSatisfy(\.isAtRest)
+    guard let base = process.lastCall, threads.allSatisfy(\.isAtRest)
     else {
-      throw SnapshotObstacle("a thread is in the middle of a fork, an exec or a computation")
+      throw SnapshotObstacle("a thread is in the middle of a fork or an exec")
     }
     (self.process, self.kernel) = (process, kernel)
-    inject = Injector(thread: TracedThread(process.identifier, of: process), base: caller.registers)
-    let path: String = kernel.view.whole("", for: caller)
+    inject = Injector(thread: TracedThread(process.identifier, of: process), base: base)
+    let path: String = kernel.view.whole("", for: inject.thread)
     directory = (path, kernel.view.open(path)?.status.inode)
     memory = try FrozenMemory(of: process, in: kernel.view, besides: &seen)
   }
