@@ -92,6 +92,15 @@ assert poller.poll(0) == [(first, 1), (second, 1)]
 os.eventfd_write(idle, 1)
 assert poller.poll(0) == [(idle, 1)]
 poller.unregister(idle)
+""", "one-shot": """
+poller, (reader, writer) = select.epoll(), os.pipe()
+for file in [reader, os.eventfd(1)]: poller.register(file, select.EPOLLIN | select.EPOLLONESHOT)
+os.write(writer, b"x"); poller.poll(0); os.read(reader, 1)
+snapshot()
+os.close(writer)
+assert poller.poll(0) == []
+poller.modify(reader, select.EPOLLIN)
+assert poller.poll(0) == [(reader, select.EPOLLHUP)]
 """, "locks": """
 Path("f").write_text("0123")
 def blocked(lock, *part):
@@ -173,7 +182,6 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),
     ("Path('f').write_text('a'); pages = mmap.mmap(os.open('f', 0), 1, mmap.MAP_PRIVATE); snapshot(); open('f', 'w')",
      "a run has changed a file that is mapped privately"),
-    ("e = select.epoll(); e.register(os.eventfd(1), 1 | select.EPOLLONESHOT); e.poll(); snapshot()", "epoll has"),
 ])
 def test_a_state_that_cannot_be_copied_runs_from_the_start(lab, program, reason):
     scenario(lab, program)

@@ -16,8 +16,7 @@ struct FrozenEpoll {
         let data = UInt64(words[4], radix: 16), let file = try? process.copy(of: number),
         words[6] == "ino:" + String(file.status.st_ino, radix: 16)
       else { throw SnapshotObstacle("epoll watches a descriptor that was closed") }
-      // `epoll_ctl` would arm it for errors and hang-ups.
-      try SnapshotObstacle.unless(mask & 0xffff != 0, "epoll has a disarmed one-shot interest")
+
       quiet.append(
         (
           Int(number),
@@ -44,9 +43,27 @@ struct FrozenEpoll {
         try inject(.controlEpoll, Int(own), Int(Linux.addInterest), number, inject.lend([event]))
       }
     }
-    try add(quiet)
+    // A one-shot interest that has fired must fire again, or it would be armed for errors and hang-ups.
+    for (number, var event) in quiet where event.mask & 0xffff == 0 {
+      event.mask |= UInt32(POLLIN | POLLOUT)
+      try add([(number, event)])
+      try fire(
+        SnapshotObstacle.need(try? inject.thread.process.copy(of: Int32(number)), "pidfd_getfd"),
+        in: instance)
+    }
+    try add(quiet.filter { $0.event.mask & 0xffff != 0 })
     _ = takeEvents(of: instance)
     try add(ready)
+  }
+
+  /// Most files are writable; an empty pipe gets a byte for a moment.
+  private func fire(_ file: Descriptor, in instance: Descriptor) throws(SnapshotObstacle) {
+    guard takeEvents(of: instance).isEmpty else { return }
+    var byte: UInt8 = 0
+    guard let pipe = Descriptor.open("/proc/self/fd/\(file.number)", flags: O_RDWR | O_NONBLOCK),
+      write(pipe.number, &byte, 1) == 1, takeEvents(of: instance).count == 1,
+      read(pipe.number, &byte, 1) == 1
+    else { throw SnapshotObstacle("a one-shot interest of epoll cannot be disarmed") }
   }
 
   private func takeEvents(of instance: Descriptor) -> [EpollEvent] {
