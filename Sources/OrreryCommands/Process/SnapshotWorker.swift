@@ -1,6 +1,5 @@
 import Determinism
 import Exploration
-import Foundation
 import OrreryPlatform
 import Reporting
 import Simulation

@@ -62,6 +62,9 @@ enum Transfer {
   func bytes(
     in thread: TracedThread, from start: Int = 0, atMost limit: Int = 1 << 24
   ) -> (bytes: [UInt8], hasMore: Bool)? {
+    if case .buffer(let buffer) = self, start == 0, buffer.length > 0, buffer.length <= limit {
+      return thread.read(buffer.length, at: buffer.base).map { ($0, false) }
+    }
     guard let buffers = buffers(in: thread) else { return nil }
     var (bytes, toSkip, hasMore): ([UInt8], Int, Bool) = ([], start, false)
     for buffer in buffers {

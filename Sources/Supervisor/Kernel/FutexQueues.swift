@@ -63,7 +63,8 @@ final class FutexQueues {
           ?? false
       if isSame { queue.append((waiter.ticket, thread)) }
     }
-    return queue.sorted { $0.ticket < $1.ticket }.map(\.thread)
+    if queue.count > 1 { queue.sort { $0.ticket < $1.ticket } }
+    return queue.map(\.thread)
   }
 
   private func sharedPlace(

@@ -1,6 +1,5 @@
 #if os(Linux) && arch(x86_64)
 import CSupervisor
-import Foundation
 import OrreryPlatform
 
 /// The socket between a snapshot's process and one fork of it.

@@ -15,7 +15,7 @@ final class HostTape {
     self.hosts = hosts
   }
 
-  func append(_ hash: Int, _ result: Any) {
+  func append(_ result: Any, for hash: Int) {
     calls.append((hash, result))
     if calls.count == Self.mostCalls { isComplete = false }
   }

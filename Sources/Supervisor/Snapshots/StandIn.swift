@@ -23,7 +23,7 @@ struct StandIn {
       inject.thread.signalMask = ~(1 << (signal - 1))
       kill(identifier, signal)
     }
-    inject.prepare(.exitProcess, [Int(status >> 8 & 0xff)])
+    inject.prepare(.exitProcess, with: [Int(status >> 8 & 0xff)])
     inject.thread.trace(.resume)
     while Reaper.report(of: identifier)?.isStop == true {
       inject.thread.trace(.resume, data: Int(signal))

@@ -73,7 +73,7 @@ package final class TapeHead {
     if Result.self == [ControlCall].self, (result as? [ControlCall])?.isEmpty == false {
       tape.isComplete = false
     }
-    if tape.isComplete { tape.append(hash, result) }
+    if tape.isComplete { tape.append(result, for: hash) }
     return result
   }
 

@@ -59,7 +59,7 @@ final class FrozenProcess {
   private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
     func field(_ place: Int, of call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int32
     {
-      try inject.attempt(call, arguments + [inject.scratch]) < 0
+      try inject.attempt(call, with: arguments + [inject.scratch]) < 0
         ? 0 : inject.results(place + 1)[place]
     }
     let (status, queueTotals, segmentTotals, semaphoreTotals) = (2, 12, 14, 19)
@@ -89,7 +89,7 @@ final class FrozenProcess {
     let child: Injector = try inject.clone(flags: Int(SIGCHLD))
     try child(.control, Self.setDeathSignal, Int(SIGKILL))
     try child(.setGroup, 0, Int(group))
-    child.prepare(.pause, [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
+    child.prepare(.pause, with: [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
     child.thread.trace(.detach)
     return child.thread.identifier
   }

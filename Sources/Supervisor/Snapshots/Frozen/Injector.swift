@@ -18,7 +18,7 @@ struct Injector {
 
   @discardableResult
   func callAsFunction(_ call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int {
-    let result: Int = try attempt(call, arguments)
+    let result: Int = try attempt(call, with: arguments)
     guard result >= 0 else {
       throw SnapshotObstacle("system call \(call.rawValue)", code: Int32(-result))
     }
@@ -26,8 +26,8 @@ struct Injector {
   }
 
   /// The result, or a negated errno.
-  func attempt(_ call: Kernel, _ arguments: [Int]) throws(SnapshotObstacle) -> Int {
-    prepare(call, arguments)
+  func attempt(_ call: Kernel, with arguments: [Int]) throws(SnapshotObstacle) -> Int {
+    prepare(call, with: arguments)
     var hasEntered: Bool = false
     while true {
       try SnapshotObstacle.unless(thread.trace(.resumeToCall) == 0, "a frozen process was killed")
@@ -44,7 +44,7 @@ struct Injector {
   }
 
   /// Sets the thread before a call; the one at which it may have stopped is skipped.
-  func prepare(_ call: Kernel, _ arguments: [Int]) {
+  func prepare(_ call: Kernel, with arguments: [Int]) {
     thread.registers = base
     thread.registers.call = call.rawValue
     for place in 0..<6 { thread.registers[place] = place < arguments.count ? arguments[place] : 0 }
