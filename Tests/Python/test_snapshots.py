@@ -177,6 +177,9 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a run has changed System V segments"),
     ("snapshot(); os.unlink('/etc/profile')", "a run has changed /etc/profile"),
     ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed /etc/default"),
+    ("Path('/etc/default/a').touch(); snapshot(); shutil.rmtree('/etc/default'); os.mkdir('/etc/default')",
+     "a run has changed /etc/default"),
+    ("Path('f').touch(); snapshot(); os.setxattr('f', 'user.a', b'1', os.XATTR_CREATE)", "a run has changed /f"),
     ("libc.shmget(1, 9, 0o1600); snapshot()", "no process has a System V segment attached"),
     ("pages = mmap.mmap(-1, 1, prot=mmap.PROT_READ); snapshot()", "shared memory is write-protected"),
     ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),
@@ -193,6 +196,33 @@ def test_a_wrong_branch_is_neither_a_finding_nor_a_pass(lab, condition, code):
     # set_tid_address tells the real thread ID, which is another in a branch.
     scenario(lab, f"real = libc.syscall(218, 0); snapshot(); assert libc.syscall(218, 0) {condition} real")
     assert "differed when it ran from a snapshot" in fuzz(lab, "--runs 4 --no-story", code)
+
+
+# No restore removes a POSIX message queue, so only the first branch can create this one.
+LEAK = "snapshot(); is_new = libc.mq_open(b'/q', os.O_CREAT | os.O_EXCL, 0o600, None) >= 0; "
+
+
+def test_a_leak_between_branches_is_no_pass_even_if_findings_are_accepted(lab):
+    # Seed 3 is the last of its boot, so the third branch is the first after a rewind.
+    scenario(lab, LEAK + "print(is_new)")
+    flags = "fuzz s.json5 --allow-scenario --jobs 1 --no-story --fail-on none --seeds"
+    assert "seed 0x5 differed" in lab.orrery(f"{flags} 3..6", 2)
+    scenario(lab, LEAK + "assert not is_new")
+    assert "others may be wrong" in lab.orrery(f"{flags} 0..3", 2)
+
+
+@pytest.mark.parametrize("verb", ["explain", "why --futures 5 --jobs 1"])
+def test_a_leak_between_reruns_changes_no_cause(lab, verb):
+    scenario(lab, LEAK + "assert is_new and not os.path.exists('f'); Path('f').touch()", 1, faults={"script": FAULTS})
+    fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
+                  for mode in ["on", "off"])
+    assert "differed when it ran from a snapshot" in fast and fast[fast.index("{"):] == slow[slow.index("{"):]
+
+
+def test_a_pass_says_how_few_boots_it_had(lab):
+    scenario(lab, "snapshot()")
+    assert "6 runs of s shared 2 boots" in fuzz(lab, "--runs 6 -q")
+    assert "shared" not in fuzz(lab, "--runs 1")
 
 
 def test_a_preempted_process_is_restored_where_it_spins(lab):

@@ -7,6 +7,8 @@ enum Heartbeat {
   private static let prefix: String = "orrery-progress "
   /// Says that the run begins again, and so has all of its time again.
   static let restart: String = "orrery-restart"
+  /// Says that a branch has differed from its run.
+  static let wrongBranch: String = "orrery-wrong-branch"
 
   /// Called once by the worker, and by each of its forks.
   static func start() {

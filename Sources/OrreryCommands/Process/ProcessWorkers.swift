@@ -71,6 +71,7 @@ struct ProcessWorkers: WorkerPool {
   /// processes stood still: no worker is hung because somebody closed a lid.
   private var waited: TimeInterval = 0
   private var isStopping = false
+  var noteWrongBranch: () -> Void = {}
 
   /// Creates a pool whose workers know the scenarios of some files.
   init(
@@ -187,6 +188,7 @@ struct ProcessWorkers: WorkerPool {
   private mutating func pass(_ line: String, from child: Int) {
     guard let index = workers.firstIndex(where: { $0.child == child }) else { return }
     if line == Heartbeat.restart { return workers[index].clock = nil }
+    if line == Heartbeat.wrongBranch { return noteWrongBranch() }
     if let status = Heartbeat.status(in: line) {
       // Virtual time is bounded, so a run that gets on will end; a limit of the user's choice holds all the same.
       if limits.runTimeout == nil { workers[index].clock = nil }

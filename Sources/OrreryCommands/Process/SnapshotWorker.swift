@@ -12,9 +12,25 @@ import Text
 /// A wrong branch would be silent, so findings and a sample of the rest are compared with runs from the start.
 /// Shrinking does that itself, for its result.
 final class SnapshotWorker: @unchecked Sendable {
+  /// What makes the changed runs of one seed.
+  private struct Reruns {
+    let scenario: Int
+    let seed: UInt64
+    /// The unchanged run, made from the start.
+    let whole: Outcome
+    let brancher: Brancher
+    var answers: Int = 0
+
+    func outcome(of rerun: Rerun, fromBoot: Bool = false) -> Outcome? {
+      let (text, _) = brancher.answer(
+        StableJSON.line(rerun), takesSnapshots: !rerun.isFuture && !fromBoot, fromBoot: fromBoot)
+      return StableJSON.read(text, as: Outcome.self)
+    }
+  }
+
   /// `off`, or `log` for a line about each restore.
   static let setting: String? = ProcessInfo.processInfo.environment["ORRERY_SNAPSHOTS"]
-  /// One in so many branches of a scenario is checked, from the second on, which is the first after a rewind.
+  /// One in so many branches of a scenario is checked, from the second on.
   private static let sampleInterval: Int = 50
 
   private let files: [ScenarioFile]
@@ -25,13 +41,15 @@ final class SnapshotWorker: @unchecked Sendable {
     files[question.scenario].adoptNodeNames()
     return files[question.scenario].underTest.answer(question).outcome
   }
-  /// What makes the changed runs of the seed that was asked about last.
-  private var reruns: (scenario: Int, seed: UInt64, make: (Rerun) -> Outcome?)?
-  private var branchCounts: [Int]
+  /// Those of the seed that was asked about last.
+  private var reruns: Reruns?
+  /// For each scenario, the branches until the next check.
+  private var countdowns: [Int]
+  private var lastBoot: (scenario: Int, number: UInt64)?
   private var isTrusted: Bool = true
   private var notes: [String] = []
 
-  init(_ files: [ScenarioFile]) { (self.files, branchCounts) = (files, files.map { _ in 0 }) }
+  init(_ files: [ScenarioFile]) { (self.files, countdowns) = (files, files.map { _ in 2 }) }
 
   /// Nil if snapshots are of no use for it.
   func answer(_ question: Question) -> Answer? {
@@ -45,13 +63,14 @@ final class SnapshotWorker: @unchecked Sendable {
       return StableJSON.read(text, as: Outcome.self).map(Answer.outcome) ?? .refused
     case .ablation(let since):
       let record: RunRecord = file.experiment.run(seed: question.seed)
-      let experiment: Experiment = rerunning(question, like: record.outcome)
-      return .ablation(
-        record.outcome.finding.map { Ablation(of: $0, in: record, of: experiment, since: since) })
+      return rerunning(question, like: record.outcome) { experiment in
+        .ablation(
+          record.outcome.finding.map { Ablation(of: $0, in: record, of: experiment, since: since) })
+      }
     case .futures(let turn, let finding):
-      let experiment: Experiment = rerunning(
-        question, like: file.experiment.run(seed: question.seed).outcome)
-      return .count(experiment.count(of: finding, from: turn))
+      return rerunning(question, like: file.experiment.run(seed: question.seed).outcome) {
+        .count($0.count(of: finding, from: turn))
+      }
     default: return nil
     }
   }
@@ -59,10 +78,7 @@ final class SnapshotWorker: @unchecked Sendable {
   private func checkedOutcome(of question: Question) -> Outcome? {
     let (text, isBranch) = runs.answer(StableJSON.line(question), takesSnapshots: false)
     guard let outcome = StableJSON.read(text, as: Outcome.self) else { return nil }
-    guard isBranch else { return outcome }
-    branchCounts[question.scenario] += 1
-    guard outcome.finding != nil || branchCounts[question.scenario] % Self.sampleInterval == 2
-    else { return outcome }
+    guard isBranch, isSampled(question) || outcome.finding != nil else { return outcome }
     StandardError.writeVerbatim(Heartbeat.restart + "\n")
     let whole: Outcome = files[question.scenario].experiment.run(seed: question.seed).outcome
     // Real resources are measured, so the same limit may be exceeded at another event.
@@ -73,37 +89,59 @@ final class SnapshotWorker: @unchecked Sendable {
     return Outcome(unfinishedIn: whole.scenario, seed: whole.seed, because: Outcome.wrongBranch)
   }
 
+  /// A check that is due waits one branch for a rewind, since the first branch of a boot inherits nothing.
+  private func isSampled(_ question: Question) -> Bool {
+    let scenario: Int = question.scenario
+    let boot: (Int, UInt64) = (scenario, question.seed / files[scenario].experiment.runsPerBoot)
+    let isRewound: Bool = lastBoot.map { $0 == boot } ?? false
+    lastBoot = boot
+    countdowns[scenario] -= 1
+    guard countdowns[scenario] < (isRewound ? 1 : 0) else { return false }
+    countdowns[scenario] = Self.sampleInterval
+    return true
+  }
+
   private func agrees(_ branch: Outcome?, with whole: Outcome) -> Bool {
     if ReplayObstacle(between: whole, and: branch) != nil {
       isTrusted = false
+      StandardError.writeVerbatim("\(Heartbeat.wrongBranch)\n\(Heartbeat.restart)\n")
       note("seed \(RunReport.seedText(whole.seed)) differed when it ran from a snapshot")
     }
     return isTrusted
   }
 
-  /// The experiment whose reruns are branches, if the unchanged run keeps its digest through all of its snapshots.
-  private func rerunning(_ question: Question, like whole: @autoclosure () -> Outcome) -> Experiment
-  {
-    var experiment: Experiment = files[question.scenario].experiment
+  /// Makes the reruns of some work as branches; nil if the unchanged run does not keep its digest.
+  ///
+  /// That run goes through all of its snapshots first. After the 1st, 2nd, 4th and 8th answer, and so on, it begins
+  /// at the boot again, which shows what the branches have left behind.
+  private func rerunning(
+    _ question: Question, like whole: @autoclosure () -> Outcome, work: (Experiment) -> Answer
+  ) -> Answer? {
     if reruns?.scenario != question.scenario || reruns?.seed != question.seed {
-      guard let simulation = experiment.simulation?(question.seed).pinningNemesis(of: question.seed)
-      else {
-        return experiment
-      }
-      let brancher: Brancher = makeBrancher { [files] text in
-        files[question.scenario].adoptNodeNames()
-        return StableJSON.read(text, as: Rerun.self)?.outcome(of: question.seed, in: simulation)
-      }
-      let make = { (rerun: Rerun) -> Outcome? in
-        StableJSON.read(
-          brancher.answer(StableJSON.line(rerun), takesSnapshots: !rerun.isFuture).text,
-          as: Outcome.self)
-      }
-      guard agrees(make(Rerun()), with: whole()) else { return experiment }
-      reruns = (question.scenario, question.seed, make)
+      reruns = makeReruns(of: question, like: whole())
     }
-    experiment.rerun = { [self] in reruns?.make($0) }
-    return experiment
+    reruns?.answers += 1
+    guard let reruns else { return nil }
+    var experiment: Experiment = files[question.scenario].experiment
+    experiment.rerun = { [self] in self.reruns?.outcome(of: $0) }
+    let answer: Answer = work(experiment)
+    guard reruns.answers.nonzeroBitCount == 1 else { return answer }
+    StandardError.writeVerbatim(Heartbeat.restart + "\n")
+    return agrees(reruns.outcome(of: Rerun(), fromBoot: true), with: reruns.whole) ? answer : nil
+  }
+
+  private func makeReruns(of question: Question, like whole: Outcome) -> Reruns? {
+    let (file, seed) = (files[question.scenario], question.seed)
+    guard let simulation = file.experiment.simulation?(seed).pinningNemesis(of: seed) else {
+      return nil
+    }
+    let brancher: Brancher = makeBrancher { text in
+      file.adoptNodeNames()
+      return StableJSON.read(text, as: Rerun.self)?.outcome(of: seed, in: simulation)
+    }
+    let made: Reruns = Reruns(
+      scenario: question.scenario, seed: seed, whole: whole, brancher: brancher)
+    return agrees(made.outcome(of: Rerun()), with: whole) ? made : nil
   }
 
   private func makeBrancher(_ run: @escaping (String) -> Outcome?) -> Brancher {
@@ -135,7 +173,7 @@ final class SnapshotWorker: @unchecked Sendable {
 extension Outcome {
   /// Why a run is undecided whose branch and whose run from the start differ.
   static let wrongBranch: String =
-    "the run differed when it began at a snapshot; set runs_per_boot to 1"
+    "the run differed when it began at a snapshot; set ORRERY_SNAPSHOTS=off"
 }
 
 extension Answer {

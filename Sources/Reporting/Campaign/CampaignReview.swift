@@ -24,6 +24,8 @@ public struct CampaignReview {
   package var coverage: CoverageReport?
   /// Whether some real servers ran without `preemption`.
   package var skipsRaces: Bool = false
+  /// A sentence for each scenario whose runs shared few boots.
+  package var bootShortages: [String] = []
 
   /// Creates the review of a whole campaign without a baseline.
   public init(_ result: CampaignResult, besides checks: [SideCheck] = []) {
@@ -45,8 +47,10 @@ public struct CampaignReview {
 
   /// What a campaign without findings has not looked for.
   package var unexplored: [String] {
-    guard skipsRaces, result.groups.isEmpty else { return [] }
-    return ["races between system calls were not explored; set system.options.preemption to true"]
+    guard result.groups.isEmpty else { return [] }
+    let races: String =
+      "races between system calls were not explored; set system.options.preemption to true"
+    return (skipsRaces ? [races] : []) + bootShortages
   }
 
   /// The expected findings that did not come within their runs.

@@ -7,6 +7,7 @@ package final class Brancher {
   struct Request: Codable {
     let text: String
     let takesSnapshots: Bool
+    let beginsAtBoot: Bool
   }
 
   package struct Reply: Codable {
@@ -79,9 +80,12 @@ package final class Brancher {
 
   deinit { keepBoots(0) }
 
-  /// `takesSnapshots` asks for more of them than the one of the boot.
-  package func answer(_ text: String, takesSnapshots: Bool) -> (text: String, isBranch: Bool) {
-    let request: Request = Request(text: text, takesSnapshots: takesSnapshots)
+  /// `takesSnapshots` asks for more of them than the one of the boot, and `fromBoot` passes those over.
+  package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
+    text: String, isBranch: Bool
+  ) {
+    let request: Request = Request(
+      text: text, takesSnapshots: takesSnapshots, beginsAtBoot: fromBoot)
     for place in boots.indices {
       guard let answer = answer(request, fromBootAt: place) else { continue }
       if answer.isBranch { credit += 1 }
@@ -131,7 +135,9 @@ package final class Brancher {
     while boots.count > count { boots.removeLast().discard() }
   }
   #else
-  package func answer(_ text: String, takesSnapshots: Bool) -> (text: String, isBranch: Bool) {
+  package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
+    text: String, isBranch: Bool
+  ) {
     (work(text).text, false)
   }
   #endif

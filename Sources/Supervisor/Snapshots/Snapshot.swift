@@ -44,7 +44,7 @@ final class Snapshot {
 
   /// Tries the latest snapshot first; where the run leaves that one's tape tells which one fits.
   func answer(_ request: Brancher.Request, for brancher: Brancher) -> BranchLink.Message {
-    if let later {
+    if let later, !request.beginsAtBoot {
       later.send(.request(request))
       let message: BranchLink.Message = later.receive()
       guard case .diverged(let place) = message, place >= tape.calls.count else { return message }

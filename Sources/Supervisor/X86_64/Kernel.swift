@@ -42,6 +42,10 @@ enum Kernel: Int {
   case setPriority = 141
   case control = 157
   case getThread = 186
+  /// `lgetxattr`.
+  case getAttribute = 192
+  /// `llistxattr`.
+  case listAttributes = 195
   case tkill = 200
   case time = 201
   case setAffinity = 203

@@ -6,7 +6,7 @@ import Terminal
 /// `--coverage`: the functions that a campaign reaches, against a few runs of its scenarios without faults.
 struct CampaignCoverage {
   private static let (calm, campaign): (String, String) = ("calm", "campaign")
-  private static let calmSeeds: ClosedRange<UInt64> = 1...2
+  private static let calmBoots: ClosedRange<UInt64> = 1...2
 
   private let collector: FunctionCoverage
   private var calmRuns: Int = 0
@@ -36,7 +36,8 @@ struct CampaignCoverage {
     for file in files where file.runsServers {
       let calm: String = file.reference + (file.reference.contains("?") ? "&" : "?") + "faults={}"
       var worker = try SoleWorker(in: ProcessWorkers([context.product.scenario(calm)]))
-      for seed in Self.calmSeeds where !Interrupt.isRequested {
+      for boot in Self.calmBoots where !Interrupt.isRequested {
+        let seed: UInt64 = boot * file.experiment.runsPerBoot
         // If the time is over, the campaign says so.
         guard (try? worker.outcome(of: 0, seed: seed))?.answer != nil else { break }
         calmRuns += 1

@@ -30,7 +30,8 @@ struct CampaignShares {
     var balance: MarkBalance = MarkBalance(scenarios: files.count)
     var pilot: Campaign<ProcessWorkers> = try Campaign(
       of: files.map(\.scenario.name), seeds: seeds, runLimit: UInt64(runs), workers: jobs,
-      in: ProcessWorkers(files, interruption: .ignored))
+      in: ProcessWorkers(files, interruption: .ignored, usesSnapshots: true))
+    pilot.shareBoots(of: files.map(\.experiment))
     try pilot.run(
       isEnough: { Interrupt.isRequested || context.product.limits.isOver },
       receive: { outcome, run in balance.add(outcome.marks.map(\.name), of: run.scenario) })

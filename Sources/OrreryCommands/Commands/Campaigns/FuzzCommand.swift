@@ -11,6 +11,7 @@ struct FuzzCommand {
   private var context: CommandContext
   private let began = Date()
   private let servers: ServerFindings
+  private let boots: BootTally = BootTally()
 
   init(context: CommandContext) {
     (self.context, servers) = (context, ServerFindings(context))
@@ -80,6 +81,7 @@ struct FuzzCommand {
     var review = header.review(of: result)
     review.checks = preflight.kept.map(\.check)
     review.omissions = preflight.omissions
+    boots.amend(&review)
     review.isPart = header.part != .all
     review.baseline = baseline?.signatures
     review.failsOnKnown = FindingsPolicy(context) == .any
@@ -129,7 +131,7 @@ struct FuzzCommand {
       of: header.scenarios,
       shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
       seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: ended,
-      workers: header.jobs, in: ProcessWorkers(files, interruption: .ignored, usesSnapshots: true))
+      workers: header.jobs, in: boots.makeWorkers(for: files))
     campaign.shareBoots(of: files.map(\.experiment))
     return campaign
   }
@@ -159,6 +161,7 @@ struct FuzzCommand {
       },
       receive: { outcome, run in
         let file: ScenarioFile = files[run.scenario]
+        boots.add(run)
         if file.realTimeNotice == nil { sample.add(outcome, of: run) }
         let news = standing.addFindings(of: reruns.verifying(outcome, of: file), in: run)
         guard file.runsServers, outcome.finding != nil else { return news.forEach(announce) }
@@ -284,10 +287,5 @@ struct FuzzCommand {
     StandardError.write(
       "\(Program.name) fuzz \(names): \(header.seeds), "
         + "\(TextLayout.counted(header.jobs, noun: "job"))\n")
-    for file in files where file.experiment.runsPerBoot > 1 && !file.scenario.variations.isEmpty {
-      context.hint(
-        "\(file.scenario.name) draws from `varies` once for \(file.experiment.runsPerBoot) runs (runs_per_boot)"
-      )
-    }
   }
 }

@@ -12,6 +12,7 @@ struct FrozenFolder {
     /// As programs see it; nil for a whiteout.
     var inode: Inode?
     var contents: FrozenContents?
+    var attributes: ExtendedAttributes?
 
     var kind: mode_t { status.st_mode & S_IFMT }
   }
@@ -27,6 +28,7 @@ struct FrozenFolder {
     (self.root, self.upper) = (root, upper ?? root)
     for var entry in try walk() {
       entry.inode = FileTree.status(of: root + entry.path)?.inode
+      entry.attributes = ExtendedAttributes(at: self.upper + entry.path)
       if entry.status.isRegular, OwnerMark(of: entry.status) == nil {
         entry.contents = try FrozenContents(of: file(at: entry.path), within: &budget)
       }
@@ -65,6 +67,9 @@ struct FrozenFolder {
       let now: stat = try SnapshotObstacle.need(FileTree.status(of: upper + entry.path), "lstat")
       let (path, time) = (FileName.bytes(of: root + entry.path), entry.status.st_mtim)
       if now.st_mode != entry.status.st_mode { chmod(path, entry.status.st_mode) }
+      try SnapshotObstacle.unless(
+        ExtendedAttributes(at: upper + entry.path) == entry.attributes,
+        "a run has changed \(entry.path.dropFirst(2)) for good")
       guard (now.st_mtim.tv_sec, now.st_mtim.tv_nsec) != (time.tv_sec, time.tv_nsec) else {
         continue
       }

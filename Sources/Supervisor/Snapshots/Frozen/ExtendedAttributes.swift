@@ -1,0 +1,30 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Those of a file that a program can tell: its own, and the one by which an overlay's folder hides the lower layers.
+struct ExtendedAttributes: Equatable {
+  private var values: [[UInt8]: [UInt8]] = [:]
+
+  init(at path: String) {
+    FileName.bytes(of: path).withUnsafeBytes {
+      let path: Int = Int(bitPattern: $0.baseAddress)
+      for name in Self.answer(of: { Kernel.listAttributes(path, $0, $1) }).split(separator: 0)
+      where !name.starts(with: "user.overlay.".utf8)
+        || name.elementsEqual("user.overlay.opaque".utf8)
+      {
+        values[Array(name)] = (name + [0]).withUnsafeBytes { name in
+          Self.answer { Kernel.getAttribute(path, Int(bitPattern: name.baseAddress), $0, $1) }
+        }
+      }
+    }
+  }
+
+  /// The call takes a buffer's address and size, and without a buffer tells the size that it needs.
+  private static func answer(of call: (Int, Int) -> Int) -> [UInt8] {
+    guard case let size = call(0, 0), size > 0 else { return [] }
+    return [UInt8](unsafeUninitializedCapacity: size) { buffer, filled in
+      filled = max(0, call(Int(bitPattern: buffer.baseAddress), size))
+    }
+  }
+}
+#endif
