@@ -204,7 +204,7 @@ LEAK = "snapshot(); is_new = libc.mq_open(b'/q', os.O_CREAT | os.O_EXCL, 0o600, 
 
 def test_a_leak_between_branches_is_no_pass_even_if_findings_are_accepted(lab):
     # Seed 3 is the last of its boot, so the third branch is the first after a rewind.
-    scenario(lab, LEAK + "print(is_new)")
+    scenario(lab, LEAK + "time.sleep(is_new)")
     flags = "fuzz s.json5 --allow-scenario --jobs 1 --no-story --fail-on none --seeds"
     assert "seed 0x5 differed" in lab.orrery(f"{flags} 3..6", 2)
     scenario(lab, LEAK + "assert not is_new")
