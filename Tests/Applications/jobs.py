@@ -1,4 +1,4 @@
-"""Both ends of the workload `jobs`. The log lines tell scripts/score-applications what became of each job."""
+"""Both ends of the workload `jobs`. The log lines tell scripts/measure/application-bugs what became of each job."""
 import asyncio
 import os
 import time

@@ -30,7 +30,7 @@ enum Conformance {
   }()
 
   static let isPresent = FileManager.default.fileExists(atPath: root + "/MANIFEST.tsv")
-  /// `scripts/skipped-tests` knows this form of a reason.
+  /// `scripts/lib/skipped-tests` knows this form of a reason.
   static let absence: Comment = "../shared/conformance is missing"
 
   /// The rows whose path begins with one of these folders.

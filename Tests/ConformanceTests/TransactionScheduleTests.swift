@@ -8,7 +8,7 @@ import SystemKit
 import Testing
 import Text
 
-/// Fixed interleavings; `scripts/try-postgres` records the outcomes in `schedules.txt` from PostgreSQL.
+/// Fixed interleavings; `scripts/checks/isolation-against-postgres` records PostgreSQL's outcomes in `schedules.txt`.
 @Suite struct TransactionScheduleTests {
   private struct Entry {
     let title: String

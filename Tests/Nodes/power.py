@@ -1,7 +1,7 @@
 """What a power loss leaves of short sequences of file calls.
 
 Each sequence states the files that differ from the page cache on a real ext4 whose power fails right afterwards.
-`scripts/compare-ext4` checks these statements against an image, and a test checks the simulated disk against them.
+`scripts/checks/disk-against-ext4` checks these statements on an image, and a test checks them on the simulated disk.
 As a server, node N repeats the Nth sequence at each start, and logs what the last power loss has left of it.
 """
 import ctypes

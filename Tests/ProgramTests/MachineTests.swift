@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// `scripts/machine-can` decides which tests run, so Orrery must not think otherwise of a machine.
+/// `scripts/lib/machine-can` decides which tests run, so Orrery must not think otherwise of a machine.
 @Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: Workbench.python)))
 struct MachineTests {
   /// Asks both, behind a command that may take something away from the machine.

@@ -1,4 +1,4 @@
-"""Runs pytest on small projects; the wheel must be installed, as by scripts/try-package."""
+"""Runs pytest on small projects; the wheel must be installed, as by scripts/checks/built-packages."""
 import os
 import re
 import shlex

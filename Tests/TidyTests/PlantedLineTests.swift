@@ -12,7 +12,7 @@ struct PlantedLineTests {
   }
 
   private static let all = Repository.files(
-    below: "scripts/planted-lines", ending: ".txt"
+    below: "scripts/measure/planted-lines", ending: ".txt"
   ).flatMap { list in
     var file = ""
     var lines: [PlantedLine] = []

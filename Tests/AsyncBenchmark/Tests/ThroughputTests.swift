@@ -1,7 +1,7 @@
 import Foundation
 import OrreryConcurrency
 
-/// Prints jobs per CPU second, and the cost of a run relative to the stock runtime; see `scripts/bench-async`.
+/// Prints jobs per CPU second, and the cost of a run relative to the stock runtime; see `scripts/measure/async-speed`.
 @Suite(.serialized)
 struct ThroughputTests {
   actor Counter {

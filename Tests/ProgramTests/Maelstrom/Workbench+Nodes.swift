@@ -5,7 +5,7 @@ import Testing
 extension Workbench {
   static let python = "/usr/bin/python3"
   static let nodes = repository.appending(path: "Tests/Nodes")
-  static let machineCan = repository.appending(path: "scripts/machine-can").path
+  static let machineCan = repository.appending(path: "scripts/lib/machine-can").path
   static let canSupervise = can("supervise")
 
   /// Asks the kernel, not the code under test; only a plain "no" switches tests off.

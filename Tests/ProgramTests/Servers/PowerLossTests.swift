@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// The simulated disk against what `power.py` states about ext4, which `scripts/compare-ext4` checks on an image.
+/// The simulated disk against what `power.py` states about ext4, which `scripts/checks/disk-against-ext4` checks.
 @Suite(.enabled(if: Workbench.canHost)) struct PowerLossTests {
   @Test func `a power loss can take what it takes on ext4, and nothing that ext4 keeps`() throws {
     let bench = try Workbench.withNodes()

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// The scenarios of each release are read, and a sample runs; `scripts/compatibility` runs all.
+/// The scenarios of each release are read, and a sample runs; `scripts/checks/released-runs` runs all.
 @Suite struct ReleasedScenarioTests {
   @Test(arguments: [
     (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
