@@ -25,7 +25,8 @@ void writes(void) {
   join_all();
   SEE(sync_file_range, file, 0, 0, 2), SEE(ioctl, file, 0x40049409, file);
   SEE(ftruncate, file, 7000), SEE(truncate, "data", 7500), SEE(ftruncate, file, -1), SEE(truncate, "absent", 0);
-  SEE(ftruncate, file, 1L << 31), SEE(fallocate, file, 0, 7000, 1000), SEE(fallocate, file, 1, 0, 99999);
+  SEE(ftruncate, file, 1L << 31), SEE(ftruncate, file, 7500);
+  SEE(fallocate, file, 0, 7000, 1000), SEE(fallocate, file, 1, 0, 99999);
   SEE(fallocate, file, 3, 0, 10), SEE(fallocate, file, 0, 0, 0);
   long synced = SEE(open, "data", O_WRONLY | O_DSYNC | O_DIRECT), appending = SEE(open, "data", O_RDWR | O_APPEND);
   SEE(write, synced, "sync", 4), SEE(pwrite64, synced, "hronous", 7, 4), SEE(lseek, synced, 0, SEEK_CUR);
