@@ -30,16 +30,17 @@
 
       func write(_ bytes: [UInt8], to name: String, at start: Int = 0) throws -> Int {
         let (file, copy) = try make(name)
-        let range = disk.prepare(file, toWrite: start..<start + bytes.count, through: copy)
-        copy.put(Array(bytes.prefix(range.count)), at: start)
-        file.noteWritten(range)
-        return range.count
+        guard
+          let change = disk.beginWrite(to: file, range: start..<start + bytes.count, through: copy)
+        else { return 0 }
+        change.finish(pwrite(copy.number, bytes, change.range.count, start))
+        return change.range.count
       }
 
       func resize(_ name: String, to size: Int) throws {
         let (file, copy) = try make(name)
-        #expect(disk.prepare(file, toResize: size, through: copy))
-        ftruncate(copy.number, size)
+        let change = try #require(disk.beginResize(of: file, to: size, through: copy))
+        change.finish(Int(ftruncate(copy.number, size)))
       }
 
       @discardableResult
@@ -60,13 +61,13 @@
           #expect(disk.beginSync(of: .directory)() == 0)
           names = [now]
         case 1 where name != other:
-          let (isReplacing, finish) = (disk.has(other), disk.prepareRemoval(of: other))
-          finish(rename("\(disk.root)/\(name)", "\(disk.root)/\(other)") == 0)
-          disk.noteRenamed(name, to: other, isReplacing: isReplacing)
+          let change = disk.beginRename(of: name, to: other)
+          change.finish(Int(rename("\(disk.root)/\(name)", "\(disk.root)/\(other)")))
           (now[other], now[name]) = (number, nil)
           names.append(now)
         case 2:
-          disk.prepareRemoval(of: name)(unlink("\(disk.root)/\(name)") == 0)
+          let change = disk.beginRemoval(of: name)
+          change.finish(Int(unlink("\(disk.root)/\(name)")))
           now[name] = nil
           names.append(now)
         default: try change(name, of: &histories[number], by: draw, step: step)

@@ -2,11 +2,12 @@
 import ctypes
 import mmap
 import os
+import resource
 import socket
 import stat
 import struct
 
-from probing import AT_FDCWD, NUMBERS, attempt, call, probe, report, room, vectors
+from probing import AT_FDCWD, NUMBERS, attempt, call, in_child, probe, report, room, vectors
 
 NUMBERS.update(mprotect=10, msync=26, mknod=133, mknodat=259, pkey_mprotect=329)
 
@@ -191,6 +192,48 @@ def calls_that_a_kernel_may_lack():
         call("statx", AT_FDCWD, b"absent", 0, 0, room()) in ("ENOENT", "ENOSYS"),
         call("openat2", AT_FDCWD, b"absent", bytes(24), 24) in ("ENOENT", "ENOSYS"),
         call("io_setup", 0, room()) in ("EINVAL", "ENOSYS")]
+
+
+@probe
+def vectors_without_an_offset():
+    server = socket.create_server(("127.0.0.1", 0))
+    client, buffer = socket.create_connection(server.getsockname()), bytearray(9)
+    peer = server.accept()[0]
+    seen = [os.pwritev(client.fileno(), [b"ab", b"c"], -1, os.RWF_DSYNC), os.preadv(peer.fileno(), [buffer], -1)]
+    return seen + [buffer, attempt(os.preadv, peer.fileno(), [buffer], 0)]
+
+
+def some_names(directory):
+    buffer = room("96x")
+    count = call("getdents64", directory, buffer, 96)
+    return [buffer[start + 19:start + 24].split(b"\0")[0] for start in range(0, count, 24)]
+
+
+@probe
+def shared_position_of_a_listing():
+    first = folder("position")
+    for name in range(20):
+        make(f"position/{name}")
+    names = some_names(first) + some_names(os.dup(first))
+    place = os.lseek(first, 0, os.SEEK_CUR)
+    of_child = in_child(lambda: some_names(first))
+    names += sum(iter(lambda: some_names(first), []), [])
+    os.lseek(first, place, os.SEEK_SET)
+    return len(names), len(set(names)), repr(some_names(first)).encode() == of_child
+
+
+@probe
+def limit_of_file_size():
+    def work():
+        source, seen = make("unlimited", b"x" * 20), []
+        resource.setrlimit(resource.RLIMIT_FSIZE, (10, 10))
+        for flags in (0, os.O_DSYNC):
+            file = make(f"limited{flags}", flags=os.O_RDWR | flags)
+            seen += [os.write(file, b"x" * 20), attempt(os.write, file, b"x"), attempt(os.ftruncate, file, 11)]
+            seen += [call("fallocate", file, 0, 0, 11), attempt(os.sendfile, file, source, 0, 5)]
+            seen += [os.fstat(file).st_size]
+        return seen
+    return in_child(work)
 
 
 report()

@@ -4,9 +4,11 @@ Each sequence states the files that differ from the page cache on a real ext4 wh
 `scripts/checks/disk-against-ext4` checks these statements on an image, and a test checks them on the simulated disk.
 As a server, node N repeats the Nth sequence at each start, and logs what the last power loss has left of it.
 """
+import contextlib
 import ctypes
 import mmap
 import os
+import resource
 import sys
 import time
 
@@ -208,6 +210,20 @@ def store_after_mremap_and_asynchronous_msync():
     start = libc.mremap(ctypes.c_void_p(address(mmap.PROT_READ | mmap.PROT_WRITE, 1)), PAGE, 3 * PAGE, 1)
     ctypes.memmove(start + 2 * PAGE, b"n", 1)
     libc.msync(ctypes.c_void_p(start), 3 * PAGE, 1)
+
+
+@loses()
+def refused_and_short_changes():
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (2 * PAGE, limits[1]))
+    put("short", b"n" * 4 * PAGE, os.fsync)
+    for name in ("short", "cur"):
+        with contextlib.suppress(OSError):
+            os.truncate(name, 5 * PAGE)
+        with contextlib.suppress(OSError):
+            overwrite(name, page=6)
+    resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    commit()
 
 
 def files():

@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 
-from probing import AT_FDCWD, attempt, call, libc, probe, report, room
+from probing import AT_FDCWD, attempt, call, libc, probe, report, room, vectors
 
 ACCESS, FACCESSAT, FACCESSAT2, PRCTL, IOPRIO_SET, IOPRIO_GET = 21, 269, 439, 157, 251, 252
 
@@ -229,6 +229,21 @@ def affinity_of_threads():
     thread.join()
     seen += [os.sched_getaffinity(0) == allowed, attempt(os.sched_setaffinity, 0, [])]
     return seen + [attempt(os.sched_getaffinity, 99999999), attempt(os.sched_setaffinity, 99999999, one)]
+
+
+@probe
+def every_way_to_read_proc():
+    file, buffer, (reading, writing) = os.open("/proc/uptime", os.O_RDONLY), room("64x"), os.pipe()
+    seen = []
+    for number, offset in [(295, 0), (327, 0), (327, -1), (19, 0)]:
+        last = float(os.pread(file, 64, 0).split()[0])
+        time.sleep(0.05)
+        os.lseek(file, 0, os.SEEK_SET)
+        call(number, file, vectors(buffer), 1, offset, 0, 0)
+        seen.append(float(buffer.raw.split()[0]) > last)
+    time.sleep(0.1)
+    os.sendfile(writing, file, 0, 64)
+    return seen + [float(os.read(reading, 64).split()[0]) > last + 0.12]
 
 
 report()

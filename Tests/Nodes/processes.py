@@ -131,5 +131,27 @@ def interval_timers():
     return seen
 
 
+@probe
+def children_with_other_exit_signals():
+    own, seen = os.getpid(), []
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR2])
+    for number, options in [(0, 1 << 30), (signal.SIGUSR2, -1 << 31)]:
+        reading, writing = os.pipe()
+        if (child := call("clone", number, 0, 0, 0, 0)) == 0:
+            os.read(reading, 1)
+            os._exit(7 if os.getppid() == own != os.getpid() else 9)
+        seen.append(attempt(os.waitpid, child, 0))
+        os.write(writing, b"x")
+        seen.append(os.waitpid(child, options) == (child, 7 << 8))
+    return seen + [signal.sigwaitinfo([signal.SIGUSR2]).si_pid == child]
+
+
+@probe
+def child_of_the_parent():
+    def work():
+        return call("clone", 0x8000 | signal.SIGCHLD, 0, 0, 0, 0) or os._exit(time.sleep(0.05) or 5)
+    return os.waitpid(int(in_child(work)), 0)[1]
+
+
 report()
 echo()

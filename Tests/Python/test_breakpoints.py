@@ -128,6 +128,17 @@ def test_a_crash_strikes_between_two_writes(lab, mark, code):
     fuzz(lab, code, {}, faults=aimed(mark), flags="--runs 2", failpoints=True)
 
 
+@pytest.mark.parametrize("copy", ["sendfile(log, own, 0, 1)", "copy_file_range(own, 0, log, 0, 1, 0)"])
+def test_a_crash_strikes_between_two_copies(lab, copy):
+    build(lab, "c", """#define _GNU_SOURCE\n#include <fcntl.h>\n#include <sys/sendfile.h>\n#include <unistd.h>
+        int main(void) {
+          int log = open("log", O_WRONLY | O_CREAT, 0600), own = open("/proc/self/exe", O_RDONLY);
+          if (lseek(log, 0, SEEK_END) % 2) return 3;
+          for (;;) usleep(100000), COPY, COPY;
+        }""".replace("COPY", copy))
+    assert "code 3" in fuzz(lab, 1, {}, faults=aimed("file-write"), flags="--runs 2", failpoints=True)
+
+
 @pytest.mark.parametrize("options", [{}, {"preemption": True, "failpoints": True}])
 def test_coverage_names_what_needs_faults_and_moves_no_run(lab, options):
     build(lab, "cc", LEDGER)

@@ -15,5 +15,13 @@ enum Treatment {
   case postpone
 
   static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }
+
+  /// The kernel executes the call, and the disk records a change by its result.
+  static func recording(_ change: DiskChange, arguments: [Int: Int] = [:]) -> Treatment {
+    .rewrite(arguments: arguments) { result in
+      change.finish(result)
+      return result
+    }
+  }
 }
 #endif

@@ -44,7 +44,7 @@ struct DescriptorTable {
   var hasReadableFiles: Bool = false
   var cache: SortedMap<Int32, File> = SortedMap()
   /// The entries of open directories that a real server has yet to read.
-  var listings: [Int32: ArraySlice<[UInt8]>] = [:]
+  var listings: [Int32: [[UInt8]]] = [:]
   /// The same for all processes of the program.
   var shared: SharedFiles = SharedFiles()
 

@@ -5,6 +5,8 @@ import OrreryPlatform
 ///
 /// The real file plays the page cache, so reads and read-only mappings need nothing.
 final class DataFile {
+  typealias Saved = (handle: Descriptor?, extents: [Descriptor.Extent])
+
   /// Its inode number as programs see it.
   let number: Int
   /// Its name on the `NodeDisk`, for stories.
@@ -30,7 +32,7 @@ final class DataFile {
   /// Nil unless a program may store to it through a shared mapping.
   private(set) var mapped: MappedPages?
   /// Open only while there is something to undo, and only for reading, or the file could not be executed.
-  private var handle: Descriptor?
+  private(set) var handle: Descriptor?
 
   /// A file that is on the disk already counts as having no holes.
   init(number: Int, name: String, size: Int, modified: Int64) {
@@ -40,20 +42,28 @@ final class DataFile {
 
   var isDirty: Bool { !log.isEmpty }
 
-  /// Keeps what a write is about to destroy; returns the bytes that this takes.
-  func prepare(toWrite range: Range<Int>, through copy: Descriptor, at stamp: DiskStamp) -> Int {
-    (writer, inodeChange) = (copy, stamp)
-    let old: [Descriptor.Extent] = opened(copy)?.extents(in: range.clamped(to: 0..<size)) ?? []
-    return record(.write, of: range, replacing: old, at: stamp)
+  /// What a range holds now, and the handle by which a change of it can be undone.
+  func save(_ range: Range<Int>, through copy: Descriptor) -> Saved {
+    let handle: Descriptor? = handle ?? copy.reopened(as: O_RDONLY)
+    return (handle, handle?.extents(in: range.clamped(to: 0..<size)) ?? [])
   }
 
-  /// The same for a new size, with a range for which blocks are reserved.
-  func prepare(
-    toResize new: Int, reserving range: Range<Int>, through copy: Descriptor, at stamp: DiskStamp
-  ) -> Int {
-    (inodeChange, layoutChange) = (stamp, stamp)
-    let old: [Descriptor.Extent] = opened(copy)?.extents(in: min(new, size)..<size) ?? []
-    let cost: Int = record(.resize(to: new), of: 0..<0, replacing: old, at: stamp)
+  /// Logs a write; returns the bytes that the log grows by.
+  func recordWrite(to range: Range<Int>, over old: Saved, at stamp: DiskStamp) -> Int {
+    handle = old.handle
+    inodeChange = stamp
+    defer { noteWritten(range) }
+    return record(.write, of: range, replacing: old.extents, at: stamp)
+  }
+
+  /// Logs a new size, and reserves the blocks of a range; returns the bytes that the log grows by.
+  func recordResize(to new: Int, reserving range: Range<Int>, over old: Saved, at stamp: DiskStamp)
+    -> Int
+  {
+    handle = old.handle
+    inodeChange = stamp
+    layoutChange = stamp
+    let cost: Int = record(.resize(to: new), of: 0..<0, replacing: old.extents, at: stamp)
     if new < size {
       blocks.cut(to: new)
       mapped?.cut(to: new)
@@ -61,11 +71,6 @@ final class DataFile {
     blocks.reserve(range)
     size = new
     return cost
-  }
-
-  private func opened(_ copy: Descriptor) -> Descriptor? {
-    handle = handle ?? copy.reopened(as: O_RDONLY)
-    return handle
   }
 
   private func record(

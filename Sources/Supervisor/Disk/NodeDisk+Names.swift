@@ -20,17 +20,18 @@ extension NodeDisk {
     touch(path, at: stamp)
   }
 
-  /// Call before a name is removed or replaced, and the result afterwards with whether that happened.
-  func prepareRemoval(of path: String) -> (_ hasHappened: Bool) -> Void {
-    guard let status = status(of: path) else { return { _ in } }
-    let (file, stamp) = (files[status.inode], stamp())
+  /// Begins to remove or replace a name; its file is linked aside, so that a power loss can bring it back.
+  func beginRemoval(of path: String) -> DiskChange {
+    guard let status = status(of: path) else { return .nothing }
+    let file: DataFile? = files[status.inode]
     let isLastName: Bool = status.isDirectory || Int(status.st_nlink) - (file?.linksAside ?? 0) == 1
-    var kept: String? = "\(aside)/\(stamp.sequence)"
+    var kept: String? = "\(aside)/\(sequence)"
     if status.isDirectory || link(bytes(path), kept ?? "") != 0 { kept = nil }
     if kept != nil { file?.linksAside += 1 }
-    return { [self] hasHappened in
+    return DiskChange { [self] result in
       let entry: Journal.Entry = .removed(path, aside: kept, mode: status.st_mode, file: file)
-      guard hasHappened else { return entry.forget() }
+      guard result == 0 else { return entry.forget() }
+      let stamp: DiskStamp = stamp()
       journal.append(entry, at: stamp)
       file?.inodeChange = stamp
       touch(path, at: stamp)
@@ -39,8 +40,19 @@ extension NodeDisk {
     }
   }
 
-  /// Call after a rename; one that replaced a name shares its stamp with that, and so is atomic.
-  func noteRenamed(_ old: String, to new: String, isReplacing: Bool) {
+  func beginRename(of old: String, to new: String) -> DiskChange {
+    let replaced: stat? = status(of: new)
+    // Between two names of one file, `rename` does nothing.
+    guard replaced?.inode != status(of: old)?.inode else { return .nothing }
+    let removal: DiskChange = beginRemoval(of: new)
+    return DiskChange { [self] result in
+      removal.finish(result)
+      if result == 0 { noteRenamed(old, to: new, isReplacing: replaced != nil) }
+    }
+  }
+
+  /// A rename that replaced a name shares its stamp with the removal, and so is atomic.
+  private func noteRenamed(_ old: String, to new: String, isReplacing: Bool) {
     let stamp: DiskStamp = (isReplacing ? journal.entries.last?.stamp : nil) ?? stamp()
     journal.append(.renamed(old, to: new), at: stamp)
     for path in [old, new] { touch(path, at: stamp) }

@@ -157,35 +157,41 @@ final class NodeDisk {
     return part
   }
 
-  /// Call before a write; returns the part of its range that may be written, which may be empty.
-  func prepare(_ file: DataFile, toWrite range: Range<Int>, through copy: Descriptor) -> Range<Int>
-  {
+  /// Begins a write to as much of a range as fits; nil if nothing does.
+  func beginWrite(to file: DataFile, range: Range<Int>, through copy: Descriptor) -> DiskChange? {
     findStores(in: file, range: range)
     let part: Range<Int> = fit(range, of: file)
-    guard !part.isEmpty else { return part }
-    let stamp: DiskStamp = stamp()
-    change(file) { file.prepare(toWrite: part, through: copy, at: stamp) }
-    return part
+    guard !part.isEmpty else { return nil }
+    let old: DataFile.Saved = file.save(part, through: copy)
+    return DiskChange(range: part) { [self] count in
+      guard count > 0 else { return }
+      let stamp: DiskStamp = stamp()
+      file.writer = copy
+      change(file) { file.recordWrite(to: part.prefix(count), over: old, at: stamp) }
+    }
   }
 
-  /// Call before a change of size; false if there is no room for the blocks that it reserves.
-  func prepare(
-    _ file: DataFile, toResize size: Int, reserving range: Range<Int> = 0..<0,
-    through copy: Descriptor
-  ) -> Bool {
-    guard range.isEmpty || fit(range, of: file) == range else { return false }
+  /// Begins a change of size; nil if there is no room for the blocks that it reserves.
+  func beginResize(
+    of file: DataFile, to size: Int, reserving range: Range<Int> = 0..<0, through copy: Descriptor
+  ) -> DiskChange? {
+    guard range.isEmpty || fit(range, of: file) == range else { return nil }
     guard size != file.size || file.blocks.prefix(of: range, fitting: 0).count < range.count else {
-      return true
+      return .nothing
     }
+    let tail: Range<Int> = min(size, file.size)..<UndoLog.everything.upperBound
     // The stores so far come before it, as far as it touches their pages.
-    findStores(in: file, range: min(size, file.size)..<UndoLog.everything.upperBound)
-    if size < file.size { capture?.cut(file: file.number, named: file.name, to: size) }
-    let stamp: DiskStamp = stamp()
-    change(file) { file.prepare(toResize: size, reserving: range, through: copy, at: stamp) }
-    guard isExt4 else { return true }
-    journal.append(.resized, at: stamp)
-    if size == 0, !rewritten.contains(where: { $0 === file }) { rewritten.append(file) }
-    return true
+    findStores(in: file, range: tail)
+    let old: DataFile.Saved = file.save(tail, through: copy)
+    return DiskChange { [self] result in
+      guard result >= 0 else { return }
+      if size < file.size { capture?.cut(file: file.number, named: file.name, to: size) }
+      let stamp: DiskStamp = stamp()
+      change(file) { file.recordResize(to: size, reserving: range, over: old, at: stamp) }
+      guard isExt4 else { return }
+      journal.append(.resized, at: stamp)
+      if size == 0, !rewritten.contains(where: { $0 === file }) { rewritten.append(file) }
+    }
   }
 
   /// Call before a range of a file is mapped shared and writable.
@@ -199,9 +205,8 @@ final class NodeDisk {
   /// Logs the stores to a range of a file that no call has shown.
   func findStores(in file: DataFile, range: Range<Int> = UndoLog.everything) {
     guard file.mapped != nil else { return }
-    let (before, count): (Int, Int) = (file.blocks.bytes, file.log.changes.count)
+    let before: Int = file.blocks.bytes
     change(file) { file.findStores(in: range, stamping: stamp) }
-    captureStores(to: file, after: count)
     guard file.blocks.bytes > before, used > capacity else { return }
     releaseOrphans()
     if used > capacity { (hasOverflowed, hasExceededCapacity) = (true, true) }
@@ -210,8 +215,10 @@ final class NodeDisk {
   /// Keeps the accounts while some work logs changes of a file; the work returns what the log has grown by.
   private func change(_ file: DataFile, by work: () -> Int) {
     let (wasDirty, before) = (file.isDirty, file.blocks.bytes)
+    let known: Int = file.log.changes.count
     let cost: Int = work()
     guard cost > 0 else { return }
+    captureWrites(to: file, after: known)
     (file.modified, undoBytes) = (time.wall, undoBytes + cost)
     if file.takesRoom { used += file.blocks.bytes - before }
     guard !wasDirty else { return }

@@ -48,47 +48,4 @@ extension NetworkStack {
   }
 }
 
-extension NodeDisk {
-  /// Call once a write has been prepared.
-  func capture(_ bytes: @autoclosure () -> [UInt8], writtenTo file: DataFile) {
-    guard capture != nil, let change = file.log.changes.last else { return }
-    capture(Array(bytes().prefix(change.range.count)), of: change, to: file)
-  }
-
-  /// Takes in the stores that have been found since a file had so many changes.
-  func captureStores(to file: DataFile, after count: Int) {
-    guard capture != nil, let handle = file.mapped?.handle else { return }
-    for change in file.log.changes.dropFirst(count) {
-      capture(
-        handle.bytes(at: change.range.lowerBound, count: change.range.count), of: change, to: file)
-    }
-  }
-
-  private func capture(_ bytes: [UInt8], of change: UndoLog.Change, to file: DataFile) {
-    capture?.write(
-      bytes, over: change.old(change.range.clamped(to: 0..<change.size)),
-      at: change.range.lowerBound, of: (file.number, file.name), sequence: change.stamp.sequence)
-  }
-
-  /// Gives a fate to the writes to the pages of a range, up to a sequence.
-  func capture(
-    _ fate: (Moment) -> CapturedDisk.Write.Fate, of file: DataFile,
-    in range: Range<Int> = UndoLog.everything, through sequence: Int
-  ) {
-    capture?.settle(file: file.number, as: fate) {
-      $0 <= sequence && $1.overlaps(FileBlocks.covering(range))
-    }
-  }
-
-  /// Takes in what a power loss has made of the changes that a file had.
-  func capture(_ loss: FileLoss, of changes: [UndoLog.Change], to file: DataFile) {
-    guard let capture else { return }
-    let lost: [Int: [Range<Int>]] = Dictionary(
-      zip(changes, loss.parts).map { ($0.stamp.sequence, $1 ?? []) }, uniquingKeysWith: +)
-    capture.settle(file: file.number, as: { .lost($0) }) { sequence, range in
-      lost[sequence]?.contains { $0.overlaps(range) } ?? false
-    }
-    self.capture({ .writtenBack($0) }, of: file, through: .max)
-  }
-}
 #endif

@@ -81,15 +81,25 @@ final class ProcessTable {
     return add(TracedThread(identifier, of: process))
   }
 
-  func addThread(_ identifier: pid_t, to process: TracedProcess) -> TracedThread {
-    threadCount += 1
-    return add(TracedThread(identifier, virtual: threadCount, of: process))
+  /// Adds the thread or the process that a process has cloned.
+  func addChild(_ identifier: pid_t, of maker: TracedProcess, by request: CloneRequest)
+    -> TracedThread
+  {
+    if request.shares(.thread) {
+      threadCount += 1
+      return add(TracedThread(identifier, virtual: threadCount, of: maker))
+    }
+    let child: TracedThread = addProcess(identifier, parent: maker)
+    child.process.exitSignal = request.shares(.parent) ? maker.exitSignal : request.exitSignal
+    if request.shares(.parent) { child.process.parent = maker.parent ?? maker }
+    return child
   }
 
   /// After exec a process has one thread, whichever made the call.
   func replaceThreads(of process: TracedProcess) -> TracedThread {
     for thread in threads where thread.process === process { thread.isRunnable = false }
     threads.removeAll { $0.process === process }
+    process.exitSignal = SIGCHLD
     return add(TracedThread(process.identifier, of: process))
   }
 
@@ -140,6 +150,7 @@ final class ProcessTable {
         continue
       }
       (child.parent, adopter) = (found, found)
+      child.exitSignal = SIGCHLD
     }
     return adopter
   }

@@ -93,9 +93,15 @@ struct SignalDelivery {
   ///
   /// glibc drops a cancellation that comes from another process.
   func disguise(_ info: inout SignalInfo, takenBy process: TracedProcess) {
+    let isAboutChild: Bool =
+      info.isAboutChild
+      || info.code > 0
+        && table.processes.contains { [info] in
+          $0.exitSignal == info.signal && $0.identifier == info.sender
+        }
     if info.code == SignalInfo.ofTimer {
       info.userOrOverrun = process.timers.takeOverrun(of: info.sender, at: clock.now)
-    } else if info.isAboutChild {
+    } else if isAboutChild {
       info.sender = table.virtualIdentifier(ofProcess: info.sender)
       // The processor time of a child is real.
       (info.childUserTime, info.childSystemTime) = (0, 0)
@@ -105,7 +111,7 @@ struct SignalDelivery {
     } else if info.code <= 0 {
       info.sender = table.virtualIdentifier(ofProcess: info.sender)
     }
-    guard info.code != SignalInfo.ofTimer, info.isAboutChild || info.code <= 0,
+    guard info.code != SignalInfo.ofTimer, isAboutChild || info.code <= 0,
       let user = table.processes.last(where: { $0.virtualIdentifier == info.sender })?.credentials
     else { return }
     info.userOrOverrun = Int32(bitPattern: user.users.real)

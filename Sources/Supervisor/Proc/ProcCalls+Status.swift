@@ -79,18 +79,9 @@ extension ProcCalls {
     else { return nil }
     return decide(after: walk) { place, _ in
       guard case .folder(let list, _) = place.entry else { return nil }
-      let isRewound: Bool = lseek(copy.number, 0, SEEK_CUR) == 0
-      var records: ArraySlice<[UInt8]> =
-        (isRewound ? nil : process.files.listings[number])
-        ?? Self.records(of: list(), in: place)[...]
-      var bytes: [UInt8] = []
-      while let next = records.first, bytes.count + next.count <= Int(room) {
-        bytes += records.removeFirst()
+      return StatusCalls(call).list(number, through: copy, into: buffer, room: room) {
+        Self.records(of: list(), in: place)
       }
-      process.files.listings[number] = records
-      lseek(copy.number, 1, SEEK_SET)
-      guard !bytes.isEmpty || records.isEmpty else { return .failure(EINVAL) }
-      return answer(bytes.count, writingAll: bytes, to: buffer)
     }
   }
 

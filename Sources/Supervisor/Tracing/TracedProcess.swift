@@ -38,6 +38,8 @@ final class TracedProcess {
   /// The registers at its last trapped call, which lead to a `syscall` instruction.
   var lastCall: Registers?
   var isReaped: Bool = false
+  /// What its parent gets when it ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the process.
+  var exitSignal: Int32 = SIGCHLD
   /// When something other than a timeout last ended a wait of it for a descriptor or a child.
   var lastInput: Int64?
   /// Nil while they are those of the node's user.

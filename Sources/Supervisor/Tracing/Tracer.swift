@@ -260,10 +260,8 @@ final class Tracer {
       earlyStops.append(report.thread)
     }
     earlyStops.removeAll { $0 == identifier }
-    let child: TracedThread =
-      event == .clone
-      ? kernel.table.addThread(identifier, to: parent.process)
-      : kernel.table.addProcess(identifier, parent: parent.process)
+    let child: TracedThread = kernel.table.addChild(
+      identifier, of: parent.process, by: CloneRequest(of: parent))
     child.inheritTraits(from: parent, at: kernel.clock.reading(of: .monotonic))
     kernel.log?.noteBirth(of: child, to: parent)
     parent.sequel = TracedThread.Sequel(original: nil) { [virtual = child.virtualIdentifier] in

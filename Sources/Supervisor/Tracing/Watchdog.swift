@@ -145,7 +145,8 @@ final class Watchdog: Sendable {
     if processorTime - suspicion.processorTime > limits.spin + Self.grace { return .spins }
     if timeInStretch() > limits.spin * Self.spinsPerStretch { return .spins }
     guard suspicion.sleep > limits.spin else { return nil }
-    return .blocks(call: String(ProcessFile("syscall", of: thread).text.prefix { $0.isNumber }))
+    let number: Int? = Int(ProcessFile("syscall", of: thread).text.prefix { $0.isNumber })
+    return .blocks(call: number.map { CallTable.row(of: $0).name } ?? "")
   }
 }
 #endif

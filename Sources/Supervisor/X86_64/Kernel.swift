@@ -71,11 +71,14 @@ enum Kernel: Int {
   /// `dup3`.
   case duplicate = 292
   case queueToThread = 297
+  /// `prlimit64`.
+  case resourceLimit = 302
   case getProcessor = 309
   case readMemory = 310
   case writeMemory = 311
   case executeAt = 322
   case openProcess = 434
+  case clone3 = 435
   case closeRange = 436
   case openBeneath = 437
   case copyDescriptor = 438

@@ -118,13 +118,9 @@ struct CopyCalls: ServerCallHandler {
     target.advance(by: taken, in: thread)
     clock.noteProgress()
     kernel.scheduler.noteChange()
-    guard case .data(let file, _) = target.file, target.flags & O_DSYNC != 0 else {
-      return treatment
-    }
-    thread.call?.progress = taken
-    let range: Range<Int> = target.start..<target.start + taken
-    return DiskCalls(call).beginSync(
-      of: .contents([(file, range)], withInode: target.flags & O_SYNC == O_SYNC))
+    guard case .data(let file, _) = target.file else { return treatment }
+    return DiskCalls(call).endWrite(
+      to: file, range: target.start..<target.start + taken, flags: target.flags)
   }
 
   private func peek(at source: CopyEnd, atMost limit: Int) -> [UInt8]? {
@@ -178,15 +174,11 @@ struct CopyCalls: ServerCallHandler {
     case .output(let stream, _):
       clock.noteIdleness()
       return WriteCalls(call).add(bytes, to: stream) ? .answer(bytes.count) : .hold(.nothing)
-    case .data(let file, _):
+    case .data(let file, let copy):
       guard target.start <= DiskCalls.largestFile - bytes.count else { return .failure(EFBIG) }
-      let wanted: Range<Int> = target.start..<target.start + bytes.count
-      let range: Range<Int> = host.disk.prepare(file, toWrite: wanted, through: target.copy)
-      guard !range.isEmpty else { return .failure(ENOSPC) }
-      host.disk.capture(bytes, writtenTo: file)
-      target.copy.put(Array(bytes.prefix(range.count)), at: target.start)
-      file.noteWritten(range)
-      return .answer(range.count)
+      let disk: DiskCalls = DiskCalls(call)
+      return disk.beginWrite(of: bytes.count, to: file, at: target.start, through: copy)
+        .map { .answer(disk.perform($0, writing: bytes, through: target.copy)) } ?? .failure(ENOSPC)
     case .stream:
       let result: Int = target.copy.offer(bytes, isPipe: target.isPipe)
       if result == -Int(EPIPE) { kernel.signals.send(SIGPIPE, to: process, thread: thread) }

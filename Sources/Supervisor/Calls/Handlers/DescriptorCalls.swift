@@ -54,6 +54,10 @@ struct DescriptorCalls: CallHandler {
     if command == F_SETFL, let file = simulated(SocketFile.self, number) {
       file.isBlocking = argument & O_NONBLOCK == 0
     }
+    // As at `open`, the disk ignores `O_DIRECT`: the buffers of our own writes are not aligned.
+    if command == F_SETFL, argument & Architecture.directFlag != 0, case .data = file(number) {
+      return .rewrite(arguments: [2: Int(argument & ~Architecture.directFlag)])
+    }
     return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
   }
 

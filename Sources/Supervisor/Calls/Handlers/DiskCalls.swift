@@ -29,21 +29,65 @@ struct DiskCalls: ServerCallHandler {
     guard start < Self.largestFile else { return .failure(EFBIG) }
     let readable: Int = transfer.readableCount(of: count, in: thread)
     guard readable > 0 else { return .failure(EFAULT) }
-    let wanted: Range<Int> = start..<min(start + readable, Self.largestFile)
-    let range: Range<Int> = host.disk.prepare(file, toWrite: wanted, through: copy)
-    guard !range.isEmpty else { return .failure(ENOSPC) }
-    host.disk.capture(transfer.bytes(in: thread, atMost: range.count)?.0 ?? [], writtenTo: file)
-    kernel.reach("file-write", by: "has written \(file.name)")
-    guard syncs || range.count < count || file.mapped != nil else { return .execute }
-    guard let (bytes, _) = transfer.bytes(in: thread, atMost: range.count) else {
+    guard let change = beginWrite(of: readable, to: file, at: start, through: copy) else {
+      return .failure(ENOSPC)
+    }
+    // The kernel can neither stop where the disk is full, nor wait for a simulated sync.
+    guard syncs || change.range.count < count else { return .recording(change) }
+    guard let (bytes, _) = transfer.bytes(in: thread, atMost: change.range.count) else {
       return .failure(EFAULT)
     }
-    copy.put(bytes, at: start)
-    file.noteWritten(range)
-    if offset == nil { lseek(copy.number, range.upperBound, SEEK_SET) }
-    guard syncs else { return .answer(range.count) }
+    let written: Int = perform(change, writing: bytes, through: copy)
+    guard written > 0 else { return .answer(written) }
+    if offset == nil { lseek(copy.number, start + written, SEEK_SET) }
+    return endWrite(to: file, range: start..<start + written, flags: flags)
+  }
+
+  /// Every write to the disk begins here, whichever call makes it; nil if the disk is full.
+  func beginWrite(of count: Int, to file: DataFile, at start: Int, through copy: Descriptor)
+    -> DiskChange?
+  {
+    let range: Range<Int> = start..<min(start + count, Self.largestFile)
+    guard let change = host.disk.beginWrite(to: file, range: range, through: copy) else {
+      return nil
+    }
+    return DiskChange(range: change.range) { result in
+      change.finish(result)
+      if result > 0 { kernel.reach("file-write", by: "has written \(file.name)") }
+    }
+  }
+
+  /// Writes in place of the program; returns the count or a negated errno.
+  func perform(_ change: DiskChange, writing bytes: [UInt8], through copy: Descriptor) -> Int {
+    let start: Int = change.range.lowerBound
+    let count: Int = min(change.range.count, bytes.count, sizeLimit - start)
+    guard count > 0 else { return exceedSizeLimit() }
+    let written: Int = pwrite(copy.number, bytes, count, start)
+    let result: Int = written < 0 ? -Int(errno) : written
+    change.finish(result)
+    return result
+  }
+
+  /// Answers a write that the supervisor has performed; with `O_DSYNC` or `O_SYNC`, after a sync.
+  func endWrite(to file: DataFile, range: Range<Int>, flags: Int32) -> Treatment {
+    guard flags & O_DSYNC != 0 else { return .answer(range.count) }
     thread.call?.progress = range.count
     return beginSync(of: .contents([(file, range)], withInode: flags & O_SYNC == O_SYNC))
+  }
+
+  /// The program's `RLIMIT_FSIZE`, which the kernel does not apply to what we do in its place.
+  private var sizeLimit: Int {
+    var limit: rlimit = rlimit(rlim_cur: .max, rlim_max: .max)
+    withUnsafeMutablePointer(to: &limit) {
+      _ = Kernel.resourceLimit(
+        Int(thread.identifier), Int(RLIMIT_FSIZE.rawValue), 0, Int(bitPattern: $0))
+    }
+    return Int(clamping: limit.rlim_cur)
+  }
+
+  private func exceedSizeLimit() -> Int {
+    kernel.signals.send(SIGXFSZ, to: process, thread: thread)
+    return -Int(EFBIG)
   }
 
   /// `pwrite64` and `pwritev`.
@@ -54,9 +98,11 @@ struct DiskCalls: ServerCallHandler {
 
   /// `pwritev2`, to which an offset of -1 means that of the descriptor.
   func write(_ number: Int32, from transfer: Transfer, at offset: Int, flags: Int32) -> Treatment {
-    guard case .data(let file, let copy) = file(number) else { return .execute }
     let known: [(flag: Int32, meaning: Int32)] = Self.writeFlags.filter { flags & $0.flag != 0 }
     guard known.reduce(0, { $0 | $1.flag }) == flags else { return .failure(EOPNOTSUPP) }
+    guard case .data(let file, let copy) = file(number) else {
+      return offset == -1 ? WriteCalls(call).write(number, from: transfer) : .execute
+    }
     return write(
       transfer, to: file, through: copy, at: offset == -1 ? nil : offset,
       adding: known.reduce(0) { $0 | $1.meaning })
@@ -107,11 +153,11 @@ struct DiskCalls: ServerCallHandler {
     guard let copy = kernel.view.direct(path, follows: true, in: call).flatMap(kernel.view.open),
       copy.status.isRegular, let file = host.disk[copy.status]
     else { return .execute }
-    return refusal(toResize: file, through: copy, to: size) ?? .execute
+    return resize(file, through: copy, to: size)
   }
 
   func truncate(_ number: Int32, to size: Int) -> Treatment {
-    writableFile(number).flatMap { refusal(toResize: $0, through: $1, to: size) } ?? .execute
+    writableFile(number).map { resize($0, through: $1, to: size) } ?? .execute
   }
 
   /// The real file only gets a hole, so that `fallocate` acts alike on every file system.
@@ -123,8 +169,14 @@ struct DiskCalls: ServerCallHandler {
     }
     guard count <= Self.largestFile - offset else { return .failure(EFBIG) }
     let size: Int = max(file.size, offset + count)
-    return refusal(toResize: file, through: copy, to: size, reserving: offset..<offset + count)
-      ?? .failure(ftruncate(copy.number, size) == 0 ? 0 : errno)
+    guard size == file.size || size <= sizeLimit else { return .answer(exceedSizeLimit()) }
+    guard
+      let change = host.disk.beginResize(
+        of: file, to: size, reserving: offset..<offset + count, through: copy)
+    else { return .failure(ENOSPC) }
+    let result: Int = ftruncate(copy.number, size) == 0 ? 0 : -Int(errno)
+    change.finish(result)
+    return .answer(result)
   }
 
   private func writableFile(_ number: Int32) -> (DataFile, Descriptor)? {
@@ -134,15 +186,11 @@ struct DiskCalls: ServerCallHandler {
     return (file, copy)
   }
 
-  /// Prepares the disk for a new size; nil if it may be set.
-  private func refusal(
-    toResize file: DataFile, through copy: Descriptor, to size: Int,
-    reserving range: Range<Int> = 0..<0
-  ) -> Treatment? {
+  private func resize(_ file: DataFile, through copy: Descriptor, to size: Int) -> Treatment {
     guard size >= 0 else { return .failure(EINVAL) }
     guard size <= Self.largestFile else { return .failure(EFBIG) }
-    let fits: Bool = host.disk.prepare(file, toResize: size, reserving: range, through: copy)
-    return fits ? nil : .failure(ENOSPC)
+    return host.disk.beginResize(of: file, to: size, through: copy).map { .recording($0) }
+      ?? .failure(ENOSPC)
   }
 }
 #endif

@@ -23,7 +23,8 @@ struct NameCalls: ServerCallHandler {
       guard flags & (O_TRUNC | FileView.pathOnly) == O_TRUNC, file.size > 0 else {
         return arguments.isEmpty ? .execute : .rewrite(arguments: arguments)
       }
-      return truncate(file, through: existing, onceOpenedWith: buffered & ~O_TRUNC, at: place)
+      return .recording(
+        host.disk.beginResize(of: file, to: 0, through: existing) ?? .nothing, arguments: arguments)
     }
     guard flags & O_CREAT != 0 else { return .execute }
     guard kernel.view.name(of: path) == nil || host.disk.hasRoomForName() else {
@@ -35,21 +36,6 @@ struct NameCalls: ServerCallHandler {
         return layer.noting(number, ofOpening: argument, flags: flags)
       }
       host.disk.noteMade(name)
-      return number
-    }
-  }
-
-  /// The disk must see the old bytes, and no truncation by a call that fails, so we truncate after the call.
-  private func truncate(
-    _ file: DataFile, through copy: Descriptor, onceOpenedWith flags: Int32, at place: Int?
-  ) -> Treatment {
-    let arguments: [Int: Int] = place.map { [$0: Int(flags)] } ?? [1: Int(flags), 2: call[1]]
-    return .rewrite(call: place == nil ? .open : nil, arguments: arguments) { number in
-      if number >= 0, let writable = copy.reopened(),
-        host.disk.prepare(file, toResize: 0, through: copy)
-      {
-        ftruncate(writable.number, 0)
-      }
       return number
     }
   }
@@ -66,11 +52,7 @@ struct NameCalls: ServerCallHandler {
 
   func remove(_ path: PathArgument) -> Treatment {
     guard let name = name(of: path) else { return LayerCalls(call).change(path) }
-    let finish: (Bool) -> Void = host.disk.prepareRemoval(of: name)
-    return .rewrite { result in
-      finish(result == 0)
-      return result
-    }
+    return .recording(host.disk.beginRemoval(of: name))
   }
 
   func rename(_ source: PathArgument, to target: PathArgument, flags: Int32 = 0) -> Treatment {
@@ -84,15 +66,7 @@ struct NameCalls: ServerCallHandler {
         return result
       }
     }
-    let isReplacing: Bool = host.disk.has(new)
-    let finish: (Bool) -> Void = host.disk.prepareRemoval(of: new)
-    return .rewrite { result in
-      // Between two names of one file, it does nothing.
-      let hasHappened: Bool = result == 0 && !host.disk.has(old)
-      finish(hasHappened)
-      if hasHappened { host.disk.noteRenamed(old, to: new, isReplacing: isReplacing) }
-      return result
-    }
+    return .recording(host.disk.beginRename(of: old, to: new))
   }
 
   /// What the disk calls a path; nil for one outside of it.

@@ -61,7 +61,9 @@ struct ProcessCalls: CallHandler {
     let wanted: pid_t =
       child.value > 0 ? kernel.table.childIdentifier(of: child.value) : child.value
     guard wanted == -1 || wanted > 0 else {
-      guard let member = self.child(inGroup: -Int(wanted)) else { return .failure(ECHILD) }
+      guard let member = self.child(inGroup: -Int(wanted), options: options) else {
+        return .failure(ECHILD)
+      }
       return wait(for: member, with: [child.place: Int(member)], options: options, usage: usage)
     }
     return wait(
@@ -81,7 +83,9 @@ struct ProcessCalls: CallHandler {
       wanted = kernel.table.childIdentifier(of: child.value)
       arguments[child.place] = wanted.map { Int($0) }
     case Self.childOfGroup where child.value >= 0:
-      guard let member = self.child(inGroup: Int(child.value)) else { return .failure(ECHILD) }
+      guard let member = self.child(inGroup: Int(child.value), options: options) else {
+        return .failure(ECHILD)
+      }
       (wanted, arguments) = (member, [kind.place: Int(Linux.oneChild), child.place: Int(member)])
     case Self.childOfFile:
       wanted = identifier(behind: child.value) ?? -1
@@ -92,11 +96,17 @@ struct ProcessCalls: CallHandler {
   }
 
   /// The real ID of the child that a wait for a group, zero for the caller's, comes to: if possible an ended one.
-  private func child(inGroup group: Int) -> pid_t? {
+  private func child(inGroup group: Int, options: Int32) -> pid_t? {
     let children: [TracedProcess] =
       kernel.table.members(ofGroup: group == 0 ? process.group : group)
-      .filter { $0.parent === process }
+      .filter { isAwaitable($0, with: options) }
     return (children.first(where: \.hasEnded) ?? children.first)?.childIdentifier
+  }
+
+  /// `__WCLONE`, the sign bit, selects the children with another exit signal than `SIGCHLD`.
+  private func isAwaitable(_ child: TracedProcess, with options: Int32) -> Bool {
+    child.parent === process
+      && (options & Linux.allChildren != 0 || (child.exitSignal != SIGCHLD) == (options < 0))
   }
 
   /// Waits for the child with a real ID, or else for any, and then lets the kernel reap it.
@@ -105,7 +115,7 @@ struct ProcessCalls: CallHandler {
     details: Pointer<SignalInfo> = .null
   ) -> Treatment {
     let children: [TracedProcess] = kernel.table.processes.filter {
-      $0.parent === process && (wanted == nil || $0.childIdentifier == wanted)
+      isAwaitable($0, with: options) && (wanted == nil || $0.childIdentifier == wanted)
         && kernel.table.exists($0)
     }
     let wouldWait: Bool =

@@ -21,6 +21,12 @@ struct ReadCalls: CallHandler {
     }
   }
 
+  /// `preadv` and `preadv2`.
+  func read(_ number: Int32, into transfer: Transfer, at offset: Int?) -> Treatment {
+    if case .random = file(number) { return readRandom(into: transfer) }
+    return offset == nil ? read(number, into: transfer) : .execute
+  }
+
   /// Fills a buffer with seeded bytes; like the kernel, with fewer than a huge one holds.
   func fill(_ buffer: IOVector) -> Treatment {
     let bytes: [UInt8] = kernel.randomness.bytes(count: min(max(0, buffer.length), 1 << 25))

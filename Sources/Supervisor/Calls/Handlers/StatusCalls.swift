@@ -69,15 +69,25 @@ struct StatusCalls: ServerCallHandler {
   /// Gives the entries of a directory in the order of their names; all are read at the first call.
   func list(_ number: Int32, into buffer: Pointer<UInt8>, room: Int32) -> Treatment {
     guard let copy = try? process.copy(of: number), copy.status.isDirectory else { return .execute }
-    let isRewound: Bool = lseek(copy.number, 0, SEEK_CUR) == 0
-    var records: ArraySlice<[UInt8]> =
-      (isRewound ? nil : process.files.listings[number]) ?? self.records(of: copy)[...]
+    return list(number, through: copy, into: buffer, room: room) { records(of: copy) }
+  }
+
+  /// The real offset counts the entries that were read, so all descriptors of an open directory share it.
+  func list(
+    _ number: Int32, through copy: Descriptor, into buffer: Pointer<UInt8>, room: Int32,
+    all: () -> [[UInt8]]
+  ) -> Treatment {
+    var place: Int = lseek(copy.number, 0, SEEK_CUR)
+    guard place >= 0 else { return .execute }
+    let records: [[UInt8]] = (place == 0 ? nil : process.files.listings[number]) ?? all()
     var bytes: [UInt8] = []
-    while let next = records.first, bytes.count + next.count <= Int(room) {
-      bytes += records.removeFirst()
+    while place < records.count, bytes.count + records[place].count <= Int(room) {
+      bytes += records[place]
+      place += 1
     }
     process.files.listings[number] = records
-    guard !bytes.isEmpty || records.isEmpty else { return .failure(EINVAL) }
+    lseek(copy.number, place, SEEK_SET)
+    guard !bytes.isEmpty || place >= records.count else { return .failure(EINVAL) }
     return answer(bytes.count, writingAll: bytes, to: buffer)
   }
 
@@ -117,8 +127,9 @@ struct StatusCalls: ServerCallHandler {
 }
 
 extension Descriptor {
-  /// The entries of a directory, from its offset on.
+  /// The entries of a directory, which moves its offset.
   fileprivate func entries() -> [(head: DirectoryEntry, name: [UInt8])] {
+    lseek(number, 0, SEEK_SET)
     var found: [(head: DirectoryEntry, name: [UInt8])] = []
     withUnsafeTemporaryAllocation(byteCount: 32_768, alignment: 8) { buffer in
       let address = Int(bitPattern: buffer.baseAddress)

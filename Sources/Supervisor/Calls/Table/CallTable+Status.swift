@@ -38,7 +38,7 @@ extension CallTable {
         "getdents64", [.descriptor, .address, .int], probe: "listing",
         servers: .partial(.immediate) { StatusCalls($0).list($0[0], into: $0[1], room: $0[2]) },
         note:
-          "A server gets the entries in the order of their names. A seek to any offset but 0 is ignored."
+          "A server gets the entries in the order of their names. An offset counts entries."
       ),
       SystemCall("getdents", [], note: "The order and the inode numbers are the machine's."),
       SystemCall(

@@ -18,6 +18,18 @@ extension CallTable {
         all: .partial { ReadCalls($0).read($0[0], into: .positioned($0.buffer(1))) },
         note: "On `/dev/urandom` a negative offset is no error."),
       SystemCall(
+        "preadv", [.descriptor, .receivedVectors, .int, .long], probe: "every_way_to_read_proc",
+        servers: .simulated {
+          ReadCalls($0).read($0[0], into: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
+        }),
+      SystemCall(
+        "preadv2", [.descriptor, .receivedVectors, .int, .long, .long, .bits],
+        probe: "every_way_to_read_proc",
+        servers: .simulated {
+          ReadCalls($0).read(
+            $0[0], into: .vectors($0[1], count: $0[2]), at: $0[3] == -1 ? nil : $0[3] as Int)
+        }),
+      SystemCall(
         "write", [.descriptor, .sent, .long], probe: "reads_and_writes",
         all: .simulated { WriteCalls($0).write($0[0], from: .buffer($0.buffer(1))) }),
       SystemCall(
@@ -40,9 +52,7 @@ extension CallTable {
           DiskCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3], flags: $0[5])
         },
         note:
-          "On the simulated disk, flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail. "
-          + "A write to any other file is not seen."
-      ),
+          "Flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail."),
       SystemCall(
         "sendfile", [.descriptor, .descriptor, .address, .long], probe: "send_file",
         nodes: .refused(with: EINVAL),
@@ -71,9 +81,6 @@ extension CallTable {
         }, note: "A server can copy between any two file systems, at most 64 MiB in one call."),
     ]
       + SystemCall.refused("vmsplice", with: ENOSYS, note: "It would bypass the simulated pipes.")
-      + SystemCall.native(
-        "preadv preadv2",
-        note: "They read real bytes from `/dev/urandom`, and do not reach a simulated socket.")
       + SystemCall.native("lseek readahead fadvise64")
       + [
         SystemCall(
