@@ -1,9 +1,14 @@
 // The disk of a real server.
 #include "runtime.h"
 
-static void see_status(const char *path) { GET(sizeof(struct stat), lstat, path, out); }
+void see_status(const char *path) { GET(sizeof(struct stat), lstat, path, out); }
 
-static void list(const char *path, int room) {
+void see_file(const char *path) {
+  long file = SEE(open, path, O_RDONLY);
+  if (file >= 0) drain(file), SEE(close, file);
+}
+
+void list(const char *path, int room) {
   long folder = SEE(open, path, O_RDONLY | O_DIRECTORY);
   for (long count; wipe(), (count = SEE(getdents64, folder, out, room)) > 0;) show(out, count, 0);
   SEE(lseek, folder, 0, SEEK_SET), GET(24, getdents64, folder, out, 24);

@@ -5,7 +5,8 @@ static void (*const common[])(void) = {
     clocks, timers, machine, busy, threads, futexes, locks, signals, interruptions, processes, pipes, polls, pairs,
     refusals, output, 0};
 static void (*const of_servers[])(void) = {
-    streams, endings, datagrams, options, epolls, unix_sockets, writes, names, statuses, 0};
+    streams, endings, datagrams, options, epolls, unix_sockets, writes, names, statuses, mappings, copies, system_v,
+    proc, terminals, attributes, users, 0};
 
 static long perform(void (*const *exercises)(void)) {
   for (; *exercises; exercises++) {
@@ -97,7 +98,14 @@ int main(int count, char **words) {
   if (same(mode, "node")) serve(perform_once, 0);
   else if (same(mode, "peer")) serve(read_wall_clock, ticker);
   else if (same(mode, "driver")) serve(ask_store, 0);
+  else if (same(mode, "resolver")) serve(ask_by_name, 0);
   else if (same(mode, "store")) store();
+  else if (same(mode, "master")) master();
+  else if (same(mode, "mapper")) mappings(), store();
+  else if (same(mode, "image")) image(), store();
+  else if (same(mode, "inspector")) see_remains();
+  else if (same(mode, "sleeper")) nap(2 * SECOND);
+  else if (same(mode, "root")) attributes(), users();
   else if (same(mode, "uploader")) uploader();
   else if (same(mode, "spinner")) spinning();
   else if (same(mode, "exec")) after_exec();

@@ -16,6 +16,7 @@
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/sem.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -90,10 +91,14 @@ void handle(int signal, long flags);
 void show_signal(const void *info);
 void ring(void);
 
+void see_status(const char *path), see_file(const char *path), list(const char *path, int room);
+
 void clocks(void), timers(void), machine(void), busy(void), spinning(void);
 void threads(void), futexes(void), locks(void), signals(void), interruptions(void), processes(void);
 void pipes(void), polls(void), pairs(void), refusals(void), output(void);
 void streams(void), endings(void), datagrams(void), options(void), epolls(void), unix_sockets(void);
 void writes(void), names(void), statuses(void), see_remains(void);
-void after_exec(void), store(void), uploader(void);
-long ask_store(void);
+void mappings(void), copies(void), system_v(void), proc(void), terminals(void);
+void attributes(void), users(void), image(void);
+void after_exec(void), store(void), master(void), uploader(void);
+long ask_store(void), ask_by_name(void);

@@ -62,6 +62,15 @@ void store(void) {
   }
 }
 
+/// Keeps a store running as its child, and takes 20 ms to stop after SIGTERM.
+void master(void) {
+  handle(SIGTERM, 0);
+  do {
+    if (!SEE(fork)) store(), CALL(exit_group, 1);
+  } while (GET(8, wait4, -1, out, 0, 0) > 0);
+  nap(20 * MS);
+}
+
 static long connect_to(int node, long microseconds) {
   long socket = SEE(socket, AF_INET, SOCK_STREAM, 0), *timeout = WORDS(microseconds / 1000000, microseconds % 1000000);
   SEE(setsockopt, socket, SOL_SOCKET, SO_RCVTIMEO, timeout, 16);
@@ -71,14 +80,33 @@ static long connect_to(int node, long microseconds) {
 }
 
 /// One request of a driver, which keeps its connection until that fails; negative if it does.
-long ask_store(void) {
-  static long socket, attempts, requests;
-  if (!socket) socket = connect_to(1 + attempts++ % 2, 300000);
+static long ask(int node) {
+  static long socket, requests;
+  if (!socket) socket = connect_to(node, 300000);
   requests++;
   if (SEE(sendto, socket, bulk + requests, 700 + requests, MSG_NOSIGNAL, 0, 0) > 0 && GET(8, read, socket, out, 8) > 0)
     return 0;
   SEE(close, socket);
   return socket = 0, -1;
+}
+
+/// Turns to the other of two nodes after each failure.
+long ask_store(void) {
+  static long failures;
+  return ask(1 + failures % 2) < 0 ? failures++, -1 : 0;
+}
+
+/// Looks up the host name `db` before each request.
+long ask_by_name(void) {
+  static const char query[] = "id\1\0\0\1\0\0\0\0\0\0\2db\0\0\1\0\1";
+  const long length = sizeof query - 1, name_server = LOOPBACK + 10;
+  long socket = SEE(socket, AF_INET, SOCK_DGRAM, 0);
+  SEE(setsockopt, socket, SOL_SOCKET, SO_RCVTIMEO, WORDS(0, 50000), 16);
+  SEE(sendto, socket, query, length, 0, ADDRESS(name_server, 53), 16);
+  long count = GET(40, read, socket, out, 512);
+  SEE(close, socket);
+  // An answer ends with the address, whose last byte is the number of the node.
+  return count > length ? ask(out[count - 1]) : -1;
 }
 
 static void stay_idle(long unused) {
