@@ -26,7 +26,13 @@ final class ServerSession: @unchecked Sendable {
   }
 }
 
-extension ServerSession: Hosts {
+extension ServerSession: Hosts, LoggingHosts {
+  var outputDigest: Digest {
+    var digest: Digest = log.digest
+    digest.absorb(Digest(of: verdicts.operations.bytes).value)
+    return digest
+  }
+
   /// A fault may come before the first event of any machine.
   func booted(_ id: NodeID) -> HostedNode? {
     cluster.boot()

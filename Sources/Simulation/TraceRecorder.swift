@@ -99,6 +99,10 @@ public struct TraceRecorder: Sendable {
     if level != .none { digests.append(digest.value) }
   }
 
+  mutating func replaceLastDigest(by digest: Digest) {
+    if !digests.isEmpty { digests[digests.count - 1] = digest.value }
+  }
+
   @inline(__always)
   mutating func record(_ event: @autoclosure () -> TraceEvent) {
     if isNarrating { events.append(event()) }

@@ -1,3 +1,4 @@
+import Determinism
 import OrreryPlatform
 
 extension Descriptor {
@@ -67,6 +68,7 @@ struct Streams {
   mutating func endCommand(_ stream: Int, as end: ProgramFailure, at time: Int64) {
     if !partialLines[stream].isEmpty { endLine(of: stream, at: time) }
     step.commandEvents.append((stream, .ended(end)))
+    if !isMuted { step.digest.absorb(UInt64(stream), end.fingerprint) }
   }
 
   mutating func feed(_ line: String) {
@@ -89,6 +91,7 @@ struct Streams {
   {
     guard stream != 0 || !isMuted else { return }
     total += bytes.count
+    if !isMuted { step.digest.absorb(UInt64(stream), Digest(of: Array(bytes)).value) }
     if stream == 2 { hasNewAssertions = true }
     let second = time / 1_000_000_000
     written = (second, (written.second == second ? written.bytes : 0) + bytes.count)
@@ -135,8 +138,22 @@ struct Streams {
     if hasNewAssertions, !partialLines[2].isEmpty {
       step.assertions.append(String(decoding: partialLines[2], as: UTF8.self))
     }
+    // Real time decides how much it writes before its memory is measured.
+    if failure == .exceedsMemory { step.digest = Digest() }
+    if let failure { step.digest.absorb(failure.fingerprint) }
     (step.failure, hasNewAssertions) = (failure, false)
     defer { step = ProgramStep() }
     return step
+  }
+}
+
+extension ProgramFailure {
+  /// Leaves out the text of a signal or an errno, which depends on the C library.
+  fileprivate var fingerprint: UInt64 {
+    switch self {
+    case .exited(let code): UInt64(code) << 8
+    case .killed(let signal): UInt64(signal)
+    default: .max
+    }
   }
 }

@@ -227,6 +227,8 @@ public struct SimulationExperiment: Sendable {
   func judge(
     _ world: Simulator, seed: UInt64, violation: InvariantViolation?, isWhole: Bool
   ) -> RunRecord {
+    var world: Simulator = world
+    world.sealDigest()
     let judgement = Judgement(
       of: world, violation: violation, judges: judges, contract: profile.contract, scenario: name,
       seed: seed,

@@ -115,6 +115,7 @@ final class Cluster {
       for line in step.errors { log.recording?.add(line.text, of: node.id.denseIndex, at: nil) }
       head?.look { ClusterFeed.offer { status(ofSetupOf: node, at: now) } }
     }
+    log.add(output: prepared.digest, of: node, at: 0)
     note(refused: prepared.refusedCalls, to: node, at: 0)
     // That the setup has got on says nothing about the server.
     if prepared.complaint == nil, lead == nil { verdicts.refusals.forget(node.id) }
@@ -170,6 +171,7 @@ final class Cluster {
   }
 
   private func readOutput(of node: HostedNode, into activity: inout Activity, at now: Int64) {
+    log.add(output: activity.step.program.digest, of: node, at: now)
     for line in activity.step.program.output { read(line, of: node, into: &activity) }
     for line in activity.lines { log.add(line, of: node, in: options.role(of: node.id), at: now) }
     for hit in activity.step.program.failpoints {

@@ -7,7 +7,9 @@ import Supervisor
 final class ClusterLog {
   /// What keeps logs, files and traffic for the user; nil unless a command has asked for them.
   let recording: ServerRecording?
-  /// Of all log lines, and of the traffic before time zero; every segment carries it into the run's digest.
+  /// Of all output, and of the traffic before time zero.
+  ///
+  /// The run's digest absorbs it at the end. Every segment carries it too, so that runs diverge near the cause.
   private(set) var digest: Digest = Digest()
   /// The node of each role that logged its `leader` line last.
   private(set) var leaders: SortedMap<Int, NodeID> = SortedMap()
@@ -29,12 +31,17 @@ final class ClusterLog {
       let text: String = line.readableLogLine
       details.add(line: text, of: node.id.denseIndex, isError: Severity(of: text) >= .error)
     }
-    digest.absorb(line)
     noteShape(of: line)
     let program: ServerProgram = node.program
     if program.readiness.line.map(line.has) == true { node.hasLoggedReadiness = true }
     if program.leaderLine.map(line.has) == true { leaders[role] = node.id }
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
+  }
+
+  func add(output: Digest, of node: HostedNode, at now: Int64) {
+    guard output != Digest(), node.client.watch?.last == nil else { return }
+    digest.absorb(UInt64(node.id.index), UInt64(now))
+    digest.absorb(output.value)
   }
 
   /// Takes in a mark that an assertion or a failpoint has reached.

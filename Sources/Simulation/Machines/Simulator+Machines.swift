@@ -29,6 +29,13 @@ extension Simulator {
     return unobserved
   }
 
+  /// Adds the output of real servers to the digest of the last event; call it once, when the run is over.
+  package mutating func sealDigest() {
+    guard let hosts = hosts as? any LoggingHosts else { return }
+    digest.absorb(hosts.outputDigest.value)
+    recorder.replaceLastDigest(by: digest)
+  }
+
   /// When a client was last refused in favour of a competitor, if ever.
   public func lastPreemption(of client: NodeID) -> Instant? { lastPreemptions[client] }
 
@@ -65,6 +72,11 @@ extension Simulator {
     defer { restingMachines = nil }
     return machines
   }
+}
+
+/// Hosts whose programs have output that no event of the world carries.
+package protocol LoggingHosts {
+  var outputDigest: Digest { get }
 }
 
 /// What hosts conform to whose programs can ask for faults, and for their end.

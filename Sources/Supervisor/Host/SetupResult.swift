@@ -1,3 +1,4 @@
+package import Determinism
 import Synchronization
 
 /// The result of a setup command, which this process keeps for all of its runs.
@@ -23,6 +24,8 @@ package final class SetupResult: @unchecked Sendable {
   let recipe: Recipe
   package private(set) var host: (any ServerHost)?
   package private(set) var lastLines: [String] = []
+  /// Of the command's output and its end.
+  package private(set) var digest: Digest = Digest()
   package private(set) var refusedCalls: [String] = []
   /// The lines of its assertions; the last may lack its line break.
   package private(set) var assertions: [String] = []
@@ -65,6 +68,7 @@ package final class SetupResult: @unchecked Sendable {
     while let now = next, now <= Self.timeLimit {
       let step: HostStep = host.run(at: now, wallClock: now - Self.timeLimit)
       watcher(step.program, now)
+      digest.absorb(step.program.digest.value)
       lastLines = (lastLines + step.program.errors.map(\.text)).suffix(100)
       refusedCalls += step.program.refusedCalls.filter { !refusedCalls.contains($0) }
       if !step.program.assertions.isEmpty, assertions.last?.utf8.last != UInt8(ascii: "\n") {
