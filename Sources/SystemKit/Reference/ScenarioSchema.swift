@@ -10,7 +10,7 @@ package enum ScenarioSchema {
 
   /// The schema of scenarios for these systems, as JSON.
   package static func text(for systems: [System]) -> String {
-    guard case .object(let keys) = ScenarioFormat.form() else {
+    guard case .object(let keys) = ScenarioFormat.form().map(relaxed) else {
       preconditionFailure("the scenario decoder refuses its own example")
     }
     // Commands translate this section before the decoder sees the file.
@@ -27,6 +27,16 @@ package enum ScenarioSchema {
       ("definitions", .object(of: definitions)),
     ]
     return JSONWriter.text(of: .object(of: head + members(ofObjectWith: keys + [settings]) + tail))
+  }
+
+  /// Allows what depends on another key: real servers need no summary, `settings` supplies roles, and a
+  /// preset supplies phases and lets `false` switch a fault off.
+  private static func relaxed(_ form: ValueForm) -> ValueForm {
+    let optional: ValueForm = form.makingOptional("summary").makingOptional("system", "roles")
+      .makingOptional("phases").makingOptional("phases", "chaos").makingOptional("phases", "quiet")
+    return FaultKind.allCases.reduce(optional) { form, kind in
+      form.changing(["faults", kind.rawValue]) { $0.form = .either($0.form.alternatives + [.flag]) }
+    }
   }
 
   private static var definitions: Members {
@@ -46,6 +56,37 @@ package enum ScenarioSchema {
 
   /// What holds if a scenario names this system.
   private static func rules(of system: System) -> JSON5Value {
+    let isNamed = section(
+      "system", with: [("protocol", .object(of: [("const", .text(system.name))]))])
+    let own: Members =
+      system.name == Scenario.serversProtocol ? sections(ofServers: system) : sections(of: system)
+    return .object(of: [("if", isNamed), ("then", .object(of: [properties(own)]))])
+  }
+
+  /// The user names the roles and marks of real servers, whereas the probes know one role.
+  private static func sections(ofServers system: System) -> Members {
+    let reference: [System.WorkloadReference] = system.reference()
+    let names: ValueForm = .either([.text, .list(.text)])
+    let hostname: ValueForm = (system.formOfHostname() ?? .anything).setting("nodes", to: names)
+    // An image or `http` takes the place of `command`.
+    let options: ValueForm = (ValueForm.union(of: reference.compactMap(\.options)) ?? .anything)
+      .setting("hostnames", to: .map(hostname))
+      .changing(["programs"]) { programs in
+        let role: ValueForm = programs.form.keys.first?.form ?? .anything
+        programs.form = .map(
+          role.makingOptional("command").setting("after", to: names).setting(
+            "after_start", to: names))
+      }
+    let kinds: [ValueForm?] = reference.map(\.clients) + [system.formOfTestProgram()]
+    let clients: ValueForm = (ValueForm.union(of: kinds.compactMap(\.self)) ?? .anything)
+      .makingOptional("command").setting("servers", to: .text).setting("http", to: .map(.anything))
+    return [
+      ("system", .object(of: [properties([("options", schema(of: options))])])),
+      ("clients", schema(of: clients)),
+    ]
+  }
+
+  private static func sections(of system: System) -> Members {
     let reference = system.reference()
     let roles: Members = system.roles.map { role in
       let size = ValueForm.integer(Int128(role.size.lowerBound)...Int128(role.size.upperBound))
@@ -61,13 +102,10 @@ package enum ScenarioSchema {
     let clients = schema(of: ValueForm.union(of: reference.compactMap(\.clients)) ?? .anything)
     let marks = schema(
       of: .list(.choice(distinct(system.marks + WorldMark.allCases.map(\.rawValue)))))
-    let sections: Members = [
+    return [
       ("system", .object(of: [properties(own)])), ("clients", clients),
       ("check", .object(of: [properties([("sometimes", marks)])])),
     ]
-    let isNamed = section(
-      "system", with: [("protocol", .object(of: [("const", .text(system.name))]))])
-    return .object(of: [("if", isNamed), ("then", .object(of: [properties(sections)]))])
   }
 
   static func distinct(_ names: [String]) -> [String] {

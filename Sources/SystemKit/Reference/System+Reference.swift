@@ -38,6 +38,21 @@ extension System {
     return .object(of: [("programs", .object(of: [(roles[0].name, program)]))])
   }
 
+  /// The keys of real servers' clients that have no workload.
+  func formOfTestProgram() -> ValueForm? {
+    let example: JSON5Value = .object(of: [("command", Self.command), ("count", .integer(1))])
+    return formOfClients(example: example, in: sampleClusters(), options: leastOptions)
+  }
+
+  /// One entry of real servers' `hostnames`. A probe of all options misses it, since its free key is no valid name.
+  func formOfHostname() -> ValueForm? {
+    form(example: .object(of: [("nodes", .text("n1"))]), in: sampleClusters()) { roles, entry in
+      decode(
+        roles: roles, clients: .object(of: [("command", Self.command)]),
+        options: leastOptions?.setting("hostnames", to: .object(of: [("a", entry)])))
+    }
+  }
+
   /// The scenario fills in `count` before a workload's decoder sees the section.
   private func withClientCount(_ form: ValueForm) -> ValueForm {
     guard name != Scenario.maelstromProtocol, case .object(var keys) = form,
