@@ -43,6 +43,7 @@ def platforms() -> list[str]:
 def pack(prefix: Path, folder: Path) -> str:
     program = prefix / "bin/orrery"
     version = json.loads(subprocess.check_output([program, "--version", "--json"]))["version"]
+    version = version.replace("-dev", ".dev0")  # PEP 440
     data, info = f"orrery_sim-{version}.data", f"orrery_sim-{version}.dist-info"
     paths = {f"orrery_sim/{path.name}": path for path in sorted((ROOT / "python/orrery_sim").iterdir())}
     paths.update({f"{data}/data/{path.relative_to(prefix)}": path for path in sorted((prefix / "share").rglob("*"))})

@@ -10,7 +10,8 @@ public import SystemKit
 /// A program of anybody's is an `@main` type that calls `run` with its systems; it has every verb,
 /// worker processes and isolation from traps included.
 public enum OrreryMain {
-  static let version = "0.3.0"
+  /// Ends in `-dev` in every commit but that of a release; the packages take their version from it.
+  static let version = "0.5.0-dev"
 
   /// Does what the command line of this process asks for, and ends the process with its exit code.
   ///

@@ -44,7 +44,7 @@ extension System {
     return formOfClients(example: example, in: sampleClusters(), options: leastOptions)
   }
 
-  /// One entry of real servers' `hostnames`. A probe of all options misses it, since its free key is no valid name.
+  /// One entry of real servers' `hostnames`; a probe of all options misses it, since its free key is no valid name.
   func formOfHostname() -> ValueForm? {
     form(example: .object(of: [("nodes", .text("n1"))]), in: sampleClusters()) { roles, entry in
       decode(

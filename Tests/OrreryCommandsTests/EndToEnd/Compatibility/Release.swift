@@ -17,6 +17,7 @@ struct Release: Sendable, CustomStringConvertible {
   static let b8dfd47 = Release(description: "b8dfd47")
   static let e9be9229 = Release(description: "e9be9229")
   static let v9a96c779 = Release(description: "9a96c779")
+  static let ae69bd2b = Release(description: "ae69bd2b")
 
   /// The commit.
   let description: String

@@ -5,7 +5,7 @@ import Testing
 @Suite struct ReleasedScenarioTests {
   @Test(arguments: [
     (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
-    (Release.v9a96c779, 718, 0),
+    (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0),
   ])
   func `every scenario is read, and has a recorded run`(
     release: Release, scenarios: Int, warnings: Int
@@ -21,6 +21,7 @@ import Testing
 
   @Test(arguments: [
     (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120), (Release.v9a96c779, 250),
+    (Release.ae69bd2b, 400),
   ])
   func `a sample keeps its runs`(release: Release, step: Int) throws {
     let (workbench, runs) = (try release.workbench(), try release.runs())
