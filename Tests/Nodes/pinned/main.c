@@ -111,11 +111,7 @@ int main(int count, char **words) {
   else if (same(mode, "exec")) after_exec();
   else if (same(mode, "calls")) perform(common), perform(of_servers);
   else return 64;
-  // A log reaches the digest with the next segment.
   see("finished", 0);
   flush();
-  long socket = CALL(socket, AF_INET, SOCK_DGRAM);
-  CALL(sendto, socket, "end", 3, 0, ADDRESS(NODE(1), 9), 16);
-  nap(10 * MS);
   return 0;
 }
