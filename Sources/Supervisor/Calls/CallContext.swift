@@ -33,12 +33,6 @@ struct CallContext {
 
   func slot(_ place: Int) -> Slot { Slot(place: place, value: self[place]) }
 
-  /// The path in an argument, relative to the working directory.
-  func path(_ place: Int) -> PathArgument { PathArgument(self[place]) }
-
-  /// The descriptor of a directory in an argument, and the path in the next.
-  func pathAt(_ place: Int) -> PathArgument { PathArgument(self[place + 1], in: self[place]) }
-
   /// The address in an argument, and the length in the next.
   func buffer(_ place: Int) -> IOVector { IOVector(base: self[place], length: self[place + 1]) }
 

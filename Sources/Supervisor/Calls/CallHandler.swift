@@ -21,6 +21,13 @@ extension ServerCallHandler {
   }
 }
 
+/// An `OpenFile` decides calls with the helpers of a handler.
+extension CallContext: ServerCallHandler {
+  var call: CallContext { self }
+
+  init(call: CallContext) { self = call }
+}
+
 extension CallHandler {
   init(_ call: CallContext) { self.init(call: call) }
 
@@ -30,11 +37,11 @@ extension CallHandler {
   var clock: VirtualClock { call.kernel.clock }
 
   /// What a descriptor stands for; nil if it is not open.
-  func file(_ number: Int32) -> DescriptorTable.File? { kernel.file(number, of: process) }
+  func file(_ number: Int32) -> (any OpenFile)? { kernel.file(number, of: process) }
 
-  /// The same for a simulated file of one kind.
+  /// The file behind a descriptor, for a call that only one kind of simulated file takes.
   func simulated<File: SimulatedFile>(_ kind: File.Type, _ number: Int32) -> File? {
-    process.files.simulated[number] as? File
+    process.files[number] as? File
   }
 
   /// Answers with a result once a value is written to an address, which may be null.

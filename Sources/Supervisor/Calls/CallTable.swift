@@ -85,10 +85,12 @@ final class CallTable: Sendable {
     case .allow: return .execute
     case .answer(let code): return .failure(code)
     case .trap(_, let handler):
-      let own: Treatment? = isForServers ? ProcCalls(context).treatment(of: call.row) : nil
-      let treatment: Treatment = own ?? handler(context)
-      guard context.thread.call?.isMalformed != true else { return .failure(EINVAL) }
-      return isForServers ? CallEffects.adding(to: treatment, of: call.row, in: context) : treatment
+      if isForServers {
+        context.kernel.procMount.charge(
+          context.thread, until: context.clock.reading(of: .processor))
+      }
+      let treatment: Treatment = handler(context)
+      return context.thread.call?.isMalformed == true ? .failure(EINVAL) : treatment
     }
   }
 }

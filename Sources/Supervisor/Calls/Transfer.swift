@@ -3,22 +3,20 @@ import OrreryPlatform
 
 /// The memory that a read fills or a write takes, in the form in which its call gives it.
 enum Transfer {
-  /// `read`, `write` and `pwrite64`.
+  /// `read`, `write`, `pread64` and `pwrite64`.
   case buffer(IOVector)
-  /// `pread64`.
-  case positioned(IOVector)
-  /// `readv`, `writev` and `pwritev`.
+  /// `readv`, `writev` and their forms with an offset.
   case vectors(Pointer<IOVector>, count: Int32)
   /// `recvfrom` and `sendto`.
   case addressed(IOVector, flags: Int, peer: AddressBuffer)
   /// `recvmsg` and `sendmsg`.
   case message(Pointer<MessageHeader>, flags: Int)
 
-  /// Whether its call is for any file, and uses the file's offset.
+  /// Whether its call is for any file, not only for sockets.
   var isPlain: Bool {
     switch self {
     case .buffer, .vectors: true
-    case .positioned, .addressed, .message: false
+    case .addressed, .message: false
     }
   }
 
@@ -26,7 +24,7 @@ enum Transfer {
   var flags: Int {
     switch self {
     case .addressed(_, let flags, _), .message(_, let flags): flags
-    case .buffer, .positioned, .vectors: 0
+    case .buffer, .vectors: 0
     }
   }
 
@@ -38,7 +36,7 @@ enum Transfer {
     switch self {
     case .addressed(_, _, let peer): peer.address
     case .message(let header, _): thread.read(header)?.name ?? .null
-    case .buffer, .positioned, .vectors: .null
+    case .buffer, .vectors: .null
     }
   }
 
@@ -49,7 +47,7 @@ enum Transfer {
     }
     let given: [IOVector]? =
       switch self {
-      case .buffer(let one), .positioned(let one), .addressed(let one, _, _): [one]
+      case .buffer(let one), .addressed(let one, _, _): [one]
       case .vectors(let vectors, let count): list(vectors, Int(count))
       case .message(let header, _): thread.read(header).flatMap { list($0.vectors, $0.vectorCount) }
       }

@@ -23,5 +23,22 @@ enum Treatment {
       return result
     }
   }
+
+  /// Adds some work that gets the result if the call succeeds.
+  func onSuccess(_ work: @escaping (Int) -> Void) -> Treatment {
+    switch self {
+    case .execute: return Treatment.rewrite().onSuccess(work)
+    case .rewrite(let call, let arguments, let finish):
+      return .rewrite(call: call, arguments: arguments) { real in
+        let result: Int = finish(real)
+        if result >= 0 { work(result) }
+        return result
+      }
+    case .answer(let result) where result >= 0:
+      work(result)
+      return self
+    default: return self
+    }
+  }
 }
 #endif

@@ -104,6 +104,12 @@ final class NodeDisk {
     }
   }
 
+  /// Follows files to the inodes that they have in a branch of a snapshot.
+  func follow(_ moves: [Inode: Inode]) {
+    files.follow(moves)
+    orphans.follow(moves)
+  }
+
   func makeFile(_ name: String, size: Int = 0) -> DataFile {
     fileCount += 1
     return DataFile(number: fileCount, name: name, size: size, modified: time.wall)

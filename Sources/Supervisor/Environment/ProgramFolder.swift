@@ -15,7 +15,6 @@ final class ProgramFolder: @unchecked Sendable {
   private(set) var sources: Set<String> = []
   /// The entries of `/tmp` into which links lead on from there.
   private(set) var temporaryEntries: Set<String> = []
-  private(set) var inodes: Set<Inode> = []
   private let directories: WorkingDirectories
 
   private init() throws(ProgramFailure) {
@@ -38,14 +37,7 @@ final class ProgramFolder: @unchecked Sendable {
         temporaryEntries.formUnion(
           OutwardLinks.temporaryEntries(behind: paths[0]).filter { $0.hasPrefix("/tmp/") })
       }
-      note(entry)
     }
-    note(path)
-  }
-
-  private func note(_ path: String) {
-    var status = stat()
-    if lstat(path, &status) == 0 { inodes.insert(status.inode) }
   }
 
   /// The script for a name with some paths; nil if a link will do.

@@ -61,7 +61,7 @@ extension TracedThread {
   fileprivate var awaitedConnection: String {
     let prefixes: [String] = ["read", "recv", "write", "send", "connect"]
     guard let name = call?.row.name, prefixes.contains(where: name.hasPrefix),
-      let file = process.files.simulated[Int32(truncatingIfNeeded: registers[0])] as? SocketFile,
+      let file = process.files[Int32(truncatingIfNeeded: registers[0])] as? SocketFile,
       let peer = file.socket.connection?.remote
     else { return "" }
     return " on its connection to \(peer)"

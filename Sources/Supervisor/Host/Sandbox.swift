@@ -26,7 +26,6 @@ final class Sandbox {
   private let root: String
   private var shared: [Mount] = []
   private let outwardLinks: OutwardLinks
-  private let birth: timespec
   private let programs: ProgramFolder
 
   /// Prepares the root for nodes that see a folder as `/scenario`.
@@ -40,9 +39,6 @@ final class Sandbox {
     base = try LayerBase.shared.get()
     directories = try WorkingDirectories()
     (root, outwardLinks) = (directories.directory(of: "root"), OutwardLinks.of(folder))
-    var status = stat()
-    stat(root, &status)
-    birth = status.st_ctim
     for path in ["dev/shm", "orrery/proc", "orrery/out"] {
       makeDirectories(to: path + "/")
     }
@@ -82,13 +78,6 @@ final class Sandbox {
       symlink(link.target, cover)
       shared.append((cover, NodePaths.scenario + link.path, orrery_link))
     }
-  }
-
-  /// Whether a file was made in this run, or for all runs; a folder of a service counts as that.
-  func hasMade(_ status: stat) -> Bool {
-    if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
-    return (status.st_ctim.tv_sec, status.st_ctim.tv_nsec) >= (birth.tv_sec, birth.tv_nsec)
-      || programs.inodes.contains(status.inode)
   }
 
   /// The entries of the machine's `/tmp` that some texts name, such as a virtual environment on `PATH`.

@@ -140,7 +140,7 @@ extension TracedThread {
   }
 
   private func isConnection(_ number: Int32) -> Bool {
-    (process.files.simulated[number] as? SocketFile)?.socket.connection != nil
+    (process.files[number] as? SocketFile)?.socket.connection != nil
   }
 }
 #endif

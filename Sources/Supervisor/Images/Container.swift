@@ -90,10 +90,8 @@ struct Container {
   }
 
   /// The owner that the image gives a path, unless that is root.
-  func owner(of path: String, in view: FileView) -> FileAttributes.Owner? {
-    guard path.split(separator: "/").last.map(image.ownedNames.contains) == true,
-      let owner = image.owners[view.resolved(path) ?? view.open(path)?.path ?? path],
-      owner.count == 2
+  func owner(of path: String) -> FileAttributes.Owner? {
+    guard let owner = image.owners[path], owner.count == 2
     else { return nil }
     return FileAttributes.Owner(user: owner[0], group: owner[1])
   }

@@ -134,8 +134,6 @@ final class ImageCache {
     let owners: [String: [UInt32]] = try unpack(parts, of: layout, into: made + "/root")
     try? Data(bytes).write(to: URL(fileURLWithPath: made + "/config.json"))
     try? JSONEncoder().encode(owners).write(to: URL(fileURLWithPath: made + "/owners.json"))
-    // `Sandbox.hasMade` must find all this older than any run.
-    usleep(11_000)
     WorkingDirectories.remove("\(path)/\(hex)")
     guard rename(made, "\(path)/\(hex)") == 0, let image = image(withDigest: "sha256:" + hex) else {
       throw ImageError(failureTo: "write to \(path)")

@@ -15,6 +15,7 @@ final class ProcessTable {
   private(set) var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
   private(set) var processes: [TracedProcess] = []
+  private let inFlight: FilesInFlight = FilesInFlight()
   /// The latest virtual IDs.
   private var processCount: pid_t
   private var threadCount: pid_t
@@ -76,7 +77,8 @@ final class ProcessTable {
   func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedThread {
     processCount += 1
     let process = TracedProcess(
-      identifier, virtual: processCount, parent: parent, hasFilter: hasFilter)
+      identifier, virtual: processCount, parent: parent,
+      files: parent?.files.unshared() ?? DescriptorTable(inFlight: inFlight), hasFilter: hasFilter)
     processes.append(process)
     return add(TracedThread(identifier, of: process))
   }
@@ -92,6 +94,7 @@ final class ProcessTable {
     let child: TracedThread = addProcess(identifier, parent: maker)
     child.process.exitSignal = request.shares(.parent) ? maker.exitSignal : request.exitSignal
     if request.shares(.parent) { child.process.parent = maker.parent ?? maker }
+    if request.shares(.descriptors) { child.process.files = maker.files }
     return child
   }
 

@@ -14,8 +14,7 @@ final class SimulatedKernel {
   let futexes: FutexQueues
   let signals: SignalDelivery
   let terminals: TerminalTable = TerminalTable()
-  /// Of the files that a real server has changed outside its disk.
-  var attributes: [Inode: FileAttributes] = [:]
+  let files: FileTable = FileTable()
   var streams: Streams
   var memory: MemoryAccount
   /// Why the program has ended, or must.
@@ -28,7 +27,6 @@ final class SimulatedKernel {
     of: table.group, layout: host?.layout ?? NodeLayout())
   private(set) lazy var procMount: ProcMount = ProcMount(
     in: view, at: clock.reading(of: .monotonic))
-  private var outputInodes: [Inode]
   private var refused: Set<String> = []
 
   /// Starts the program, which is then stopped after its exec.
@@ -37,7 +35,9 @@ final class SimulatedKernel {
     clock = VirtualClock(randomness: randomness, isOfServer: host != nil)
     memory = MemoryAccount(limits: launch.limits)
     streams = try Streams(limits: launch.limits)
-    outputInodes = streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
+    let outputs: [Inode] =
+      streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
+    for (stream, inode) in outputs.enumerated() { files.record(of: inode).output = stream }
     let (hasFilter, listener) = (!HandOver.isPrepared, CallLog.listener(to: launch.node))
     let filter: [UInt] = CallTable.of(host).filter(showingAnswers: listener != nil)
     let group: pid_t = try streams.connect(
@@ -55,30 +55,9 @@ final class SimulatedKernel {
 
   /// Makes the reading end of a pipe the output of a command; returns the number of its stream.
   func addCommand(writingTo output: Descriptor) -> Int {
-    // The place of an inode is its stream, and the file of assertions may be gone.
-    if outputInodes.count < Streams.firstCommand { outputInodes.append(outputInodes[0]) }
-    outputInodes.append(output.status.inode)
-    return streams.addCommand(writingTo: output)
-  }
-
-  /// Follows files to the inodes that they have in a branch.
-  func follow(_ moves: [Inode: Inode]) {
-    outputInodes = outputInodes.map { moves[$0] ?? $0 }
-    attributes.follow(moves)
-    view.follow(moves)
-    for process in table.processes where process.parent == nil {
-      process.files.shared.follow(moves)
-    }
-  }
-
-  /// What a descriptor of a process stands for; nil if it is not open.
-  func file(_ number: Int32, of process: TracedProcess) -> DescriptorTable.File? {
-    do throws(ProgramFailure) {
-      return try process.file(number, outputs: outputInodes, disk: host?.disk)
-    } catch {
-      failure = error
-      return nil
-    }
+    let stream: Int = streams.addCommand(writingTo: output)
+    files.record(of: output.status.inode).output = stream
+    return stream
   }
 
   /// Fails a call that is not simulated, and remembers it for the findings.
@@ -108,7 +87,7 @@ final class SimulatedKernel {
 
   private func ringTimerFiles(of process: TracedProcess) -> Int64 {
     var earliest: Int64 = .max
-    for case let file as TimerFile in process.files.simulated.values
+    for case let file as TimerFile in process.files.all.values
     where !file.placeholder.isReadable {
       guard let deadline = file.timer.deadline, deadline <= clock.now else {
         earliest = min(earliest, file.timer.deadline ?? .max)

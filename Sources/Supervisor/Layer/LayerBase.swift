@@ -47,8 +47,6 @@ final class LayerBase: @unchecked Sendable {
       FileTree.makeFolder(shown(FileTree.folder(of: path)))
       if let status = FileTree.status(of: path) { makeTwin(of: path, with: status, levels: levels) }
     }
-    // `Sandbox.hasMade` must find all this older than any run, by a clock that may tick only every 10 ms.
-    usleep(11_000)
   }
 
   /// The options of an overlay; with `xino`, each mount would write a line to the kernel's log.

@@ -52,6 +52,14 @@ final class NodeLayer {
     return FileTree.ancestors(of: path).allSatisfy(makeFolder) ? files + path : nil
   }
 
+  /// Whether the node has its own version of a path without links.
+  func has(_ path: String) -> Bool {
+    var status: stat = stat()
+    return fstatat(
+      space.handles.folder, FileName.bytes(of: "files" + path), &status, AT_SYMLINK_NOFOLLOW) == 0
+      && OwnerMark(of: status) != .machine
+  }
+
   /// Writes a file, unless the scenario or its setup has brought one.
   func provide(_ text: String, at path: String) {
     guard let real = prepare(path), FileTree.status(of: real) == nil else { return }

@@ -41,13 +41,4 @@ struct MaskArgument: BitwiseCopyable {
   let size: Int
 }
 
-/// A path that a call names, which may be relative to the descriptor of a directory.
-struct PathArgument {
-  let text: Pointer<UInt8>
-  let folder: Int32
-
-  init(_ text: Pointer<UInt8>, in folder: Int32 = AT_FDCWD) {
-    (self.text, self.folder) = (text, folder)
-  }
-}
 #endif

@@ -138,7 +138,7 @@ struct MemoryMap {
       return "00:01 \(Digest(of: Array(mapping.path.utf8)).value >> 33)"
     }
     return tree.host.disk[status].map { "00:02 \($0.number)" }
-      ?? "00:01 \(tree.kernel.view.number(of: status.inode))"
+      ?? "00:01 \(tree.kernel.files.number(of: status.inode))"
   }
 
   private static func heading(_ addresses: Range<Int>, facts: String, name: String) -> String {

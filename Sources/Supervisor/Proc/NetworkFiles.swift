@@ -22,12 +22,12 @@ struct NetworkFiles {
     }
     var text: String = "Num       RefCount Protocol Flags    Type St Inode Path\n"
     for process in tree.processes {
-      let files = OpenFiles(of: process, in: tree)
+      let files = DescriptorFiles(of: process, in: tree)
       for number in files.numbers where files.socket(number) == nil {
         guard let status = files.status(of: number), status.st_mode & S_IFMT == S_IFSOCK,
           let fields = rows.removeValue(forKey: status.st_ino)
         else { continue }
-        let inode: Substring = "\(tree.kernel.view.number(of: status.inode))"
+        let inode: Substring = "\(tree.kernel.files.number(of: status.inode))"
         let shown: [Substring] = Array(fields[2...5]) + [inode] + Array(fields[7...])
         text += "0000000000000000: 00000002 \(shown.joined(separator: " "))\n"
       }

@@ -1,129 +1,64 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// The calls of a server that name something below `/proc` or `/sys`, by a path or by a descriptor.
-///
-/// They are asked before the handler in a call's row, and return nil for any other file.
+/// What calls do at a `Location` below a server's `/proc` or `/sys`; most are answered without a real file.
 struct ProcCalls: ServerCallHandler {
-  private typealias Handler = @Sendable (ProcCalls, CallContext) -> Treatment?
-
   /// What a path that can lead into the tree begins with, after any dots and slashes.
-  private static let entrances: [[UInt8]] = ["proc", "sys", "dev/fd", "etc/mtab"].map {
-    Array($0.utf8)
-  }
-
-  private static let handlers: [(names: String, handler: Handler)] = [
-    ("open", { $0.open($1.path(0), flags: $1[1]) }),
-    ("openat", { $0.open($1.pathAt(0), flags: $1[2]) }),
-    ("creat", { $0.open($1.path(0), flags: O_CREAT | O_WRONLY) }),
-    ("chdir", { $0.open($1.path(0), flags: O_DIRECTORY) }),
-    ("stat", { $0.describe($1.path(0), flags: 0, into: $1[1]) }),
-    ("lstat", { $0.describe($1.path(0), flags: AT_SYMLINK_NOFOLLOW, into: $1[1]) }),
-    ("fstat", { $0.describe(PathArgument(.null, in: $1[0]), flags: 0, into: $1[1]) }),
-    ("newfstatat", { $0.describe($1.pathAt(0), flags: $1[3], into: $1[2]) }),
-    ("statfs", { $0.describeFileSystem($1.path(0), into: $1[1]) }),
-    ("fstatfs", { $0.describeFileSystem(PathArgument(.null, in: $1[0]), into: $1[1]) }),
-    ("access", { $0.check($1.path(0), for: $1[1], flags: 0) }),
-    ("faccessat", { $0.check($1.pathAt(0), for: $1[2], flags: 0) }),
-    ("faccessat2", { $0.check($1.pathAt(0), for: $1[2], flags: $1[3]) }),
-    ("readlink", { $0.readLink($1.path(0), into: $1[1], room: $1[2]) }),
-    ("readlinkat", { $0.readLink($1.pathAt(0), into: $1[2], room: $1[3]) }),
-    ("getdents64", { $0.list($1[0], into: $1[1], room: $1[2]) }),
-    ("read readv", { $0.refresh($1[0], at: nil) }),
-    ("preadv2", { $0.refresh($1[0], at: $1[3] == -1 ? nil : $1[3] as Int) }),
-    ("sendfile", { $0.refresh($1[1], at: $1.thread.read($1[2] as Pointer<Int>)) }),
-    ("splice copy_file_range", { $0.refresh($1[0], at: $1.thread.read($1[1] as Pointer<Int>)) }),
-    ("pread64 preadv", { $0.refresh($1[0], at: $1[3] as Int) }),
-    ("write pwrite64", { $0.write($1[0], from: .buffer($1.buffer(1))) }),
-    ("writev pwritev pwritev2", { $0.write($1[0], from: .vectors($1[1], count: $1[2])) }),
-    ("getxattr", { $0.decide($1.path(0)) { _, _ in .failure(EOPNOTSUPP) } }),
-    ("lgetxattr", { $0.decide($1.path(0), follows: false) { _, _ in .failure(EOPNOTSUPP) } }),
-    ("listxattr", { $0.decide($1.path(0)) { _, _ in .answer(0) } }),
-    ("llistxattr", { $0.decide($1.path(0), follows: false) { _, _ in .answer(0) } }),
-    ("execve truncate", { $0.decide($1.path(0)) { _, _ in .failure(EACCES) } }),
-    ("mkdir mknod", { $0.change($1.path(0), failing: EEXIST) }),
-    ("mkdirat mknodat", { $0.change($1.pathAt(0), failing: EEXIST) }),
-    ("link symlink", { $0.change($1.path(1), failing: EEXIST) }),
-    ("linkat", { $0.change($1.pathAt(2), failing: EEXIST) }),
-    ("symlinkat", { $0.change($1.pathAt(1), failing: EEXIST) }),
-    ("unlink rmdir rename", { $0.change($1.path(0), failing: EACCES) }),
-    ("unlinkat renameat renameat2", { $0.change($1.pathAt(0), failing: EACCES) }),
-  ]
-
-  private static let byNumber: [Handler?] = {
-    var all: [Handler?] = Array(repeating: nil, count: (CallNumbers.byName.values.max() ?? 0) + 1)
-    for (names, handler) in handlers {
-      for name in names.split(separator: " ") {
-        guard let number = CallNumbers.byName[name] else {
-          preconditionFailure("\(name) is no call")
-        }
-        all[number] = handler
-      }
-    }
-    return all
-  }()
+  private static let entrances: [String] = ["proc", "sys", "dev/fd", "etc/mtab"]
+  /// `PROC_SUPER_MAGIC` and `SYSFS_MAGIC`.
+  private static let magic: (proc: Int, sys: Int) = (0x9fa0, 0x6265_6572)
 
   let call: CallContext
 
-  var mount: ProcMount { kernel.procMount }
-  var tree: ProcTree { ProcTree(kernel: kernel, host: host, reader: thread) }
+  private var mount: ProcMount { kernel.procMount }
+  private var tree: ProcTree { ProcTree(kernel: kernel, host: host, reader: thread) }
 
-  /// Every trapped call of a server passes here.
-  func treatment(of row: SystemCall) -> Treatment? {
-    mount.charge(thread, until: clock.reading(of: .processor))
-    return Self.byNumber.indices.contains(row.number) ? Self.byNumber[row.number]?(self, call) : nil
-  }
-
-  /// The walk of a path, or without a text that to a descriptor's file; nil if it cannot enter the tree.
-  func walk(_ path: PathArgument, follows: Bool) -> ProcWalk? {
-    guard let bytes = path.text.isNull ? [] : thread.text(at: path.text) else { return nil }
-    guard !bytes.isEmpty else {
-      guard mount.hasOpened.entry else { return nil }
-      return OpenFiles.madeUpPath(of: path.folder, in: thread.identifier).map {
+  /// Nil if the path cannot enter the tree.
+  func walk(_ path: Location) -> ProcWalk? {
+    guard let text = path.text?.utf8 else { return nil }
+    guard !text.isEmpty else {
+      return mount.path(behind: path.isDescriptor ? path.whole : nil).map {
         ProcWalk($0, from: tree.root, follows: false)
       }
     }
-    let (slash, dot): (UInt8, UInt8) = (UInt8(ascii: "/"), UInt8(ascii: "."))
-    let rest: ArraySlice<UInt8> = bytes.drop { $0 == slash || $0 == dot }
+    let isAbsolute: Bool = text.first == UInt8(ascii: "/")
+    let rest: Substring.UTF8View = text.drop { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: ".") }
     guard
-      mount.hasOpened.folder && bytes[0] != slash
-        || Self.entrances.contains(where: { rest.starts(with: $0) })
+      mount.hasOpened.folder && !isAbsolute
+        || Self.entrances.contains(where: { rest.starts(with: $0.utf8) })
     else { return nil }
-    var whole: String = kernel.view.whole(
-      String(decoding: bytes, as: UTF8.self), in: path.folder, for: thread)
+    var whole: String = path.whole
     // Behind a bad descriptor, or one that is no folder, the path means nothing.
-    guard bytes[0] == slash || whole.hasPrefix("/") && whole.utf8.count > bytes.count + 1 else {
+    guard isAbsolute || whole.hasPrefix("/") && whole.utf8.count > text.count + 1 else {
       return nil
     }
     // These two are the usual links from outside.
-    if whole.hasPrefix("/dev/fd/") || follows && whole == "/dev/fd" {
+    if whole.hasPrefix("/dev/fd/") || path.follows && whole == "/dev/fd" {
       whole = "/proc/self" + whole.dropFirst(4)
     }
-    if follows, whole == "/etc/mtab", kernel.view.isLink(whole) { whole = "/proc/self/mounts" }
-    return ProcWalk(whole, from: tree.root, follows: follows)
-  }
-
-  /// Lets `found` decide a call whose path ends in the tree, and fails one whose path gets lost there.
-  func decide(
-    _ path: PathArgument, follows: Bool = true, found: (ProcWalk.Place, ProcWalk) -> Treatment?
-  ) -> Treatment? {
-    walk(path, follows: follows).flatMap { decide(after: $0, found: found) }
-  }
-
-  func decide(after walk: ProcWalk, found: (ProcWalk.Place, ProcWalk) -> Treatment?) -> Treatment? {
-    switch walk.end {
-    case .found(let place): return found(place, walk)
-    case .belowFile: return .failure(ENOTDIR)
-    case .missing(let path): return miss(path)
-    case .outside:
-      sweep()
-      mount.prepare(toPass: walk)
-      return nil
+    if path.follows, whole == "/etc/mtab", kernel.view.passesLink(whole) {
+      whole = "/proc/self/mounts"
     }
+    return ProcWalk(whole, from: tree.root, follows: path.follows)
+  }
+
+  /// The entry at a path without links.
+  func entry(at path: String) -> ProcEntry? {
+    if case .found(let place) = ProcWalk(path, from: tree.root, follows: false).end {
+      place.entry
+    } else {
+      nil
+    }
+  }
+
+  /// Lets the real call follow a walk that leaves the tree again.
+  func prepare(toPass walk: ProcWalk) {
+    mount.sweep { entry(at: $0) != nil }
+    mount.prepare(toPass: walk)
   }
 
   /// A missing file that Linux may have is a refusal; a process, thread or descriptor that is gone is none.
-  private func miss(_ path: String) -> Treatment {
+  func miss(_ path: String) -> Treatment {
     let parts: [Substring] = path.split(separator: "/")
     let last: Substring = parts.last ?? ""
     guard
@@ -135,72 +70,89 @@ struct ProcCalls: ServerCallHandler {
     return kernel.refuse("/" + name.prefix(100), with: ENOENT)
   }
 
-  private func sweep() {
-    mount.sweep { path in
-      if case .found = ProcWalk(path, from: tree.root, follows: false).end { true } else { false }
+  /// `open`, and with `O_DIRECTORY` `chdir`.
+  func open(_ place: ProcWalk.Place, at path: Location, flags: Int32) -> Treatment {
+    guard let walk = path.walk else { preconditionFailure("a walk has found the place") }
+    if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL { return .failure(EEXIST) }
+    if flags & Linux.temporaryFile != 0 { return .failure(EOPNOTSUPP) }
+    if case .file(_, nil) = place.entry, flags & O_ACCMODE != O_RDONLY { return .failure(EACCES) }
+    mount.sweep { entry(at: $0) != nil }
+    mount.prepare(toOpen: walk)
+    return .rewrite { [mount] result in
+      mount.restoreOwnLinks()
+      return result
     }
   }
 
-  private func open(_ path: PathArgument, flags: Int32) -> Treatment? {
-    decide(path, follows: flags & O_NOFOLLOW == 0) { place, walk in
-      if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL { return .failure(EEXIST) }
-      if flags & Linux.temporaryFile != 0 { return .failure(EOPNOTSUPP) }
-      if case .file(_, nil) = place.entry, flags & O_ACCMODE != O_RDONLY { return .failure(EACCES) }
-      sweep()
-      mount.prepare(toOpen: walk)
-      return .rewrite { [mount] result in
-        mount.restoreOwnLinks()
-        return result
+  func status(of place: ProcWalk.Place) -> stat {
+    let subject: TracedProcess? = place.subject.flatMap { number in
+      kernel.table.thread(named: number)?.process
+        ?? tree.processes.first { $0.virtualIdentifier == number }
+    }
+    var status: stat = Self.status(inode: place.inode, mode: place.entry.mode)
+    status.st_dev = place.isOfProc ? MachineFiles.devices.proc : MachineFiles.devices.sys
+    status.st_uid = subject.map(tree.identity)?.users[1] ?? 0
+    status.st_gid = subject.map(tree.identity)?.groups[1] ?? 0
+    if subject != nil, place.path.hasSuffix("/task"), case .folder(let list, _) = place.entry {
+      status.st_nlink = UInt(2 + list().count)
+    }
+    let age: Int64 = clock.reading(of: .monotonic) - (subject?.traits.start ?? mount.start)
+    status.st_mtim.tv_sec = Int((clock.reading(of: .wall) - age) / TimeSpec.second)
+    status.st_atim = status.st_mtim
+    status.st_ctim = status.st_mtim
+    return status
+  }
+
+  /// For a simulated socket behind a magic link; lsof finds it in the tables of `net` by this number.
+  func status(ofSocket inode: Int) -> stat {
+    var status: stat = Self.status(inode: inode, mode: S_IFSOCK | 0o777)
+    status.st_dev = 1
+    status.st_uid = host.user
+    status.st_gid = host.user
+    return status
+  }
+
+  private static func status(inode: Int, mode: mode_t) -> stat {
+    var status: stat = stat()
+    status.st_ino = ino_t(inode)
+    status.st_mode = mode
+    status.st_nlink = 1
+    status.st_blksize = 1_024
+    return status
+  }
+
+  static func fileSystem(of place: ProcWalk.Place) -> FileSystemStatus {
+    FileSystemStatus(
+      type: place.isOfProc ? magic.proc : magic.sys, blockSize: Machine.pageSize, blocks: 0,
+      freeBlocks: 0, availableBlocks: 0, files: 0, freeFiles: 0, fragmentSize: Machine.pageSize)
+  }
+
+  /// `access` and its kin, which are native elsewhere.
+  func check(_ path: Location, for wanted: Int32) -> Treatment {
+    path.decide { place in
+      guard wanted & ~7 == 0 else { return .failure(EINVAL) }
+      return wanted & ~Int32(place.entry.mode >> 6) == 0 ? .answer(0) : .failure(EACCES)
+    }
+  }
+
+  /// `readlink`, which is native elsewhere.
+  func readLink(_ path: Location, into buffer: Pointer<UInt8>, room: Int32) -> Treatment {
+    guard room > 0 else { return .execute }
+    return path.decide { place in
+      let target: String
+      switch place.entry {
+      case .link(let text): target = text
+      case .magicLink(_, let text, _): target = text()
+      case .folder, .file: return .failure(EINVAL)
       }
+      let bytes: [UInt8] = Array(target.utf8.prefix(Int(room)))
+      return answer(bytes.count, writingAll: bytes, to: buffer)
     }
   }
 
-  /// No name can be made or removed; `code` is the errno for one that exists.
-  private func change(_ path: PathArgument, failing code: Int32) -> Treatment? {
-    guard let walk = walk(path, follows: false) else { return nil }
-    if case .missing = walk.end { return .failure(ENOENT) }
-    return decide(after: walk) { _, _ in .failure(code) }
-  }
-
-  /// The walk to the regular file that a descriptor stands for.
-  private func walk(toFile number: Int32) -> ProcWalk? {
-    guard mount.hasOpened.entry, case .plain = file(number) else { return nil }
-    return walk(PathArgument(.null, in: number), follows: false)
-  }
-
-  /// A read from the start of a file sees the present; the kernel then executes it.
-  private func refresh(_ number: Int32, at offset: Int?) -> Treatment? {
-    guard let walk = walk(toFile: number), let copy = try? process.copy(of: number),
-      offset ?? lseek(copy.number, 0, SEEK_CUR) == 0
-    else { return nil }
-    if case .missing = walk.end { return .failure(ESRCH) }
-    guard case .found(let place) = walk.end, case .file(let read, _) = place.entry,
-      let writable = copy.reopened()
-    else { return nil }
-    ftruncate(writable.number, 0)
-    writable.put(read(), at: 0)
-    return nil
-  }
-
-  private func write(_ number: Int32, from transfer: Transfer) -> Treatment? {
-    guard let walk = walk(toFile: number), let copy = try? process.copy(of: number),
-      fcntl(copy.number, F_GETFL) & O_ACCMODE != O_RDONLY
-    else { return nil }
-    if case .missing = walk.end { return .failure(ESRCH) }
-    guard case .found(let place) = walk.end, case .file(_, let write?) = place.entry else {
-      return nil
-    }
-    guard let (bytes, _) = transfer.bytes(in: thread) else { return .failure(EFAULT) }
-    let error: Int32 = write(bytes)
-    return error == 0 ? .answer(bytes.count) : .failure(error)
-  }
-}
-
-extension FileView {
-  fileprivate func isLink(_ path: String) -> Bool {
-    var status = stat()
-    return open("/").map { fstatat($0.number, "." + path, &status, AT_SYMLINK_NOFOLLOW) } == 0
-      && status.st_mode & S_IFMT == S_IFLNK
+  /// `chdir`, which is native elsewhere.
+  func enter(_ path: Location) -> Treatment {
+    path.decide { open($0, at: path, flags: O_DIRECTORY) }
   }
 }
 #endif

@@ -45,6 +45,15 @@ final class ProcMount {
     restoreOwnLinks()
   }
 
+  /// The entry that an open file stands for, given the text of its real link; nil for any other file.
+  func path(behind link: @autoclosure () -> String?) -> String? {
+    guard hasOpened.entry, let path = link(), ["/proc", "/sys"].contains(where: path.isPath) else {
+      return nil
+    }
+    let mark: String = " (deleted)"
+    return path.hasSuffix(mark) ? String(path.dropLast(mark.count)) : path
+  }
+
   /// Charges a thread with the processor time that has passed since the last call of the program.
   func charge(_ thread: TracedThread, until total: Int64) {
     thread.traits.processorTime += total - charged

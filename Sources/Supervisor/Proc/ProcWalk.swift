@@ -14,6 +14,16 @@ struct ProcWalk {
     var isOfProc: Bool { path.utf8.starts(with: "/proc".utf8) }
     /// The process or thread that it tells of.
     var subject: pid_t? { path.split(separator: "/").dropFirst().first.flatMap { pid_t($0) } }
+
+    /// What a listing of it has; nil unless it is a folder.
+    var entries: [DirectoryFile.Entry]? {
+      guard case .folder(let list, _) = entry else { return nil }
+      let parent: String = "/" + FileTree.folder(of: path).dropFirst()
+      let all: [(name: String, place: Place)] =
+        [(".", self), ("..", Place(path: parent, entry: entry))]
+        + list().map { ($0, Place(path: "\(path)/\($0)", entry: $1)) }
+      return all.map { (Array($0.utf8), $1.inode, UInt8($1.entry.mode >> 12)) }
+    }
   }
 
   enum End {

@@ -63,7 +63,7 @@ extension TaskFiles {
     let text: String = """
       \n\(mask)State:\t\(state)\nTgid:\t\(process.virtualIdentifier)\nNgid:\t0
       Pid:\t\(identifier)\nPPid:\t\(parent)\nTracerPid:\t0\nUid:\(row(users))\nGid:\(row(groups))
-      FDSize:\t\(OpenFiles(of: process, in: tree).tableSize)
+      FDSize:\t\(DescriptorFiles(of: process, in: tree).tableSize)
       Groups:\t\(others.map { "\($0)" }.joined(separator: " ")) \nNStgid:\t\(process.virtualIdentifier)
       NSpid:\t\(identifier)\nNSpgid:\t\(process.group)\nNSsid:\t\(process.session)
       \(process.hasEnded ? "" : memory.status)Threads:\t\(max(1, threads.count))\nSigQ:\t0/4096

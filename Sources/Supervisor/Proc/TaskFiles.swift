@@ -35,7 +35,7 @@ struct TaskFiles {
   }
 
   func entries(withTasks: Bool) -> ProcEntry.Listing {
-    let files = OpenFiles(of: process, in: tree)
+    let files = DescriptorFiles(of: process, in: tree)
     let made: ProcEntry.Listing = [
       ("cgroup", .line("0::/")), ("comm", .file(read: { name + [10] }, write: rename)),
       ("cpuset", .line("/")), ("fd", files.links), ("fdinfo", files.details),

@@ -70,6 +70,17 @@ final class TerminalFile: SimulatedFile, @unchecked Sendable {
 
   /// How many bytes can be written to it.
   var room: Int { isMaster ? terminal.line.inputRoom : terminal.line.outputRoom }
+
+  /// `ttyname` reads it.
+  var linkText: String? { isMaster ? "/dev/ptmx" : TerminalCalls.path(of: terminal) }
+
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    TerminalCalls(call).read(self, into: access.transfer)
+  }
+
+  func write(_ access: FileAccess, in call: CallContext) -> Treatment {
+    TerminalCalls(call).write(access.transfer, to: self)
+  }
 }
 
 /// The pseudo-terminals of a real server.

@@ -15,7 +15,7 @@ extension HandOver {
     let words = ProgramImage.ClockWords(
       readingsLeft: .max, monotonic: now, wallOffset: clock.reading(of: .wall) - now)
     for process in living {
-      process.files.close { _ in false }
+      process.files.close { process.files[$0]?.hasOwnState == false }
       table.thread(named: process.identifier)?.write(words, to: process.clockAddress ?? .null)
     }
     for thread in table.threads { rewind(thread, with: Reaper(kernel: kernel)) }

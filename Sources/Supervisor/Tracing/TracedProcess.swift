@@ -47,14 +47,17 @@ final class TracedProcess {
   private(set) var hasExecuted: Bool = false
   private var handle: Descriptor?
 
-  init(_ identifier: pid_t, virtual: pid_t, parent: TracedProcess?, hasFilter: Bool) {
+  init(
+    _ identifier: pid_t, virtual: pid_t, parent: TracedProcess?, files: DescriptorTable,
+    hasFilter: Bool
+  ) {
     self.hasFilter = hasFilter
     (self.identifier, virtualIdentifier, self.parent) = (identifier, virtual, parent)
     (session, group) = (parent?.session ?? Int(virtual), parent?.group ?? Int(virtual))
     credentials = parent?.credentials
     (clockAddress, code) = (parent?.clockAddress, parent?.code ?? [])
     (nextDraw, lastCall) = (parent?.nextDraw ?? 0, parent?.lastCall)
-    files = parent?.files.inherited ?? DescriptorTable()
+    self.files = files
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
   }
@@ -74,8 +77,8 @@ final class TracedProcess {
 
   /// Forgets what exec, or the end of the process, has taken from it.
   func forgetImage() {
-    let closed: [Int32] = files.simulated.keys.filter { (try? copy(of: $0)) == nil }
-    files.close(where: closed.contains)
+    files = files.unshared()
+    files.close { (try? copy(of: $0)) == nil }
     timers.forgetImage()
     credentials?.noteExec()
     (hasExecuted, lastCall) = (true, nil)
@@ -88,24 +91,6 @@ final class TracedProcess {
     let copy = Int32(Kernel.copyDescriptor(Int(handle), Int(number)))
     guard copy >= 0 else { throw .notStarted(call: "pidfd_getfd", code: -copy) }
     return Descriptor(owning: copy)
-  }
-
-  /// What a descriptor stands for, given the inodes of the outputs; nil if it is not open.
-  func file(
-    _ number: Int32, outputs: [Inode], disk: NodeDisk?
-  ) throws(ProgramFailure) -> DescriptorTable.File? {
-    if let known = files[number] { return known }
-    let copy: Descriptor
-    do throws(ProgramFailure) {
-      copy = try self.copy(of: number)
-    } catch {
-      guard case .notStarted(let call, let code) = error, code != EBADF, code != ESRCH else {
-        return nil
-      }
-      throw .lostControl(call: call, code: code)
-    }
-    files.cache[number] = DescriptorTable.File(copy, outputs: outputs, disk: disk)
-    return files[number]
   }
 }
 #endif

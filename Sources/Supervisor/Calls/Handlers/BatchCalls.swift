@@ -75,11 +75,13 @@ struct BatchCalls: ServerCallHandler {
   private func forward(
     _ number: Int32, list: Pointer<BatchEntry>, count: Int, flags: Int, isSending: Bool
   ) -> Treatment {
-    guard count > 0, case .stream(let copy, true) = file(number) else { return .execute }
+    guard count > 0, file(number)?.isSocket == true, let copy = (file(number) as? StreamFile)?.copy
+    else { return .execute }
     let first: Transfer = message(0, of: list, flags: flags)
     let treatment: Treatment =
       isSending
-      ? WriteCalls(call).write(number, from: first) : ReadCalls(call).read(number, into: first)
+      ? TransferCalls(call).write(number, from: first)
+      : TransferCalls(call).read(number, into: first)
     switch treatment {
     case .answer(let length) where length >= 0:
       note(length: length, of: 0, in: list)

@@ -9,7 +9,7 @@ struct CopyCalls: ServerCallHandler {
   /// `SPLICE_F_NONBLOCK`.
   static let withoutWaiting: Int = 2
   /// The most that one call copies into a file, and into anything else.
-  private static let most: (ofFile: Int, ofStream: Int) = (1 << 26, 1 << 18)
+  static let most: (ofFile: Int, ofStream: Int) = (1 << 26, 1 << 18)
 
   let call: CallContext
 
@@ -20,7 +20,7 @@ struct CopyCalls: ServerCallHandler {
     decide: (_ source: CopyEnd, _ target: CopyEnd) -> Treatment
   ) -> Treatment {
     // A write to a file with `O_DSYNC` has begun a sync.
-    guard thread.call?.sync == nil else { return DiskCalls(call).sync { .answer(0) } }
+    guard thread.call?.sync == nil else { return DiskCalls(call).awaitSync() }
     var ends: [CopyEnd] = []
     for (end, wrongAccess) in [(input, O_WRONLY), (output, O_RDONLY)] {
       guard let file = file(end.number), let copy = try? process.copy(of: end.number),
@@ -28,7 +28,7 @@ struct CopyCalls: ServerCallHandler {
       else { return .failure(EBADF) }
       let given: Int? = thread.read(end.offset)
       guard given != nil || end.offset.isNull else { return .failure(EFAULT) }
-      ends.append(CopyEnd(file, copy: copy, offset: end.offset, given: given))
+      ends.append(CopyEnd(end.number, file: file, copy: copy, offset: end.offset, given: given))
     }
     return decide(ends[0], ends[1])
   }
@@ -40,7 +40,9 @@ struct CopyCalls: ServerCallHandler {
       guard count >= 0, !source.isPipe, !source.isSocket || target.isPipe else {
         return .failure(EINVAL)
       }
-      if let file = target.socket, file.socket.isStream, source.status.isRegular {
+      if let file = target.socket, file.socket.isStream, source.status.isRegular,
+        !(source.file is ProcFile)
+      {
         return SocketTransfers(call).sendFile(
           to: file, from: source.copy, offset: offset, count: count)
       }
@@ -103,11 +105,11 @@ struct CopyCalls: ServerCallHandler {
     guard count > 0 else { return .answer(0) }
     guard clock.maySend else { return .postpone }
     let limit: Int = min(count, target.status.isRegular ? Self.most.ofFile : Self.most.ofStream)
-    guard let bytes = peek(at: source, atMost: limit) else {
+    guard let bytes = source.file.peek(at: source, atMost: limit, in: call) else {
       return kernel.refuse(call.name, with: EINVAL)
     }
     guard !bytes.isEmpty else { return awaitBytes(from: source, pipesWait: pipesWait) }
-    let treatment: Treatment = give(bytes, to: target)
+    let treatment: Treatment = target.file.take(bytes, at: target, in: call)
     guard case .answer(let taken) = treatment else { return treatment }
     guard taken != -Int(EAGAIN) else {
       let waits: Bool = target.isPipe ? pipesWait : target.isBlocking
@@ -118,20 +120,8 @@ struct CopyCalls: ServerCallHandler {
     target.advance(by: taken, in: thread)
     clock.noteProgress()
     kernel.scheduler.noteChange()
-    guard case .data(let file, _) = target.file else { return treatment }
-    return DiskCalls(call).endWrite(
-      to: file, range: target.start..<target.start + taken, flags: target.flags)
-  }
-
-  private func peek(at source: CopyEnd, atMost limit: Int) -> [UInt8]? {
-    switch source.file {
-    case .simulated: return source.socket?.socket.connection?.incoming.bytes(atMost: limit) ?? []
-    case .stream, .output: return source.copy.peek(atMost: limit, isPipe: source.isPipe)
-    case .random: return kernel.randomness.bytes(count: min(limit, Self.most.ofStream))
-    case .plain, .data:
-      let left: Int = source.status.isRegular ? max(0, source.status.st_size - source.start) : limit
-      return source.copy.bytes(at: source.start, count: min(limit, left))
-    }
+    return (target.file as? DiskFile)?.endWrite(
+      to: target.start..<target.start + taken, flags: target.flags, in: call) ?? treatment
   }
 
   private func consume(_ count: Int, of source: CopyEnd) {
@@ -160,33 +150,6 @@ struct CopyCalls: ServerCallHandler {
 
   private func wait(for end: CopyEnd, atMost option: Int32) -> Treatment? {
     wait(atMost: end.socket?.socket.options.timeout(option) ?? end.copy.timeout(option))
-  }
-
-  /// Answers with how many bytes the target takes at once, or fails.
-  private func give(_ bytes: [UInt8], to target: CopyEnd) -> Treatment {
-    if let file = target.socket {
-      clock.noteIdleness()
-      return SocketTransfers(call).send(through: file, flags: MSG_DONTWAIT) { start, limit in
-        (Array(bytes[start...].prefix(limit)), start + limit < bytes.count)
-      }
-    }
-    switch target.file {
-    case .output(let stream, _):
-      clock.noteIdleness()
-      return WriteCalls(call).add(bytes, to: stream) ? .answer(bytes.count) : .hold(.nothing)
-    case .data(let file, let copy):
-      guard target.start <= DiskCalls.largestFile - bytes.count else { return .failure(EFBIG) }
-      let disk: DiskCalls = DiskCalls(call)
-      return disk.beginWrite(of: bytes.count, to: file, at: target.start, through: copy)
-        .map { .answer(disk.perform($0, writing: bytes, through: target.copy)) } ?? .failure(ENOSPC)
-    case .stream:
-      let result: Int = target.copy.offer(bytes, isPipe: target.isPipe)
-      if result == -Int(EPIPE) { kernel.signals.send(SIGPIPE, to: process, thread: thread) }
-      return .answer(result)
-    case .plain, .random, .simulated:
-      let count: Int = pwrite(target.copy.number, bytes, bytes.count, target.start)
-      return count < 0 ? .failure(errno) : .answer(count)
-    }
   }
 }
 #endif

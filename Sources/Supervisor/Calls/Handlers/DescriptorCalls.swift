@@ -7,7 +7,7 @@ struct DescriptorCalls: CallHandler {
   let call: CallContext
 
   func close(_ number: Int32) -> Treatment {
-    process.files.close(number)
+    process.files[number] = nil
     return executeRelease()
   }
 
@@ -22,24 +22,19 @@ struct DescriptorCalls: CallHandler {
   }
 
   func duplicate(_ old: Int32, as new: Int32) -> Treatment {
-    process.files.cache[new] = nil
-    guard process.files.simulated.contains(key: old) || process.files.simulated.contains(key: new)
-    else { return executeRelease() }
+    guard process.files[old] != nil || process.files[new] != nil else { return executeRelease() }
     // One that fails leaves the file at the new number open.
     return .rewrite { result in
-      if result >= 0 { process.files.duplicate(old, as: new) }
-      process.files.shared.dropLostPassengers()
+      if result >= 0 { process.files[new] = process.files[old] }
+      process.files.inFlight.dropLostPassengers()
       kernel.scheduler.noteChange()
       return result
     }
   }
 
   func duplicate(_ old: Int32) -> Treatment {
-    guard process.files.simulated.contains(key: old) else { return .execute }
-    return .rewrite { new in
-      if new >= 0 { process.files.duplicate(old, as: Int32(new)) }
-      return new
-    }
+    guard let file = process.files[old] else { return .execute }
+    return Treatment.execute.onSuccess { process.files[Int32($0)] = file }
   }
 
   /// `fcntl`.
@@ -55,7 +50,7 @@ struct DescriptorCalls: CallHandler {
       file.isBlocking = argument & O_NONBLOCK == 0
     }
     // As at `open`, the disk ignores `O_DIRECT`: the buffers of our own writes are not aligned.
-    if command == F_SETFL, argument & Architecture.directFlag != 0, case .data = file(number) {
+    if command == F_SETFL, argument & Architecture.directFlag != 0, file(number) is DiskFile {
       return .rewrite(arguments: [2: Int(argument & ~Architecture.directFlag)])
     }
     return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
@@ -71,8 +66,7 @@ struct DescriptorCalls: CallHandler {
     return .rewrite(call: .createEvent, arguments: [0: 0, 1: flags]) { number in
       guard number >= 0 else { return number }
       guard let copy = try? process.copy(of: Int32(number)) else { return -Int(EMFILE) }
-      process.files.simulated[Int32(number)] = make(Placeholder(copy))
-      process.files.hasReadableFiles = true
+      process.files[Int32(number)] = make(Placeholder(copy))
       return number
     }
   }

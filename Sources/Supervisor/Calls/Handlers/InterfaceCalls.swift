@@ -17,10 +17,7 @@ struct InterfaceCalls: ServerCallHandler {
   let call: CallContext
 
   func answer(_ request: Request, on number: Int32, at entry: Pointer<UInt8>) -> Treatment {
-    switch file(number) {
-    case .simulated(is SocketFile), .stream(_, true): break
-    default: return .execute
-    }
+    guard file(number)?.isSocket == true else { return .execute }
     guard request != .list else { return list(into: entry) }
     guard let given = thread.read(Self.nameSize + 4, at: entry) else { return .failure(EFAULT) }
     let found: Interface? = host.stack.interfaces.first { interface in

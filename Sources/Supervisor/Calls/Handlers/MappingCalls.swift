@@ -12,12 +12,12 @@ struct MappingCalls: ServerCallHandler {
   func map(_ number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
     -> Treatment
   {
-    guard flags & MAP_ANONYMOUS == 0, case .data(let file, let copy) = file(number),
-      fcntl(copy.number, F_GETFL) & O_ACCMODE == O_RDWR,
+    guard flags & MAP_ANONYMOUS == 0, let file = file(number) as? DiskFile,
+      file.copy.flags & O_ACCMODE == O_RDWR,
       let range = Self.range(from: offset, count: count)
     else { return .execute }
     host.disk.hasSharedMappings = true
-    if protection & PROT_WRITE != 0 { host.disk.watch(file, range: range, through: copy) }
+    if protection & PROT_WRITE != 0 { host.disk.watch(file.data, range: range, through: file.copy) }
     return .execute
   }
 

@@ -5,31 +5,79 @@ import OrreryPlatform
 struct OpenCalls: CallHandler {
   let call: CallContext
 
-  func open(_ argument: PathArgument, flags: CallContext.Slot) -> Treatment {
-    guard let path = thread.string(at: argument.text) else {
-      return kernel.host == nil
-        ? .execute : NameCalls(call).open(argument, flags: flags.value, at: flags.place)
+  /// For a Maelstrom node, which sees the machine's files.
+  func open(_ text: Pointer<UInt8>, in folder: Int32, flags: Int32) -> Treatment {
+    guard let path = thread.string(at: text) else { return .execute }
+    guard !path.hasPrefix("/proc/") else { return open(path, belowProcAt: text) }
+    guard flags & O_DIRECTORY == 0, let found = look(at: path, in: folder), found.kind == S_IFIFO
+    else { return .execute }
+    return open(pipeAt: found.path, flags: flags)
+  }
+
+  /// For a real server; `place` is that of the flags among the arguments, and `creat` has none.
+  func open(_ path: Location, flags: Int32, at place: Int?) -> Treatment {
+    guard path.text?.isEmpty == false else { return .execute }
+    var isDirectory: Bool = flags & O_DIRECTORY != 0
+    let treatment: Treatment = path.decide {
+      isDirectory = $0.entry.isFolder
+      return ProcCalls(call).open($0, at: path, flags: flags)
+    } atTerminal: {
+      TerminalCalls(call).open($0, flags: flags)
+    } otherwise: {
+      if !isDirectory, let found = look(at: path.text ?? "", in: path.descriptor) {
+        guard found.kind != S_IFIFO else { return open(pipeAt: found.path, flags: flags) }
+        isDirectory = found.kind == S_IFDIR
+      }
+      return open(real: path, flags: flags, at: place)
     }
+    // A directory has state of its own, so the table must know it before any `dup` or `fork`.
+    return isDirectory ? treatment.onSuccess { _ = file(Int32($0)) } : treatment
+  }
+
+  /// The type of a file and our own path to it, for the price of one call.
+  private func look(at path: String, in folder: Int32) -> (kind: mode_t, path: String)? {
     // Below these two, a path means something else to us than to the program; no named pipe lies there.
     if path.hasPrefix("/proc/") || path.hasPrefix("/dev/") && !path.hasPrefix("/dev/shm/") {
-      guard kernel.host != nil else {
-        return path.hasPrefix("/proc/") ? open(path, belowProcAt: argument.text) : .execute
-      }
-      // A magic link may lead to the disk.
-      guard flags.value & (O_CREAT | O_TRUNC) != 0 else { return .execute }
-      return NameCalls(call).open(argument, flags: flags.value, at: flags.place)
+      return nil
     }
-    let folder: String = argument.folder == AT_FDCWD ? "cwd" : "fd/\(argument.folder)"
-    let whole: String =
-      "/proc/\(thread.identifier)/\(path.hasPrefix("/") ? "root" : folder)/\(path)"
-    var status = stat()
-    if flags.value & O_DIRECTORY == 0, stat(FileName.bytes(of: whole), &status) == 0,
-      status.st_mode & S_IFMT == S_IFIFO
-    {
-      return open(pipeAt: whole, flags: flags.value)
+    let start: String = path.hasPrefix("/") ? "root" : folder == AT_FDCWD ? "cwd" : "fd/\(folder)"
+    let own: String = "/proc/\(thread.identifier)/\(start)/\(path)"
+    var status: stat = stat()
+    return stat(FileName.bytes(of: own), &status) == 0 ? (status.st_mode & S_IFMT, own) : nil
+  }
+
+  private func open(real path: Location, flags: Int32, at place: Int?) -> Treatment {
+    guard flags & Linux.temporaryFile == 0 else {
+      return kernel.refuse("O_TMPFILE", with: EOPNOTSUPP)
     }
-    guard kernel.host != nil else { return .execute }
-    return NameCalls(call).open(argument, flags: flags.value, at: flags.place)
+    let buffered: Int32 = flags & ~Architecture.directFlag
+    let arguments: [Int: Int] = place.map { buffered == flags ? [:] : [$0: Int(buffered)] } ?? [:]
+    let layer: LayerCalls = LayerCalls(call)
+    // With `O_PATH`, Linux ignores the flags that would change anything.
+    guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & FileView.pathOnly == 0 else {
+      return layer.read(path, arguments: arguments)
+    }
+    let noted: Treatment = .rewrite(arguments: arguments) {
+      layer.noting($0, ofOpening: path, flags: flags)
+    }
+    guard flags & (O_CREAT | O_TRUNC) != 0, path.resolved != nil else { return noted }
+    guard let existing = path.file?.status else {
+      return flags & O_CREAT == 0 ? noted : create(path, by: noted)
+    }
+    guard flags & O_TRUNC != 0, existing.isRegular else { return noted }
+    return call.host.disk[existing] == nil
+      ? AttributeCalls(call).modifying(path, after: noted)
+      : DiskCalls(call).resize(path, to: 0, arguments: arguments)
+  }
+
+  private func create(_ path: Location, by opening: Treatment) -> Treatment {
+    guard !NameCalls(call).lacksRoom(for: path) else { return .failure(ENOSPC) }
+    let recorded: Treatment = opening.onSuccess { number in
+      // The kernel's own name for the file is right even after `chroot`.
+      let whole: String = call.location(of: Int32(number)).whole
+      if let name = call.host.layout.name(onDisk: whole) { call.host.disk.noteMade(name) }
+    }
+    return AttributeCalls(call).making(path, after: recorded)
   }
 
   /// Puts real IDs into the path for the length of the call; they are no longer, and slashes fill the rest.

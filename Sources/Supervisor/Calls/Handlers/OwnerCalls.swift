@@ -55,13 +55,14 @@ struct OwnerCalls: CallHandler {
     guard owner.identifier == 0 || owner.identifier > 0 && exists(owner) else {
       return .failure(ESRCH)
     }
-    process.files.shared[ownerOf: copy] = owner
+    kernel.files.record(of: copy.status.inode).owners[copy.flags & O_ACCMODE] = owner
     return .answer(0)
   }
 
   /// Nil if none was ever set, which the real kernel reports as well as we could.
   private func owner(of number: Int32) -> FileOwner? {
-    guard let copy = try? process.copy(of: number), let owner = process.files.shared[ownerOf: copy]
+    guard let copy = try? process.copy(of: number),
+      let owner = kernel.files[copy.status.inode]?.owners[copy.flags & O_ACCMODE]
     else { return nil }
     return exists(owner) ? owner : FileOwner(kind: owner.kind, identifier: 0)
   }

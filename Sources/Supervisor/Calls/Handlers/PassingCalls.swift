@@ -12,11 +12,11 @@ struct PassingCalls: CallHandler {
   func send(_ messages: [ControlMessage], of transfer: Transfer) -> Treatment {
     kernel.scheduler.noteChange()
     guard let buffer = transfer.controlBuffer(in: thread) else { return .execute }
-    var passengers: [SharedFiles.Passenger] = []
+    var passengers: [FilesInFlight.Passenger] = []
     for number in messages.flatMap(\.descriptors) {
-      guard let file = process.files.simulated[number] else { continue }
+      guard let file = process.files[number], file.hasOwnState else { continue }
       guard let copy = try? process.copy(of: number),
-        let passenger = SharedFiles.Passenger(file, placeholder: copy)
+        let passenger = FilesInFlight.Passenger(file, placeholder: copy)
       else { return kernel.refuse("SCM_RIGHTS", with: ETOOMANYREFS) }
       passengers.append(passenger)
     }
@@ -32,7 +32,7 @@ struct PassingCalls: CallHandler {
       for message in credentials {
         thread.write(all: Array(message.data), to: buffer.advanced(by: message.offset))
       }
-      if result >= 0 { process.files.shared.passengers += passengers }
+      if result >= 0 { process.files.inFlight.passengers += passengers }
       return result
     }
   }
@@ -54,18 +54,17 @@ struct PassingCalls: CallHandler {
       for number in messages.flatMap(\.descriptors) {
         adopt(number, isPeeking: transfer.flags & MSG_PEEK != 0)
       }
-      process.files.shared.dropLostPassengers()
+      process.files.inFlight.dropLostPassengers()
       return result
     }
   }
 
   private func adopt(_ number: Int32, isPeeking: Bool) {
-    process.files.close(number)
-    guard !process.files.shared.passengers.isEmpty, let copy = try? process.copy(of: number),
-      let file = process.files.shared.arrival(of: copy, isPeeking: isPeeking)
+    process.files[number] = nil
+    guard !process.files.inFlight.passengers.isEmpty, let copy = try? process.copy(of: number),
+      let file = process.files.inFlight.arrival(of: copy, isPeeking: isPeeking)
     else { return }
-    process.files.simulated[number] = file
-    if file is any ReadableFile { process.files.hasReadableFiles = true }
+    process.files[number] = file
   }
 
   private func replaceIdentifiers(
@@ -81,9 +80,9 @@ struct PassingCalls: CallHandler {
 extension CallHandler {
   /// Lets the kernel execute a call that may drop the last reference to a socket that was sent.
   func executeRelease() -> Treatment {
-    guard !process.files.shared.passengers.isEmpty else { return executeChange() }
+    guard !process.files.inFlight.passengers.isEmpty else { return executeChange() }
     return .rewrite { result in
-      process.files.shared.dropLostPassengers()
+      process.files.inFlight.dropLostPassengers()
       kernel.scheduler.noteChange()
       return result
     }

@@ -95,7 +95,7 @@ struct PollCalls: CallHandler {
   func createEpoll() -> Treatment {
     .rewrite { number in
       if number >= 0, let copy = try? process.copy(of: Int32(number)) {
-        process.files.simulated[Int32(number)] = EpollFile(copy)
+        process.files[Int32(number)] = EpollFile(copy)
       }
       return number
     }
@@ -106,7 +106,7 @@ struct PollCalls: CallHandler {
     of instance: Int32, operation: Int32, in number: Int32, to event: Pointer<EpollEvent>
   ) -> Treatment {
     guard let epoll = simulated(EpollFile.self, instance),
-      let source = process.files.simulated[number].flatMap(EpollFile.Source.init)
+      let source = process.files[number].flatMap(EpollFile.Source.init)
     else { return executeChange() }
     guard source.object !== epoll, (Linux.addInterest...Linux.changeInterest).contains(operation)
     else { return .failure(EINVAL) }
@@ -133,19 +133,14 @@ struct PollCalls: CallHandler {
   }
 
   private func events(_ wanted: Int32, of number: Int32) -> Int32 {
-    switch file(number) {
-    case nil: POLLNVAL
-    case .plain, .random, .data: wanted & (PollEvents.readable | PollEvents.writable)
-    case .output: wanted & PollEvents.writable
-    case .stream(let copy, _): copy.ready(for: wanted)
-    case .simulated(let file): file.events & (wanted | POLLERR | POLLHUP)
-    }
+    file(number).map { $0.events(among: wanted) & (wanted | POLLERR | POLLHUP | POLLNVAL) }
+      ?? POLLNVAL
   }
 
   /// A signalfd is ready for the thread that asks, by that thread's pending signals.
   private func refreshSignalFiles() {
     guard process.signals.hasHadSignal, process.files.hasReadableFiles else { return }
-    for case let file as SignalFile in process.files.simulated.values {
+    for case let file as SignalFile in process.files.all.values {
       if thread.pendingSignals & file.mask != 0 {
         file.placeholder.raise()
       } else {

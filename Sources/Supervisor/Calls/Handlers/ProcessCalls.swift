@@ -27,9 +27,9 @@ struct ProcessCalls: CallHandler {
     return .answer(0)
   }
 
-  func exec() -> Treatment {
+  func exec(_ path: Location) -> Treatment {
     thread.hasCalledExec = true
-    return .execute
+    return kernel.host == nil ? .execute : path.decide { _ in .failure(EACCES) }
   }
 
   /// The kernel reports the exit of a process's first thread only after all others, so it waits for them.

@@ -53,13 +53,15 @@ struct SocketCalls: ServerCallHandler {
     return .rewrite(call: .socket, arguments: arguments) { number in
       guard number >= 0 else { return number }
       let file = SocketFile(make(), in: host.stack, isBlocking: flags & O_NONBLOCK == 0)
-      (file.socket.user, process.files.simulated[Int32(number)]) = (host.user, file)
+      (file.socket.user, process.files[Int32(number)]) = (host.user, file)
       return number
     }
   }
 
   func bind(_ number: Int32, to address: Pointer<SocketAddress>) -> Treatment {
-    guard let file = simulated(SocketFile.self, number) else { return executeChange() }
+    guard let file = simulated(SocketFile.self, number) else {
+      return AttributeCalls(call).binding(address.cast(), after: executeChange())
+    }
     guard file.socket.netlink == nil else {
       return NetlinkCalls(call).bind(file.socket, to: address)
     }
@@ -74,7 +76,12 @@ struct SocketCalls: ServerCallHandler {
   }
 
   func listen(on number: Int32, backlog: Int32) -> Treatment {
-    guard let file = simulated(SocketFile.self, number) else { return executeChange() }
+    guard let file = simulated(SocketFile.self, number) else {
+      if let copy = try? process.copy(of: number) {
+        kernel.files.record(of: copy.status.inode).backlog = backlog
+      }
+      return executeChange()
+    }
     return .failure(host.stack.listen(file.socket, backlog: Int(backlog)))
   }
 
@@ -152,7 +159,7 @@ struct SocketCalls: ServerCallHandler {
 
   func accept(on number: Int32, naming peer: AddressBuffer, flags: Int32) -> Treatment {
     guard let socketFile = simulated(SocketFile.self, number) else {
-      guard case .stream(let copy, _) = file(number), copy.ready(for: POLLIN) == 0,
+      guard let copy = (file(number) as? StreamFile)?.copy, copy.ready(for: POLLIN) == 0,
         copy.isBlocking, copy.isListening
       else { return executeChange() }
       return wait(atMost: copy.timeout(SO_RCVTIMEO)) ?? .failure(EAGAIN)

@@ -8,7 +8,6 @@ struct SocketTransfers: ServerCallHandler {
   let call: CallContext
 
   func receive(from file: SocketFile, into transfer: Transfer) -> Treatment {
-    if case .positioned = transfer { return .failure(ESPIPE) }
     guard let buffers = transfer.buffers(in: thread) else { return .failure(EFAULT) }
     let (socket, flags) = (file.socket, transfer.flags)
     if let refusal = refusal(ofReceiving: flags, at: socket) { return refusal }
@@ -97,7 +96,7 @@ struct SocketTransfers: ServerCallHandler {
   ) {
     let buffer: AddressBuffer
     switch transfer {
-    case .buffer, .positioned, .vectors: return
+    case .buffer, .vectors: return
     case .addressed(_, _, let peer): buffer = peer
     case .message(let pointer, _):
       guard var header = thread.read(pointer) else { return }

@@ -15,28 +15,22 @@ struct TerminalCalls: ServerCallHandler {
   let call: CallContext
 
   /// Nil for any other file.
-  func device(at path: PathArgument) -> Device? {
-    let text: String? = path.text.isNull ? "" : thread.string(at: path.text)
-    switch text {
+  func device(at path: Location) -> Device? {
+    switch path.text {
     case "":
-      return simulated(TerminalFile.self, path.folder).map {
+      return simulated(TerminalFile.self, path.descriptor).map {
         $0.isMaster ? .master : .slave($0.terminal)
       }
     case "/dev/ptmx", "/dev/pts/ptmx": return .master
     case "/dev/tty": return .controlling
     default:
-      return kernel.terminals.all.first { Self.path(of: $0) == text && $0.hasMaster }.map {
+      return kernel.terminals.all.first { Self.path(of: $0) == path.text && $0.hasMaster }.map {
         .slave($0)
       }
     }
   }
 
-  /// The path behind a descriptor, if it is a terminal; `ttyname` reads it from `/proc`.
-  static func path(behind file: TerminalFile) -> String {
-    file.isMaster ? "/dev/ptmx" : path(of: file.terminal)
-  }
-
-  private static func path(of terminal: Terminal) -> String {
+  static func path(of terminal: Terminal) -> String {
     slaveFolder + String(terminal.number)
   }
 
@@ -56,14 +50,6 @@ struct TerminalCalls: ServerCallHandler {
       (status.st_uid, status.st_gid) = (terminal.owner, 5)
     }
     return status
-  }
-
-  /// Nil if the path is not that of a terminal.
-  func open(_ path: PathArgument, flags: Int32) -> Treatment? {
-    guard thread.read(path.text) == UInt8(ascii: "/"), let device = device(at: path) else {
-      return nil
-    }
-    return open(device, flags: flags)
   }
 
   func open(_ device: Device, flags: Int32) -> Treatment {

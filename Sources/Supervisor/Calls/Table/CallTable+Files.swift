@@ -7,16 +7,22 @@ extension CallTable {
     rows: [
       SystemCall(
         "open", [.path, .openFlags, .mode], probe: "opening",
-        all: .partial(.immediate) { open($0.path(0), flags: $0.slot(1), in: $0) },
+        nodes: .partial(.immediate) { OpenCalls($0).open($0[0], in: AT_FDCWD, flags: $0[1]) },
+        servers: .partial(.immediate) {
+          OpenCalls($0).open($0.path(0, follows: $0[1] & O_NOFOLLOW == 0), flags: $0[1], at: 1)
+        },
         note: openNote),
       SystemCall(
         "openat", [.descriptor, .path, .openFlags, .mode], probe: "opening",
-        all: .partial(.immediate) { open($0.pathAt(0), flags: $0.slot(2), in: $0) },
+        nodes: .partial(.immediate) { OpenCalls($0).open($0[1], in: $0[0], flags: $0[2]) },
+        servers: .partial(.immediate) {
+          OpenCalls($0).open($0.pathAt(0, follows: $0[2] & O_NOFOLLOW == 0), flags: $0[2], at: 2)
+        },
         note: openNote),
       SystemCall(
         "creat", [.path, .mode], probe: "creation",
         servers: .simulated(.immediate) {
-          NameCalls($0).open($0.path(0), flags: O_CREAT | O_WRONLY | O_TRUNC, at: nil)
+          OpenCalls($0).open($0.path(0), flags: O_CREAT | O_WRONLY | O_TRUNC, at: nil)
         }),
       SystemCall(
         "openat2", [.descriptor, .path, .address, .long], probe: "calls_that_a_kernel_may_lack",
@@ -76,14 +82,6 @@ extension CallTable {
     "A server's `O_DIRECT` is ignored and its `O_TMPFILE` fails. "
     + "Its `/dev/ptmx`, `/dev/pts/N` and `/dev/tty` are simulated, and appear in no listing."
 
-  private static func open(
-    _ path: PathArgument, flags: CallContext.Slot, in call: CallContext
-  ) -> Treatment {
-    let terminal: Treatment? =
-      call.kernel.host == nil ? nil : TerminalCalls(call).open(path, flags: flags.value)
-    return terminal ?? OpenCalls(call).open(path, flags: flags)
-  }
-
   static let disk: Section = Section(
     title: "Syncs and sizes",
     rows: [
@@ -114,11 +112,13 @@ extension CallTable {
         servers: .simulated(.immediate) { DiskCalls($0).truncate($0.path(0), to: $0[1]) }),
       SystemCall(
         "ftruncate", [.descriptor, .long], probe: "sizes",
-        servers: .simulated(.immediate) { DiskCalls($0).truncate($0[0] as Int32, to: $0[1]) }),
+        servers: .simulated(.immediate) {
+          DiskCalls($0).truncate($0.location(of: $0[0]), to: $0[1])
+        }),
       SystemCall(
         "fallocate", [.descriptor, .bits, .long, .long], probe: "sizes",
         servers: .partial(.immediate) {
-          DiskCalls($0).allocate(in: $0[0], mode: $0[1], from: $0[2], count: $0[3])
+          DiskCalls($0).allocate(in: $0.location(of: $0[0]), mode: $0[1], from: $0[2], count: $0[3])
         },
         note: "`FALLOC_FL_KEEP_SIZE` does nothing. Other modes, such as hole punching, fail."),
     ])
@@ -131,49 +131,68 @@ extension CallTable {
     rows: [
       SystemCall(
         "mkdir", [.path, .mode], probe: "directories",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.path(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entry(0)) }),
       SystemCall(
         "mkdirat", [.descriptor, .path, .mode], probe: "directories",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.pathAt(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entryAt(0)) }),
       SystemCall(
         "link", [.path, .path], probe: "hard_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.path(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).link($0.entry(0), as: $0.entry(1)) }),
       SystemCall(
         "linkat", [.descriptor, .path, .descriptor, .path, .bits], probe: "hard_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.pathAt(2)) }),
+        servers: .simulated(.immediate) {
+          NameCalls($0).link(
+            $0.pathAt(0, follows: $0[4] & AT_SYMLINK_FOLLOW != 0), as: $0.entryAt(2))
+        }),
       SystemCall(
         "symlink", [.path, .path], probe: "symbolic_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.path(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entry(1)) }),
       SystemCall(
         "symlinkat", [.path, .descriptor, .path], probe: "symbolic_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.pathAt(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entryAt(1)) }),
       SystemCall(
         "rmdir", [.path], probe: "directories",
-        servers: .simulated(.immediate) { NameCalls($0).remove($0.path(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).remove($0.entry(0)) }),
       SystemCall(
         "unlink", [.path], probe: "hard_links",
-        servers: .simulated(.immediate) { NameCalls($0).remove($0.path(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).remove($0.entry(0)) }),
       SystemCall(
         "unlinkat", [.descriptor, .path, .bits], probe: "directories",
-        servers: .simulated(.immediate) { NameCalls($0).remove($0.pathAt(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).remove($0.entryAt(0)) }),
       SystemCall(
         "rename", [.path, .path], probe: "renames",
-        servers: .simulated(.immediate) { NameCalls($0).rename($0.path(0), to: $0.path(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).rename($0.entry(0), to: $0.entry(1)) }),
       SystemCall(
         "renameat", [.descriptor, .path, .descriptor, .path], probe: "renames",
-        servers: .simulated(.immediate) { NameCalls($0).rename($0.pathAt(0), to: $0.pathAt(2)) }),
+        servers: .simulated(.immediate) { NameCalls($0).rename($0.entryAt(0), to: $0.entryAt(2)) }),
       SystemCall(
         "renameat2", [.descriptor, .path, .descriptor, .path, .bits], probe: "renames",
         servers: .partial(.immediate) {
-          NameCalls($0).rename($0.pathAt(0), to: $0.pathAt(2), flags: $0[4])
+          NameCalls($0).rename($0.entryAt(0), to: $0.entryAt(2), flags: $0[4])
         }, note: "`RENAME_WHITEOUT` fails with `EINVAL`."),
       SystemCall(
         "mknod", [.path, .mode, .long], probe: "special_files",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.path(0)) }),
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entry(0)) }),
       SystemCall(
         "mknodat", [.descriptor, .path, .mode, .long], probe: "special_files",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.pathAt(0)) }),
-    ]
-      + ProcCalls.accessRows + SystemCall.native("getcwd fchdir umask"))
+        servers: .simulated(.immediate) { NameCalls($0).make($0.entryAt(0)) }),
+      ofProc("chdir", taking: [.path]) { ProcCalls($0).enter($0.path(0)) },
+      ofProc("access", taking: [.path, .bits]) { ProcCalls($0).check($0.path(0), for: $0[1]) },
+      ofProc("faccessat", taking: [.descriptor, .path, .bits]) {
+        ProcCalls($0).check($0.pathAt(0), for: $0[2])
+      },
+      ofProc("faccessat2", taking: [.descriptor, .path, .bits, .bits]) {
+        ProcCalls($0).check($0.pathAt(0, flags: $0[3]), for: $0[2])
+      },
+    ] + SystemCall.native("getcwd fchdir umask"))
+
+  /// The row of a call that is trapped only because it may name something below `/proc` or `/sys`.
+  static func ofProc(
+    _ name: String, taking arguments: [ArgumentFormat], by handler: @escaping SystemCall.Handler
+  ) -> SystemCall {
+    SystemCall(
+      name, arguments, probe: "ways_into_proc", servers: .simulated(.immediate, by: handler),
+      note: "Outside a server's `/proc` and `/sys`, the answer is that of the real file system.")
+  }
 }
 #endif

@@ -11,11 +11,11 @@ extension CallTable {
       + [
         SystemCall(
           "execve", [.path, .words, .address], probe: "exec_and_exit",
-          all: .partial(.immediate) { ProcessCalls($0).exec() },
+          all: .partial(.immediate) { ProcessCalls($0).exec($0.path(0)) },
           note: "A 32-bit program is killed."),
         SystemCall(
           "execveat", [.descriptor, .path, .words, .address, .bits], probe: "exec_and_exit",
-          all: .partial(.immediate) { ProcessCalls($0).exec() },
+          all: .partial(.immediate) { ProcessCalls($0).exec($0.pathAt(0, flags: $0[4])) },
           note: "A 32-bit program is killed."),
         SystemCall(
           "exit", [.int], probe: "exec_and_exit", all: .simulated { ProcessCalls($0).exit() }),

@@ -59,29 +59,30 @@ extension CallTable {
       SystemCall(
         "getsockopt", [.descriptor, .int, .int, .address, .address], probe: "binding",
         servers: .partial(.immediate) {
-          SocketOptionCalls($0).get(
-            of: $0[0], level: $0[1], name: $0[2], into: $0[3], length: $0[4])
+          UserCalls($0).disguisingPeer(
+            after: SocketOptionCalls($0).get(
+              of: $0[0], level: $0[1], name: $0[2], into: $0[3], length: $0[4]))
         }, note: "`TCP_INFO` ends with `tcpi_total_retrans`. `SO_MEMINFO` and `SO_COOKIE` fail."),
       SystemCall(
         "sendto", [.descriptor, .sent, .long, .bits, .socketAddress, .int], probe: "socket_pair",
         all: .partial {
-          WriteCalls($0).write(
+          TransferCalls($0).write(
             $0[0], from: .addressed($0.buffer(1), flags: $0[3], peer: $0.addressBuffer(4)))
         }, note: sendNote),
       SystemCall(
         "sendmsg", [.descriptor, .sentMessage, .bits], probe: "socket_pair",
-        all: .partial { WriteCalls($0).write($0[0], from: .message($0[1], flags: $0[2])) },
+        all: .partial { TransferCalls($0).write($0[0], from: .message($0[1], flags: $0[2])) },
         note: sendNote),
       SystemCall(
         "recvfrom", [.descriptor, .received, .long, .bits, .address, .address],
         probe: "socket_pair",
         all: .partial {
-          ReadCalls($0).read(
+          TransferCalls($0).read(
             $0[0], into: .addressed($0.buffer(1), flags: $0[3], peer: $0.addressBuffer(4)))
         }, note: receiveNote),
       SystemCall(
         "recvmsg", [.descriptor, .receivedMessage, .bits], probe: "socket_pair",
-        all: .partial { ReadCalls($0).read($0[0], into: .message($0[1], flags: $0[2])) },
+        all: .partial { TransferCalls($0).read($0[0], into: .message($0[1], flags: $0[2])) },
         note: receiveNote),
       SystemCall(
         "sendmmsg", [.descriptor, .address, .int, .bits], probe: "batches_of_messages",

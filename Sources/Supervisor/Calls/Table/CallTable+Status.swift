@@ -11,16 +11,18 @@ extension CallTable {
         note: statusNote),
       SystemCall(
         "lstat", [.path, .status], probe: "file_status",
-        servers: .partial(.immediate) { StatusCalls($0).describe($0.path(0), into: $0[1]) },
+        servers: .partial(.immediate) { StatusCalls($0).describe($0.entry(0), into: $0[1]) },
         note: statusNote),
       SystemCall(
         "fstat", [.descriptor, .status], probe: "file_status",
         servers: .partial(.immediate) {
-          StatusCalls($0).describe($0.descriptor(0), into: $0[1])
+          StatusCalls($0).describe($0.location(of: $0[0]), into: $0[1])
         }, note: statusNote),
       SystemCall(
         "newfstatat", [.descriptor, .path, .status, .bits], probe: "file_status",
-        servers: .partial(.immediate) { StatusCalls($0).describe($0.pathAt(0), into: $0[2]) },
+        servers: .partial(.immediate) {
+          StatusCalls($0).describe($0.pathAt(0, flags: $0[3]), into: $0[2])
+        },
         note: statusNote),
       SystemCall(
         "statx", [.descriptor, .path, .bits, .bits, .address],
@@ -28,11 +30,15 @@ extension CallTable {
         note: "Programs fall back on `newfstatat`."),
       SystemCall(
         "statfs", [.path, .address], probe: "file_system_status",
-        servers: .partial(.immediate) { StatusCalls($0).describeFileSystem(into: $0[1]) },
+        servers: .partial(.immediate) {
+          StatusCalls($0).describeFileSystem(of: $0.path(0), into: $0[1])
+        },
         note: "Every file system looks like ext4 with the size of `disk_mib`."),
       SystemCall(
         "fstatfs", [.descriptor, .address], probe: "file_system_status",
-        servers: .partial(.immediate) { StatusCalls($0).describeFileSystem(into: $0[1]) },
+        servers: .partial(.immediate) {
+          StatusCalls($0).describeFileSystem(of: $0.location(of: $0[0]), into: $0[1])
+        },
         note: "Every file system looks like ext4 with the size of `disk_mib`."),
       SystemCall(
         "getdents64", [.descriptor, .address, .int], probe: "listing",
@@ -43,15 +49,19 @@ extension CallTable {
       SystemCall("getdents", [], note: "The order and the inode numbers are the machine's."),
       SystemCall(
         "readlink", [.path, .received, .int], probe: "symbolic_links",
-        servers: ProcCalls.otherwiseNative),
+        servers: .simulated(.immediate) {
+          ProcCalls($0).readLink($0.entry(0), into: $0[1], room: $0[2])
+        }),
       SystemCall(
         "readlinkat", [.descriptor, .path, .received, .int], probe: "symbolic_links",
-        servers: ProcCalls.otherwiseNative),
+        servers: .simulated(.immediate) {
+          ProcCalls($0).readLink($0.entryAt(0), into: $0[2], room: $0[3])
+        }),
       SystemCall(
         "utimensat", [.descriptor, .path, .address, .bits], probe: "given_times",
         servers: .partial(.immediate) {
           AttributeCalls($0).setTimes(
-            of: $0.pathAt(0), to: $0[2] as Pointer<TimeSpec>, flags: $0[3])
+            of: $0.pathAt(0, flags: $0[3]), to: $0[2] as Pointer<TimeSpec>)
         }, note: timeNote),
       SystemCall(
         "utimes", [.path, .address], probe: "given_times",
@@ -76,19 +86,19 @@ extension CallTable {
       SystemCall(
         "lchown", [.path, .int, .int], probe: "own_files",
         servers: .partial(.immediate) {
-          AttributeCalls($0).setOwner(
-            of: $0.path(0), user: $0.slot(1), group: $0.slot(2), flags: AT_SYMLINK_NOFOLLOW)
+          AttributeCalls($0).setOwner(of: $0.entry(0), user: $0.slot(1), group: $0.slot(2))
         }, note: ownerNote),
       SystemCall(
         "fchown", [.descriptor, .int, .int], probe: "own_files",
         servers: .partial(.immediate) {
-          AttributeCalls($0).setOwner(of: $0.descriptor(0), user: $0.slot(1), group: $0.slot(2))
+          AttributeCalls($0).setOwner(
+            of: $0.location(of: $0[0]), user: $0.slot(1), group: $0.slot(2))
         }, note: ownerNote),
       SystemCall(
         "fchownat", [.descriptor, .path, .int, .int, .bits], probe: "own_files",
         servers: .partial(.immediate) {
           AttributeCalls($0).setOwner(
-            of: $0.pathAt(0), user: $0.slot(2), group: $0.slot(3), flags: $0[4])
+            of: $0.pathAt(0, flags: $0[4]), user: $0.slot(2), group: $0.slot(3))
         }, note: ownerNote),
       SystemCall(
         "chmod", [.path, .mode], probe: "times_follow_changes",
@@ -96,7 +106,7 @@ extension CallTable {
       ),
       SystemCall(
         "fchmod", [.descriptor, .mode], probe: "times_follow_changes",
-        servers: .partial(.immediate) { AttributeCalls($0).setMode(of: $0.descriptor(0)) },
+        servers: .partial(.immediate) { AttributeCalls($0).setMode(of: $0.location(of: $0[0])) },
         note: modeNote),
       SystemCall(
         "fchmodat", [.descriptor, .path, .mode], probe: "times_follow_changes",
@@ -105,7 +115,7 @@ extension CallTable {
       SystemCall(
         "fchmodat2", [.descriptor, .path, .mode, .bits], probe: "times_follow_changes",
         servers: .partial(.immediate) {
-          AttributeCalls($0).setMode(of: $0.pathAt(0), flags: $0[3])
+          AttributeCalls($0).setMode(of: $0.pathAt(0, flags: $0[3]))
         }, note: modeNote),
     ]
       + SystemCall.native(
@@ -118,7 +128,20 @@ extension CallTable {
         fgetxattr getxattrat flistxattr listxattrat
         file_getattr cachestat ustat sysfs quotactl quotactl_fd statmount listmount
         """, note: "The answer is that of the real file system.")
-      + ProcCalls.attributeRows)
+      + attributeReads)
+
+  private static let attributeReads: [SystemCall] = [
+    ofProc("getxattr", taking: [.path, .path, .address, .long]) {
+      $0.path(0).decide { _ in .failure(EOPNOTSUPP) }
+    },
+    ofProc("lgetxattr", taking: [.path, .path, .address, .long]) {
+      $0.entry(0).decide { _ in .failure(EOPNOTSUPP) }
+    },
+    ofProc("listxattr", taking: [.path, .address, .long]) { $0.path(0).decide { _ in .answer(0) } },
+    ofProc("llistxattr", taking: [.path, .address, .long]) {
+      $0.entry(0).decide { _ in .answer(0) }
+    },
+  ]
 
   private static let statusNote: String =
     "A server sees virtual inode numbers, owners, block counts and times. "

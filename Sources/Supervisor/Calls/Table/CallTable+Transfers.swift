@@ -7,52 +7,46 @@ extension CallTable {
     rows: [
       SystemCall(
         "read", [.descriptor, .received, .long], probe: "reads_and_writes",
-        all: .partial { ReadCalls($0).read($0[0], into: .buffer($0.buffer(1))) },
+        all: .partial { TransferCalls($0).read($0[0], into: .buffer($0.buffer(1))) },
         note: readNote),
       SystemCall(
         "readv", [.descriptor, .receivedVectors, .int], probe: "reads_and_writes",
-        all: .partial { ReadCalls($0).read($0[0], into: .vectors($0[1], count: $0[2])) },
+        all: .partial { TransferCalls($0).read($0[0], into: .vectors($0[1], count: $0[2])) },
         note: readNote),
       SystemCall(
         "pread64", [.descriptor, .received, .long, .long], probe: "reads_and_writes",
-        all: .partial { ReadCalls($0).read($0[0], into: .positioned($0.buffer(1))) },
-        note: "On `/dev/urandom` a negative offset is no error."),
+        all: .simulated {
+          TransferCalls($0).read($0[0], into: .buffer($0.buffer(1)), at: $0[3] as Int)
+        }),
       SystemCall(
         "preadv", [.descriptor, .receivedVectors, .int, .long], probe: "every_way_to_read_proc",
         servers: .simulated {
-          ReadCalls($0).read($0[0], into: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
+          TransferCalls($0).read($0[0], into: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
         }),
       SystemCall(
         "preadv2", [.descriptor, .receivedVectors, .int, .long, .long, .bits],
         probe: "every_way_to_read_proc",
-        servers: .simulated {
-          ReadCalls($0).read(
-            $0[0], into: .vectors($0[1], count: $0[2]), at: $0[3] == -1 ? nil : $0[3] as Int)
-        }),
+        servers: transferWithFlags(isWrite: false), note: flagsNote),
       SystemCall(
         "write", [.descriptor, .sent, .long], probe: "reads_and_writes",
-        all: .simulated { WriteCalls($0).write($0[0], from: .buffer($0.buffer(1))) }),
+        all: .simulated { TransferCalls($0).write($0[0], from: .buffer($0.buffer(1))) }),
       SystemCall(
         "writev", [.descriptor, .sentVectors, .int], probe: "reads_and_writes",
-        all: .simulated { WriteCalls($0).write($0[0], from: .vectors($0[1], count: $0[2])) }),
+        all: .simulated { TransferCalls($0).write($0[0], from: .vectors($0[1], count: $0[2])) }),
       SystemCall(
         "pwrite64", [.descriptor, .sent, .long, .long], probe: "writes_at_offsets",
         servers: .simulated {
-          DiskCalls($0).write($0[0], from: .buffer($0.buffer(1)), at: $0[3] as Int)
+          TransferCalls($0).write($0[0], from: .buffer($0.buffer(1)), at: $0[3] as Int)
         }),
       SystemCall(
         "pwritev", [.descriptor, .sentVectors, .int, .long], probe: "writes_at_offsets",
         servers: .simulated {
-          DiskCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
+          TransferCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3] as Int)
         }),
       SystemCall(
         "pwritev2", [.descriptor, .sentVectors, .int, .long, .long, .bits],
         probe: "writes_at_offsets",
-        servers: .partial {
-          DiskCalls($0).write($0[0], from: .vectors($0[1], count: $0[2]), at: $0[3], flags: $0[5])
-        },
-        note:
-          "Flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail."),
+        servers: transferWithFlags(isWrite: true), note: flagsNote),
       SystemCall(
         "sendfile", [.descriptor, .descriptor, .address, .long], probe: "send_file",
         nodes: .refused(with: EINVAL),
@@ -95,6 +89,16 @@ extension CallTable {
         """
         io_destroy io_getevents io_pgetevents io_submit io_cancel io_uring_enter io_uring_register
         """, note: "They are of no use where their setup call is refused."))
+
+  private static func transferWithFlags(isWrite: Bool) -> SystemCall.Handling {
+    .partial {
+      TransferCalls($0).transfer(
+        .vectors($0[1], count: $0[2]), of: $0[0], at: $0[3], flags: $0[5], isWrite: isWrite)
+    }
+  }
+
+  private static let flagsNote: String =
+    "Flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail."
 
   private static let copyNote: String =
     "With a socket of datagrams they fail with `EINVAL`, after which programs read and write. "

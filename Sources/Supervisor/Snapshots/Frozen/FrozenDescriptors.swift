@@ -36,7 +36,7 @@ struct FrozenDescriptors {
       let details: DescriptorDetails = DescriptorDetails(of: number, in: owner.process)
       let known: Int? = place(of: copy)
       if known == nil {
-        let isPlaceholder: Bool = owner.process.files.simulated[number] is SocketFile
+        let isPlaceholder: Bool = owner.process.files[number] is SocketFile
         let kind: FrozenFile.Kind =
           isPlaceholder ? .shared : try kind(of: copy, details, in: owner, within: &budget)
         add(FrozenFile(copy, as: kind, heldBy: (owner, number)))

@@ -88,9 +88,8 @@ final class FrozenHost {
       $1
     }
     for process in processes { try process.restoreThreads() }
-    host.disk.files.follow(moves)
-    host.disk.orphans.follow(moves)
-    kernel?.follow(moves)
+    host.disk.follow(moves)
+    kernel?.files.follow(moves)
     if let group = forks.first { host.program?.move(toGroup: group) }
   }
 }

@@ -10,7 +10,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     case epoll(Nested)
 
     /// Nil for a file that the kernel can watch.
-    init?(_ file: any SimulatedFile) {
+    init?(_ file: any OpenFile) {
       if let file = file as? SocketFile {
         self = .socket(file.socket)
       } else if let file = file as? EpollFile {

@@ -1,9 +1,9 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// What belongs to the open files of a program, whichever of its processes holds them, or if none does.
-final class SharedFiles: @unchecked Sendable {
-  /// A simulated file whose placeholder is on its way through a Unix socket.
+/// The open files that are on their way through Unix sockets, and that no process may hold meanwhile.
+final class FilesInFlight {
+  /// A file with state of its own, and how to recognize its real descriptor on arrival.
   struct Passenger {
     private enum Mark {
       /// The inode of a socket's placeholder, and an epoll instance that reports it for as long as it is open.
@@ -12,13 +12,13 @@ final class SharedFiles: @unchecked Sendable {
       case copy(Descriptor)
     }
 
-    let file: any SimulatedFile
+    let file: any OpenFile
     private let mark: Mark
 
     /// Nil if the supervisor is out of descriptors.
-    init?(_ file: any SimulatedFile, placeholder: Descriptor) {
+    init?(_ file: any OpenFile, placeholder: Descriptor) {
       self.file = file
-      guard file is SocketFile else {
+      guard file.isSocket else {
         mark = .copy(placeholder)
         return
       }
@@ -47,35 +47,11 @@ final class SharedFiles: @unchecked Sendable {
     }
   }
 
-  /// The two ends of a pipe have one inode.
-  private struct Key: Hashable {
-    var inode: Inode
-    let access: Int32
-
-    init(_ copy: Descriptor) {
-      (inode, access) = (copy.status.inode, fcntl(copy.number, F_GETFL) & O_ACCMODE)
-    }
-  }
-
   /// In the order in which they were sent; they stay open although their senders close them.
   var passengers: [Passenger] = []
-  private var owners: [Key: FileOwner] = [:]
 
-  subscript(ownerOf copy: Descriptor) -> FileOwner? {
-    get { owners[Key(copy)] }
-    set { owners[Key(copy)] = newValue }
-  }
-
-  /// Follows files to the inodes that they have in a branch.
-  func follow(_ moves: [Inode: Inode]) {
-    for (var key, owner) in owners {
-      key.inode = moves[key.inode] ?? key.inode
-      owners[key] = owner
-    }
-  }
-
-  /// The simulated file for a descriptor that a process has received; nil for a real file.
-  func arrival(of placeholder: Descriptor, isPeeking: Bool) -> (any SimulatedFile)? {
+  /// The file for a descriptor that a process has received; nil if it has no state of its own.
+  func arrival(of placeholder: Descriptor, isPeeking: Bool) -> (any OpenFile)? {
     guard let place = passengers.firstIndex(where: { $0.has(placeholder: placeholder) }) else {
       return nil
     }
@@ -88,14 +64,4 @@ final class SharedFiles: @unchecked Sendable {
   }
 }
 
-extension Descriptor {
-  /// Whether a change of one's status flags shows in the other; `kcmp` would tell too, but not every kernel has it.
-  func isSameOpenFile(as other: Descriptor) -> Bool {
-    let flags: Int32 = fcntl(number, F_GETFL)
-    guard fcntl(other.number, F_GETFL) == flags else { return false }
-    _ = fcntl(number, F_SETFL, flags ^ O_NONBLOCK)
-    defer { _ = fcntl(number, F_SETFL, flags) }
-    return fcntl(other.number, F_GETFL) != flags
-  }
-}
 #endif

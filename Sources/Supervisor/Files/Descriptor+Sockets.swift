@@ -23,11 +23,16 @@ extension Descriptor {
     return Int(count)
   }
 
-  /// Whether Linux fails a transfer at once although `poll` never reports it ready, as on a pipe's wrong end.
-  func rejects(_ transfer: Transfer, isSocket: Bool, isWrite: Bool) -> Bool {
-    guard !isSocket else { return isListening }
-    return !transfer.isPlain
-      || fcntl(number, F_GETFL) & O_ACCMODE == (isWrite ? O_RDONLY : O_WRONLY)
+  /// The access mode and status flags of its open file.
+  var flags: Int32 { fcntl(number, F_GETFL) }
+
+  /// Whether a change of one's status flags shows in the other; `kcmp` would tell too, but not every kernel has it.
+  func isSameOpenFile(as other: Descriptor) -> Bool {
+    let flags: Int32 = fcntl(number, F_GETFL)
+    guard fcntl(other.number, F_GETFL) == flags else { return false }
+    _ = fcntl(number, F_SETFL, flags ^ O_NONBLOCK)
+    defer { _ = fcntl(number, F_SETFL, flags) }
+    return fcntl(other.number, F_GETFL) != flags
   }
 }
 #endif

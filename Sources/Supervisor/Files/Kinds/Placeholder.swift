@@ -1,13 +1,7 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// An open file whose behaviour the supervisor decides; only the thread of its program touches it.
-protocol SimulatedFile: AnyObject, Sendable {
-  /// What `poll` says about it.
-  var events: Int32 { get }
-}
-
-/// One that is at most readable.
+/// A simulated file that is at most readable.
 protocol ReadableFile: SimulatedFile {
   var placeholder: Placeholder { get }
 }
@@ -48,7 +42,14 @@ final class TimerFile: ReadableFile, @unchecked Sendable {
   var timer: IntervalTimer
 
   init(_ placeholder: Placeholder, clock: VirtualClock.Kind) {
-    (self.placeholder, timer) = (placeholder, IntervalTimer(clock: clock))
+    self.placeholder = placeholder
+    timer = IntervalTimer(clock: clock)
+  }
+
+  var linkText: String? { "anon_inode:[timerfd]" }
+
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    TimerCalls(call).read(self, into: access.transfer)
   }
 }
 
@@ -58,7 +59,14 @@ final class SignalFile: ReadableFile, @unchecked Sendable {
   var mask: UInt64
 
   init(_ placeholder: Placeholder, mask: UInt64) {
-    (self.placeholder, self.mask) = (placeholder, mask)
+    self.placeholder = placeholder
+    self.mask = mask
+  }
+
+  var linkText: String? { "anon_inode:[signalfd]" }
+
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    SignalCalls(call).read(self, into: access.transfer)
   }
 }
 #endif

@@ -3,23 +3,12 @@ import Determinism
 import OrreryPlatform
 
 /// The folders `fd` and `fdinfo` of a process.
-struct OpenFiles {
+struct DescriptorFiles {
   private let process: TracedProcess
   private let tree: ProcTree
 
   init(of process: TracedProcess, in tree: ProcTree) {
     (self.process, self.tree) = (process, tree)
-  }
-
-  /// The path that a descriptor of a thread was opened by, if that lies below `/proc` or `/sys`.
-  static func madeUpPath(of number: Int32, in identifier: pid_t) -> String? {
-    FileTree.link(at: "/proc/\(identifier)/fd/\(number)").flatMap { path in
-      let mark: String = " (deleted)"
-      guard path.utf8.starts(with: "/proc".utf8) || path.utf8.starts(with: "/sys".utf8) else {
-        return nil
-      }
-      return path.hasSuffix(mark) ? String(path.dropLast(mark.count)) : path
-    }
   }
 
   var numbers: [Int32] {
@@ -46,7 +35,7 @@ struct OpenFiles {
     return stat("/proc/" + path(of: number), &status) == 0 ? status : nil
   }
 
-  func socket(_ number: Int32) -> SocketFile? { process.files.simulated[number] as? SocketFile }
+  func socket(_ number: Int32) -> SocketFile? { process.files[number] as? SocketFile }
 
   private func path(of number: Int32) -> String { "\(process.identifier)/fd/\(number)" }
 
@@ -58,22 +47,20 @@ struct OpenFiles {
 
   private func inode(of number: Int32) -> Int {
     if let socket = socket(number) { return socket.inodeNumber }
-    if let path = Self.madeUpPath(of: number, in: process.identifier) {
+    if let path = tree.kernel.procMount.path(behind: FileTree.link(at: "/proc/" + path(of: number)))
+    {
       return ProcWalk.Place(path: path, entry: .text("")).inode
     }
     return status(of: number).map {
-      tree.host.disk[$0]?.number ?? tree.kernel.view.number(of: $0.inode)
+      tree.host.disk[$0]?.number ?? tree.kernel.files.number(of: $0.inode)
     } ?? 0
   }
 
   private func target(of number: Int32) -> String {
-    if let terminal = process.files.simulated[number] as? TerminalFile {
-      return TerminalCalls.path(behind: terminal)
-    }
-    if process.files.simulated[number] is TimerFile { return "anon_inode:[timerfd]" }
-    if process.files.simulated[number] is SignalFile { return "anon_inode:[signalfd]" }
-    if let path = Self.madeUpPath(of: number, in: process.identifier) { return path }
     let real: String = FileTree.link(at: "/proc/" + path(of: number)) ?? ""
+    if let text = process.files[number]?.linkText ?? tree.kernel.procMount.path(behind: real) {
+      return text
+    }
     // The name of a pipe, a socket or a namespace has its inode.
     guard !real.hasPrefix("/"), !real.hasPrefix("anon_inode:") else { return real }
     return "\(real.prefix { $0 != ":" }):[\(inode(of: number))]"

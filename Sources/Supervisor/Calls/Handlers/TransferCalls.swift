@@ -1,0 +1,41 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Every form of read and write; the `OpenFile` decides each.
+struct TransferCalls: CallHandler {
+  /// The flags of `preadv2` and `pwritev2`, and those of `open` that they stand for; `RWF_HIPRI` is only a hint.
+  private static let meanings: [(flag: Int32, meaning: Int32)] = [
+    (0x1, 0), (0x2, O_DSYNC), (0x4, O_SYNC), (0x10, O_APPEND),
+  ]
+
+  let call: CallContext
+
+  func read(_ number: Int32, into transfer: Transfer, at offset: Int? = nil) -> Treatment {
+    decide(FileAccess(number: number, transfer: transfer, offset: offset), isWrite: false)
+  }
+
+  func write(_ number: Int32, from transfer: Transfer, at offset: Int? = nil) -> Treatment {
+    decide(FileAccess(number: number, transfer: transfer, offset: offset), isWrite: true)
+  }
+
+  /// `preadv2` and `pwritev2`, to which an offset of -1 means that of the open file.
+  func transfer(_ transfer: Transfer, of number: Int32, at offset: Int, flags: Int32, isWrite: Bool)
+    -> Treatment
+  {
+    let known: [(flag: Int32, meaning: Int32)] = Self.meanings.filter { flags & $0.flag != 0 }
+    guard known.reduce(0, { $0 | $1.flag }) == flags else { return .failure(EOPNOTSUPP) }
+    let access: FileAccess = FileAccess(
+      number: number, transfer: transfer, offset: offset == -1 ? nil : offset,
+      flags: known.reduce(0) { $0 | $1.meaning })
+    return decide(access, isWrite: isWrite)
+  }
+
+  /// The real call fails at once if the descriptor is closed, or its form does not suit the file.
+  private func decide(_ access: FileAccess, isWrite: Bool) -> Treatment {
+    guard let file = file(access.number), access.transfer.isPlain || file.isSocket,
+      access.offset.map({ $0 >= 0 && file.isSeekable }) ?? true
+    else { return .execute }
+    return isWrite ? file.write(access, in: call) : file.read(access, in: call)
+  }
+}
+#endif

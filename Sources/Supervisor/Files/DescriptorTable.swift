@@ -1,0 +1,73 @@
+#if os(Linux) && arch(x86_64)
+import Determinism
+import OrreryPlatform
+
+/// The open files of a process by their descriptors, Linux's `files_struct`.
+///
+/// The kernel chooses all numbers. The table follows dup, close, fork and exec, and a file ends with its last entry.
+/// A file with state of its own is entered when it is opened, and any other when a call first asks for it.
+final class DescriptorTable {
+  /// In the order of their numbers, which is the order in which they become ready within one instant.
+  private(set) var all: SortedMap<Int32, any OpenFile> = SortedMap()
+  /// Whether a timerfd or signalfd has ever been among them; looking for those is costly.
+  private(set) var hasReadableFiles: Bool = false
+  let inFlight: FilesInFlight
+
+  init(inFlight: FilesInFlight) {
+    self.inFlight = inFlight
+  }
+
+  /// Another table with the same open files, as `fork` and `exec` make it.
+  func unshared() -> DescriptorTable {
+    let copy: DescriptorTable = DescriptorTable(inFlight: inFlight)
+    copy.all = all
+    copy.hasReadableFiles = hasReadableFiles
+    return copy
+  }
+
+  /// Set nil before the process closes a descriptor: our copy of it would keep a pipe open.
+  subscript(number: Int32) -> (any OpenFile)? {
+    get { all[number] }
+    set {
+      all[number] = newValue
+      if newValue is TimerFile || newValue is SignalFile { hasReadableFiles = true }
+    }
+  }
+
+  /// Closes descriptors in the order of their numbers.
+  func close(where isClosed: (Int32) -> Bool) {
+    for number in all.keys where isClosed(number) { all[number] = nil }
+    inFlight.dropLostPassengers()
+  }
+}
+
+extension SimulatedKernel {
+  /// The open file behind a descriptor of a process; nil if there is none.
+  func file(_ number: Int32, of process: TracedProcess) -> (any OpenFile)? {
+    if let known = process.files[number] { return known }
+    do throws(ProgramFailure) {
+      process.files[number] = recognize(try process.copy(of: number))
+    } catch {
+      if case .notStarted(let call, let code) = error, code != EBADF, code != ESRCH {
+        failure = .lostControl(call: call, code: code)
+      }
+    }
+    return process.files[number]
+  }
+
+  /// The only place that tells the kinds of real files apart.
+  private func recognize(_ copy: Descriptor) -> any OpenFile {
+    let status: stat = copy.status
+    if let stream = files[status.inode]?.output { return OutputFile(copy, stream: stream) }
+    switch status.st_mode & S_IFMT {
+    case S_IFREG, S_IFBLK:
+      if let data = host?.disk[status] { return DiskFile(copy, of: data) }
+      guard host != nil, let path = procMount.path(behind: copy.path) else { return PlainFile() }
+      return ProcFile(copy, at: path)
+    case S_IFDIR: return copy.flags & FileView.pathOnly == 0 ? DirectoryFile() : PlainFile()
+    case S_IFCHR: return RandomFile.devices.contains(status.st_rdev) ? RandomFile() : PlainFile()
+    default: return StreamFile(copy, isSocket: status.st_mode & S_IFMT == S_IFSOCK)
+    }
+  }
+}
+#endif

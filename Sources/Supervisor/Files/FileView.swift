@@ -1,0 +1,122 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The file system as the processes of a real server see it, in their mount namespace.
+final class FileView {
+  private let root: Descriptor?
+  private let layout: NodeLayout
+
+  convenience init(of process: pid_t, layout: NodeLayout) {
+    self.init(root: "/proc/\(process)/root", layout: layout)
+  }
+
+  init(root path: String, layout: NodeLayout) {
+    self.layout = layout
+    root = Descriptor.open(path, flags: Self.pathOnly)
+  }
+
+  /// `O_PATH`.
+  static let pathOnly: Int32 = 0x20_0000
+
+  /// A path made absolute, from a directory's descriptor or else the working directory.
+  func whole(_ path: String, in folder: Int32 = AT_FDCWD, for thread: TracedThread) -> String {
+    guard !path.hasPrefix("/") else { return path }
+    let link: String = "/proc/\(thread.identifier)/" + (folder == AT_FDCWD ? "cwd" : "fd/\(folder)")
+    return (FileTree.link(at: link) ?? "") + (path.isEmpty ? "" : "/\(path)")
+  }
+
+  /// A descriptor that only names the file at a path.
+  func open(_ path: String) -> Descriptor? {
+    let number: Int = openNumber(path, resolving: 0)
+    return number < 0 ? nil : Descriptor(owning: Int32(number))
+  }
+
+  /// The result of `openat2` in the node's root, with further `RESOLVE_` flags.
+  func openNumber(_ path: String, resolving flags: Int) -> Int {
+    let resolveInRoot: Int = 0x10
+    let how: [Int] = [Int(Self.pathOnly | O_CLOEXEC), 0, resolveInRoot | flags]
+    return FileName.bytes(of: path).withUnsafeBytes { path in
+      how.withUnsafeBytes { how in
+        var result: Int
+        // A rename anywhere on the machine can make the walk over ".." fail.
+        repeat {
+          result = Kernel.openBeneath(
+            Int(root?.number ?? -1), Int(bitPattern: path.baseAddress),
+            Int(bitPattern: how.baseAddress), 24)
+        } while result == -Int(EAGAIN)
+        return result
+      }
+    }
+  }
+
+  /// The status of a path whose folders are no links; that of a link itself, if it ends in one.
+  func status(of path: String) -> stat? {
+    var status: stat = stat()
+    return fstatat(root?.number ?? -1, FileName.bytes(of: "." + path), &status, AT_SYMLINK_NOFOLLOW)
+      == 0 ? status : nil
+  }
+}
+
+/// Paths through the magic links of `/proc`, such as `/dev/stderr`, which only their own process can follow.
+extension FileView {
+  private static let mostLinks: Int = 40
+
+  /// Whether the walk to a path, or as far as that exists, meets a symbolic link.
+  func passesLink(_ path: String) -> Bool {
+    let resolveNoLinks: Int = 0x04
+    let number: Int = openNumber(path, resolving: resolveNoLinks)
+    if number >= 0 { close(Int32(number)) }
+    return number == -Int(ELOOP)
+  }
+
+  /// An absolute path without links and dots; nil if it leads to a pipe or a file without a name.
+  func resolve(_ path: String, follows: Bool, in call: CallContext) -> String? {
+    let isOfProc: Bool = path.isPath(within: "/proc")
+    if !isOfProc, Self.isCanonical(path), !passesLink(path) { return path }
+    let follows: Bool = follows || path.hasSuffix("/")
+    if !isOfProc, follows, let found = open(path)?.path { return found }
+    var done: [Substring] = []
+    var links: Int = 0
+    var ahead: [Substring] = path.split(separator: "/").reversed()
+    while let name = ahead.popLast() {
+      if name == ".." { _ = done.popLast() }
+      guard name != ".", name != ".." else { continue }
+      done.append(name)
+      guard follows || !ahead.isEmpty, let target = target(of: done, in: call) else { continue }
+      links += 1
+      let isNamed: Bool = target.hasPrefix("/") && !target.hasSuffix(" (deleted)")
+      guard links <= Self.mostLinks, done[0] != "proc" || isNamed else { return nil }
+      done.removeLast(target.hasPrefix("/") ? done.count : 1)
+      ahead += target.split(separator: "/").reversed()
+    }
+    return "/" + done.joined(separator: "/")
+  }
+
+  /// Whether no part of a path is empty or begins with a dot.
+  private static func isCanonical(_ path: String) -> Bool {
+    let slash: UInt8 = UInt8(ascii: "/")
+    return path.utf8.last != slash
+      && !zip(path.utf8, path.utf8.dropFirst()).contains {
+        $0 == slash && ($1 == slash || $1 == UInt8(ascii: "."))
+      }
+  }
+
+  /// Where a path points whose folders are no links; nil if it is no link.
+  private func target(of parts: [Substring], in call: CallContext) -> String? {
+    guard parts[0] == "proc" else {
+      return open("/" + parts.dropLast().joined(separator: "/")).flatMap { folder in
+        withExtendedLifetime(folder) {
+          FileTree.link(
+            at: "/proc/self/fd/\(folder.number)/\(parts[parts.count - 1])")
+        }
+      }
+    }
+    let inner: ArraySlice<Substring> = parts.dropFirst(parts.dropFirst(2).first == "task" ? 4 : 2)
+    guard [["cwd"], ["root"], ["exe"]].contains(inner) || inner.count == 2 && inner.first == "fd",
+      let owner = ["self", "thread-self"].contains(parts[1])
+        ? call.thread : pid_t(parts[1]).flatMap(call.kernel.table.thread(named:))
+    else { return nil }
+    return FileTree.link(at: "/proc/\(owner.identifier)/" + inner.joined(separator: "/"))
+  }
+}
+#endif

@@ -1,0 +1,102 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// An open directory, real or below `/proc` or `/sys`, with the listing that is being read.
+///
+/// The real offset counts the entries that were read, so `lseek` needs no trap.
+final class DirectoryFile: OpenFile, @unchecked Sendable {
+  /// An entry, with the inode number that `stat` shows and its `DT_` type.
+  typealias Entry = (name: [UInt8], inode: Int, type: UInt8)
+
+  /// Taken whole at offset 0, so that a program which removes the entries it has read misses none.
+  private var listing: [Entry]?
+  var hasOwnState: Bool { true }
+
+  func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
+    let isOnDisk: Bool = call.location(of: number).file.flatMap { call.host.disk[$0.status] } != nil
+    return isOnDisk ? DiskCalls(call).beginSync(of: .directory) : .answer(0)
+  }
+
+  /// `getdents64`.
+  func list(_ path: Location, into buffer: Pointer<UInt8>, room: Int, in call: CallContext)
+    -> Treatment
+  {
+    guard let copy = try? call.process.copy(of: path.descriptor) else { return .execute }
+    var place: Int = max(0, lseek(copy.number, 0, SEEK_CUR))
+    if place == 0 || listing == nil {
+      switch path.walk?.end {
+      case .found(let folder): listing = folder.entries
+      case .missing, .belowFile: listing = nil
+      case .outside, nil: listing = Self.entries(of: copy, at: path, in: call)
+      }
+    }
+    guard let listing else { return .failure(ENOENT) }
+    var bytes: [UInt8] = []
+    while place < listing.count, case let record = Self.record(of: listing[place], next: place + 1),
+      bytes.count + record.count <= room
+    {
+      bytes += record
+      place += 1
+    }
+    lseek(copy.number, place, SEEK_SET)
+    guard !bytes.isEmpty || place >= listing.count else { return .failure(EINVAL) }
+    return call.answer(bytes.count, writingAll: bytes, to: buffer)
+  }
+
+  /// A `linux_dirent64`.
+  private static func record(of entry: Entry, next offset: Int) -> [UInt8] {
+    let length: Int = (MemoryLayout<DirectoryEntry>.size + entry.name.count + 8) & ~7
+    let head: DirectoryEntry = DirectoryEntry(
+      inode: entry.inode, offset: offset, length: UInt16(length), type: entry.type)
+    let bytes: [UInt8] = withUnsafeBytes(of: head) { Array($0) } + entry.name
+    return bytes + repeatElement(0, count: length - bytes.count)
+  }
+
+  /// The entries of a real directory, in the order of their names.
+  private static func entries(of directory: Descriptor, at path: Location, in call: CallContext)
+    -> [Entry]
+  {
+    let files: FileTable = call.kernel.files
+    let onDisk: DataFile? = call.host.disk[directory.status]
+    files.recognize(directory.status, inLayerAt: path.layerPath)
+    let parent: Int = onDisk?.number ?? files.number(of: directory.status.inode)
+    // Orrery's own folder appears between a run and its replay.
+    return directory.entries().filter { onDisk != nil || !$0.name.elementsEqual(".orrery".utf8) }
+      .sorted { $0.name.lexicographicallyPrecedes($1.name) }
+      .map { head, name in
+        var status: stat = stat()
+        // Zero would mark the entry as deleted.
+        guard
+          fstatat(
+            directory.number, name.map(CChar.init(bitPattern:)) + [0], &status, AT_SYMLINK_NOFOLLOW)
+            == 0
+        else { return (name, 1, head.type) }
+        if let file = call.host.disk[status] { return (name, file.number, head.type) }
+        files.recognize(
+          status, inLayerAt: Location(directory.path(of: name), follows: true, in: call).layerPath)
+        return (name, files.number(of: status.inode, named: name, in: parent), head.type)
+      }
+  }
+}
+
+extension Descriptor {
+  /// The entries of a directory, which moves its offset.
+  fileprivate func entries() -> [(head: DirectoryEntry, name: [UInt8])] {
+    lseek(number, 0, SEEK_SET)
+    var found: [(head: DirectoryEntry, name: [UInt8])] = []
+    withUnsafeTemporaryAllocation(byteCount: 32_768, alignment: 8) { buffer in
+      let address = Int(bitPattern: buffer.baseAddress)
+      while case let count = Kernel.listDirectory(Int(number), address, buffer.count), count > 0 {
+        var start: Int = 0
+        while start < count {
+          let head: DirectoryEntry = buffer.load(fromByteOffset: start, as: DirectoryEntry.self)
+          let name = buffer[(start + MemoryLayout<DirectoryEntry>.size)...].prefix { $0 != 0 }
+          found.append((head, Array(name)))
+          start += Int(head.length)
+        }
+      }
+    }
+    return found
+  }
+}
+#endif

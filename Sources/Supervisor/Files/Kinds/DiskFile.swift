@@ -1,0 +1,85 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A regular file on the disk of a real server; every write to the disk passes here.
+final class DiskFile: OpenFile, @unchecked Sendable {
+  let data: DataFile
+  let copy: Descriptor
+
+  init(_ copy: Descriptor, of data: DataFile) {
+    self.copy = copy
+    self.data = data
+  }
+
+  func write(_ access: FileAccess, in call: CallContext) -> Treatment {
+    guard call.thread.call?.sync == nil else { return DiskCalls(call).awaitSync() }
+    let flags: Int32 = copy.flags | access.flags
+    guard flags & O_ACCMODE != O_RDONLY,
+      let count = access.transfer.buffers(in: call.thread)?.reduce(
+        0, { $0 + min($1.length, 1 << 31) }), count > 0
+    else { return .execute }
+    let syncs: Bool = flags & O_DSYNC != 0
+    guard !syncs || call.clock.maySend else { return .postpone }
+    let start: Int =
+      flags & O_APPEND != 0 ? data.size : access.offset ?? lseek(copy.number, 0, SEEK_CUR)
+    guard start < DiskCalls.largestFile else { return .failure(EFBIG) }
+    let readable: Int = access.transfer.readableCount(of: count, in: call.thread)
+    guard readable > 0 else { return .failure(EFAULT) }
+    guard let change = beginWrite(of: readable, at: start, in: call) else {
+      return .failure(ENOSPC)
+    }
+    // The kernel can neither stop where the disk is full, nor wait for a simulated sync.
+    guard syncs || change.range.count < count else { return .recording(change) }
+    guard let (bytes, _) = access.transfer.bytes(in: call.thread, atMost: change.range.count) else {
+      return .failure(EFAULT)
+    }
+    let written: Int = perform(change, writing: bytes, in: call)
+    guard written > 0 else { return .answer(written) }
+    if access.offset == nil { lseek(copy.number, start + written, SEEK_SET) }
+    return endWrite(to: start..<start + written, flags: flags, in: call)
+  }
+
+  func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
+    guard end.start < DiskCalls.largestFile else { return .failure(EFBIG) }
+    guard let change = beginWrite(of: bytes.count, at: end.start, in: call) else {
+      return .failure(ENOSPC)
+    }
+    return .answer(perform(change, writing: bytes, in: call))
+  }
+
+  func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
+    DiskCalls(call).beginSync(of: .contents([(data, UndoLog.everything)], withInode: withInode))
+  }
+
+  /// Answers a write that the supervisor has performed; with `O_DSYNC` or `O_SYNC`, after a sync.
+  func endWrite(to range: Range<Int>, flags: Int32, in call: CallContext) -> Treatment {
+    guard flags & O_DSYNC != 0 else { return .answer(range.count) }
+    call.thread.call?.progress = range.count
+    return DiskCalls(call).beginSync(
+      of: .contents([(data, range)], withInode: flags & O_SYNC == O_SYNC))
+  }
+
+  /// Nil if the disk is full.
+  private func beginWrite(of count: Int, at start: Int, in call: CallContext) -> DiskChange? {
+    let range: Range<Int> = start..<min(start + count, DiskCalls.largestFile)
+    guard let change = call.host.disk.beginWrite(to: data, range: range, through: copy) else {
+      return nil
+    }
+    return DiskChange(range: change.range) { [data] result in
+      change.finish(result)
+      if result > 0 { call.kernel.reach("file-write", by: "has written \(data.name)") }
+    }
+  }
+
+  /// Writes in place of the program; returns the count or a negated errno.
+  private func perform(_ change: DiskChange, writing bytes: [UInt8], in call: CallContext) -> Int {
+    let start: Int = change.range.lowerBound
+    let count: Int = min(change.range.count, bytes.count, DiskCalls(call).sizeLimit - start)
+    guard count > 0 else { return DiskCalls(call).exceedSizeLimit() }
+    let written: Int = pwrite(copy.number, bytes, count, start)
+    let result: Int = written < 0 ? -Int(errno) : written
+    change.finish(result)
+    return result
+  }
+}
+#endif

@@ -1,0 +1,58 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// The program's stdout, stderr or assertions, or the output of a command; bytes are taken straight from memory.
+final class OutputFile: OpenFile {
+  /// What one write can put into stdout or stderr, which are read between any two calls.
+  private static let pipeCapacity: Int = 65_536
+
+  private let copy: Descriptor
+  /// Its number among the `Streams`.
+  private let stream: Int
+  var isSeekable: Bool { false }
+
+  init(_ copy: Descriptor, stream: Int) {
+    self.copy = copy
+    self.stream = stream
+  }
+
+  func events(among wanted: Int32) -> Int32 { PollEvents.writable }
+
+  /// A write that overfills the pipe is short, or goes on once other threads have had their chance.
+  func write(_ access: FileAccess, in call: CallContext) -> Treatment {
+    guard stream != 0 || call.clock.maySend else { return .postpone }
+    call.clock.noteIdleness()
+    call.clock.noteProgress()
+    let done: Int = call.thread.call?.progress ?? 0
+    guard
+      let (bytes, hasMore) = access.transfer.bytes(
+        in: call.thread, from: done, atMost: Self.pipeCapacity)
+    else { return .failure(EFAULT) }
+    guard add(bytes, in: call) else { return .hold(.nothing) }
+    guard hasMore else { return .answer(done + bytes.count) }
+    call.kernel.scheduler.noteChange()
+    guard copy.isBlocking else {
+      call.kernel.streams.signalRoom(in: stream, through: copy, capacity: Self.pipeCapacity)
+      return .answer(done + bytes.count)
+    }
+    call.thread.call?.progress = done + bytes.count
+    return .hold(.change)
+  }
+
+  func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
+    call.clock.noteIdleness()
+    return add(bytes, in: call) ? .answer(bytes.count) : .hold(.nothing)
+  }
+
+  /// Adds bytes to the stream; false if that ends the program.
+  private func add(_ bytes: [UInt8], in call: CallContext) -> Bool {
+    do throws(ProgramFailure) {
+      try call.kernel.streams.add(bytes[...], to: stream, at: call.clock.now)
+      return true
+    } catch {
+      call.kernel.failure = error
+      return false
+    }
+  }
+}
+#endif

@@ -1,0 +1,21 @@
+#if os(Linux) && arch(x86_64)
+/// A regular file outside the disk, or a device such as `/dev/null`; reads and writes never wait.
+final class PlainFile: OpenFile {
+  func write(_ access: FileAccess, in call: CallContext) -> Treatment {
+    // It is noted beforehand, which spares every write a second stop.
+    if call.kernel.host != nil { AttributeCalls(call).noteWrite(through: access.number) }
+    return .execute
+  }
+
+  func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
+    Treatment.answer(end.offer(bytes)).onSuccess { _ in
+      AttributeCalls(call).noteWrite(through: end.number)
+    }
+  }
+
+  func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
+    LayerCalls(call).noteData(at: call.location(of: number), isSynced: true)
+    return .answer(0)
+  }
+}
+#endif

@@ -1,0 +1,29 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// `/dev/random` or `/dev/urandom`, whose bytes come from the seed.
+final class RandomFile: OpenFile {
+  /// The device numbers 1:8 and 1:9.
+  static let devices: [dev_t] = [0x108, 0x109]
+
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    if case .buffer(let buffer) = access.transfer { return Self.fill(buffer, in: call) }
+    guard let buffers = access.transfer.buffers(in: call.thread) else { return .failure(EFAULT) }
+    return .answer(
+      buffers.reduce(0) { total, buffer in
+        guard case .answer(let count) = Self.fill(buffer, in: call) else { return total }
+        return total + max(0, count)
+      })
+  }
+
+  func peek(at end: CopyEnd, atMost limit: Int, in call: CallContext) -> [UInt8]? {
+    call.kernel.randomness.bytes(count: min(limit, CopyCalls.most.ofStream))
+  }
+
+  /// Fills a buffer with seeded bytes; like the kernel, with fewer than a huge one holds.
+  static func fill(_ buffer: IOVector, in call: CallContext) -> Treatment {
+    let bytes: [UInt8] = call.kernel.randomness.bytes(count: min(max(0, buffer.length), 1 << 25))
+    return call.answer(bytes.count, writingAll: bytes, to: buffer.base)
+  }
+}
+#endif

@@ -1,0 +1,45 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A TCP, UDP or netlink socket as an open file.
+///
+/// The program holds an unconnected Unix socket for it, so that a call which we do not trap reaches nothing.
+final class SocketFile: SimulatedFile, @unchecked Sendable {
+  let socket: Socket
+  let stack: NetworkStack
+  var isBlocking: Bool
+
+  init(_ socket: Socket, in stack: NetworkStack, isBlocking: Bool) {
+    self.socket = socket
+    self.stack = stack
+    self.isBlocking = isBlocking
+    stack.open(socket)
+  }
+
+  deinit { stack.close(socket) }
+
+  var events: Int32 { socket.events }
+  /// The number by which the tables of its stack name it.
+  var inodeNumber: Int { socket.inode }
+  var isSocket: Bool { true }
+
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    SocketTransfers(call).receive(from: self, into: access.transfer)
+  }
+
+  func write(_ access: FileAccess, in call: CallContext) -> Treatment {
+    SocketTransfers(call).send(access.transfer, through: self)
+  }
+
+  func peek(at end: CopyEnd, atMost limit: Int, in call: CallContext) -> [UInt8]? {
+    socket.connection?.incoming.bytes(atMost: limit) ?? []
+  }
+
+  func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
+    call.clock.noteIdleness()
+    return SocketTransfers(call).send(through: self, flags: MSG_DONTWAIT) { start, limit in
+      (Array(bytes[start...].prefix(limit)), start + limit < bytes.count)
+    }
+  }
+}
+#endif

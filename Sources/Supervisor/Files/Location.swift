@@ -1,0 +1,130 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// A path or descriptor that a call of a real server names, read and resolved once for all that the call does.
+final class Location {
+  /// A real file, and the location by which it was found.
+  struct File {
+    let status: stat
+    let location: Location
+
+    /// Whether Orrery or a program has made or changed it for this run; a folder of a service counts as that.
+    var isMadeByRun: Bool {
+      if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
+      return status.st_nlink == 0 || location.isOfRun(on: status.st_dev)
+    }
+  }
+
+  /// Nil if the program's memory cannot be read; empty if it names its descriptor.
+  let text: String?
+  /// The directory that a relative path begins in, or the file itself.
+  let descriptor: Int32
+  /// Whether a symbolic link at its end is followed.
+  let follows: Bool
+  private let call: CallContext
+
+  init(_ text: String?, from descriptor: Int32 = AT_FDCWD, follows: Bool, in call: CallContext) {
+    self.text = text
+    self.descriptor = descriptor
+    self.follows = follows
+    self.call = call
+  }
+
+  var isDescriptor: Bool { text == "" && descriptor != AT_FDCWD }
+
+  /// The absolute path, with its links.
+  private(set) lazy var whole: String = call.kernel.view.whole(
+    text ?? "", in: descriptor, for: call.thread)
+
+  /// The absolute path without links and dots; nil if a magic link leads to a pipe or a file without a name.
+  private(set) lazy var resolved: String? = text.flatMap {
+    $0.isEmpty ? whole : call.kernel.view.resolve(whole, follows: follows, in: call)
+  }
+
+  /// Its way through `/proc` and `/sys`; nil if it cannot enter them.
+  private(set) lazy var walk: ProcWalk? = ProcCalls(call).walk(self)
+
+  /// What the disk calls it; nil outside of the disk.
+  var diskName: String? { text == "" ? nil : resolved.flatMap(call.host.layout.name) }
+
+  /// The resolved path, if that lies in the node's layer.
+  var layerPath: String? { resolved.flatMap { call.host.layout.isInLayer($0) ? $0 : nil } }
+
+  /// The real file that is there now.
+  var file: File? {
+    let status: stat? =
+      isDescriptor
+      ? try? call.process.copy(of: descriptor).status : resolved.flatMap(call.kernel.view.status)
+    return status.map { File(status: $0, location: self) }
+  }
+
+  /// The directory that has its name.
+  var folder: File? {
+    guard let path = resolved.map(FileTree.folder) else { return nil }
+    let location: Location = Location(path.isEmpty ? "/" : path, follows: true, in: call)
+    location.resolved = location.text
+    return location.file
+  }
+
+  /// The place of a file tells, and never its real times, which anything on the machine may change.
+  private func isOfRun(on device: dev_t) -> Bool {
+    // Pipes and sockets have no path.
+    guard let path = resolved, path.hasPrefix("/") else { return !whole.hasPrefix("anon_inode:") }
+    if layerPath != nil { return call.host.files.layer?.has(path) == true }
+    // Folders and devices of the machine are mounted below these.
+    if let top = (NodeLayout.temporaryFolders + ["/dev"]).first(where: path.isPath) {
+      return call.kernel.view.status(of: top)?.st_dev == device
+    }
+    return !path.isPath(within: NodePaths.scenario)
+  }
+
+  /// Decides a call by where the path leads, and fails it if the path gets lost in `/proc` or `/sys`.
+  ///
+  /// Without `atTerminal`, a pseudo-terminal is treated as a real path, at which there is nothing.
+  func decide(
+    inProc: (ProcWalk.Place) -> Treatment, atTerminal: ((TerminalCalls.Device) -> Treatment)? = nil,
+    otherwise real: () -> Treatment = { .execute }
+  ) -> Treatment {
+    if let walk {
+      switch walk.end {
+      case .found(let place): return inProc(place)
+      case .belowFile: return .failure(ENOTDIR)
+      case .missing(let path) where !isDescriptor: return ProcCalls(call).miss(path)
+      // A file stays open when its process has gone.
+      case .missing: break
+      case .outside: ProcCalls(call).prepare(toPass: walk)
+      }
+    }
+    guard let atTerminal, let device = TerminalCalls(call).device(at: self) else { return real() }
+    return atTerminal(device)
+  }
+}
+
+extension CallContext {
+  /// The path in an argument, relative to the working directory.
+  func path(_ place: Int, follows: Bool = true) -> Location {
+    Location(thread.string(at: self[place]), follows: follows, in: self)
+  }
+
+  /// The descriptor of a directory in an argument, and the path in the next; a null path names the descriptor.
+  func pathAt(_ place: Int, follows: Bool = true) -> Location {
+    let text: Pointer<UInt8> = self[place + 1]
+    return Location(
+      text.isNull ? "" : thread.string(at: text), from: self[place], follows: follows, in: self)
+  }
+
+  /// A descriptor and a path, with flags that may have `AT_SYMLINK_NOFOLLOW`.
+  func pathAt(_ place: Int, flags: Int32) -> Location {
+    pathAt(place, follows: flags & AT_SYMLINK_NOFOLLOW == 0)
+  }
+
+  /// A path that names a directory entry itself, so that a link at its end is not followed.
+  func entry(_ place: Int) -> Location { path(place, follows: false) }
+
+  func entryAt(_ place: Int) -> Location { pathAt(place, follows: false) }
+
+  func location(of descriptor: Int32) -> Location {
+    Location("", from: descriptor, follows: false, in: self)
+  }
+}
+#endif
