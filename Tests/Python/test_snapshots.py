@@ -44,6 +44,25 @@ for file in files:
     assert os.read(file, 2 << 20) == bytes(1 << 20) + b"end"
     os.pwrite(file, b"x" * (2 << 20), 0)
 os.sync()
+""", "settings": """
+server = socket.socket(socket.AF_UNIX); server.bind("s"); server.listen(1)
+pages = mmap.mmap(-1, 1, mmap.MAP_PRIVATE); libc.mlock(ctypes.byref(ctypes.c_char.from_buffer(pages)), 1)
+file = os.memfd_create("m"); os.fchmod(file, 0o640)
+quiet = libc.syscall(56, 0, 0, 0, 0, 0) or os._exit(time.sleep(2) or 0)
+os.waitpid(child(lambda: libc.mlockall(6)), 0)
+snapshot()
+clients = [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) for _ in range(3)]
+assert [fails(client.connect, "s") for client in clients] == [False, False, True]
+assert fails(pages.madvise, mmap.MADV_DONTNEED) and os.fstat(file).st_mode & 0o777 == 0o640
+assert fails(os.wait) and os.waitpid(quiet, -1 << 31) == (quiet, 0)
+os.fchmod(file, 0o600)
+""", "listing": """
+os.mkdir("d")
+for name in range(200): Path(f"d/{name:0200}").touch()
+entries = os.scandir("d"); os.unlink(next(entries))
+snapshot()
+for entry in entries: os.unlink(entry)
+os.rmdir("d")
 """, "free space": """
 for name in range(40): Path(str(name)).write_text("x")
 free = os.statvfs(".").f_bfree
@@ -174,7 +193,20 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("os.mkfifo('p'); os.open('p', os.O_RDWR); snapshot()", "a process has /node/p open"),
     ("child(int); time.sleep(0.1); snapshot(); os.wait()", "a process is a zombie"),
     ("libc.semget(1, 1, 0o1600); snapshot()", "a node has System V semaphores"),
-    ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a run has changed System V segments"),
+    ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a process has a new System V object"),
+    ("libc.shmat(libc.shmget(1, 9, 0o1600), 0, 0); snapshot(); assert libc.shmctl(0, 0, 0) == 0",
+     "a run has changed System V segments"),
+    ("snapshot(); assert libc.mq_open(b'/q', os.O_CREAT | os.O_EXCL, 0o600, None) >= 0",
+     "a process has a POSIX message queue (mq_open)"),
+    ("f = os.memfd_create('m', os.MFD_ALLOW_SEALING); snapshot(); fcntl.fcntl(f, fcntl.F_ADD_SEALS, fcntl.F_SEAL_SEAL)",
+     "a process has seals"),
+    ("f = os.memfd_create('m'); snapshot(); fails(os.setxattr, f, 'user.a', b'1')",
+     "a process has extended attributes on a deleted file"),
+    ("os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0)); snapshot()", "a process has a scheduling policy"),
+    ("libc.mlockall(6); snapshot()", "a process has locks on future pages"),
+    ("kind, lock = (ctypes.create_string_buffer(64) for _ in 'ab'); libc.pthread_mutexattr_setrobust(kind, 1); "
+     "libc.pthread_mutex_init(lock, kind); libc.pthread_mutex_lock(lock); snapshot()", "a thread owns a robust mutex"),
+    ("libc.syscall(56, 0x400 | signal.SIGCHLD, 0, 0, 0, 0) or time.sleep(999); snapshot()", "two processes share"),
     ("snapshot(); os.unlink('/etc/profile')", "a run has changed /etc/profile"),
     ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed /etc/default"),
     ("Path('/etc/default/a').touch(); snapshot(); shutil.rmtree('/etc/default'); os.mkdir('/etc/default')",
@@ -198,8 +230,12 @@ def test_a_wrong_branch_is_neither_a_finding_nor_a_pass(lab, condition, code):
     assert "differed when it ran from a snapshot" in fuzz(lab, "--runs 4 --no-story", code)
 
 
-# No restore removes a POSIX message queue, so only the first branch can create this one.
-LEAK = "snapshot(); is_new = libc.mq_open(b'/q', os.O_CREAT | os.O_EXCL, 0o600, None) >= 0; "
+# The real parent of a branch is its frozen original, which has the page faults of all earlier branches.
+LEAK = """
+def real(process): return Path(f"/orrery/proc/{process}/stat").read_text().split()
+own = real("self")[0]; snapshot(); now = real("self")
+is_new = real(now[3])[10] == "0" or now[0] == own
+"""
 
 
 def test_a_leak_between_branches_is_no_pass_even_if_findings_are_accepted(lab):

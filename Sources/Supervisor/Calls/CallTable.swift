@@ -52,7 +52,7 @@ final class CallTable: Sendable {
       for: Self.byNumber.map { row in
         guard let row else { return .trap }
         return switch handling(of: row).action {
-        case .allow: .allow
+        case .allow: isForServers && row.unrestored != nil ? .trap : .allow
         case .answer(let code): showingAnswers ? .trap : .answer(code)
         case .trap: row.conditions.isEmpty ? .trap : .trapIf(anyOf: row.conditions)
         }
@@ -63,7 +63,7 @@ final class CallTable: Sendable {
     if case .trap(.poll, _) = handling(of: row).action { true } else { false }
   }
 
-  /// Whether the filter would let a thread's call pass; a program without one stops at every call.
+  /// Whether a thread's call needs no decision; it has stopped for `UnrestoredState`, or for lack of a filter.
   func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
     if case .allow = handling(of: row).action { return true }
     return !row.conditions.isEmpty

@@ -77,6 +77,8 @@ final class SystemCall: Sendable {
   let forServers: Handling
   /// If it has any, only a call that meets one of them is trapped.
   let conditions: [Condition]
+  /// Nil if a snapshot restores all that it does, or notices by itself what it cannot restore.
+  let unrestored: UnrestoredState?
   /// The function in `Tests/Nodes` that makes the call on Linux and under the supervisor.
   let probe: String?
   /// For the reference page, in Markdown.
@@ -87,6 +89,7 @@ final class SystemCall: Sendable {
     _ name: String, _ arguments: [ArgumentFormat], probe: String? = nil, all: Handling = .native,
     nodes: Handling? = nil, servers: Handling? = nil,
     onlyWith conditions: (argument: Int, bits: UInt32)..., number: Int? = nil,
+    unrestored: UnrestoredState? = nil,
     note: String = ""
   ) {
     guard let number = number ?? CallNumbers.byName[name[...]] else {
@@ -95,12 +98,19 @@ final class SystemCall: Sendable {
     (self.number, self.name, self.arguments) = (number, name, arguments)
     (forNodes, forServers) = (nodes ?? all, servers ?? all)
     self.conditions = conditions.map { Condition(argument: $0.argument, bits: $0.bits) }
+    self.unrestored = unrestored
     (self.probe, self.note) = (probe, note)
   }
 
   /// The rows of calls that are native for all programs, from names with spaces between.
-  static func native(_ names: String, note: String = "") -> [SystemCall] {
-    names.split(whereSeparator: \.isWhitespace).map { SystemCall(String($0), [], note: note) }
+  ///
+  /// The supervisor knows nothing else of them, so `unrestored` has no default.
+  static func native(_ names: String, unrestored: UnrestoredState?, note: String = "")
+    -> [SystemCall]
+  {
+    names.split(whereSeparator: \.isWhitespace).map {
+      SystemCall(String($0), [], unrestored: unrestored, note: note)
+    }
   }
 
   /// The same for calls that are refused.

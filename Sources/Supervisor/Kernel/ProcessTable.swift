@@ -94,6 +94,13 @@ final class ProcessTable {
     let child: TracedThread = addProcess(identifier, parent: maker)
     child.process.exitSignal = request.shares(.parent) ? maker.exitSignal : request.exitSignal
     if request.shares(.parent) { child.process.parent = maker.parent ?? maker }
+    // The child of `vfork` has its own memory before its parent runs again.
+    if !request.shares(.untilExec),
+      [.memory, .workingDirectory, .descriptors].contains(where: request.shares)
+    {
+      maker.traits.snapshotObstacle =
+        "two processes share their memory, descriptors or working directory"
+    }
     if request.shares(.descriptors) { child.process.files = maker.files }
     return child
   }

@@ -97,7 +97,7 @@ struct SignalDelivery {
       info.isAboutChild
       || info.code > 0
         && table.processes.contains { [info] in
-          $0.exitSignal == info.signal && $0.identifier == info.sender
+          $0.exitSignal == info.signal && $0.childIdentifier == info.sender
         }
     if info.code == SignalInfo.ofTimer {
       info.userOrOverrun = process.timers.takeOverrun(of: info.sender, at: clock.now)

@@ -19,6 +19,8 @@ final class SimulatedKernel {
   var memory: MemoryAccount
   /// Why the program has ended, or must.
   var failure: ProgramFailure?
+  /// Why it cannot be frozen; see `UnrestoredState`.
+  var snapshotObstacle: String?
   /// The node of a real server, which owns the program.
   unowned let host: Host?
   let log: CallLogger?
@@ -52,6 +54,9 @@ final class SimulatedKernel {
     }
     breakpoints = Breakpoints(of: self, for: launch)
   }
+
+  /// Whether it comes from a snapshot, and so shares its namespaces with other branches.
+  var isRestored: Bool { table.processes.first?.isRestored == true }
 
   /// Makes the reading end of a pipe the output of a command; returns the number of its stream.
   func addCommand(writingTo output: Descriptor) -> Int {

@@ -24,6 +24,8 @@ struct ProcessTraits {
   var command: Int?
   /// What its `stat` last told of its memory.
   var memory: MemoryMap.Totals?
+  /// Why it cannot be frozen; see `UnrestoredState`.
+  var snapshotObstacle: String?
 }
 
 extension TracedThread {

@@ -10,6 +10,8 @@ struct CloneRequest {
     case memory = 0x100
     case workingDirectory = 0x200
     case descriptors = 0x400
+    /// `CLONE_VFORK`.
+    case untilExec = 0x4000
     case parent = 0x8000
     case thread = 0x1_0000
   }

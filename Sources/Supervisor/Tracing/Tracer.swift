@@ -177,6 +177,7 @@ final class Tracer {
     thread.transferRegisters(.getRegisters)
     (thread.restart, thread.process.lastCall) = (nil, thread.registers)
     let row: SystemCall = CallTable.row(of: thread.registers.call)
+    row.unrestored?.note(by: CallContext(thread: thread, kernel: kernel))
     guard !calls.isNative(row, for: thread) else { return goOn(thread, after: .goesOn) }
     let (call, context) = (TracedThread.Call(row: row), CallContext(thread: thread, kernel: kernel))
     thread.call = call

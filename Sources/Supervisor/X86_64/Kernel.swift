@@ -40,6 +40,8 @@ enum Kernel: Int {
   case signalStack = 131
   case getPriority = 140
   case setPriority = 141
+  /// `mlock`.
+  case lockMemory = 149
   case control = 157
   case getThread = 186
   /// `lgetxattr`.

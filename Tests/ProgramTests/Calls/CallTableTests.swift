@@ -59,7 +59,7 @@
         let row = CallTable.row(of: number)
         let expected =
           switch table.handling(of: row).action {
-          case .allow: allow
+          case .allow: isServer && row.unrestored != nil ? trace : allow
           case .answer(let code): fail | UInt32(code)
           case .trap: !row.conditions.isEmpty && arguments == 0 ? allow : trace
           }
@@ -85,7 +85,9 @@
     private static func text(of section: CallTable.Section) -> String {
       var lines: [(rows: [SystemCall], facts: String)] = []
       for row in section.rows {
-        let facts = "\(row.forNodes.support) | \(row.forServers.support) | \(row.note)"
+        let note = [row.note, row.unrestored.map { "No snapshot restores \($0.name)." } ?? ""]
+          .filter { !$0.isEmpty }.joined(separator: " ")
+        let facts = "\(row.forNodes.support) | \(row.forServers.support) | \(note)"
         if let place = lines.firstIndex(where: { $0.facts == facts }) {
           lines[place].rows.append(row)
         } else {

@@ -48,8 +48,11 @@ extension CallTable {
         all: .partial(.immediate) {
           DescriptorCalls($0).control($0[0], command: $0[1], argument: $0[2])
         },
-        note:
-          "Only a server can wait for a lock, and no deadlock is reported. "
+        // `F_SETSIG`, `F_NOTIFY` and `F_ADD_SEALS`.
+        unrestored: .ofNode("seals or notifications on a file") {
+          [10, 1_026, 1_033].contains($0[1] as Int32)
+        },
+        note: "Only a server can wait for a lock, and no deadlock is reported. "
           + "A file can have an owner, but no `SIGIO` is sent."),
       SystemCall(
         "flock", [.descriptor, .int], probe: "file_lock",
@@ -60,6 +63,8 @@ extension CallTable {
           TerminalCalls($0).control($0[0], request: $0[1], value: $0[2])
             ?? SocketOptionCalls($0).control($0[0], request: $0[1], value: $0[2])
         },
+        // `FS_IOC_SETFLAGS` and `FS_IOC_FSSETXATTR`.
+        unrestored: .ofNode("inode flags") { [0x4008_6602, 0x401c_5820].contains($0[1] as Int32) },
         note:
           "Sockets answer those about their queues and about interfaces. `SIOCETHTOOL` and `FICLONE` fail. "
           + "A pseudo-terminal has no flow control and no packet mode, and stops no background job."
@@ -70,12 +75,14 @@ extension CallTable {
         note: "A server's file counts against `memory_mib`."),
     ]
       + SystemCall.native(
-        "pipe pipe2 socketpair eventfd eventfd2 memfd_secret",
+        "pipe pipe2 socketpair eventfd eventfd2 memfd_secret", unrestored: nil,
         note: "The file is real; reads, writes and polls of it are trapped.")
       + SystemCall.native(
         "inotify_init inotify_init1 inotify_add_watch inotify_rm_watch fanotify_init fanotify_mark",
+        unrestored: nil,
         note: "Events are those of the real file system.")
-      + SystemCall.native("name_to_handle_at open_by_handle_at", note: "Handles are the machine's.")
+      + SystemCall.native(
+        "name_to_handle_at open_by_handle_at", unrestored: nil, note: "Handles are the machine's.")
   )
 
   private static let openNote: String =
@@ -184,7 +191,7 @@ extension CallTable {
       ofProc("faccessat2", taking: [.descriptor, .path, .bits, .bits]) {
         ProcCalls($0).check($0.pathAt(0, flags: $0[3]), for: $0[2])
       },
-    ] + SystemCall.native("getcwd fchdir umask"))
+    ] + SystemCall.native("getcwd fchdir umask", unrestored: nil))
 
   /// The row of a call that is trapped only because it may name something below `/proc` or `/sys`.
   static func ofProc(

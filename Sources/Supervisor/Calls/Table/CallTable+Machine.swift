@@ -28,13 +28,21 @@ extension CallTable {
       SystemCall("userfaultfd", [], note: "The wait of a thread that faults is not simulated."),
     ]
       + SystemCall.native(
-        """
-        brk munmap madvise mlock mlock2 munlock mlockall munlockall remap_file_pages mseal
-        map_shadow_stack membarrier pkey_alloc pkey_free shmget shmat shmctl shmdt
-        """)
+        "brk munmap madvise mlock munlock munlockall membarrier pkey_alloc pkey_free shmat shmdt shmctl",
+        unrestored: nil)
+      + SystemCall.native("mlock2 mlockall", unrestored: .ofProcess("locks on future pages"))
       + SystemCall.native(
-        "mincore mbind set_mempolicy set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
-        note: "The answer depends on the real machine's memory."))
+        "remap_file_pages mseal map_shadow_stack", unrestored: .ofProcess("a special mapping"))
+      + SystemCall.native(
+        "shmget semget msgget",
+        unrestored: .ofNode("a new System V object in a branch") { $0.kernel.isRestored },
+        note: "A server has an IPC namespace of its own.")
+      + SystemCall.native(
+        "mincore mbind set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
+        unrestored: nil,
+        note: "The answer depends on the real machine's memory.")
+      + SystemCall.native(
+        "set_mempolicy", unrestored: .ofProcess("a NUMA policy") { $0[0] as Int32 != 0 }))
 
   static let machine: Section = Section(
     title: "The machine",
@@ -75,7 +83,7 @@ extension CallTable {
       SystemCall(
         "ioprio_set", [.int, .identifier, .int], probe: "settings_of_a_process",
         servers: .partial(.immediate) { ProcessCalls($0).translate($0.slot(1)) },
-        note: priorityOfIONote),
+        unrestored: .ofProcess("an I/O priority"), note: priorityOfIONote),
       SystemCall(
         "uname", [.address], probe: "kernel_and_groups",
         servers: .simulated(.immediate) { StatusCalls($0).describeKernel(into: $0[0]) },
@@ -85,18 +93,20 @@ extension CallTable {
         """
         mount umount2 pivot_root chroot open_tree open_tree_attr move_mount fsopen fsconfig fsmount
         fspick mount_setattr unshare setns listns sethostname setdomainname
-        """, note: "The supervisor does not follow a program into other mounts or namespaces.")
+        """, unrestored: .ofNode("other mounts or namespaces"),
+        note: "The supervisor does not follow a program into other mounts or namespaces.")
       + SystemCall.native(
         """
         syslog acct swapon swapoff reboot vhangup iopl ioperm init_module finit_module delete_module
         kexec_load kexec_file_load bpf add_key request_key keyctl
-        """, note: "They act on the real machine, as far as the program's privileges reach.")
+        """, unrestored: .ofNode("state in the real machine"),
+        note: "They act on the real machine, as far as the program's privileges reach.")
       + SystemCall.native(
         """
         uselib _sysctl create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg
         afs_syscall tuxcall security vserver lookup_dcookie epoll_ctl_old epoll_wait_old uretprobe
         uprobe
-        """, note: "They are obsolete, reserved, or for the kernel's own use."))
+        """, unrestored: nil, note: "They are obsolete, reserved, or for the kernel's own use."))
 
   private static let processorNote: String =
     "A node has one processor, and a server as many as `processors` says. Threads run one at a time."

@@ -5,7 +5,7 @@ extension CallTable {
   static let processes: Section = Section(
     title: "Processes and threads",
     rows: SystemCall.native(
-      "clone clone3 fork vfork",
+      "clone clone3 fork vfork", unrestored: nil,
       note:
         "The supervisor follows the child, which takes time, and the parent gets its virtual ID.")
       + [
@@ -81,14 +81,15 @@ extension CallTable {
         SystemCall(
           "sched_setscheduler", [.identifier, .int, .address], probe: "scheduling_by_identifier",
           all: translating(0),
-          note: priorityNote),
+          unrestored: .ofProcess("a scheduling policy") { $0[1] != SCHED_OTHER }, note: priorityNote
+        ),
         SystemCall(
           "sched_getattr", [.identifier, .address, .int, .bits], probe: "scheduling_by_identifier",
           all: translating(0),
           note: priorityNote),
         SystemCall(
           "sched_setattr", [.identifier, .address, .bits], probe: "scheduling_by_identifier",
-          all: translating(0), note: priorityNote),
+          all: translating(0), unrestored: .ofProcess("a scheduling policy"), note: priorityNote),
         SystemCall(
           "prlimit64", [.identifier, .int, .address, .address], probe: "scheduling_by_identifier",
           all: translating(0),
@@ -105,14 +106,16 @@ extension CallTable {
         """
         ptrace process_vm_readv process_vm_writev kcmp pidfd_getfd process_madvise process_mrelease
         sched_rr_get_interval perf_event_open
-        """, note: "They do not know virtual IDs.")
+        """, unrestored: nil, note: "They do not know virtual IDs.")
       + SystemCall.native(
         """
-        exit_group arch_prctl personality modify_ldt set_thread_area get_thread_area
-        getrlimit setrlimit sched_get_priority_max sched_get_priority_min rseq_slice_yield
-        seccomp landlock_create_ruleset landlock_add_rule landlock_restrict_self
-        lsm_get_self_attr lsm_set_self_attr lsm_list_modules
-        """))
+        exit_group arch_prctl modify_ldt get_thread_area getrlimit setrlimit sched_get_priority_max
+        sched_get_priority_min rseq_slice_yield landlock_create_ruleset landlock_add_rule
+        lsm_get_self_attr lsm_list_modules
+        """, unrestored: nil)
+      + SystemCall.native(
+        "personality set_thread_area seccomp landlock_restrict_self lsm_set_self_attr",
+        unrestored: .ofProcess("a sandbox or personality of its own")))
 
   private static let waitNote: String =
     "A child's resource usage is zero, and no child is ever stopped."

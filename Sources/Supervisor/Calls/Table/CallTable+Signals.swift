@@ -54,16 +54,17 @@ extension CallTable {
         "futex_waitv", with: ENOSYS,
         note: "The supervisor would not see its waits.")
       + SystemCall.native(
-        "futex_wait futex_wake futex_requeue",
+        "futex_wait futex_wake futex_requeue", unrestored: nil,
         note: "They do not meet the waiters of `futex`, and the wait is not simulated.")
       + SystemCall.native(
         """
         rt_sigaction rt_sigprocmask rt_sigreturn rt_sigpending sigaltstack restart_syscall
         set_robust_list get_robust_list
-        """)
+        """, unrestored: nil)
       + systemV
       + SystemCall.native(
-        "semget msgget mq_open mq_unlink mq_timedsend mq_timedreceive mq_notify mq_getsetattr",
+        "mq_open mq_unlink mq_timedsend mq_timedreceive mq_notify mq_getsetattr",
+        unrestored: .ofNode("a POSIX message queue"),
         note: "Their waits are not simulated. A server has an IPC namespace of its own."))
 
   private static let systemV: [SystemCall] = [

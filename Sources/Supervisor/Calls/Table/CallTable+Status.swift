@@ -119,15 +119,20 @@ extension CallTable {
         }, note: modeNote),
     ]
       + SystemCall.native(
-        """
-        setxattr lsetxattr fsetxattr setxattrat removexattr lremovexattr fremovexattr removexattrat
-        file_setattr
-        """, note: "A power loss never undoes them, and they leave the time of change alone.")
+        "setxattr lsetxattr removexattr lremovexattr",
+        unrestored: attributesOfDeletedFile { $0.path(0) }, note: attributeNote)
+      + SystemCall.native(
+        "fsetxattr fremovexattr", unrestored: attributesOfDeletedFile { $0.location(of: $0[0]) },
+        note: attributeNote)
+      + SystemCall.native(
+        "setxattrat removexattrat", unrestored: attributesOfDeletedFile { $0.pathAt(0) },
+        note: attributeNote)
+      + SystemCall.native("file_setattr", unrestored: .ofNode("inode flags"), note: attributeNote)
       + SystemCall.native(
         """
         fgetxattr getxattrat flistxattr listxattrat
         file_getattr cachestat ustat sysfs quotactl quotactl_fd statmount listmount
-        """, note: "The answer is that of the real file system.")
+        """, unrestored: nil, note: "The answer is that of the real file system.")
       + attributeReads)
 
   private static let attributeReads: [SystemCall] = [
@@ -142,6 +147,19 @@ extension CallTable {
       $0.entry(0).decide { _ in .answer(0) }
     },
   ]
+
+  /// A snapshot compares the extended attributes of all files that have a name.
+  private static func attributesOfDeletedFile(
+    at path: @escaping @Sendable (CallContext) -> Location
+  ) -> UnrestoredState {
+    .ofNode("extended attributes on a deleted file") {
+      let path: Location = path($0)
+      return path.resolved == nil || path.file?.status.st_nlink == 0
+    }
+  }
+
+  private static let attributeNote: String =
+    "A power loss never undoes them, and they leave the time of change alone."
 
   private static let statusNote: String =
     "A server sees virtual inode numbers, owners, block counts and times. "

@@ -75,7 +75,7 @@ extension CallTable {
         }, note: "A server can copy between any two file systems, at most 64 MiB in one call."),
     ]
       + SystemCall.refused("vmsplice", with: ENOSYS, note: "It would bypass the simulated pipes.")
-      + SystemCall.native("lseek readahead fadvise64")
+      + SystemCall.native("lseek readahead fadvise64", unrestored: nil)
       + [
         SystemCall(
           "io_setup", [.int, .address], probe: "calls_that_a_kernel_may_lack",
@@ -88,7 +88,7 @@ extension CallTable {
       + SystemCall.native(
         """
         io_destroy io_getevents io_pgetevents io_submit io_cancel io_uring_enter io_uring_register
-        """, note: "They are of no use where their setup call is refused."))
+        """, unrestored: nil, note: "They are of no use where their setup call is refused."))
 
   private static func transferWithFlags(isWrite: Bool) -> SystemCall.Handling {
     .partial {

@@ -79,6 +79,10 @@ extension CallTable {
           }
         },
         onlyWith: (argument: 0, bits: 1 | 2 | 8 | 32 | UInt32(MachineCalls.getName)),
+        // `PR_SET_SECCOMP`, `PR_SET_TIMERSLACK` and `PR_SET_NO_NEW_PRIVS`; restored threads inherit those of the first.
+        unrestored: .ofProcess("a setting for one of its threads") {
+          [22, 29, 38].contains($0[0] as Int32) && $0.kernel.table.hasSiblings($0.thread)
+        },
         note:
           "It is native, but `PR_SET_KEEPCAPS` is noted, and `PR_GET_NAME` gives a name that was written to `comm`."
       ),

@@ -91,7 +91,7 @@ struct FrozenDescriptors {
       return .epoll(try FrozenEpoll(details, of: owner.process))
     }
     if path.hasPrefix("socket:") {
-      return .socket(try FrozenSocket(copy, of: owner.inject.thread, in: view), peer: nil)
+      return .socket(try FrozenSocket(copy, of: owner.inject.thread, in: owner.kernel), peer: nil)
     }
     if let pipe = pipe(copy) { return pipe }
     if status.st_mode & S_IFMT == S_IFCHR { return .shared }
@@ -99,7 +99,7 @@ struct FrozenDescriptors {
       if view.open(path)?.status.inode == status.inode { return .named { view.open(path) } }
       if let kind = rewound(status.inode) { return kind }
       if status.isRegular, status.st_nlink == 0 {
-        return .nameless(try FrozenContents(of: copy, within: &budget))
+        return .nameless(try FrozenContents(of: copy, within: &budget), mode: status.st_mode)
       }
     }
     throw SnapshotObstacle("a process has \(path) open")

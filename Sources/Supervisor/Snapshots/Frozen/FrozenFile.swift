@@ -7,7 +7,7 @@ final class FrozenFile {
     /// It has no state but its flags: a device, or the placeholder of a simulated socket.
     case shared
     case named(find: () -> Descriptor?)
-    case nameless(FrozenContents)
+    case nameless(FrozenContents, mode: mode_t)
     case pipe(capacity: Int32, unread: [UInt8])
     case counter(UInt64, isSemaphore: Bool)
     case epoll(FrozenEpoll)
@@ -95,9 +95,11 @@ final class FrozenFile {
     switch kind {
     case .shared: return copy
     case .named(let find): return find()?.reopened(as: flags & ~O_NOFOLLOW)
-    case .nameless(let contents):
-      if let copy { try contents.restore(into: copy) }
-      return copy?.reopened(as: flags & ~O_NOFOLLOW)
+    case .nameless(let contents, let mode):
+      guard let copy else { return nil }
+      try contents.restore(into: copy)
+      fchmod(copy.number, mode)
+      return copy.reopened(as: flags & ~O_NOFOLLOW)
     case .pipe(let capacity, let unread):
       guard let pair = ends[inode] ?? (try? Descriptor.pipe()).map({ [$0, $1] }),
         fcntl(pair[1].number, Self.setCapacity, capacity) == capacity,

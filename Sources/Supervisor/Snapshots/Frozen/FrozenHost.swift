@@ -37,6 +37,9 @@ final class FrozenHost {
     var seen: Set<String> = []
     for process in kernel.table.processes where kernel.table.exists(process) {
       try SnapshotObstacle.unless(!process.hasEnded, "a process is a zombie")
+      if let reason = kernel.snapshotObstacle ?? process.traits.snapshotObstacle {
+        throw SnapshotObstacle(reason)
+      }
       processes.append(try FrozenProcess(process, of: kernel, besides: &seen))
     }
     let temporary: [String] = host.container == nil ? NodeLayout.temporaryFolders : ["/dev/shm"]

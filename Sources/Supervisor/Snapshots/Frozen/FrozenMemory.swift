@@ -8,6 +8,8 @@ struct FrozenMemory {
   private static let (page, removal): (Int, Int) = (4_096, 9)
 
   private var excluded: [(addresses: Range<Int>, advice: Int)] = []
+  /// What `mlock` has locked, which a fork does not inherit.
+  private var locked: [Range<Int>] = []
   /// Mappings of files with a name, whose contents their folder restores.
   private var named: [(mapping: Mapping, inode: Inode, mayWrite: Bool)] = []
   /// The files behind private mappings.
@@ -30,6 +32,7 @@ struct FrozenMemory {
       excluded += Self.exclusions.filter { flags.contains($0.flag) }.map {
         (mapping.addresses, $0.advice)
       }
+      if flags.contains("lo") { locked.append(mapping.addresses) }
       if mapping.isShared {
         try add(shared: mapping, mayWrite: flags.contains("mw"), isSwapped: isSwapped, in: view)
       } else if mapping.inode != 0, seen.insert(mapping.path).inserted,
@@ -114,6 +117,7 @@ struct FrozenMemory {
     for (addresses, advice) in excluded {
       try inject(.advise, addresses.lowerBound, addresses.count, advice)
     }
+    for addresses in locked { try inject(.lockMemory, addresses.lowerBound, addresses.count) }
   }
 }
 

@@ -13,7 +13,7 @@ final class FrozenProcess {
   let process: TracedProcess
   /// Acts on the original, and in a branch on the fork.
   private(set) var inject: Injector
-  private let kernel: SimulatedKernel
+  let kernel: SimulatedKernel
   private let directory: (path: String, inode: Inode?)
   private var memory: FrozenMemory
   private var threads: [FrozenThread] = []
@@ -33,6 +33,8 @@ final class FrozenProcess {
     else {
       throw SnapshotObstacle("a thread is in the middle of a fork or an exec")
     }
+    try SnapshotObstacle.unless(
+      !threads.contains(where: \.ownsRobustMutex), "a thread owns a robust mutex")
     (self.process, self.kernel) = (process, kernel)
     inject = Injector(thread: TracedThread(process.identifier, of: process), base: base)
     let path: String = kernel.view.whole("", for: inject.thread)
@@ -110,7 +112,7 @@ final class FrozenProcess {
   /// Call while the fork of the parent has no descriptors.
   func makeStandIn(below parent: FrozenProcess) throws(SnapshotObstacle) {
     process.standIn = StandIn(
-      try parent.inject.clone(flags: Int(SIGCHLD)), deathSignal: deathSignal)
+      try parent.inject.clone(flags: Int(process.exitSignal)), deathSignal: deathSignal)
   }
 
   func restoreMemory() throws(SnapshotObstacle) { try memory.restore(by: inject, in: kernel.view) }
@@ -125,6 +127,17 @@ final class FrozenProcess {
 }
 
 extension TracedThread {
+  /// No call shows this. The mutex holds its real ID, so in a branch the kernel would not mark it when it dies.
+  fileprivate var ownsRobustMutex: Bool {
+    var list: [Int] = [0, 0]
+    list.withUnsafeMutableBytes {
+      let address: Int = Int(bitPattern: $0.baseAddress)
+      Kernel.getRobustList(Int(identifier), address, address + 8)
+    }
+    // The head of an empty list points to itself.
+    return read(Pointer<Int>(list[0])) ?? list[0] != list[0]
+  }
+
   /// Whether its registers are all that the kernel has of what it is doing.
   fileprivate var isAtRest: Bool {
     (call != nil || preemption.deadline != nil) && sequel == nil && call?.standIn == nil

@@ -11,11 +11,15 @@ struct FrozenSocket {
   let type: Int32
   /// The `sockaddr_un` of one that is not connected; without a name it has two bytes.
   let address: [UInt8]?
-  private let isListening: Bool
+  /// Nil unless it listens.
+  private let backlog: Int32?
   private let path: String?
   private let values: [[Int32]]
 
-  init(_ copy: Descriptor, of thread: TracedThread, in view: FileView) throws(SnapshotObstacle) {
+  init(_ copy: Descriptor, of thread: TracedThread, in kernel: SimulatedKernel)
+    throws(SnapshotObstacle)
+  {
+    let view: FileView = kernel.view
     type = Self.value(of: SO_TYPE, in: copy)[0]
     values = Self.options.map { Self.value(of: $0, in: copy) }
     let own: [UInt8] = Self.name(of: copy, by: getsockname)
@@ -29,7 +33,7 @@ struct FrozenSocket {
     try SnapshotObstacle.unless(
       peer.isEmpty || own.count == 2 && peer == own, "a process is connected to a named Unix socket"
     )
-    isListening = copy.isListening
+    backlog = copy.isListening ? kernel.files[copy.status.inode]?.backlog ?? SOMAXCONN : nil
     let name: String = FileName.text(of: own.dropFirst(2).prefix { $0 != 0 })
     (address, path) = (
       peer.isEmpty ? own : nil, name.isEmpty ? nil : view.whole(name, for: thread)
@@ -49,7 +53,7 @@ struct FrozenSocket {
     let number: Int = try inject(.socket, Int(AF_UNIX), Int(type))
     if address.count > 2 { try inject(.bind, number, inject.lend(address), address.count) }
     if let mode { try inject(.changeMode, name, Int(mode)) }
-    if isListening { try inject(.listen, number, Int(SOMAXCONN)) }
+    if let backlog { try inject(.listen, number, Int(backlog)) }
     return try inject.take(number)
   }
 

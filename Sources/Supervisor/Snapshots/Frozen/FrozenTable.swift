@@ -85,11 +85,14 @@ struct FrozenTable {
         return sendmsg(channel.number, &message, 0)
       }
       guard sent == 0 else { throw SnapshotObstacle("sendmsg", code: errno) }
-      try inject(
-        .receiveMessage, slots.count, inject.lend([0, 0, 0, 0, inject.scratch + 64, size, 0]),
-        Int(MSG_DONTWAIT))
+      var header: msghdr = msghdr()
+      header.msg_control = UnsafeMutableRawPointer(
+        bitPattern: inject.scratch + MemoryLayout<msghdr>.stride)
+      header.msg_controllen = size
+      try inject(.receiveMessage, slots.count, inject.lend([header]), Int(MSG_DONTWAIT))
+      header = try inject.results(1)[0]
       try SnapshotObstacle.unless(
-        try inject.results(6)[5] == size, "a fork did not receive all of its files")
+        header.msg_controllen == size, "a fork did not receive all of its files")
     }
     for gap in (slots + [nil]).split(whereSeparator: { $0 != nil }) {
       try inject(.closeRange, gap.startIndex, gap.endIndex - 1)

@@ -1,0 +1,38 @@
+#if os(Linux) && arch(x86_64)
+/// State that a call makes in the real kernel, and that a snapshot does not restore.
+///
+/// A call with such a row is always trapped for a server. No snapshot is taken while its state may exist, and a branch
+/// that would leave it to the next branch runs from the start instead.
+struct UnrestoredState: Sendable {
+  typealias Condition = @Sendable (CallContext) -> Bool
+
+  /// What a process "has", for the note that says why a run has no snapshot.
+  let name: String
+  private let outlivesProcess: Bool
+  private let isMade: Condition
+
+  /// State that ends with the process, and that its children may inherit.
+  static func ofProcess(_ name: String, when isMade: @escaping Condition = { _ in true })
+    -> UnrestoredState
+  {
+    UnrestoredState(name: name, outlivesProcess: false, isMade: isMade)
+  }
+
+  /// State of a file or namespace, which all branches of a snapshot share.
+  static func ofNode(_ name: String, when isMade: @escaping Condition = { _ in true })
+    -> UnrestoredState
+  {
+    UnrestoredState(name: name, outlivesProcess: true, isMade: isMade)
+  }
+
+  /// Call before the kernel executes the call; one that then fails counts too.
+  func note(by call: CallContext) {
+    guard call.kernel.host != nil, isMade(call) else { return }
+    let reason: String =
+      "a process has \(name) (\(CallTable.row(of: call.thread.registers.call).name))"
+    guard outlivesProcess else { return call.process.traits.snapshotObstacle = reason }
+    call.kernel.snapshotObstacle = reason
+    if call.kernel.isRestored { Branch.giveUp(because: reason) }
+  }
+}
+#endif
