@@ -7,22 +7,44 @@ import Supervisor
 ///
 /// Its world is never copied, and one thread runs it.
 final class ServerSession: @unchecked Sendable {
-  let options: ServerOptions
   let cluster: Cluster
-  let log: ClusterLog
-  let verdicts: Verdicts
-  let progress: ClientProgress
+  let clients: any ClientGroup
+  let desk: ControlDesk
   let network: ClusterNetwork
   /// What faults have done that the world has not heard of yet.
   var strikes: [HostStrike] = []
+  private var pin: ProcessorPin?
 
-  init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64) {
-    self.options = options
-    log = ClusterLog(recording: ServerRecording.takeRequest())
-    verdicts = Verdicts(options)
-    progress = ClientProgress(options)
-    cluster = Cluster(options, seed: seed, bootSeed: bootSeed, log: log, verdicts: verdicts)
+  init(of cluster: Cluster) {
+    self.cluster = cluster
+    clients = cluster.options.clients.makeGroup(in: cluster)
+    desk = ControlDesk(of: cluster)
     network = ClusterNetwork(of: cluster)
+    for client in clients.members { client.node.client = client }
+  }
+
+  var log: ClusterLog { cluster.log }
+  var verdicts: Verdicts { cluster.verdicts }
+  var runner: NodeRunner { NodeRunner(cluster: cluster, clients: clients, desk: desk) }
+
+  /// Starts the cluster, unless that has happened.
+  func boot() {
+    guard cluster.isBooting else { return }
+    pin = ProcessorPin()
+    var boot: Boot = Boot(by: runner)
+    boot.run()
+  }
+}
+
+extension ServerSession: TestControl {
+  func takeCall() -> Bool { desk.steerer.takeCall() }
+
+  func nextOrder(given state: ChaosState) -> TestOrder? {
+    cluster.isOver ? nil : desk.steerer.nextOrder(given: state)
+  }
+
+  func claims(given evidence: FaultEvidence) -> [Caveats.Claim] {
+    desk.steerer.claims(given: evidence)
   }
 }
 
@@ -35,8 +57,8 @@ extension ServerSession: Hosts, LoggingHosts {
 
   /// A fault may come before the first event of any machine.
   func booted(_ id: NodeID) -> HostedNode? {
-    cluster.boot()
-    return verdicts.failure == nil ? cluster[id] : nil
+    boot()
+    return verdicts.failure == nil && cluster.ending != .frozen ? cluster[id] : nil
   }
 
   func stopPrograms(of id: NodeID) {
@@ -59,7 +81,7 @@ extension ServerSession: Hosts, LoggingHosts {
 
   func wipe(_ id: NodeID) {
     guard let node = booted(id) else { return }
-    cluster.installFiles(of: node)
+    Installer(cluster: cluster).installFiles(of: node)
     node.damage = "wipe"
   }
 

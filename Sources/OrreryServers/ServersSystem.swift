@@ -34,10 +34,10 @@ extension Scenario {
       transcribe: ProgramTranscript.of, realTimeReason: nil)
     programs.runsPerBoot = options.runsPerBoot
     let deployment = Deployment(of: ServerMachine.self, running: programs) { [programs] seed in
-      ServerSession(options, seed: seed, bootSeed: programs.bootSeed(of: seed))
+      ServerSession(of: Cluster(options, seed: seed, bootSeed: programs.bootSeed(of: seed)))
     }
     var setup = Setup<ServerMachine>(
-      deployment, judges: options.workload?.judges() ?? [], waitingFunctions: [])
+      deployment, judges: options.clients.judges, waitingFunctions: [])
     let grace: Nanoseconds = options.programs.compactMap(\.grace).reduce(longestGrace, max)
     setup.overtime = (options.overtime + grace + grace / 8).count
     setup.judgesProgress = false

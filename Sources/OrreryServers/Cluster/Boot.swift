@@ -20,20 +20,23 @@ struct Boot {
   private static let syncLatency: Int64 = 500_000
   private static let startSpread: UInt64 = 50_000_000
 
-  private let cluster: Cluster
-  private let log: ClusterLog
-  private let verdicts: Verdicts
+  private let runner: NodeRunner
   private var agenda: [(time: Int64, node: HostedNode, what: Occurrence)] = []
   private var now: Int64 = 0
 
-  init(of cluster: Cluster, log: ClusterLog, verdicts: Verdicts) {
-    (self.cluster, self.log, self.verdicts) = (cluster, log, verdicts)
+  init(by runner: NodeRunner) {
+    self.runner = runner
   }
 
+  private var cluster: Cluster { runner.cluster }
+  private var verdicts: Verdicts { cluster.verdicts }
   private var options: ServerOptions { cluster.options }
 
-  /// Runs until all servers and drivers are ready, or one has failed; returns how long that took.
-  mutating func run() -> Int64 {
+  /// Installs the nodes, and runs until all servers and clients are ready or one has failed.
+  mutating func run() {
+    for node in cluster.nodes where verdicts.failure == nil {
+      Installer(cluster: cluster).installFiles(of: node)
+    }
     while verdicts.failure == nil, let late = cluster.nodes.first(where: isAwaited) {
       planStarts()
       let next: Int? = agenda.indices.min { agenda[$0].time < agenda[$1].time }
@@ -41,19 +44,19 @@ struct Boot {
         let limit: String = DurationText.format(options.patience)
         verdicts.fail(
           .starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)",
-          hints: cluster.obstacles(of: late, at: options.patience.count))
+          hints: StartDiagnosis(node: late, cluster: cluster).obstacles(at: options.patience.count))
         break
       }
       let (time, node, what) = agenda.remove(at: next)
       now = time
-      log.recording?.details?.timeOfBoot = now
+      cluster.log.recording?.details?.timeOfBoot = now
       happen(what, to: node)
       agenda.removeAll { if case .wake = $0.what { $0.node === node } else { false } }
       run(node)
     }
     for (_, node, what) in agenda { happen(what, to: node) }
     for node in cluster.nodes where node.state == .stopped { node.state = .due(at: 0) }
-    return now
+    cluster.endBoot(after: now)
   }
 
   private mutating func planStarts() {
@@ -64,10 +67,8 @@ struct Boot {
     }
   }
 
-  /// A test program starts with the world.
   private func isAwaited(_ node: HostedNode) -> Bool {
-    if let composer = node.composer { return composer.lack != nil }
-    return !node.isUp && (!node.isClient || options.workload != nil)
+    node.isClient ? node.client?.lack != nil : !node.isUp
   }
 
   private func mayStart(_ node: HostedNode) -> Bool {
@@ -90,9 +91,9 @@ struct Boot {
   }
 
   private mutating func run(_ node: HostedNode) {
-    let activity: Cluster.Activity = cluster.run(node, at: now, wallClock: now + node.wallOffset)
+    let activity: NodeRunner.Activity = runner.run(node, at: now, wallClock: now + node.wallOffset)
     for segment in activity.step.segments {
-      log.add(segmentOfBoot: segment, at: now)
+      cluster.log.add(segmentOfBoot: segment, at: now)
       agenda.append((now + Self.latency, cluster[segment.recipient], .arrival(segment)))
     }
     if let number = activity.step.sync {

@@ -16,16 +16,25 @@ final class ClusterLog {
   private var marks: [String] = []
   /// What a nemesis has not been shown yet; nil unless one has asked.
   private var shapes: [UInt64]?
-  private var hasHealed: Bool = false
+  private let heal: Heal
 
-  init(recording: ServerRecording?) {
+  init(recording: ServerRecording?, heal: Heal) {
     self.recording = recording
+    self.heal = heal
   }
 
-  func add(_ line: String, of node: HostedNode, in role: Int, at now: Int64) {
-    recording?.add(line, of: node.id.denseIndex, at: now)
-    // A traceback that Orrery has asked for may hold real thread IDs.
-    guard node.client.watch?.last == nil else { return }
+  /// Takes in a step of a node, with those of its lines that belong to the log.
+  func add(_ step: HostStep, lines: [String], of node: HostedNode, at now: Int64) {
+    for line in lines { recording?.add(line, of: node.id.denseIndex, at: now) }
+    for segment in step.segments { recording?.add(segment, at: now) }
+    if node.client?.isAskedForTraceback != true {
+      add(output: step.program.digest, of: node, at: now)
+      for line in lines { add(line, of: node, at: now) }
+    }
+    for hit in step.program.failpoints { add(mark: hit.mark, of: node, kind: hit.kind) }
+  }
+
+  private func add(_ line: String, of node: HostedNode, at now: Int64) {
     node.log.add(line, at: now)
     if let details = recording?.details, !line.trimmed.isEmpty {
       let text: String = line.readableLogLine
@@ -33,13 +42,13 @@ final class ClusterLog {
     }
     noteShape(of: line)
     let program: ServerProgram = node.program
-    if program.readiness.line.map(line.has) == true { node.hasLoggedReadiness = true }
-    if program.leaderLine.map(line.has) == true { leaders[role] = node.id }
+    node.health.read(line)
+    if program.leaderLine.map(line.has) == true { leaders[node.role] = node.id }
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
   }
 
   func add(output: Digest, of node: HostedNode, at now: Int64) {
-    guard output != Digest(), node.client.watch?.last == nil else { return }
+    guard output != Digest() else { return }
     digest.absorb(UInt64(node.id.index), UInt64(now))
     digest.absorb(output.value)
   }
@@ -73,9 +82,7 @@ final class ClusterLog {
   }
 
   /// No nemesis acts after the heal, so nobody would take the shapes.
-  func observeHeal() { hasHealed = true }
-
   private func noteShape(of line: String) {
-    if !hasHealed { shapes?.append(LogShape.of(line)) }
+    if !heal.hasHappened { shapes?.append(LogShape.of(line)) }
   }
 }

@@ -18,9 +18,11 @@ final class ControlDesk {
   private let verdicts: Verdicts
   private var logs: [NodeLog]
 
-  init(_ options: ServerOptions, log: ClusterLog, verdicts: Verdicts) {
-    (self.options, self.log, self.verdicts) = (options, log, verdicts)
-    steerer = Steerer(options, verdicts: verdicts)
+  init(of cluster: Cluster) {
+    options = cluster.options
+    log = cluster.log
+    verdicts = cluster.verdicts
+    steerer = Steerer(of: cluster)
     logs = options.plan.names.map { _ in NodeLog() }
   }
 
@@ -49,7 +51,7 @@ final class ControlDesk {
     guard !isBooting else {
       throw HTTPResponse(.unavailable, text: "the cluster is still starting")
     }
-    guard options.workload == nil || request.path == "/healed" else {
+    guard options.clients.maySteer || request.path == "/healed" else {
       throw HTTPResponse(
         .conflict, text: "\(request.path) is for test programs, and this scenario has a workload")
     }
@@ -57,7 +59,7 @@ final class ControlDesk {
     case "/faults":
       try steerer.inject(fault(in: request), for: caller)
       log.add(mark: FaultRequest.mark, of: node)
-    case "/heal": steerer.heal(for: caller)
+    case "/heal": steerer.askForHeal(for: caller)
     case "/healed": steerer.wait(for: caller)
     default: caller.call.response = try record(request, of: node)
     }

@@ -39,7 +39,7 @@ extension ServerOptions {
       ServerProgram.Pair(name: "ORRERY_SEED", text: "0x" + String(seed, radix: 16)),
     ]
     return all.filter { pair in
-      node.isClient && workload == nil
+      node.isClient && clients.maySteer
         || texts.contains { $0.has("$\(pair.name)") || $0.has("${\(pair.name)}") }
     }
   }

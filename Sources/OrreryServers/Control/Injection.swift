@@ -85,13 +85,13 @@ struct Injection {
         : firstFate(given: state.evidence)
       hasHit = fate == .struck && kind.takesDown
       if kind == .command {
-        commands = victims.compactMap { nodes[$0.denseIndex].processes.orders.last?.command }
+        commands = victims.compactMap { nodes[$0.denseIndex].faults.orders.last?.command }
       }
     }
     observe(state.evidence, among: nodes)
     hasWaitingOrder = victims.map { nodes[$0.denseIndex] }.contains { node in
       node.host.hasArmedFault
-        || node.processes.orders.contains { $0.command == nil && !$0.hasStruck }
+        || node.faults.orders.contains { $0.command == nil && !$0.hasStruck }
     }
     isOver =
       kind.isPermanent || state.hasHealed

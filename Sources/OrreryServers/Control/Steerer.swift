@@ -16,6 +16,7 @@ final class Steerer {
 
   private let options: ServerOptions
   private let verdicts: Verdicts
+  private let heal: Heal
   /// The requests that the world has not seen; one without a fault asks for the heal.
   private var wishes: [(fault: FaultRequest?, caller: Caller)] = []
   private var waiters: [Caller] = []
@@ -24,21 +25,13 @@ final class Steerer {
   private var (requestCount, entryCount): (Int, Int) = (0, 0)
   private var hasNewCall: Bool = false
   private var hasRefused: Bool = false
-  private var hasHealed: Bool = false
   /// When the last fault of the scenario has ended; nil until somebody waits for that.
   private var ownFaultsEnd: Instant?
-  /// Whether the heal may come at another time than `phases.chaos` says.
-  private(set) var isSteered: Bool
-  /// What the clients have been alerted to.
-  private var announced: Bool?
-  /// When each client heard of the last heal, by its own clock; empty while there are faults.
-  private var heals: SortedMap<NodeID, LocalTime> = SortedMap()
 
-  init(_ options: ServerOptions, verdicts: Verdicts) {
-    (self.options, self.verdicts) = (options, verdicts)
-    isSteered = options.control.chaosEndsWithTest
-    // An alert at time zero would boot the cluster before every node has told its wall clock.
-    announced = isSteered ? false : nil
+  init(of cluster: Cluster) {
+    options = cluster.options
+    verdicts = cluster.verdicts
+    heal = cluster.heal
   }
 
   func inject(_ fault: FaultRequest, for caller: Caller) throws(HTTPResponse) {
@@ -50,7 +43,7 @@ final class Steerer {
     hasNewCall = true
   }
 
-  func heal(for caller: Caller) {
+  func askForHeal(for caller: Caller) {
     wishes.append((nil, caller))
     hasNewCall = true
   }
@@ -73,30 +66,24 @@ final class Steerer {
   }
 
   /// Whether the world has something to do or to answer.
-  var needsWorld: Bool { hasNewCall || !waiters.isEmpty && hasHealed && readiness != nil }
+  var needsWorld: Bool { hasNewCall || !waiters.isEmpty && heal.isInEffect && readiness != nil }
 
-  /// The same once, and whenever a fault may have had its chance.
+  /// Whether the world should ask for orders now; a new request counts only once.
+  ///
+  /// It also asks while an injected fault has yet to hit or be answered.
   func takeCall() -> Bool {
     defer { hasNewCall = false }
     return needsWorld || injections.contains { $0.isPoised || $0.caller != nil }
-  }
-
-  /// When the faults healed by the clock of a client, which first asks at that instant; nil while there are any.
-  func heal(of client: NodeID, at now: LocalTime) -> (time: LocalTime, isNew: Bool)? {
-    guard hasHealed else { return nil }
-    if let time = heals[client] { return (time, false) }
-    heals[client] = now
-    return (now, true)
   }
 
   func nextOrder(given state: ChaosState) -> TestOrder? {
     observe(state)
     if orders.isEmpty, !wishes.isEmpty { grant(wishes.removeFirst(), in: state) }
     if orders.isEmpty, mayHeal(state) {
-      isSteered = true
+      heal.isSteered = true
       return .heal(by: nil)
     }
-    if orders.isEmpty, hasHealed, !waiters.isEmpty, let readiness {
+    if orders.isEmpty, heal.isInEffect, !waiters.isEmpty, let readiness {
       for waiter in waiters { answer(waiter, with: readiness) }
       waiters = []
     }
@@ -104,9 +91,7 @@ final class Steerer {
   }
 
   private func observe(_ state: ChaosState) {
-    hasHealed = state.hasHealed
-    if isSteered, announced != hasHealed {
-      (announced, heals) = (hasHealed, SortedMap())
+    if heal.update(isInEffect: state.hasHealed) {
       orders += options.cluster.clients.map { .alert($0) }
     }
     waiters.removeAll { !$0.call.isAwaited }
@@ -126,8 +111,8 @@ final class Steerer {
 
   private func grant(_ wish: (fault: FaultRequest?, caller: Caller), in state: ChaosState) {
     guard let fault = wish.fault else {
-      if !hasHealed {
-        isSteered = true
+      if !heal.isInEffect {
+        heal.isSteered = true
         orders.append(.heal(by: wish.caller.node))
       }
       return answer(wish.caller, with: HTTPResponse(json: "{}"))
@@ -139,7 +124,8 @@ final class Steerer {
     let injection: Injection = Injection(
       fault, for: wish.caller, after: entryCount, in: state, among: verdicts.nodes)
     injections.append(injection)
-    (entryCount, isSteered) = (entryCount + fault.entries.count, true)
+    entryCount = entryCount + fault.entries.count
+    heal.isSteered = true
     let isLeftOut: Bool = options.control.skipped.contains(injections.count)
     orders.append(.strike(fault.entries, by: wish.caller.node, isLeftOut: isLeftOut))
     orders.append(.look(at: state.now + Injection.settling))
@@ -148,7 +134,7 @@ final class Steerer {
 
   /// After the chaos phase the last fault of the test heals all; before, only for a program that waits.
   private func mayHeal(_ state: ChaosState) -> Bool {
-    guard !hasHealed, options.workload == nil, state.isChaosOver || !waiters.isEmpty,
+    guard !heal.isInEffect, options.clients.maySteer, state.isChaosOver || !waiters.isEmpty,
       !injections.contains(where: { $0.caller != nil || $0.isUnderWay(at: state.now) })
     else { return false }
     guard !waiters.isEmpty else { return !injections.contains { $0.awaitsHeal || $0.isPoised } }
@@ -180,7 +166,7 @@ final class Steerer {
     if let waiver = verdicts.waiver { return HTTPResponse(.unavailable, text: waiver) }
     let isReady: Bool = verdicts.nodes.allSatisfy {
       $0.isClient || $0.isGone
-        || $0.isUp && !$0.processes.commands.contains(where: \.isDuty)
+        || $0.isUp && !$0.commands.all.contains(where: \.isDuty)
     }
     return isReady ? HTTPResponse(json: "{}") : nil
   }

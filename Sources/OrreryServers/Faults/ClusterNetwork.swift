@@ -72,7 +72,7 @@ final class ClusterNetwork {
   /// What an earlier move has asked of the node no longer holds.
   private func ask(_ written: [String]?, of node: NodeID, for hostname: Int) {
     if let place = duties.firstIndex(where: { $0.hostname == hostname && $0.node == node }) {
-      cluster.withdraw(duties.remove(at: place).command, from: cluster[node])
+      cluster[node].commands.withdraw(duties.remove(at: place).command)
     }
     guard let written else { return }
     let command: NodeCommand = execute(written, on: node, for: hostname)
@@ -81,8 +81,9 @@ final class ClusterNetwork {
 
   private func execute(_ written: [String], on node: NodeID, for hostname: Int) -> NodeCommand {
     let owner: String = cluster.options.plan.names[owners[hostname].denseIndex]
-    let command: NodeCommand = cluster.execute(
-      written, on: cluster[node], given: [ServerProgram.Pair(name: "ORRERY_PROMOTED", text: owner)])
+    let command: NodeCommand = cluster[node].commands.add(
+      written, given: [ServerProgram.Pair(name: "ORRERY_PROMOTED", text: owner)],
+      hiding: cluster.options.plan.secrets)
     command.isDuty = true
     return command
   }

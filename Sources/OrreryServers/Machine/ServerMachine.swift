@@ -6,22 +6,26 @@ import ProtocolKit
 import Simulation
 import Supervisor
 
+enum NodeTimer: UInt64 {
+  /// The world begins, or a fault has changed the node.
+  case alert
+  case wakeUp, failure
+  /// Those of a client: its next operation, the timeout of its driver, and the end of the run.
+  case operation, timeout, end
+
+  /// How often a client looks at what it waits for.
+  static let pollInterval: Nanoseconds = .milliseconds(100)
+}
+
 /// The machine of a node with a real program: it connects the node's kernel to the world's links and disk.
 ///
 /// The journal holds no data. A record stands for a write and a sync for an fsync, so that the world's latency,
 /// stalls and aimed faults apply to them.
 struct ServerMachine: StateMachine {
   typealias Rules = ServerRules
+  typealias Timer = NodeTimer
 
-  enum Timer: UInt64 {
-    /// The world begins, or a fault has changed the node.
-    case alert
-    case wakeUp, failure
-    /// Those of a client: its next operation, the timeout of its driver, and the end of the run.
-    case operation, timeout, end
-  }
-
-  let session: ServerSession
+  private let session: ServerSession
   private let id: NodeID
   /// The fsyncs under way, each with its record.
   private var syncs: [(position: JournalPosition, number: Int)] = []
@@ -32,10 +36,9 @@ struct ServerMachine: StateMachine {
     (self.id, session) = (id, configuration)
   }
 
-  var cluster: Cluster { session.cluster }
-  var verdicts: Verdicts { session.verdicts }
-  var progress: ClientProgress { session.progress }
-  var node: HostedNode { cluster[id] }
+  private var cluster: Cluster { session.cluster }
+  private var verdicts: Verdicts { session.verdicts }
+  private var node: HostedNode { cluster[id] }
 
   var isLeading: Bool { session.log.leaders.values.contains(id) && node.state == .ready }
 
@@ -44,19 +47,16 @@ struct ServerMachine: StateMachine {
   }
 
   func start(_ effects: inout Effects<Frame>) {
-    if cluster.lead == nil, verdicts.failure == nil {
+    if cluster.isBooting, verdicts.failure == nil {
       node.wallOffset = (effects.wallClock - effects.now).count
     }
     // Every node has told its wall clock before the cluster starts.
     effects.setTimer(Timer.alert, after: Nanoseconds(1))
   }
 
-  /// The time of the node's programs.
-  func time(_ effects: Effects<Frame>) -> Int64 { (cluster.lead ?? 0) + effects.now.nanoseconds }
-
   mutating func receive(_ frame: Frame, from sender: NodeID, _ effects: inout Effects<Frame>) {
-    node.client.watch?.observe([frame.segment])
-    node.host.receive(frame.segment, at: time(effects))
+    node.client?.observe([frame.segment], hasWritten: false)
+    node.host.receive(frame.segment, at: cluster.programTime(effects.now))
     run(with: &effects)
   }
 
@@ -71,32 +71,28 @@ struct ServerMachine: StateMachine {
   mutating func timerFired(_ timer: Timer, _ effects: inout Effects<Frame>)
     throws(InvariantViolation)
   {
-    cluster.boot()
+    session.boot()
     if let failure = verdicts.failure { throw failure }
-    switch timer {
-    case .alert:
-      if !hasBegun, node.isClient { beginClient(with: &effects) }
+    guard cluster.ending != .frozen else { return effects.endRun() }
+    if timer == .wakeUp { wake = nil }
+    if timer == .alert, !hasBegun {
       hasBegun = true
-      followSteering(with: &effects)
-    case .wakeUp: wake = nil
-    case .operation: beginOperation(with: &effects)
-    case .timeout: timeOut(with: &effects)
-    case .end where options.workload == nil: watchTest(with: &effects)
-    case .end: approachEnd(with: &effects)
-    case .failure: preconditionFailure("the timer is set with its reason")
+      node.client?.begin(with: &effects)
     }
+    node.client?.timerFired(timer, with: &effects)
     run(with: &effects)
   }
 
   /// Lets the node do what it can at this instant.
   private mutating func run(with effects: inout Effects<Frame>) {
-    while verdicts.failure == nil, !progress.hasEnded {
-      let (now, wall) = (time(effects), (cluster.lead ?? 0) + effects.wallClock.nanoseconds)
+    while !cluster.isOver {
+      let now: Int64 = cluster.programTime(effects.now)
       session.network.prepare(node)
-      let activity: Cluster.Activity = cluster.run(node, at: now, wallClock: wall)
+      let activity: NodeRunner.Activity = session.runner.run(
+        node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
       carryOut(activity, at: now, with: &effects)
-      guard node.isClient, attend(to: activity.replies, with: &effects) else { break }
+      guard node.client?.act(with: &effects) == true else { break }
     }
     if verdicts.failure != nil { effects.setTimer(Timer.failure, after: .zero) }
   }
@@ -115,7 +111,7 @@ struct ServerMachine: StateMachine {
   }
 
   private mutating func carryOut(
-    _ activity: Cluster.Activity, at now: Int64, with effects: inout Effects<Frame>
+    _ activity: NodeRunner.Activity, at now: Int64, with effects: inout Effects<Frame>
   ) {
     let step: HostStep = activity.step
     for line in activity.lines where effects.isNarrated && !line.allSatisfy(\.isWhitespace) {
@@ -124,15 +120,17 @@ struct ServerMachine: StateMachine {
     for hit in step.program.failpoints where effects.isNarrated {
       effects.note("\(id) \(hit.deed)")
     }
-    record(jobLines: activity.jobLines, with: &effects)
+    session.clients.record(activity.reports, of: node, with: &effects)
     if let end = activity.end { effects.note("\(id) \(end)") }
-    session.tellFaults(of: node, in: &effects)
-    node.client.watch?.observe(step.segments, hasWritten: step.hasWritten)
+    session.collectStrikes(of: node)
+    for text in node.endings { effects.note(Sentence(text, about: [.destruction, id.subject])) }
+    node.endings = []
+    node.client?.observe(step.segments, hasWritten: step.hasWritten)
     for segment in step.segments {
       effects.send(
         Frame(
           segment: segment, context: session.log.digest.value,
-          hidesPayload: !options.plan.secrets.isEmpty), to: segment.recipient)
+          hidesPayload: !cluster.options.plan.secrets.isEmpty), to: segment.recipient)
     }
     if step.hasWritten || step.sync != nil { effects.append(UInt64(0)) }
     if let number = step.sync {
@@ -142,7 +140,7 @@ struct ServerMachine: StateMachine {
     if session.log.publishMarks(of: node) || !session.strikes.isEmpty {
       effects.mark("of a program")
     }
-    if steerer.needsWorld { effects.mark("of a request") }
+    if session.desk.steerer.needsWorld { effects.mark("of a request") }
     guard wake != activity.wake else { return }
     wake = activity.wake
     guard let wake else { return effects.cancelTimer(Timer.wakeUp) }

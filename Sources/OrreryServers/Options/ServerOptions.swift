@@ -23,8 +23,7 @@ struct ServerOptions: Sendable {
   var plan: HostPlan = HostPlan()
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
   private(set) var patience: Nanoseconds = .seconds(30)
-  /// Nil if the clients are test programs.
-  private(set) var workload: WorkloadOptions?
+  private(set) var clients: ClientKind = .testPrograms
   /// What judges the history that a test program writes.
   private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
   /// The nodes over which the clients are spread.
@@ -42,8 +41,6 @@ struct ServerOptions: Sendable {
   private(set) var variableFiles: [String]?
   /// How many consecutive seeds have the same boot.
   private(set) var runsPerBoot: UInt64 = 1
-  /// Whether the clients run the test templates in their image.
-  private(set) var runsTemplates: Bool = false
 
   init(of scenario: Scenario) throws(ScenarioError) {
     (cluster, chaos) = (scenario.cluster, scenario.world.chaos)
@@ -154,7 +151,7 @@ struct ServerOptions: Sendable {
         guard programs.last?.image != nil else {
           throw value.failure("test templates need an image")
         }
-        runsTemplates = true
+        clients = .templates
       }
       if let value = section.optional("checker") { try read(checker: value) }
       return
@@ -165,7 +162,7 @@ struct ServerOptions: Sendable {
     if let http { options.http = try HTTPMapping(http, for: options) }
     options.heal = chaos
     end = max(end, LocalTime(nanoseconds: (chaos + options.probingTime).count))
-    workload = options
+    clients = .drivers(options)
   }
 
   private mutating func read(checker value: StrictValue) throws(ScenarioError) {
@@ -231,8 +228,7 @@ struct ServerOptions: Sendable {
       let suffix: String = role.name.uppercased().replacing("-", with: "_")
       return ("ORRERY_NODES_\(suffix)", role.nodes.map(name).joined(separator: ","))
     }
-    if runsTemplates { pairs.append(("ANTITHESIS_OUTPUT_DIR", "/orrery/out")) }
-    if workload?.workload == .jobs { pairs.append(("ORRERY_JOBS", NodePaths.assertions)) }
+    pairs += clients.variables
     if cluster.clients.contains(node) {
       pairs += [("ORRERY_SERVER", name(server(of: node))), ("ORRERY_HISTORY", NodePaths.history)]
     }

@@ -58,38 +58,60 @@ struct ServerRules: Invariants {
     session = configuration
   }
 
+  private var cluster: Cluster { session.cluster }
+
   var exercised: [Int] { session.verdicts.counts.values }
 
   var caveats: Caveats {
     var caveats: Caveats = session.verdicts.caveats
-    let options: ServerOptions = session.options
-    if !session.progress.hasEnded {
-      let rule: ServerRule = options.workload == nil ? .testPasses : .servesAgain
-      let reason: String = "the clients had not finished when the run ended; lengthen phases.quiet"
+    let clients: any ClientGroup = session.clients
+    let absent: [ServerRule] =
+      clients.absentRules + (cluster.options.checker == nil ? [.history] : [])
+    caveats.absent = absent.map(\.rule.slug)
+    let doubts: [(ServerRule, String?)] = [
+      (clients.finalRule, doubtAboutEnd), (.recovers, doubtAboutDisks), (.starts, doubtAboutMarks),
+    ]
+    for case (let rule, let reason?) in doubts {
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
     }
-    caveats.claims += session.cluster.doubtsAboutDisks + session.cluster.doubtsAboutMarks
-    caveats.remarks = session.verdicts.refusals.remarks(
-      started: session.cluster.started,
-      hasServed: options.workload.map { _ in session.progress.figures.successes > 0 })
-    if !session.verdicts.hasNamedAddresses {
-      caveats.remarks.insert(contentsOf: session.cluster.nodes.addressMistakes, at: 0)
-    }
-    guard options.workload != nil else { return caveats }
-    caveats.metrics = [session.progress.figures.successRate]
-    var troubles: ClientTroubles = session.progress.troubles
-    troubles.neverSucceeded = session.cluster.nodes
-      .filter { $0.client.hasFailed && !$0.client.hasSucceeded }.map { "\($0.id)" }
-    if troubles != ClientTroubles() { caveats.clients = troubles }
+    caveats.remarks =
+      (session.verdicts.hasNamedAddresses ? [] : cluster.nodes.addressMistakes)
+      + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
+    clients.addFigures(to: &caveats)
     return caveats
+  }
+
+  private var doubtAboutEnd: String? {
+    switch cluster.ending {
+    case .clientsDone: nil
+    case .frozen: "the run has become a snapshot"
+    case nil: "the clients had not finished when the run ended; lengthen phases.quiet"
+    }
+  }
+
+  /// Names the first node whose data a disk fault has missed.
+  private var doubtAboutDisks: String? {
+    cluster.nodes.compactMap { node in node.host.doubtAboutDisk.map { "\(node.id) \($0)" } }.first
+  }
+
+  /// Names the first mark whose function no node of its role had.
+  private var doubtAboutMarks: String? {
+    for node in cluster.nodes {
+      for mark in node.program.functionMarks
+      where cluster.nodes.allSatisfy({
+        $0.role != node.role || $0.host.unresolvedMarks.contains(mark)
+      }) {
+        return
+          "no program of \(node.id) has the function \"\(mark.function)\" of the mark \(mark.name); "
+          + "it may be inlined or stripped, and `fuzz --lcov FILE` lists the names"
+      }
+    }
+    return nil
   }
 
   func observe(_ machine: ServerMachine, at node: NodeID, synced: JournalPosition) {}
 
-  func observeHeal() {
-    session.progress.observeHeal()
-    session.log.observeHeal()
-  }
+  func observeHeal() { cluster.heal.hasHappened = true }
 
-  func observeDeath(of node: NodeID) { session.cluster[node].isGone = true }
+  func observeDeath(of node: NodeID) { cluster[node].isGone = true }
 }

@@ -23,18 +23,3 @@ extension Verdicts {
         anomaly?.name ?? "the history is invalid", detail: "in \(name), \(text)"))
   }
 }
-
-extension ServerMachine {
-  /// Judges what all test programs have recorded; if that is nothing, each owes a history of its own.
-  func judgeRecordedHistory() {
-    let recorded: RecordedHistory = verdicts.operations
-    guard verdicts.failure == nil, !recorded.hasOverflowed else { return }
-    guard recorded.bytes.isEmpty else {
-      return verdicts.judge(history: recorded.bytes, named: "the recorded history", under: options)
-    }
-    guard let node = recorded.silentNode else { return }
-    verdicts.leaveUndecided(
-      .history,
-      because: "the history of \(node) cannot be judged: nothing was written to $ORRERY_HISTORY")
-  }
-}

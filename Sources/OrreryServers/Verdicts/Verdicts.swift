@@ -17,15 +17,18 @@ final class Verdicts {
   var refusals: Refusals
   /// What programs have recorded through the control interface.
   var operations: RecordedHistory = RecordedHistory()
-  /// What the test programs that have ended say about their tests.
-  var tests: [TestResult] = []
+  /// Whether a node has reported `setup_complete` through an SDK.
+  private(set) var hasSeenSetup: Bool = false
+  private let log: ClusterLog
   private let options: ServerOptions
   private var assertions: Assertions = Assertions()
   /// The doubts, and the violations that do not end the run.
   private var claims: [Caveats.Claim] = []
 
-  init(_ options: ServerOptions) {
-    (self.options, refusals) = (options, Refusals(accepting: options.acceptedRefusals))
+  init(_ options: ServerOptions, log: ClusterLog) {
+    self.log = log
+    self.options = options
+    refusals = Refusals(accepting: options.acceptedRefusals)
   }
 
   /// Records a violation, unless there is one.
@@ -58,16 +61,34 @@ final class Verdicts {
   }
 
   private func role(of node: HostedNode) -> String {
-    options.cluster.roles[options.role(of: node.id)].name
+    options.cluster.roles[node.role].name
   }
 
   /// Records an anomaly in a reply, which says more than whatever else its driver did in that instant.
   func overrule(with anomaly: InvariantViolation) { failure = anomaly }
 
+  func note(refused names: [String], to node: HostedNode, at now: Int64) {
+    for name in refusals.add(names, to: node.id, at: now) {
+      log.recording?.add(refusal: name, to: node.id.denseIndex, at: now)
+    }
+  }
+
+  func judge(assertions lines: [String], of node: HostedNode) {
+    for line in lines {
+      hasSeenSetup = hasSeenSetup || line.has("antithesis_setup")
+      for mark in judge(assertion: line, of: node) { log.add(mark: mark, of: node) }
+    }
+  }
+
+  /// Takes the last line of a program's assertions as it is, since nothing will be added.
+  func judgeUnendedAssertion(of node: HostedNode) {
+    if let line = node.unendedAssertion { judge(assertions: [line + "\n"], of: node) }
+  }
+
   /// Takes in a line of an SDK's assertions; returns the marks that it reaches.
   ///
   /// One without its line break may yet grow, or be cut off by a fault, so only a violation in it counts.
-  func judge(assertion line: String, of node: HostedNode) -> [String] {
+  private func judge(assertion line: String, of node: HostedNode) -> [String] {
     node.unendedAssertion = line.utf8.last == UInt8(ascii: "\n") ? nil : line
     do throws(InvariantViolation) {
       guard node.unendedAssertion != nil else { return try assertions.add(line, of: node.id) }
@@ -92,11 +113,7 @@ final class Verdicts {
   /// What limits the verdict so far.
   var caveats: Caveats {
     var caveats: Caveats = Caveats()
-    var absent: [ServerRule] =
-      options.workload == nil ? [.servesAgain, .driverWorks] : [.testPasses]
-    if options.checker == nil { absent.append(.history) }
-    caveats.absent = absent.map(\.rule.slug)
-    (caveats.claims, caveats.tests) = (assertions.claims + claims, tests)
+    caveats.claims = assertions.claims + claims
     if let waiver {
       let reason: String = "\(waiver); a server may refuse damaged files, so this is no finding"
       caveats.claims.append(Caveats.Claim(ServerRule.recovers.rule.slug, kind: .undecided(reason)))

@@ -11,8 +11,6 @@ struct TestWatch {
   private static let mostPayloads: Int = 10_000
 
   private let first: ProgramSurvey
-  /// Nil until its time is up.
-  var last: ProgramSurvey?
   private var hasWritten: Bool = false
   private var messages: Int = 0
   /// The digests of their payloads; only counted.
@@ -22,8 +20,7 @@ struct TestWatch {
     first = survey
   }
 
-  mutating func observe(_ segments: [Segment], hasWritten: Bool = false) {
-    guard last == nil else { return }
+  mutating func observe(_ segments: [Segment], hasWritten: Bool) {
     if hasWritten { self.hasWritten = true }
     for segment in segments where !segment.payload.isEmpty && payloads.count < Self.mostPayloads {
       messages += 1
@@ -32,8 +29,7 @@ struct TestWatch {
   }
 
   /// Why it may yet end by itself, as the rest of a sentence about it; nil if it hangs.
-  func signOfLife(given traceback: Traceback) -> String? {
-    guard let last else { preconditionFailure("its time is up") }
+  func signOfLife(until last: ProgramSurvey, given traceback: Traceback) -> String? {
     if last.output > first.output { return "still logs" }
     if hasWritten { return "still writes files" }
     if last.isBusy { return "still computes" }

@@ -4,24 +4,31 @@ import ProtocolKit
 import Supervisor
 import Text
 
-/// Says what nodes wait for, from what their kernels know.
-extension Cluster {
+/// Says what a node that is not ready waits for, from what the kernels know.
+struct StartDiagnosis {
   /// The attempts of a node to reach a port that was closed to it.
   private typealias Attempt = (target: HostedNode, rejection: PortSurvey.Rejection)
 
-  /// Why a node is not ready at the end of its time, in clauses.
-  func obstacles(of node: HostedNode, at now: Int64) -> [String] {
+  let node: HostedNode
+  let cluster: Cluster
+
+  private var options: ServerOptions { cluster.options }
+
+  /// Why the node is not ready at the end of its time, in clauses.
+  func obstacles(at now: Int64) -> [String] {
     let mistakes: Mistakes = node.mistakes(under: options)
-    let others: [String] = nodes.filter { $0 !== node && $0.lives > 0 && $0.state != .ready }
-      .filter { $0.state != .finished && !$0.isGone }.prefix(8).map { "\($0.id)" }
+    let others: [String] = cluster.nodes.filter {
+      $0 !== node && $0.lives > 0 && $0.state != .ready
+    }
+    .filter { $0.state != .finished && !$0.isGone }.prefix(8).map { "\($0.id)" }
     let company: String? =
       others.isEmpty
       ? nil : "\(Sentence.list(others)) \(others.count == 1 ? "is" : "are") not ready either"
     if let cause = node.causeOfFailedStarts { return [cause, company].compactMap(\.self) }
     guard node.state.isStarting, !node.failsAtEachStart else { return [company].compactMap(\.self) }
     let since: Int64 = now - options.patience.count / 3
-    let peers: [String] = attempts(of: node).filter { $0.rejection.time >= since }.prefix(3)
-      .map { words(for: $0, of: node) }
+    let peers: [String] = attempts.filter { $0.rejection.time >= since }.prefix(3)
+      .map { words(for: $0) }
     let causes: [String] =
       peers + [mistakes.unresolvedName, mistakes.carriageReturn].compactMap(\.self)
     let survey: ProgramSurvey = node.host.survey
@@ -31,11 +38,11 @@ extension Cluster {
       ? "it was still \(survey.isBusy ? "computing" : "logging"), so it may only need a longer ready_within"
       : nil
     let waits: String? = survey.waits.isEmpty ? nil : survey.words
-    return [listening(of: node), missedLine(of: node)].compactMap(\.self) + causes
+    return [listening, missedLine].compactMap(\.self) + causes
       + [patience, waits, company].compactMap(\.self)
   }
 
-  private func listening(of node: HostedNode) -> String? {
+  private var listening: String? {
     guard !node.isClient else { return nil }
     let listeners: [PortSurvey.Listener] = node.host.ports.listeners
     guard !listeners.isEmpty else { return "it listens on no port" }
@@ -45,8 +52,10 @@ extension Cluster {
     return node.otherPorts.isEmpty ? words : "\(words) instead, so check ready.port"
   }
 
-  private func missedLine(of node: HostedNode) -> String? {
-    guard let wanted = node.program.readiness.line, !node.hasLoggedReadiness else { return nil }
+  private var missedLine: String? {
+    guard let wanted = node.program.readiness.line, !node.health.hasLoggedReadiness else {
+      return nil
+    }
     if node.host.survey.unendedLine.has(wanted) { return "it wrote that text without a line break" }
     guard !node.log.isEmpty else { return "ready.log sees only stdout and stderr, and no log file" }
     let alike: String? = node.log.lines(ofStart: true).first {
@@ -55,8 +64,8 @@ extension Cluster {
     return alike.map { "ready.log is case-sensitive, and it logged \"\($0.clipped(to: 200))\"" }
   }
 
-  private func attempts(of node: HostedNode) -> [Attempt] {
-    nodes.flatMap { target in
+  private var attempts: [Attempt] {
+    cluster.nodes.flatMap { target in
       target.host.ports.rejections.filter {
         $0.sender ?? target.id.denseIndex == node.id.denseIndex
       }
@@ -64,7 +73,7 @@ extension Cluster {
     }
   }
 
-  private func words(for attempt: Attempt, of node: HostedNode) -> String {
+  private func words(for attempt: Attempt) -> String {
     let (target, rejection): Attempt = attempt
     let name: String = rejection.sender == nil ? "localhost" : "\(target.id)"
     let open: [String] = target.host.ports.listeners.prefix(8).map { "\($0.port)" }
@@ -121,12 +130,12 @@ extension [HostedNode] {
 
 extension HostedNode {
   func mistakes(under options: ServerOptions, of written: [String]? = nil) -> Mistakes {
-    let words: [String] = program.expand(written ?? command, with: options.variables(of: id)).words
+    let words: [String] = program.expand(written ?? command, with: variables).words
     return Mistakes(of: words, in: options.plan, logging: log.lines(ofStart: false))
   }
 
   /// Where it listens, if that is not where `ready.port` says.
   fileprivate var otherPorts: [PortSurvey.Listener] {
-    program.readiness.port.map(host.isListening) == false ? host.ports.listeners : []
+    health.closedPort != nil ? host.ports.listeners : []
   }
 }

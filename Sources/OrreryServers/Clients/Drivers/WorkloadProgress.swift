@@ -3,8 +3,8 @@ import Histories
 import OrreryDrivers
 import ProtocolKit
 
-/// How far the clients of a run have come together; it decides when they may end it.
-final class ClientProgress {
+/// How far the drivers of a run have come together; it decides when they may end it.
+final class WorkloadProgress {
   /// Isolation is judged by dependencies between commits, and a handful of commits may share no key.
   private static let fewestTransactions: Int = 20
 
@@ -19,29 +19,18 @@ final class ClientProgress {
     var refusals: Int = 0
   }
 
-  /// Nil if the clients are test programs.
-  var workload: (any Workload)?
-  /// Nil unless the workload is `jobs`.
-  var jobs: JobProgress?
   private(set) var figures: Figures = Figures()
-  private(set) var hasHealed: Bool = false
   /// When an operation that began after the heal was last served, by the clock of its client.
   private(set) var servedAt: LocalTime?
   var kills: Int = 0
   var lateAnswers: Int = 0
   /// How long the clients have worked on after the heal; their rest and their final reads come that much later.
   private(set) var postponement: Nanoseconds = .zero
-  private(set) var hasEnded: Bool = false
   /// For each kind of operation that has been tried, how many have succeeded.
   private var successes: SortedMap<String, Int> = SortedMap()
   private var services: SortedMap<String, Service> = SortedMap()
   /// By the shape of their text.
   private var errors: SortedMap<UInt64, ClientTroubles.CommonError> = SortedMap()
-
-  init(_ options: ServerOptions) {
-    workload = options.workload?.makeWorkload(nodeCount: options.servers.count, forDrivers: true)
-    if options.workload?.workload == .jobs { jobs = JobProgress() }
-  }
 
   var hasEnoughSuccesses: Bool {
     successes.allSatisfy { $0.value >= ($0.key == "txn" ? Self.fewestTransactions : 1) }
@@ -61,7 +50,8 @@ final class ClientProgress {
   /// Without the clients that never succeeded.
   var troubles: ClientTroubles {
     var troubles: ClientTroubles = ClientTroubles()
-    (troubles.kills, troubles.lateAnswers) = (kills, lateAnswers)
+    troubles.kills = kills
+    troubles.lateAnswers = lateAnswers
     troubles.commonestError = errors.values.max { $0.count < $1.count }
     return troubles
   }
@@ -78,12 +68,13 @@ final class ClientProgress {
     figures.successes += 1
   }
 
-  func observeHeal() { hasHealed = true }
-
   func observeService(of request: Request, isAfterHeal: Bool, at now: LocalTime) {
     var service: Service = services[request.function] ?? Service(isWrite: !request.isReadOnly)
     service.wasEverServed = true
-    if isAfterHeal { (service.isServedAgain, servedAt) = (true, now) }
+    if isAfterHeal {
+      service.isServedAgain = true
+      servedAt = now
+    }
     services[request.function] = service
   }
 
@@ -103,6 +94,4 @@ final class ClientProgress {
   }
 
   func postpone(by span: Nanoseconds) { postponement = max(postponement, span) }
-
-  func end() { hasEnded = true }
 }

@@ -5,22 +5,14 @@ import Text
 
 /// How long a run may go on after its phases; the clients end it, each by its own clock.
 extension ServerOptions {
-  /// How long a test program gets to log its traceback.
-  static let tracebackTime: Nanoseconds = .seconds(2)
-
-  /// When the faults heal.
+  /// When the faults heal, unless a test steers that.
   var heal: LocalTime { LocalTime(nanoseconds: chaos.count) }
 
   /// How long after the quiet phase a test program may still run.
   var testOvertime: Nanoseconds { padded(patience + WorkloadOptions.finalTime) }
 
   /// The most that the world needs.
-  var overtime: Nanoseconds {
-    guard let workload else { return padded(testOvertime + Self.tracebackTime) }
-    let postponement: Nanoseconds = workload.workload.hasFinalPhase ? end - heal + patience : .zero
-    let jobs: Nanoseconds = timeForJobs + workload.probingTime
-    return padded(postponement + jobs + patience + workload.timeout * 2 + WorkloadOptions.finalTime)
-  }
+  var overtime: Nanoseconds { padded(clients.overtime(under: self)) }
 
   /// The end of the time for recovery, in words.
   var deadlineWords: String {

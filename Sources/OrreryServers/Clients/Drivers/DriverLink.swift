@@ -27,14 +27,16 @@ struct DriverLink {
   }
 
   /// Tells a driver that has started who it is, and which server to use.
-  mutating func initialize(as id: NodeID, with options: ServerOptions) {
+  mutating func initialize(
+    as id: NodeID, for workload: WorkloadOptions, with options: ServerOptions
+  ) {
     let name = { (id: NodeID) -> JSON in .text(options.plan.names[id.denseIndex]) }
     let fields: [(key: String, value: JSON)] = [
       ("node_id", name(id)), ("node_ids", .list(options.servers.map(name))),
       ("server", name(options.server(of: id))),
-      ("workload", .text(options.workload?.workload.rawValue ?? "")),
+      ("workload", .text(workload.workload.rawValue)),
     ]
-    translator = options.workload?.http.map {
+    translator = workload.http.map {
       HTTPTranslator(
         $0, of: host.name, server: options.plan.names[options.server(of: id).denseIndex])
     }

@@ -6,10 +6,10 @@ import Supervisor
 import Text
 
 /// The verdict `serves-again`, for each client, each server that has one, and each kind of operation.
-extension ServerMachine {
+struct ServiceJudge {
   /// What a client was owed and did not get.
   private struct Lapse {
-    let client: HostedNode
+    let client: Worker
     let kind: String
     let detail: String
     /// Why it need be nobody's fault.
@@ -19,66 +19,68 @@ extension ServerMachine {
   /// Fewer errors of one kind of operation may be chance.
   private static let fewestRefusals: Int = 10
 
+  let pool: DriverPool
+  /// The client that ends the run, and the time on its clock.
+  let caller: Worker
+  let now: LocalTime
+
+  private var options: ServerOptions { pool.cluster.options }
+  private var verdicts: Verdicts { pool.cluster.verdicts }
+  private var progress: WorkloadProgress { pool.progress }
+  private var clients: [Worker] { pool.workers }
+
   /// Called when all clients are done, or their time is up.
-  func judgeService(at now: LocalTime) {
+  func judge() {
     if progress.hasServed { verdicts.count(.servesAgain) }
-    guard let lapse = hang(at: now) ?? unservedClient ?? missingFinalRead ?? refusedKind else {
-      return
-    }
-    if let excuse = lapse.excuse ?? excuse(for: lapse.client, at: now) {
-      let reason: String = "\(lapse.client.id) \(lapse.detail); \(excuse)"
+    guard let lapse = hang() ?? unservedClient ?? missingFinalRead ?? refusedKind else { return }
+    if let excuse = lapse.excuse ?? excuse(for: lapse.client) {
+      let reason: String = "\(lapse.client.node.id) \(lapse.detail); \(excuse)"
       return verdicts.leaveUndecided(.servesAgain, because: reason)
     }
     // What the history shows says more, unless it lacks the operations that its checkers wait for.
     let lacksReads: Bool =
-      options.workload?.workload.hasFinalPhase == true && !clients.contains(where: \.client.isDone)
+      pool.workload.workload.hasFinalPhase && !clients.contains(where: \.isDone)
     guard progress.hasServed, !lacksReads else {
-      return verdicts.fail(.servesAgain, lapse.kind, at: lapse.client, detail: lapse.detail)
+      return verdicts.fail(.servesAgain, lapse.kind, at: lapse.client.node, detail: lapse.detail)
     }
-    let detail: String = "\(lapse.detail); \(lapse.client.log.ending)"
-    verdicts.alsoFail(.servesAgain, lapse.kind, at: lapse.client, detail: detail)
+    let detail: String = "\(lapse.detail); \(lapse.client.node.log.ending)"
+    verdicts.alsoFail(.servesAgain, lapse.kind, at: lapse.client.node, detail: detail)
   }
 
-  private func excuse(for client: HostedNode, at now: LocalTime) -> String? {
+  private func excuse(for client: Worker) -> String? {
     if let waiver = verdicts.waiver { return waiver }
     guard let servedAt = progress.servedAt else { return nil }
-    let server: HostedNode = cluster[options.server(of: client.id)]
+    let server: HostedNode = client.server
     if server.isGone { return "its server \(server.id) is gone for good" }
     if let damage = server.damage { return "its server \(server.id) has suffered \(damage)" }
-    guard options.workload?.workload == .lock, now - servedAt < options.patience / 2 else {
-      return nil
-    }
+    guard pool.workload.workload == .lock, now - servedAt < options.patience / 2 else { return nil }
     return "others still took turns with the lock, so lengthen ready_within"
   }
 
-  private func hang(at now: LocalTime) -> Lapse? {
-    let hung: [HostedNode] = clients.filter {
-      $0.client.isOverdue && ($0.client.isWaiting || $0.state.isStarting)
-        && now - $0.client.askedAt >= options.patience / 2
+  private func hang() -> Lapse? {
+    let hung: [Driver] = pool.drivers.filter {
+      $0.overdueRequest != nil && now - $0.askedAt >= options.patience / 2
     }
-    guard let client = hung.first else { return nil }
+    guard let driver = hung.first, let request = driver.overdueRequest else { return nil }
     progress.kills += hung.count
-    var request: String = "init"
-    if client.client.isWaiting, case .message(let body) = client.client.open?.request.course {
-      request = body["type"]?.string ?? ""
-    }
+    let client: Worker = driver.worker
     let detail: String =
-      "was given \(request) at \(Self.words(for: client.client.askedAt)), and had not answered "
-      + "\(options.deadlineWords); \(client.host.survey.words)\(serverWords(for: client))"
+      "was given \(request) at \(Self.words(for: driver.askedAt)), and had not answered "
+      + "\(options.deadlineWords); \(client.node.host.survey.words)\(serverWords(for: client))"
     return Lapse(client: client, kind: "hung after the heal", detail: detail)
   }
 
   private var unservedClient: Lapse? {
-    guard options.workload?.interval != nil else { return nil }
-    let unserved: [HostedNode] = clients.filter {
-      !$0.client.hasRecovered && (!progress.hasServed || !cluster[options.server(of: $0.id)].isGone)
+    guard pool.workload.interval != nil else { return nil }
+    let unserved: [Worker] = clients.filter {
+      !$0.hasRecovered && (!progress.hasServed || !$0.server.isGone)
     }
     guard let client = unserved.first else { return nil }
-    let isLock: Bool = options.workload?.workload == .lock
-    let others: [String] = unserved.dropFirst().prefix(8).map { "\($0.id)" }
+    let isLock: Bool = pool.workload.workload == .lock
+    let others: [String] = unserved.dropFirst().prefix(8).map { "\($0.node.id)" }
     let detail: String =
       "\(isLock ? "did not acquire the lock" : "had no operation succeed") from "
-      + "\(client.client.servedAt.map(Self.words) ?? "the heal") until \(options.deadlineWords)"
+      + "\(client.servedAt.map(Self.words) ?? "the heal") until \(options.deadlineWords)"
       + lastWords(of: client) + (others.isEmpty ? "" : "; likewise \(Sentence.list(others))")
       + serverWords(for: client)
     let kind: String = isLock ? "never acquired the lock again" : "was never served again"
@@ -86,9 +88,9 @@ extension ServerMachine {
   }
 
   private var missingFinalRead: Lapse? {
-    guard options.workload?.workload.hasFinalPhase == true else { return nil }
-    let unfinished: [HostedNode] = clients.filter { !$0.client.isDone }
-    guard let client = unfinished.first(where: { !isExcused($0) }) ?? unfinished.first else {
+    guard pool.workload.workload.hasFinalPhase else { return nil }
+    let unfinished: [Worker] = clients.filter { !$0.isDone }
+    guard let client = unfinished.first(where: { !$0.isExcused }) ?? unfinished.first else {
       return nil
     }
     let detail: String = "had no final read succeed until \(options.deadlineWords)"
@@ -97,29 +99,29 @@ extension ServerMachine {
   }
 
   private var refusedKind: Lapse? {
-    guard let (name, refusals) = owedKinds.max(by: { $0.refusals < $1.refusals }) else {
+    guard let (name, refusals) = pool.owedKinds.max(by: { $0.refusals < $1.refusals }) else {
       return nil
     }
-    let client: HostedNode = clients.first { $0.client.lastError != nil } ?? node
+    let client: Worker = clients.first { $0.lastError != nil } ?? caller
     let detail: String =
       "and all other clients had no \(name) succeed in \(refusals) tries from the heal until "
       + "\(options.deadlineWords)\(lastWords(of: client))"
-    let damaged: HostedNode? = cluster.nodes.first { !$0.isClient && $0.damage != nil }
+    let damaged: HostedNode? = pool.cluster.servers.first { $0.damage != nil }
     return Lapse(
       client: client, kind: "had no \(name) succeed again", detail: detail,
       excuse: refusals < Self.fewestRefusals
         ? "so few tries may be chance" : damaged.map { "\($0.id) has suffered \($0.damage ?? "")" })
   }
 
-  private func lastWords(of client: HostedNode) -> String {
-    client.client.lastError.map { ", and last saw \($0)" } ?? ""
+  private func lastWords(of client: Worker) -> String {
+    client.lastError.map { ", and last saw \($0)" } ?? ""
   }
 
   /// Names the server of a client if none of its clients has recovered.
-  private func serverWords(for client: HostedNode) -> String {
-    let server: HostedNode = cluster[options.server(of: client.id)]
-    let own: [HostedNode] = clients.filter { options.server(of: $0.id) == server.id }
-    guard server.state == .ready, !own.contains(where: \.client.hasRecovered) else { return "" }
+  private func serverWords(for client: Worker) -> String {
+    let server: HostedNode = client.server
+    let own: [Worker] = clients.filter { $0.server === server }
+    guard server.state == .ready, !own.contains(where: \.hasRecovered) else { return "" }
     let restart: String = server.lives > 1 ? " after a restart" : ""
     let log: String = server.log.isEmpty ? "" : " (\(server.log.reason(ofStart: false)))"
     return "; no client of \(server.id) was served, although that is ready\(restart)\(log)"

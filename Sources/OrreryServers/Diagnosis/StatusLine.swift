@@ -1,19 +1,22 @@
 import Determinism
 import ProtocolKit
-import Supervisor
 import Text
 
 /// Tells somebody who waits for a run how far it has come, in one short line.
-extension Cluster {
+struct StatusLine {
   /// More nodes than this are counted instead of named.
   private static let mostNamed: Int = 3
 
-  func status(at now: Int64) -> ClusterFeed.Status {
-    let limit: String = DurationText.format(options.patience)
+  let cluster: Cluster
+  let now: Int64
+
+  var text: String {
+    let time: String = Self.seconds(cluster.localTime(now).nanoseconds)
     let phase: String =
-      lead.map { "run \(Self.seconds(now - $0)) of \(Self.seconds(options.end.nanoseconds))" }
-      ?? "boot \(Self.seconds(now)) of at most \(limit)"
-    let states: [(node: NodeID, words: String)] = nodes.compactMap { node in
+      cluster.isBooting
+      ? "boot \(time) of at most \(DurationText.format(cluster.options.patience))"
+      : "run \(time) of \(Self.seconds(cluster.options.end.nanoseconds))"
+    let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
       state(of: node).map { (node.id, $0) }
     }
     let kinds: [String] = states.reduce(into: []) {
@@ -25,12 +28,10 @@ extension Cluster {
         names.count > Self.mostNamed ? "\(names.count) nodes" : names.joined(separator: " ")
       return "\(who) \(kind)"
     }
-    return ClusterFeed.Status(time: now, text: "\(phase): \(groups.joined(separator: "; "))")
+    return "\(phase): \(groups.joined(separator: "; "))"
   }
 
-  func status(ofSetupOf node: HostedNode, at now: Int64) -> ClusterFeed.Status {
-    ClusterFeed.Status(time: now, text: "setup of \(node.id), at \(Self.seconds(now))")
-  }
+  func text(ofSetupOf node: HostedNode) -> String { "setup of \(node.id), at \(Self.seconds(now))" }
 
   /// Nil for a client whose turn has not come.
   private func state(of node: HostedNode) -> String? {
@@ -38,18 +39,15 @@ extension Cluster {
     switch node.state {
     case .ready: return "ready"
     case .finished: return "finished"
-    case .stopped where lead != nil: return "down"
+    case .stopped where !cluster.isBooting: return "down"
     case .stopped:
       return node.isClient
         ? nil : (node.program.after + node.program.afterStart).last.map { "waiting for \($0)" }
     case .due: return "starting"
-    case .starting where node.isClient:
-      return options.workload == nil ? "testing" : "yet to answer init"
     case .starting:
-      if let sign = node.pendingSign { return "yet to \(sign)" }
-      if let port = node.program.readiness.port, !node.host.isListening(on: port) {
-        return "yet to listen on \(port)"
-      }
+      if let client = node.client { return client.status }
+      if let sign = node.health.pendingSign { return "yet to \(sign)" }
+      if let port = node.health.closedPort { return "yet to listen on \(port)" }
       return "yet to log \"\(node.program.readiness.line ?? "")\""
     }
   }

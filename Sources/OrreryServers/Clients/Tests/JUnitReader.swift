@@ -53,7 +53,8 @@ struct JUnitReader {
       let isEmpty: Bool = head.last == UInt8(ascii: "/")
       let words: [String] = head.dropLast(isEmpty ? 1 : 0)
         .split { $0 <= 32 || $0 == UInt8(ascii: "=") }.map { String(decoding: $0, as: UTF8.self) }
-      (name, rest) = (name ?? words.first, rest[(end + 1)...])
+      name = name ?? words.first
+      rest = rest[(end + 1)...]
       guard sign != UInt8(ascii: ">") else { return (name ?? "", attributes, isEmpty) }
       guard let value = take(through: String(Unicode.Scalar(sign))) else { return nil }
       attributes.append((words.last ?? "", Self.unescaped(value.prefix(1_000))))

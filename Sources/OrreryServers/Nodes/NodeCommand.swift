@@ -39,7 +39,8 @@ final class NodeCommand {
 
   init(_ command: ServerCommand, hiding secrets: Secrets, then finish: @escaping (Outcome) -> Void)
   {
-    (self.command, self.finish) = (command, finish)
+    self.command = command
+    self.finish = finish
     name = "`\(secrets.masking(command.words.joined(separator: " ")).clipped(to: 80))`"
   }
 

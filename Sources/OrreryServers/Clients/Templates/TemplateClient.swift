@@ -7,17 +7,19 @@ import Supervisor
 ///
 /// One `first_` runs in the boot, drivers and `anytime_` in the chaos phase, and one `eventually_` or `finally_`
 /// after the heal.
-final class TestComposer {
+final class TemplateClient: TestClient {
   private enum Phase {
     case awaitingSetup, preparing, driving, draining, checking
   }
 
-  private static let poll: Int64 = 100_000_000
+  private static let poll: Int64 = NodeTimer.pollInterval.count
 
-  private unowned let cluster: Cluster
-  private unowned let node: HostedNode
+  let node: HostedNode
+  unowned let group: TestGroup
+  let deadline: TestDeadline
+  var isDone: Bool = false
   private let template: TestTemplate
-  /// A singleton, which runs once and excludes all other drivers; or else those.
+  /// Either one singleton driver, which runs once, or all parallel and serial drivers.
   private var drivers: [TestTemplate.Command]
   private let last: TestTemplate.Command?
   /// How many drivers may run at once, and the longest pause between two starts.
@@ -30,9 +32,37 @@ final class TestComposer {
   private var draws: UInt64 = 0
   private var hasEndedAny: Bool = false
 
-  init(of templates: [TestTemplate], on node: HostedNode, in cluster: Cluster) {
+  /// Doubts a run that leaves out some of what the images have prepared.
+  static func makeGroup(in cluster: Cluster) -> TestGroup {
+    let doubt = { (reason: String) in cluster.verdicts.leaveUndecided(.testPasses, because: reason)
+    }
+    for node in cluster.nodes {
+      guard let image = node.host.image else { continue }
+      if image.names(in: "/usr/lib").contains("libvoidstar.so") {
+        doubt("the image of \(node.id) has libvoidstar.so, which swallows its assertions")
+      }
+      if image.digest != cluster.nodes.last?.host.image?.digest,
+        !TestTemplate.all(in: image).isEmpty
+      {
+        doubt("the test commands of \(node.id) do not run, since it is no client")
+      }
+    }
+    return TestGroup(in: cluster, making: TemplateClient.init)
+  }
+
+  /// Fails the run if the node's image has no template.
+  private init?(on node: HostedNode, in group: TestGroup) {
+    let cluster: Cluster = group.cluster
+    guard let templates = node.host.image.map(TestTemplate.all), !templates.isEmpty else {
+      cluster.verdicts.fail(
+        .starts, "has no test template", at: node, detail: "has no driver in \(TestTemplate.folder)"
+      )
+      return nil
+    }
+    self.node = node
+    self.group = group
+    deadline = TestDeadline(of: node, in: cluster)
     let draw: Draw = cluster.randomness.draw(.nodeChoice, 2 << 32 | UInt64(node.id.index))
-    (self.cluster, self.node) = (cluster, node)
     template =
       templates[Int(cluster.randomness.draw(.nodeChoice, 3 << 32).below(UInt64(templates.count)))]
     let one: TestTemplate.Command? = Self.one(
@@ -42,10 +72,10 @@ final class TestComposer {
         template.commands(of: [.parallel, .serial])
       }
     last = Self.one(of: template.commands(of: [.eventually, .finally]), by: draw.purpose(1))
-    (width, pause) = (2 + Int(draw.purpose(2).below(4)), 500_000_000 << draw.purpose(3).below(3))
+    width = 2 + Int(draw.purpose(2).below(4))
+    pause = 500_000_000 << draw.purpose(3).below(3)
   }
 
-  /// What the boot still waits for, as the rest of a sentence about the client; nil if for nothing.
   var lack: String? {
     switch phase {
     case .awaitingSetup: "saw no setup_complete from any node"
@@ -54,11 +84,14 @@ final class TestComposer {
     }
   }
 
-  /// Takes in a step of its client; returns when that has to run again.
+  func judge(_ exit: ProgramExit) {
+    cluster.verdicts.fail(
+      cluster.isBooting ? .starts : .testPasses, "\(exit.end)", at: node, detail: "\(exit.end)",
+      hints: ["a container with test templates must keep running"])
+  }
+
   func follow(_ step: ProgramStep, at now: Int64) -> Int64? {
-    guard node.state.isStarting, step.failure == nil, node.client.watch?.last == nil else {
-      return nil
-    }
+    guard node.state.isStarting, step.failure == nil, !isAskedForTraceback else { return nil }
     running.removeAll { $0.life != node.lives }
     for case (let number, .ended(let end)) in step.commandEvents {
       guard let place = running.firstIndex(where: { $0.number == number }) else { continue }
@@ -73,17 +106,16 @@ final class TestComposer {
     let isDriving: Bool = running.contains { $0.command.kind != .anytime }
     switch phase {
     case .awaitingSetup:
-      guard cluster.hasSeenSetup else { return now + Self.poll }
+      guard cluster.verdicts.hasSeenSetup else { return now + Self.poll }
       if node.id == cluster.options.cluster.clients.first {
         Self.one(of: template.commands(of: [.first]), by: draw()).map(start)
       }
       phase = .preparing
     case .preparing where running.isEmpty: phase = .driving
     case .driving:
-      guard let heal = cluster.lead.map({ $0 + cluster.options.chaos.count + Self.poll }) else {
-        return nil
-      }
-      guard now >= heal else { return min(drive(at: now), heal) }
+      guard !cluster.isBooting else { return nil }
+      let end: Int64 = cluster.programTime(cluster.options.heal) + Self.poll
+      guard now >= end else { return min(drive(at: now), end) }
       phase = .draining
     case .draining where !isDriving || last?.kind == .eventually:
       for each in running where each.command.kind != .anytime {
@@ -97,7 +129,7 @@ final class TestComposer {
         cluster.verdicts.leaveUndecided(.testPasses, because: "no test command ran to its end")
       }
       node.stop(as: .finished)
-      node.client.isDone = true
+      isDone = true
     default: break
     }
     return nil
@@ -116,16 +148,17 @@ final class TestComposer {
       others.isEmpty
         || others.count < width && (others + [next.kind]).allSatisfy({ $0 == .parallel })
     else { return nextStart }
-    (chosen, drivers) = (nil, next.kind == .singleton ? [] : drivers)
+    chosen = nil
+    drivers = next.kind == .singleton ? [] : drivers
     start(next)
     return nextStart
   }
 
   private func start(_ command: TestTemplate.Command) {
-    let given: [ServerProgram.Pair] = cluster.options.variables(of: node.id)
     do throws(ProgramFailure) {
       let number: Int = try node.host.execute(
-        node.program.command(ofImage: ["\(TestTemplate.folder)/\(command.path)"], with: given))
+        node.program.command(
+          ofImage: ["\(TestTemplate.folder)/\(command.path)"], with: node.variables))
       running.append((number, command, node.lives))
     } catch {
       judge(error, of: command)
@@ -151,31 +184,5 @@ final class TestComposer {
     .Command?
   {
     commands.isEmpty ? nil : commands[Int(draw.below(UInt64(commands.count)))]
-  }
-}
-
-extension Cluster {
-  /// Gives each client its composer, and doubts a run that leaves out what a team has prepared.
-  func prepareTemplates() {
-    guard options.runsTemplates else { return }
-    for node in nodes {
-      guard let image = node.host.image else { continue }
-      let templates: [TestTemplate] = TestTemplate.all(in: image)
-      if image.names(in: "/usr/lib").contains("libvoidstar.so") {
-        let reason: String =
-          "the image of \(node.id) has libvoidstar.so, which swallows its assertions"
-        verdicts.leaveUndecided(.testPasses, because: reason)
-      }
-      if node.isClient, templates.isEmpty {
-        verdicts.fail(
-          .starts, "has no test template", at: node,
-          detail: "has no driver in \(TestTemplate.folder)")
-      } else if node.isClient {
-        node.composer = TestComposer(of: templates, on: node, in: self)
-      } else if !templates.isEmpty, image.digest != nodes.last?.host.image?.digest {
-        verdicts.leaveUndecided(
-          .testPasses, because: "the test commands of \(node.id) do not run, since it is no client")
-      }
-    }
   }
 }

@@ -1,0 +1,49 @@
+import Determinism
+import Exploration
+import OrreryDrivers
+import ProtocolKit
+import Supervisor
+
+/// The kind of client that a scenario asks for, and all that depends on it before a run begins.
+enum ClientKind: Sendable {
+  case drivers(WorkloadOptions)
+  case testPrograms
+  case templates
+
+  func makeGroup(in cluster: Cluster) -> any ClientGroup {
+    switch self {
+    case .drivers(let workload): DriverPool(running: workload, in: cluster)
+    case .testPrograms: TestGroup(in: cluster, making: TestProgram.init)
+    case .templates: TemplateClient.makeGroup(in: cluster)
+    }
+  }
+
+  /// Whether programs may inject faults, heal and record operations through the control interface.
+  var maySteer: Bool { if case .drivers = self { false } else { true } }
+
+  var judges: [HistoryJudge] {
+    if case .drivers(let workload) = self { workload.judges() } else { [] }
+  }
+
+  /// What every node, servers included, finds in its environment.
+  var variables: [(String, String)] {
+    switch self {
+    case .drivers(let workload):
+      workload.workload == .jobs ? [("ORRERY_JOBS", NodePaths.assertions)] : []
+    case .testPrograms: []
+    case .templates: [("ANTITHESIS_OUTPUT_DIR", "/orrery/out")]
+    }
+  }
+
+  /// How long after the quiet phase the clients end the run at the latest, by their own clocks.
+  func overtime(under options: ServerOptions) -> Nanoseconds {
+    guard case .drivers(let workload) = self else {
+      return options.testOvertime + TestDeadline.tracebackTime
+    }
+    let patience: Nanoseconds = options.patience
+    let postponement: Nanoseconds =
+      workload.workload.hasFinalPhase ? options.end - options.heal + patience : .zero
+    let jobs: Nanoseconds = workload.timeForJobs(patience: patience) + workload.probingTime
+    return postponement + jobs + patience + workload.timeout * 2 + WorkloadOptions.finalTime
+  }
+}

@@ -1,0 +1,97 @@
+import Determinism
+import OrreryDrivers
+import ProtocolKit
+import Simulation
+
+/// The drivers of a run: the workload that they share, and how they end the run.
+///
+/// Without a final phase they work on after the faults have healed, which shows what those have lost. With
+/// one they rest for a quiet phase, and then repeat their final reads until they succeed. In both cases each
+/// client first works until it has been served, and all of them until every kind of operation has succeeded.
+final class DriverPool: ClientGroup {
+  let cluster: Cluster
+  let workload: WorkloadOptions
+  var generator: any Workload
+  let progress: WorkloadProgress = WorkloadProgress()
+  /// Nil unless the workload is `jobs`.
+  let jobs: JobTracker?
+  let finalRule: ServerRule = .servesAgain
+  let absentRules: [ServerRule] = [.testPasses]
+  private var all: [Driver] = []
+
+  init(running workload: WorkloadOptions, in cluster: Cluster) {
+    self.cluster = cluster
+    self.workload = workload
+    generator = workload.makeWorkload(nodeCount: cluster.options.servers.count, forDrivers: true)
+    jobs = workload.workload == .jobs ? JobTracker(of: workload, in: cluster) : nil
+    all = cluster.nodes.filter(\.isClient).map { Driver(on: $0, in: self) }
+  }
+
+  private var options: ServerOptions { cluster.options }
+
+  var members: [any Client] { all }
+  /// Those that no fault has taken for good.
+  var drivers: [Driver] { all.filter { !$0.node.isGone } }
+  var workers: [Worker] { drivers.map { $0.worker } }
+  var hasSucceeded: Bool? { progress.figures.successes > 0 }
+
+  /// Without one of its servers a cluster may rightly refuse some kinds, such as writes.
+  var owedKinds: [(name: String, refusals: Int)] {
+    cluster.verdicts.waiver == nil && !cluster.servers.contains { $0.isGone }
+      ? progress.owedKinds : []
+  }
+
+  /// Whether `serves-again` and the checkers need more operations of a worker to pass.
+  func needsEvidence(from worker: Worker) -> Bool {
+    guard workload.interval != nil else { return false }
+    return !progress.hasServed || !progress.hasEnoughSuccesses || !owedKinds.isEmpty
+      || !worker.hasRecovered && !worker.isExcused
+  }
+
+  /// Whether a worker's rest before the final reads has to wait.
+  func keepsWorking(_ worker: Worker, at now: LocalTime) -> Bool {
+    now < options.end + options.patience + cluster.overrun && needsEvidence(from: worker)
+  }
+
+  /// Each worker polls this from the end of the quiet phase on, until all are done and all servers ready.
+  func approachEnd(as worker: Worker, with effects: inout Effects<Frame>) {
+    effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
+    guard cluster.heal.hasHappened else { return }
+    let now: LocalTime = effects.now
+    if workload.workload.hasFinalPhase, worker.finalStart == nil {
+      if workers.contains(where: { $0.finalStart == nil && keepsWorking($0, at: now) }) {
+        return progress.postpone(by: now - options.heal)
+      }
+      guard now - options.end >= progress.postponement else { return }
+      worker.beginFinalPhase(with: &effects)
+    }
+    worker.leaveIfDone(at: now)
+    let areDone: Bool = workers.allSatisfy { $0.isDone }
+    let isLate: Bool =
+      now - options.end - progress.postponement >= options.patience + cluster.overrun
+    guard isLate || areDone && cluster.lateServer == nil else { return }
+    if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
+      // Clocks differ, so one client keeps the time.
+      guard worker === workers.first, jobs.endWait(on: worker.node, with: &effects) else { return }
+    }
+    // A server that runs jobs and restarts by itself may be between two lives.
+    if jobs?.isAwaited != true { cluster.judgeLateServer(until: options.deadlineWords) }
+    if cluster.verdicts.failure == nil {
+      ServiceJudge(pool: self, caller: worker, now: now).judge()
+    }
+    cluster.end(with: &effects)
+  }
+
+  func takeReports(from lines: inout [String]) -> [String] { jobs?.takeReports(from: &lines) ?? [] }
+
+  func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {
+    jobs?.record(reports, of: node, with: &effects)
+  }
+
+  func addFigures(to caveats: inout Caveats) {
+    caveats.metrics = [progress.figures.successRate]
+    var troubles: ClientTroubles = progress.troubles
+    troubles.neverSucceeded = all.filter(\.worker.hasOnlyFailed).map { "\($0.node.id)" }
+    if troubles != ClientTroubles() { caveats.clients = troubles }
+  }
+}

@@ -1,0 +1,108 @@
+import Determinism
+import Histories
+import OrreryDrivers
+import ProtocolKit
+import Simulation
+
+/// The workload `jobs`: it records the workers' reports, and waits for the last jobs. The history is the judge.
+final class JobTracker {
+  /// Far beyond those of the clients.
+  private static let firstWorkerProcess: Int64 = 1_000_000_000
+
+  private let workload: WorkloadOptions
+  private let cluster: Cluster
+  /// From when each unfinished job may run, by the clock of its client.
+  private var unfinished: SortedMap<Int64, LocalTime> = SortedMap()
+  /// A job may be done before its client learns that it was accepted.
+  private var finished: SortedMap<Int64, Bool> = SortedMap()
+  /// How many were done at the last look, and since when.
+  private var lastChange: (count: Int, time: LocalTime)?
+
+  init(of workload: WorkloadOptions, in cluster: Cluster) {
+    self.workload = workload
+    self.cluster = cluster
+  }
+
+  /// Whether the wait for the last jobs has begun, which it does with all servers ready.
+  var isAwaited: Bool { lastChange != nil }
+
+  func observe(_ completion: Completion, of request: Request, at now: LocalTime) {
+    guard case .ok = completion, let order = JobOrder(key: request.key, input: request.input),
+      !finished.contains(key: order.number)
+    else { return }
+    unfinished[order.number] = now + order.delay
+  }
+
+  /// For how long no job has been done for the first time, nor come to the end of its delay.
+  private func idleTime(at now: LocalTime) -> Nanoseconds {
+    if lastChange?.count != finished.count { lastChange = (finished.count, now) }
+    return now - unfinished.values.reduce(lastChange?.time ?? now, max)
+  }
+
+  /// Reports share a file with assertions, which no fault reaches.
+  func takeReports(from lines: inout [String]) -> [String] {
+    defer { lines.removeAll { !$0.hasPrefix("{") } }
+    // A line without its break comes again once it is whole.
+    return lines.filter { !$0.hasPrefix("{") && $0.utf8.last == UInt8(ascii: "\n") }
+  }
+
+  /// Puts the lines that a node has appended to `$ORRERY_JOBS` into the history.
+  func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {
+    if cluster.heal.hasHappened, node.faults.lastShutdown == cluster.programTime(effects.now) {
+      record(.stopEnds, of: node, with: &effects)
+    }
+    for line in reports {
+      guard let (event, key, input) = JobEvent.read(line, of: "\(node.id)") else { continue }
+      if event == .done, case .integer(let job) = key {
+        unfinished[job] = nil
+        finished[job] = true
+      }
+      record(event, of: node, key: key, input: input, with: &effects)
+    }
+  }
+
+  private func record(
+    _ event: JobEvent, of node: HostedNode, key: Value = .none, input: Value = .none,
+    with effects: inout Effects<Frame>
+  ) {
+    let process: ProcessID = ProcessID(Self.firstWorkerProcess + Int64(node.id.denseIndex))
+    let operation: OperationID = effects.invoke(
+      Invocation(process: process, function: event.rawValue, key: key, input: input))
+    effects.complete(operation, as: .ok(.none))
+  }
+
+  /// Polled once the clients are done; false while the run must go on for its jobs.
+  func endWait(on node: HostedNode, with effects: inout Effects<Frame>) -> Bool {
+    let idle: Nanoseconds = idleTime(at: effects.now)
+    let patience: Nanoseconds = cluster.options.patience
+    let isLate: Bool = effects.now - cluster.options.end >= workload.timeForJobs(patience: patience)
+    // A second copy of the last job may be running.
+    if unfinished.isEmpty { return isLate || idle >= workload.work + NodeTimer.pollInterval * 2 }
+    let isIdle: Bool = idle >= workload.longestIdleTime(patience: patience)
+    guard isIdle || isLate else { return false }
+    let backlog: String = "the workers were still busy, so lower clients.rate or clients.work"
+    let excuse: String? = excuseOfWorkers ?? (isIdle ? nil : backlog)
+    record(.giveUp, of: node, input: excuse.map(Value.text) ?? .none, with: &effects)
+    return true
+  }
+
+  private var excuseOfWorkers: String? {
+    let gone: ClusterShape.Role? = cluster.options.cluster.roles.first { role in
+      !role.nodes.isEmpty && role.nodes.allSatisfy { cluster[$0].isGone }
+    }
+    return cluster.verdicts.waiver
+      ?? gone.map { "every node of the role \($0.name) is gone for good" }
+  }
+}
+
+extension WorkloadOptions {
+  /// How long an unfinished job is waited for while no other is done; past the deadline, to tell late from lost.
+  fileprivate func longestIdleTime(patience: Nanoseconds) -> Nanoseconds {
+    max(deadline, maxWait ?? .zero) + work + patience
+  }
+
+  /// How long after the last submission the run may wait for jobs, with room for a backlog.
+  func timeForJobs(patience: Nanoseconds) -> Nanoseconds {
+    workload == .jobs ? patience + delay + longestIdleTime(patience: patience) * 3 : .zero
+  }
+}

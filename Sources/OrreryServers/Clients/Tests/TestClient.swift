@@ -1,0 +1,50 @@
+import OrreryCapture
+import ProtocolKit
+import Supervisor
+
+/// A client that judges by itself, and runs until it is done or its deadline has passed.
+///
+/// It has no readiness to wait for, so its node stays in the state `starting`.
+protocol TestClient: Client {
+  var group: TestGroup { get }
+  var deadline: TestDeadline { get }
+  var isDone: Bool { get set }
+}
+
+extension TestClient {
+  var cluster: Cluster { group.cluster }
+  var status: String { "testing" }
+  var repliesOnStdout: Bool { false }
+  var acceptsCommands: Bool { node.state.isStarting }
+  var isAskedForTraceback: Bool { deadline.hasAskedForTraceback }
+
+  func programDidStart() {
+    deadline.output = TestOutput()
+    node.host.capture?.note(.ready, of: node.id.denseIndex)
+  }
+
+  func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
+    for line in lines { deadline.output.add(line) }
+  }
+
+  /// A test may fail long after it has lost a process.
+  func excuse(for end: ProgramFailure) -> ProcessFaults.Excuse {
+    isAskedForTraceback || end == .exited(code: 0) ? .nothing : .anyKill
+  }
+
+  func begin(with effects: inout Effects<Frame>) { deadline.schedule(with: &effects) }
+
+  func timerFired(_ timer: NodeTimer, with effects: inout Effects<Frame>) {
+    if timer == .alert { deadline.followSteering(with: &effects) }
+    if timer == .end, !isDone { isDone = deadline.advance(with: &effects) }
+  }
+
+  func observe(_ segments: [Segment], hasWritten: Bool) {
+    deadline.observe(segments, hasWritten: hasWritten)
+  }
+
+  func act(with effects: inout Effects<Frame>) -> Bool {
+    if isDone { group.endIfDone(as: self, with: &effects) }
+    return false
+  }
+}

@@ -1,0 +1,119 @@
+import Determinism
+import ProtocolKit
+import Simulation
+import Supervisor
+import Text
+
+/// Ends a test that does not end by itself: it watches the test, asks for a traceback, and then judges.
+final class TestDeadline {
+  private enum Stage {
+    case distant
+    case watching(TestWatch)
+    case askedForTraceback(TestWatch, ProgramSurvey)
+  }
+
+  /// How long a test program gets to log its traceback.
+  static let tracebackTime: Nanoseconds = .seconds(2)
+
+  /// What the test has logged in its present life.
+  var output: TestOutput = TestOutput()
+  private let node: HostedNode
+  private let cluster: Cluster
+  private var stage: Stage = .distant
+  /// The number of the last steered heal that it has heard of, and when that was by its node's clock.
+  private var lastHeal: (number: Int, time: LocalTime)?
+
+  init(of node: HostedNode, in cluster: Cluster) {
+    self.node = node
+    self.cluster = cluster
+  }
+
+  private var options: ServerOptions { cluster.options }
+  private var verdicts: Verdicts { cluster.verdicts }
+
+  var hasAskedForTraceback: Bool { if case .askedForTraceback = stage { true } else { false } }
+
+  /// When the faults healed, by its node's clock; nil if they have not, and no time is set for it.
+  func healTime(at now: LocalTime) -> LocalTime? {
+    guard cluster.heal.isSteered else { return options.heal }
+    guard cluster.heal.isInEffect else { return nil }
+    if lastHeal?.number != cluster.heal.announcements {
+      lastHeal = (cluster.heal.announcements, now)
+    }
+    return lastHeal?.time
+  }
+
+  /// The deadline counts from the heal; an early one takes no time from a chaos phase that has a length.
+  func schedule(with effects: inout Effects<Frame>) {
+    guard let heal = healTime(at: effects.now) else { return effects.cancelTimer(NodeTimer.end) }
+    let quietStart: LocalTime = options.control.chaosEndsWithTest ? heal : max(heal, options.heal)
+    let deadline: LocalTime = quietStart + (options.end - options.heal) + options.testOvertime
+    effects.setTimer(NodeTimer.end, after: max(.zero, deadline - effects.now - options.patience))
+  }
+
+  /// A fault that a test injects lifts the deadline, and the next heal sets it anew.
+  func followSteering(with effects: inout Effects<Frame>) {
+    let isKnown: Bool = cluster.heal.isInEffect && lastHeal?.number == cluster.heal.announcements
+    guard cluster.heal.isSteered, !hasAskedForTraceback, !isKnown else { return }
+    stage = .distant
+    schedule(with: &effects)
+  }
+
+  func observe(_ segments: [Segment], hasWritten: Bool) {
+    guard case .watching(var watch) = stage else { return }
+    // Releases the stored copy, so that the watch changes in place.
+    stage = .distant
+    watch.observe(segments, hasWritten: hasWritten)
+    stage = .watching(watch)
+  }
+
+  /// Goes to the next stage when its timer fires; true once it has killed and judged the test.
+  func advance(with effects: inout Effects<Frame>) -> Bool {
+    switch stage {
+    case .distant where effects.now < cluster.endOfStops:
+      // The test may be waiting for a server that is still in its grace period.
+      effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
+    case .distant:
+      stage = .watching(TestWatch(from: node.host.survey))
+      effects.setTimer(NodeTimer.end, after: options.patience)
+    case .watching(let watch):
+      let survey: ProgramSurvey = node.host.survey
+      stage = .askedForTraceback(watch, survey)
+      node.log.add(survey.unendedLine)
+      output.forgetLines()
+      node.unendedAssertion = nil
+      effects.note("\(node.id) has run out of time, and is asked for a traceback")
+      node.host.askForTracebacks()
+      effects.setTimer(NodeTimer.end, after: Self.tracebackTime)
+    case .askedForTraceback(let watch, let survey):
+      node.stop(as: .finished)
+      cluster.judgeLateServer(until: "the test program's time was up")
+      judge(unfinished: watch, by: survey)
+      return true
+    }
+    return false
+  }
+
+  private func judge(unfinished watch: TestWatch, by survey: ProgramSurvey) {
+    if let kill = node.faults.killInLastLife {
+      return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
+    }
+    let traceback: Traceback = Traceback(output.lines)
+    let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
+    let head: String = "had not ended \(overtime) after the quiet phase"
+    let place: String = (traceback.words.map { "it is in \($0); " } ?? "") + survey.words
+    let failed: [String] = output.failedTests.map { "failed the test \($0)" }
+    if let sign = watch.signOfLife(until: survey, given: traceback) {
+      let reason: String =
+        "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(place); "
+        + node.log.ending
+      verdicts.leaveUndecided(.testPasses, because: reason)
+    } else {
+      let silence: String = DurationText.format(options.patience)
+      verdicts.fail(
+        .testPasses, "hung\(traceback.function.map { " in \($0)" } ?? "")", at: node,
+        detail: "\(head), and made no progress in the last \(silence) (ready_within); \(place)")
+    }
+    for kind in failed { verdicts.alsoFail(.testPasses, kind, at: node, detail: kind) }
+  }
+}

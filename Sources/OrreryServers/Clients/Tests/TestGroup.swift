@@ -1,0 +1,52 @@
+import Determinism
+import ProtocolKit
+import Text
+
+/// The test clients of a run, which ends with the last of them, whether or not the servers have recovered.
+final class TestGroup: ClientGroup {
+  let cluster: Cluster
+  let finalRule: ServerRule = .testPasses
+  let absentRules: [ServerRule] = [.servesAgain, .driverWorks]
+  /// What the test programs that have ended say about their tests.
+  var results: [TestResult] = []
+  private var tests: [any TestClient] = []
+
+  init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
+    self.cluster = cluster
+    tests = cluster.nodes.filter(\.isClient).compactMap { make($0, self) }
+  }
+
+  private var options: ServerOptions { cluster.options }
+  private var verdicts: Verdicts { cluster.verdicts }
+
+  var members: [any Client] { tests }
+
+  func addFigures(to caveats: inout Caveats) { caveats.tests = results }
+
+  func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {
+    guard tests.allSatisfy({ $0.isDone || $0.node.isGone }) else { return }
+    judgeRecordedHistory()
+    if let heal = test.deadline.healTime(at: effects.now),
+      effects.now - max(heal, cluster.endOfStops) >= options.patience
+    {
+      cluster.judgeLateServer(
+        until: "\(DurationText.format(options.patience)) after the heal (ready_within)")
+    }
+    // The recovery of others says nothing about one that has not had its time.
+    if cluster.lateServer != nil { verdicts.withdrawEvidence(of: .recovers) }
+    cluster.end(with: &effects)
+  }
+
+  /// Judges what all test programs have recorded; if that is nothing, each owes a history of its own.
+  private func judgeRecordedHistory() {
+    let recorded: RecordedHistory = verdicts.operations
+    guard verdicts.failure == nil, !recorded.hasOverflowed else { return }
+    guard recorded.bytes.isEmpty else {
+      return verdicts.judge(history: recorded.bytes, named: "the recorded history", under: options)
+    }
+    guard let node = recorded.silentNode else { return }
+    verdicts.leaveUndecided(
+      .history,
+      because: "the history of \(node) cannot be judged: nothing was written to $ORRERY_HISTORY")
+  }
+}

@@ -1,0 +1,139 @@
+import Determinism
+import Histories
+import OrreryCapture
+import OrreryDrivers
+import ProtocolKit
+import Simulation
+import Supervisor
+
+/// A node of a real server or client, through all of its lives.
+final class HostedNode {
+  enum State: Equatable {
+    /// Its program is to start at a time of the node's clock.
+    case due(at: Int64)
+    case starting(since: Int64)
+    case ready
+    /// A fault keeps it down. In this state and in `due`, a graceful stop may still be under way.
+    case stopped
+    /// It is a test program that has passed, a job that is done, or a server that has refused damaged files.
+    case finished
+
+    var isStarting: Bool { if case .starting = self { true } else { false } }
+  }
+
+  let id: NodeID
+  /// The place of its role in the cluster.
+  let role: Int
+  let program: ServerProgram
+  /// What Orrery adds to the environment of its programs.
+  let variables: [ServerProgram.Pair]
+  let host: TapedHost
+  let isClient: Bool
+  var state: State = .stopped
+  var release: Int = 1
+  /// How often its program has started.
+  private(set) var lives: UInt64 = 0
+  private(set) var firstStart: Int64?
+  /// How far its wall clock is off when the world begins.
+  var wallOffset: Int64 = 0
+  var log: ServerLog = ServerLog()
+  /// The marks that the world has not heard of yet.
+  var marks: [String] = []
+  /// The disk errors that there had been when its program started, and those that the world has counted.
+  private(set) var errorsAtStart: Int = 0
+  var countedErrors: (full: Int, failed: Int) = (0, 0)
+  /// The fault after which its files need not be usable.
+  var damage: String?
+  /// Whether it has failed for good.
+  var isGone: Bool = false
+  /// How its last program ended by itself, and how many in a row did so before they were ready.
+  private var lastExit: (end: ProgramFailure, failedStarts: Int)?
+  /// The usual mistake behind the last of those failed starts, as a clause.
+  private(set) var causeOfFailedStarts: String?
+  /// What its program has written of an assertion without ending the line.
+  var unendedAssertion: String?
+  var isDoneJob: Bool = false
+  /// What faults have done to it that the world has not heard of yet.
+  var strikes: [HostStrike] = []
+  /// Sentences about how its processes have ended, which the story has not told yet.
+  var endings: [String] = []
+  /// Nil for a server; the run's `ClientGroup` owns it.
+  weak var client: (any Client)?
+  private(set) lazy var health: Health = Health(of: self)
+  private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
+  private(set) lazy var faults: ProcessFaults = ProcessFaults(of: self)
+
+  init(_ id: NodeID, on host: TapedHost, under options: ServerOptions) {
+    self.id = id
+    self.host = host
+    role = options.role(of: id)
+    var program: ServerProgram = options.programs[role]
+    if let image = host.image { program.adopt(image.settings) }
+    self.program = program
+    variables = options.variables(of: id)
+    isClient = id.denseIndex >= options.cluster.serverCount
+  }
+
+  /// When its next program starts; nil if none is due, or the last is not gone yet.
+  var startTime: Int64? { if case .due(let time) = state, !faults.isStopping { time } else { nil } }
+
+  var diskErrorCount: Int { host.diskErrors.full + host.diskErrors.failed }
+
+  /// What it starts, as the scenario writes it.
+  var command: [String] { (release > 1 ? program.upgrade : nil) ?? program.command }
+
+  var stopSignal: StopSignal { program.stopSignal ?? .terminate }
+
+  /// Whether nothing more is expected of its start: it is ready, or a job that is done.
+  var isUp: Bool { state == .ready || state == .finished && isDoneJob }
+
+  var failsAtEachStart: Bool { lastExit?.failedStarts ?? 0 > 0 }
+
+  /// What it has not done yet, as the rest of a sentence about it.
+  var lack: String {
+    if let (end, count) = lastExit, count > 0 || !state.isStarting {
+      return "\(end)\(count > 1 ? " at the last of \(count) failed starts" : ""), and was not ready"
+    }
+    return client?.lack ?? health.lack
+  }
+
+  /// Lets its program start again, after that has ended by itself.
+  func restart(after end: ProgramFailure, at time: Int64, cause: String? = nil) {
+    causeOfFailedStarts = cause
+    lastExit = (end, state == .ready ? 0 : (lastExit?.failedStarts ?? 0) + 1)
+    state = .due(at: time)
+  }
+
+  func becomeReady() {
+    state = .ready
+    lastExit = nil
+    causeOfFailedStarts = nil
+    host.capture?.note(.ready, of: id.denseIndex)
+  }
+
+  /// Forgets what its last program has logged, unless that may tell why it could not start.
+  func beginLife(at now: Int64) {
+    lives += 1
+    state = .starting(since: now)
+    firstStart = firstStart ?? now
+    errorsAtStart = diskErrorCount
+    health.reset()
+    if !failsAtEachStart { log = ServerLog() }
+  }
+
+  /// Kills its program, which is not to blame for a line that this cuts off.
+  func stop(as state: State) {
+    host.stop()
+    faults.forgetProgram()
+    self.state = state
+    unendedAssertion = nil
+  }
+
+  /// Adds a sentence about this node to the story, and counts an effect.
+  func tell(_ predicate: String, counting effect: HostEffect? = nil) {
+    strikes.append(HostStrike(effect, at: id, text: "\(id) \(predicate)"))
+  }
+
+  /// Adds a sentence that the story puts after the log lines of this step.
+  func tell(ending predicate: String) { endings.append("\(id) \(predicate)") }
+}

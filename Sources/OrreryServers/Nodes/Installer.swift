@@ -1,0 +1,49 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+
+/// Gives a node the files of its role, and what its setup command makes of them.
+struct Installer {
+  let cluster: Cluster
+
+  private var verdicts: Verdicts { cluster.verdicts }
+
+  func installFiles(of node: HostedNode) {
+    let plan: HostPlan = cluster.options.plan
+    guard node.host.install(plan.copies(of: node.program.files)) else {
+      let missing: String = Sentence.list(node.program.sources.filter { !plan.hasFile("./" + $0) })
+      let what: String = node.host.uncopiedPath ?? (missing.isEmpty ? "its files" : missing)
+      return verdicts.fail(
+        .starts, "lacks a file", at: node, detail: "cannot read \(what) in \(plan.folder)")
+    }
+    guard let setup = node.program.setup else { return }
+    let command: ServerCommand = node.program.expand(setup, with: node.variables)
+    let prepared: SetupResult = SetupResult.cached(
+      SetupResult.Recipe(
+        plan: plan, node: node.id.denseIndex, user: node.program.user, files: node.program.files,
+        command: command)
+    ) { step, now in
+      for line in step.errors {
+        cluster.log.recording?.add(line.text, of: node.id.denseIndex, at: nil)
+      }
+      cluster.offerStatus(at: now) { $0.text(ofSetupOf: node) }
+    }
+    cluster.log.add(output: prepared.digest, of: node, at: 0)
+    verdicts.note(refused: prepared.refusedCalls, to: node, at: 0)
+    // That the setup has got on says nothing about the server.
+    if prepared.complaint == nil, cluster.isBooting { verdicts.refusals.forget(node.id) }
+    verdicts.judge(assertions: prepared.assertions, of: node)
+    verdicts.judgeUnendedAssertion(of: node)
+    if let complaint = prepared.complaint {
+      for line in prepared.lastLines { node.log.add(line) }
+      let hint: String? = prepared.end.flatMap(
+        node.mistakes(under: cluster.options, of: setup).cause)
+      verdicts.fail(
+        .starts, "failed its setup", at: node, detail: "ran its setup, which \(complaint)",
+        hints: [hint].compactMap(\.self), cause: prepared.end)
+    } else if !node.host.install(prepared) {
+      verdicts.fail(
+        .starts, "lacks a file", at: node, detail: "cannot copy the result of its setup")
+    }
+  }
+}

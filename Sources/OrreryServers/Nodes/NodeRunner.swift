@@ -1,0 +1,91 @@
+import Determinism
+import ProtocolKit
+import Simulation
+import Supervisor
+
+/// Runs one step of a node, and hands what it did to the parts that care. Times are those of the programs' clocks.
+struct NodeRunner {
+  /// What is left of a step for the boot or the world to carry out.
+  struct Activity {
+    let step: HostStep
+    var lines: [String]
+    /// When the node has to run again without input.
+    var wake: Int64?
+    /// How its program has ended, unless a fault tells that.
+    var end: ProgramFailure?
+    /// The lines that it has written for the `ClientGroup`.
+    var reports: [String] = []
+  }
+
+  let cluster: Cluster
+  let clients: any ClientGroup
+  let desk: ControlDesk
+
+  private var options: ServerOptions { cluster.options }
+  private var verdicts: Verdicts { cluster.verdicts }
+
+  /// Lets the program of a node do what it can at an instant; it starts first if that is due.
+  func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
+    cluster.beginStep(at: now)
+    node.faults.sendSignals(at: now)
+    if let time = node.startTime, time <= now { start(node, at: now) }
+    cluster.offerStatus(at: now) { $0.text }
+    let hostStep: HostStep = node.host.run(at: now, wallClock: wallClock)
+    let step: ProgramStep = hostStep.program
+    var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
+    let nextCheck: Int64? =
+      node.isClient
+      ? nil : node.health.follow(step, lines: &activity.lines, at: now, patience: options.patience)
+    verdicts.note(refused: step.refusedCalls, to: node, at: now)
+    node.client?.read(step, lines: &activity.lines, at: now)
+    cluster.log.add(hostStep, lines: activity.lines, of: node, at: now)
+    var assertions: [String] = step.assertions
+    activity.reports = clients.takeReports(from: &assertions)
+    verdicts.judge(assertions: assertions, of: node)
+    desk.attend(to: node, having: activity.lines, isBooting: cluster.isBooting)
+    verdicts.count(.withinLimits)
+    if !node.isClient { follow(step, ofServer: node) }
+    node.faults.noteRunningCommand(at: now)
+    node.commands.follow(step)
+    if let end = step.failure,
+      ProgramExit(end: end, step: step, time: now, node: node, cluster: cluster).judge()
+    {
+      activity.end = end
+    }
+    var wake: Int64? = step.wake
+    for case let time? in [node.startTime, nextCheck, node.client?.follow(step, at: now)] {
+      wake = min(time, wake ?? .max)
+    }
+    activity.wake = node.faults.strike(at: now, wake: wake)
+    return activity
+  }
+
+  private func follow(_ step: ProgramStep, ofServer node: HostedNode) {
+    if !node.program.restarts { verdicts.count(.keepsRunning) }
+    guard node.state.isStarting, step.failure == nil, node.health.isReady else { return }
+    node.becomeReady()
+    if node.health.isProven { verdicts.refusals.noteSuccess(of: node.id) }
+    verdicts.count(node.lives > 1 ? .recovers : .starts)
+  }
+
+  private func start(_ node: HostedNode, at now: Int64) {
+    node.beginLife(at: now)
+    let command: ServerCommand = node.program.expand(
+      node.command, with: node.variables + options.controlVariables(of: node, seed: cluster.seed),
+      replies: node.client?.repliesOnStdout == true)
+    let draw: Draw = cluster.randomness.draw(
+      .nodeChoice, 1 << 32 | UInt64(node.id.index), node.lives)
+    do throws(ProgramFailure) {
+      try node.host.start(command, seed: draw.bits)
+    } catch {
+      let hint: String? =
+        node.host.image == nil
+        ? node.mistakes(under: options).cause(of: error)
+        : "its image has to run \"\(command.words[0])\""
+      return verdicts.fail(
+        .starts, "could not be started", at: node, detail: "\(error)",
+        hints: [hint].compactMap(\.self), cause: error)
+    }
+    node.client?.programDidStart()
+  }
+}

@@ -1,0 +1,108 @@
+import Determinism
+import ProtocolKit
+import Supervisor
+
+/// The end of a node's program, and what it means: the effect of a fault, a violation, a restart, or a result.
+struct ProgramExit {
+  /// How long after its exit a program starts again, where it may.
+  static let restartDelay: Int64 = 1_000_000_000
+
+  let end: ProgramFailure
+  /// The last step of the program.
+  let step: ProgramStep
+  let time: Int64
+  let node: HostedNode
+  let cluster: Cluster
+
+  private var verdicts: Verdicts { cluster.verdicts }
+  private var limits: ProgramLimits { cluster.options.plan.limits }
+
+  var kind: String { end.words(under: limits, place: step.spinningPlace).0 }
+  var detail: String { end.words(under: limits, place: step.spinningPlace).1 }
+  var isSuccess: Bool { end == .exited(code: 0) }
+
+  private var isAtLimit: Bool {
+    switch end {
+    case .exited, .killed: false
+    default: true
+    }
+  }
+
+  /// The usual mistake behind it, if there is one.
+  var hints: [String] {
+    let mistakes: Mistakes = node.mistakes(under: cluster.options)
+    if isSuccess, step.hasSurvivors { return [mistakes.daemon] }
+    if let cause = mistakes.cause(of: end) { return [cause] }
+    if isSuccess, node.program.image != nil {
+      return ["a job that is meant to end needs ready: { exit: true }"]
+    }
+    return isSuccess && cluster.isBooting ? ["a program must stay in the foreground"] : []
+  }
+
+  /// Draws the consequences; false if a fault or a command accounts for it, and has told the story.
+  func judge() -> Bool {
+    if isAtLimit ? blameCommand() : node.faults.account(for: self) { return false }
+    verdicts.judgeUnendedAssertion(of: node)
+    if node.client?.isAskedForTraceback == true {
+      node.state = .finished
+    } else if isAtLimit {
+      verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
+    } else if let client = node.client {
+      client.judge(self)
+    } else {
+      judgeServer()
+    }
+    node.faults.forgetProgram()
+    return true
+  }
+
+  func failBoot() {
+    verdicts.fail(.starts, "\(kind) before any fault", at: node, detail: detail, hints: hints)
+  }
+
+  func restart() { node.restart(after: end, at: time + Self.restartDelay, cause: hints.first) }
+
+  private func judgeServer() {
+    let restarts: Bool = isSuccess ? node.program.restartsAfterSuccess : node.program.restarts
+    if isSuccess, isOfJob {
+      node.state = .finished
+      node.isDoneJob = true
+    } else if cluster.isBooting, !restarts {
+      failBoot()
+    } else if let damage = node.damage {
+      node.state = .finished
+      verdicts.waiveRecovery(by: "\(node.id) \(end) after \(damage)")
+    } else if restarts || node.diskErrorCount > node.errorsAtStart {
+      restart()
+    } else {
+      let quota: String =
+        node.host.hasExceededCapacity ? ", after its files had reached disk_mib" : ""
+      let isRecovery: Bool = node.lives > 1 && node.state != .ready
+      verdicts.fail(
+        isRecovery ? .recovers : .keepsRunning, isRecovery ? "\(kind) at its restart" : kind,
+        at: node, detail: detail + quota, hints: hints + node.faults.hints(at: time))
+    }
+  }
+
+  /// A container that ends before it has ever served is taken for a job, as in Compose.
+  private var isOfJob: Bool {
+    let program: ServerProgram = node.program
+    return program.readiness.isExit
+      || program.readiness.likelyPorts != nil && cluster.isBooting && node.health.opensPort != true
+        && program.published.isEmpty && !step.hasSurvivors && !program.restartsAfterSuccess
+  }
+
+  /// The limits are those of a whole node, so nothing is known about its program while a command runs there.
+  private func blameCommand() -> Bool {
+    guard let command = node.commands.all.first(where: \.isRunning) else { return false }
+    let (kind, detail): (String, String) = end.words(under: limits, place: nil)
+    var violation: InvariantViolation = ServerRule.withinLimits.broken(
+      "a node with a command \(kind)",
+      detail:
+        "\(node.id) \(detail) while it ran the command \(command.name), which may be the cause")
+    violation.isBeyondSimulation = true
+    verdicts.record(violation)
+    node.tell(ending: "\(end)")
+    return true
+  }
+}
