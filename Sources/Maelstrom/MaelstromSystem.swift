@@ -5,6 +5,7 @@ import OrreryServers
 import ProtocolKit
 import Scenarios
 import Simulation
+import Supervisor
 public import SystemKit
 import Text
 
@@ -44,8 +45,9 @@ extension Scenario {
     let programs = ExternalPrograms(
       commands: [options.command], nodes: cluster.servers.map(NodeNaming.maelstrom.name),
       transcribe: ProgramTranscript.of, realTimeReason: options.realTimeReason)
-    let deployment = Deployment(of: Cluster.self, running: programs) {
-      let session = Session(options: options, directory: directory, workload: workload)
+    let deployment = Deployment(of: Cluster.self, running: programs) { context in
+      let session = Session(
+        options: options, directory: directory, workload: workload, in: RunContext(context))
       return Cluster.Configuration(
         [Directory.clientHost],
         play: Clients.Configuration(

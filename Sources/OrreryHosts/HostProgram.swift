@@ -38,7 +38,7 @@ final class HostProgram: @unchecked Sendable {
     let judges: [HistoryJudge] = try model.map(Self.judge).map { [$0] } ?? []
     let deployment: Deployment = Deployment(
       of: HostMachine.self, running: nil
-    ) { HostWorld(self, isJudged: model != nil) }
+    ) { _ in HostWorld(self, isJudged: model != nil) }
     var setup: Setup<HostMachine> = Setup(deployment, judges: judges, waitingFunctions: [])
     // Clients show liveness by returning.
     setup.judgesProgress = false

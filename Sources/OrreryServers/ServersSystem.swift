@@ -33,8 +33,11 @@ extension Scenario {
       commands: commands, nodes: options.plan.names, folder: options.plan.folder,
       transcribe: ProgramTranscript.of, realTimeReason: nil)
     programs.runsPerBoot = options.runsPerBoot
-    let deployment = Deployment(of: ServerMachine.self, running: programs) { [programs] seed in
-      ServerSession(of: Cluster(options, seed: seed, bootSeed: programs.bootSeed(of: seed)))
+    let deployment = Deployment(of: ServerMachine.self, running: programs) {
+      [programs] seed, context in
+      let bootSeed: UInt64 = programs.bootSeed(of: seed)
+      return ServerSession(
+        of: Cluster(options, seed: seed, bootSeed: bootSeed, in: RunContext(context)))
     }
     var setup = Setup<ServerMachine>(
       deployment, judges: options.clients.judges, waitingFunctions: [])

@@ -100,7 +100,10 @@ public struct Simulator: Sendable {
     recorder = TraceRecorder(level: recording)
     let made: (machines: any AnyMachines, hosts: (any Hosts)?) = WaiverSwitch.set(
       to: configuration.obeysWaivers
-    ) { deployment.makeMachines(configuration.cluster.nodeCount, recording == .events, seed) }
+    ) {
+      deployment.makeMachines(
+        configuration.cluster.nodeCount, recording == .events, seed, deployment.programs?.context)
+    }
     (restingMachines, hosts) = (made.machines, made.hosts)
     steering = (made.hosts as? any TestControl).map { Steering(control: $0) }
     network = Network(

@@ -1,11 +1,10 @@
 import OrreryPlatform
-import Synchronization
 
 /// Lets a supervised program go, stopped, so that a debugger can attach to it.
 ///
 /// A seccomp filter cannot be removed, and fails every call that it traps once the tracer is gone. So programs
 /// that may be let go start without one, and stop at every call instead; their runs are the same.
-package enum HandOver {
+package final class HandOver {
   /// A program that is no longer supervised.
   package struct Released: Sendable {
     /// The process for a debugger.
@@ -28,28 +27,10 @@ package enum HandOver {
     }
   }
 
-  enum Stage {
-    case unwanted, prepared, due
-    case done(Released)
-  }
+  /// Once this is set, the next program that would run is let go, with its input unread.
+  package var isDue: Bool = false
+  /// That program, which is killed when its world ends.
+  package internal(set) var released: Released?
 
-  static let stage: Mutex<Stage> = Mutex(.unwanted)
-
-  static var isPrepared: Bool { stage.withLock { if case .unwanted = $0 { false } else { true } } }
-  static var isDue: Bool { stage.withLock { if case .due = $0 { true } else { false } } }
-
-  /// Makes the programs that start from now on fit for it.
-  package static func prepare() { stage.withLock { $0 = .prepared } }
-
-  /// Lets go the first program that some work would run, with its input unread; nil if it runs none.
-  ///
-  /// The program is killed when its world ends.
-  package static func release(during work: () -> Void) -> Released? {
-    stage.withLock { $0 = .due }
-    work()
-    return stage.withLock { stage in
-      defer { stage = .unwanted }
-      return if case .done(let released) = stage { released } else { nil }
-    }
-  }
+  package init() {}
 }

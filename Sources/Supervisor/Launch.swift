@@ -17,6 +17,7 @@ package struct Launch: Sendable {
   package let limits: ProgramLimits
   /// The name of its node in the call log.
   package var node: String = ""
+  package var instruments: Instruments = Instruments()
   var isSetup: Bool = false
   /// Where the program lies in its image, if it has one.
   var path: String?

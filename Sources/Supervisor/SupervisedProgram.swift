@@ -34,8 +34,8 @@ final class SupervisedProgram: ExternalProgram {
     guard !isDead else { return ProgramStep() }
     kernel.clock.catchUp(with: now, wallClock: wallClock)
     if kernel.streams.flushInput() { kernel.scheduler.noteChange() }
-    if !kernel.table.hasFilter, HandOver.isDue {
-      HandOver.release(kernel)
+    if let handOver = kernel.instruments.handOver, handOver.isDue {
+      handOver.release(kernel)
       return ProgramStep()
     }
     let began: ContinuousClock.Instant = .now
@@ -44,6 +44,9 @@ final class SupervisedProgram: ExternalProgram {
     if kernel.failure == nil,
       kernel.memory.isExceeded(by: kernel.table.processes, at: now, after: .now - began)
     {
+      if kernel.memory.isEstimate {
+        kernel.host?.branch?.giveUp(because: "a node is close to its memory_mib")
+      }
       kernel.failure = .exceedsMemory
     }
     kernel.streams.step.hasSurvivors =

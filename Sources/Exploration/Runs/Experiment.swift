@@ -22,6 +22,8 @@ public struct Experiment: Sendable {
   package var rerun: (@Sendable (Rerun) -> Outcome?)?
   /// What makes the world of a seed, if there is one.
   package var simulation: (@Sendable (_ seed: UInt64) -> SimulationExperiment)?
+  /// Makes this experiment with a context for its external programs; nil if it has none.
+  package var withContext: (@Sendable (ExternalPrograms.Context) -> Experiment)?
 
   /// Which roles its random faults can never hit.
   package var reach: FaultReach = FaultReach()
@@ -53,6 +55,11 @@ public struct Experiment: Sendable {
     seed: UInt64, recording: RecordingLevel = .none, without omissions: Omissions = Omissions()
   ) -> RunRecord {
     runWorld(seed, recording, omissions)
+  }
+
+  /// This experiment, handing a context to the external programs of each run.
+  package func within(_ context: ExternalPrograms.Context) -> Experiment {
+    withContext?(context) ?? self
   }
 
   /// Hands over the recorded events of the first run that some work makes, while that goes on.

@@ -133,8 +133,8 @@ extension Experiment {
 
   private func transcribedRun(seed: UInt64) -> (TraceRecorder, ProgramTranscript?)? {
     var recorder: TraceRecorder?
-    let transcript: ProgramTranscript? = programs?.transcribe {
-      recorder = run(seed: seed, recording: .events).recorder
+    let transcript: ProgramTranscript? = programs?.transcribe(programs?.context) {
+      recorder = within($0).run(seed: seed, recording: .events).recorder
     }
     return recorder.map { ($0, transcript) }
   }

@@ -34,6 +34,13 @@ public struct SimulationExperiment: Sendable {
     self.judges = judges
   }
 
+  /// This experiment, handing a context to the external programs of each world.
+  package func within(_ context: ExternalPrograms.Context?) -> SimulationExperiment {
+    var experiment: SimulationExperiment = self
+    experiment.deployment.programs?.context = context
+    return experiment
+  }
+
   /// Whether a run can be forked; if not, each future is a run from the start.
   package var canBeCopied: Bool { deployment.canBeCopied }
 

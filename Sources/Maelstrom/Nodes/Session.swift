@@ -24,13 +24,17 @@ final class Session: @unchecked Sendable {
   var booting: [NodeID] = []
   /// The node that logged the `leader` line last, in its present life.
   var leader: NodeID?
+  private let instruments: Instruments
   private var programs: [(any ExternalProgram)?]
   private var directories: WorkingDirectories?
   private var pin: ProcessorPin?
   private lazy var clock: RealTimeClock = RealTimeClock()
   private var deliveries: Int = 0
 
-  init(options: ProgramOptions, directory: Directory, workload: WorkloadOptions) {
+  init(
+    options: ProgramOptions, directory: Directory, workload: WorkloadOptions, in context: RunContext
+  ) {
+    instruments = context.instruments
     (self.options, self.directory) = (options, directory)
     topology = workload.workload == .broadcast ? workload.topology : nil
     spreadsElements = [.broadcast, .growOnlySet].contains(workload.workload)
@@ -48,6 +52,7 @@ final class Session: @unchecked Sendable {
     var launch = Launch(
       command: options.command, directory: directories.directory(of: name), limits: options.limits)
     launch.node = name
+    launch.instruments = instruments
     if pin == nil, options.realTimeReason == nil { pin = ProcessorPin() }
     programs[node.denseIndex] =
       options.realTimeReason == nil

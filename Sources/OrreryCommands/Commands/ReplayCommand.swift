@@ -45,9 +45,7 @@ struct ReplayCommand {
     let recorded = file.scenario.capsule == nil ? try golden.read() : nil
     let level: RecordingLevel = wantsLog || files.details != nil ? .events : .digests
     func ownRun() throws(CommandFailure) -> RunRecord {
-      try files.observing(seed: seed, calls: calls) {
-        file.experiment.run(seed: seed, recording: level)
-      }
+      try files.run(seed: seed, level: level, calls: calls)
     }
     // A trap cannot be caught, so the other process goes first; real servers cannot trap ours, and are slow.
     let early: RunRecord? = file.runsServers ? try ownRun() : nil

@@ -25,9 +25,7 @@ struct RunCommand {
     }
     var files = ServerFiles(context: context, file: file, keepsAlways: context.arguments.has(.keep))
     try files.prepare()
-    let record = try files.observing(seed: seed) {
-      file.experiment.run(seed: seed, recording: wantsLog ? .events : .none)
-    }
+    let record = try files.run(seed: seed, level: wantsLog ? .events : .none)
     ScenarioFile.reportHiddenField(in: record)
     file.warnIfMoved(record.outcome)
     let (telling, hasFailed) = (StoryTelling(context), record.outcome.finding != nil)
@@ -60,8 +58,7 @@ struct RunCommand {
         "\(Program.name): --console needs a scenario of the protocol programs\n", code: .usage)
     }
     InterruptedRun.ends {}
-    TestConsole.current = console
-    _ = file.experiment.run(seed: seed)
+    _ = file.running { $0.instruments.console = console }.experiment.run(seed: seed)
     context.hint("a run with --console is not judged")
     return .inconclusive
   }

@@ -5,6 +5,7 @@ import Exploration
 import ProtocolKit
 import Scenarios
 import Simulation
+import Supervisor
 import SystemKit
 
 /// A scenario file that was found and understood.
@@ -18,7 +19,9 @@ struct ScenarioFile {
   /// What became of the settings that it states under a product's names.
   let products: ProductScenario
   let scenario: Scenario
-  let experiment: Experiment
+  private(set) var experiment: Experiment
+  /// What its runs, and those of its variants, hand to external programs.
+  private(set) var runContext: RunContext = RunContext()
   private let system: System
   /// The folder in which it was looked up.
   let folder: String
@@ -61,10 +64,20 @@ struct ScenarioFile {
     }
     guard let (translated, all) = last else { preconditionFailure("a scenario was decoded") }
     (digest, products) = (Digest(of: all), translated)
+    runContext.feed = RunProgress.feed
+    experiment = experiment.within(runContext)
     adoptNodeNames()
     for warning in translated.warnings { DeprecationWarnings.show(warning, about: warning) }
     let warnings = (scenario.warnings + system.warnings(scenario)).joined(separator: "\n")
     if !warnings.isEmpty { DeprecationWarnings.show(warnings, about: path) }
+  }
+
+  /// This file with a change to the context of its runs.
+  func running(_ change: (inout RunContext) -> Void) -> ScenarioFile {
+    var file: ScenarioFile = self
+    change(&file.runContext)
+    file.experiment = experiment.within(file.runContext)
+    return file
   }
 
   /// Makes nodes describe themselves as this scenario names them, until another one does the same.
@@ -112,7 +125,7 @@ struct ScenarioFile {
   /// What a run of another scenario of the same system shows.
   func run(_ text: String, seed: UInt64) throws(ScenarioError) -> Outcome {
     let scenario = try Scenario(SourceText(text, file: "a variant"))
-    return try system.experiment(for: scenario).run(seed: seed).outcome
+    return try system.experiment(for: scenario).within(runContext).run(seed: seed).outcome
   }
 
   /// Whether another scenario of the same system promises a property.
@@ -136,8 +149,8 @@ struct ScenarioFile {
       } catch {
         preconditionFailure("a scenario that was understood before is not now: \(error)")
       }
-    } read: { [system] text in
-      try? system.experiment(for: Scenario(SourceText(text, file: "a variant")))
+    } read: { [system, runContext] text in
+      try? system.experiment(for: Scenario(SourceText(text, file: "a variant"))).within(runContext)
     }
   }
 

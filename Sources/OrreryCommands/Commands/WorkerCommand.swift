@@ -1,5 +1,6 @@
 import Exploration
 import Reporting
+import Supervisor
 
 /// `orrery worker`: the child process of campaigns and comparisons.
 ///
@@ -10,9 +11,11 @@ struct WorkerCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
+    let coverage: CoverageLog? = CoverageLog()
     var files: [ScenarioFile] = []
     for reference in context.arguments.words {
-      files.append(try context.product.scenario(reference))
+      files.append(
+        try context.product.scenario(reference).running { $0.instruments.coverage = coverage })
     }
     let scenarios = files.map(\.underTest)
     if let count = context.arguments[.runs] {

@@ -17,7 +17,7 @@ enum Heartbeat {
       while true {
         usleep(500_000)
         Brancher.betweenForks {
-          guard let status = ClusterFeed.take(), status.time != time else { return }
+          guard let status = RunProgress.feed.take(), status.time != time else { return }
           time = status.time
           StandardError.writeVerbatim("\(prefix)\(status.time) \(PrintableText(status.text))\n")
         }

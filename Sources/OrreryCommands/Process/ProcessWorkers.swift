@@ -192,7 +192,9 @@ struct ProcessWorkers: WorkerPool {
     if let status = Heartbeat.status(in: line) {
       // Virtual time is bounded, so a run that gets on will end; a limit of the user's choice holds all the same.
       if limits.runTimeout == nil { workers[index].clock = nil }
-      if index == workers.firstIndex(where: { !$0.questions.isEmpty }) { ClusterFeed.post(status) }
+      if index == workers.firstIndex(where: { !$0.questions.isEmpty }) {
+        RunProgress.feed.post(status)
+      }
       return
     }
     guard !workers[index].backtrace.read(line) else { return }

@@ -34,12 +34,12 @@ final class SnapshotWorker: @unchecked Sendable {
   private static let sampleInterval: Int = 50
 
   private let files: [ScenarioFile]
-  private lazy var runs: Brancher = makeBrancher { [files] text in
+  private lazy var runs: Brancher = makeBrancher { [files] text, context in
     guard let question = StableJSON.read(text, as: Question.self) else {
       preconditionFailure("we wrote it")
     }
     files[question.scenario].adoptNodeNames()
-    return files[question.scenario].underTest.answer(question).outcome
+    return files[question.scenario].running { $0 = context }.underTest.answer(question).outcome
   }
   /// Those of the seed that was asked about last.
   private var reruns: Reruns?
@@ -135,17 +135,19 @@ final class SnapshotWorker: @unchecked Sendable {
     guard let simulation = file.experiment.simulation?(seed).pinningNemesis(of: seed) else {
       return nil
     }
-    let brancher: Brancher = makeBrancher { text in
+    let brancher: Brancher = makeBrancher { text, context in
       file.adoptNodeNames()
-      return StableJSON.read(text, as: Rerun.self)?.outcome(of: seed, in: simulation)
+      return StableJSON.read(text, as: Rerun.self)?.outcome(
+        of: seed, in: simulation.within(context))
     }
     let made: Reruns = Reruns(
       scenario: question.scenario, seed: seed, whole: whole, brancher: brancher)
     return agrees(made.outcome(of: Rerun()), with: whole) ? made : nil
   }
 
-  private func makeBrancher(_ run: @escaping (String) -> Outcome?) -> Brancher {
-    Brancher(prepareBranch: Heartbeat.start) { [unowned self] event in
+  private func makeBrancher(_ run: @escaping (String, RunContext) -> Outcome?) -> Brancher {
+    // All files of a worker have the same context.
+    Brancher(in: files[0].runContext, prepareBranch: Heartbeat.start) { [unowned self] event in
       switch event {
       case .fellBack(let reason):
         note(reason)
@@ -156,8 +158,8 @@ final class SnapshotWorker: @unchecked Sendable {
           "snapshot \(depth) restored in \(restore) ms, after \(replay) ms of replay\n")
       case .restored: break
       }
-    } work: { text in
-      let outcome: Outcome? = run(text)
+    } work: { text, context in
+      let outcome: Outcome? = run(text, context)
       return Brancher.Reply(
         outcome.map { StableJSON.line($0) } ?? "", isPromising: outcome?.finding != nil)
     }

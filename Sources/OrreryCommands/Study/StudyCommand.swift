@@ -7,17 +7,14 @@ struct StudyCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
-    try SharedRun.during { Result { () throws(CommandFailure) in try study() } }.get()
-  }
-
-  private func study() throws(CommandFailure) -> ExitCode {
     let script = try context.arguments[.script].map { (path) throws(CommandFailure) in
       (path, String(decoding: try ScenarioFile.read(path), as: UTF8.self))
     }
     let (file, reference) = try context.runOrScenario()
     try file.requireReplay()
     let width = min(context.output.width, 120)
-    guard var session = StudySession(file, seed: reference.seed, width: width) else {
+    let shared: ScenarioFile = file.running { $0.sharePrograms() }
+    guard var session = StudySession(shared, seed: reference.seed, width: width) else {
       throw CommandFailure(
         "\(Program.name) study: \(reference) has no world to look at\n", code: .internalError)
     }

@@ -17,6 +17,7 @@ final class Cluster {
 
   let options: ServerOptions
   let seed: UInt64
+  let context: RunContext
   let log: ClusterLog
   let verdicts: Verdicts
   let heal: Heal
@@ -33,18 +34,19 @@ final class Cluster {
   private var latest: Int64 = 0
   private var head: TapeHead?
 
-  init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64) {
+  init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
+    self.context = context
     self.options = options
     self.seed = seed
     randomness = Randomness(seed: bootSeed)
     heal = Heal(isSteered: options.control.chaosEndsWithTest)
-    log = ClusterLog(recording: ServerRecording.takeRequest(), heal: heal)
+    log = ClusterLog(recording: context.recording, heal: heal)
     verdicts = Verdicts(options, log: log)
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {
       let head: TapeHead = try TapeHead(
-        of: options.plan, users: users, seed: bootSeed, isWatched: log.recording != nil)
+        of: options.plan, users: users, seed: bootSeed, in: context)
       self.head = head
       nodes = ids.map { HostedNode($0, on: TapedHost($0.denseIndex, of: head), under: options) }
       log.recording?.hosts = head.hosts
@@ -84,7 +86,7 @@ final class Cluster {
   /// Describes the run, if somebody has asked how far it has come.
   func offerStatus(at now: Int64, _ describe: (StatusLine) -> String) {
     head?.look {
-      ClusterFeed.offer {
+      context.feed?.offer {
         ClusterFeed.Status(time: now, text: describe(StatusLine(cluster: self, now: now)))
       }
     }

@@ -21,7 +21,7 @@ struct Installer {
     let prepared: SetupResult = SetupResult.cached(
       SetupResult.Recipe(
         plan: plan, node: node.id.denseIndex, user: node.program.user, files: node.program.files,
-        command: command)
+        command: command), instruments: cluster.context.instruments
     ) { step, now in
       for line in step.errors {
         cluster.log.recording?.add(line.text, of: node.id.denseIndex, at: nil)

@@ -8,9 +8,9 @@ public struct Deployment: Sendable {
   /// The rules that are checked after every event.
   public let rules: [Rule]
   /// The external programs behind the machines, if there are any.
-  package let programs: ExternalPrograms?
+  package var programs: ExternalPrograms?
   let makeMachines:
-    @Sendable (_ nodeCount: Int, _ isNarrated: Bool, _ seed: UInt64) -> (
+    @Sendable (_ nodeCount: Int, _ isNarrated: Bool, _ seed: UInt64, ExternalPrograms.Context?) -> (
       any AnyMachines, (any Hosts)?
     )
   /// What the rules are told, and every node without a configuration of its own; nil if each world makes its own.
@@ -23,7 +23,7 @@ public struct Deployment: Sendable {
     of machine: Machine.Type, told configuration: Machine.Configuration
   ) {
     (rules, programs, common) = (Machine.Rules.rules, nil, configuration)
-    makeMachines = { nodeCount, isNarrated, _ in
+    makeMachines = { nodeCount, isNarrated, _, _ in
       (Machines<Machine>(configuration, nodeCount: nodeCount, isNarrated: isNarrated), nil)
     }
   }
@@ -31,22 +31,23 @@ public struct Deployment: Sendable {
   /// Creates the deployment of machines that share an object, such as processes or tasks; each world makes its own.
   package init<Machine: StateMachine>(
     of machine: Machine.Type, running programs: ExternalPrograms?,
-    told configuration: @escaping @Sendable () -> Machine.Configuration
+    told configuration: @escaping @Sendable (ExternalPrograms.Context?) -> Machine.Configuration
   ) {
     (rules, self.programs, common) = (Machine.Rules.rules, programs, nil)
-    makeMachines = { nodeCount, isNarrated, _ in
-      (Machines<Machine>(configuration(), nodeCount: nodeCount, isNarrated: isNarrated), nil)
+    makeMachines = { nodeCount, isNarrated, _, context in
+      (Machines<Machine>(configuration(context), nodeCount: nodeCount, isNarrated: isNarrated), nil)
     }
   }
 
-  /// The same for real servers, whose machines are told the hosts of their world.
+  /// Creates the deployment of real servers, whose machines are told the hosts of their world.
   package init<Machine: StateMachine>(
     of machine: Machine.Type, running programs: ExternalPrograms,
-    on makeHosts: @escaping @Sendable (_ seed: UInt64) -> Machine.Configuration
+    on makeHosts:
+      @escaping @Sendable (_ seed: UInt64, ExternalPrograms.Context?) -> Machine.Configuration
   ) where Machine.Configuration: Hosts {
     (rules, self.programs, common) = (Machine.Rules.rules, programs, nil)
-    makeMachines = { nodeCount, isNarrated, seed in
-      let hosts: Machine.Configuration = makeHosts(seed)
+    makeMachines = { nodeCount, isNarrated, seed, context in
+      let hosts: Machine.Configuration = makeHosts(seed, context)
       return (Machines<Machine>(hosts, nodeCount: nodeCount, isNarrated: isNarrated), hosts)
     }
   }
@@ -78,14 +79,21 @@ public struct Deployment: Sendable {
 
 /// The programs that the servers of a world run.
 package struct ExternalPrograms: Sendable {
+  /// The supervisor's `RunContext`, which the layers in between only hand on.
+  package typealias Context = any Sendable
+
+  /// Makes a run with a call log added to a context, and keeps what the programs do in it if it can.
+  package typealias Transcriber =
+    @Sendable (Context?, _ run: (Context) -> Void) -> ProgramTranscript?
+
+  package var context: Context?
   /// Each program with its arguments.
   package let commands: [[String]]
   /// Where the scenario's own files lie, if the programs are real servers.
   package let folder: String?
   /// The names of the nodes that run one.
   package let nodes: [String]
-  /// Makes a run, and keeps what the programs do in it if it can.
-  package let transcribe: @Sendable (_ run: () -> Void) -> ProgramTranscript?
+  package let transcribe: Transcriber
   /// How many consecutive seeds have the same boot, the same clocks and the same variant.
   package var runsPerBoot: UInt64 = 1
   private let obstacle: @Sendable () -> String?
@@ -93,7 +101,7 @@ package struct ExternalPrograms: Sendable {
   /// Describes programs; the reason is evaluated only when it is asked for.
   package init(
     commands: [[String]], nodes: [String], folder: String? = nil,
-    transcribe: @escaping @Sendable (_ run: () -> Void) -> ProgramTranscript?,
+    transcribe: @escaping Transcriber,
     realTimeReason: @autoclosure @escaping @Sendable () -> String?
   ) {
     (self.commands, self.folder, obstacle) = (commands, folder, realTimeReason)

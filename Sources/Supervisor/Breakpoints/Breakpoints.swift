@@ -17,13 +17,15 @@ struct Breakpoints {
   private let failpoints: Failpoints
   private let preempts: Bool
 
+  private var coverage: CoverageLog? { kernel.instruments.coverage }
+
   /// Nil if nothing needs any.
   init?(of kernel: SimulatedKernel, for launch: Launch) {
     guard let host = kernel.host, !launch.isSetup, kernel.table.hasFilter else { return nil }
     let isDriver: Bool = launch.server?.1 == true
     (self.kernel, failpoints) = (kernel, host.failpoints)
     preempts = host.plan.breakpoints.preempts && !isDriver
-    guard preempts || !failpoints.isEmpty || CoverageLog.isOn && !isDriver else { return nil }
+    guard preempts || !failpoints.isEmpty || coverage != nil && !isDriver else { return nil }
   }
 
   /// Takes in the program that a thread has just executed, and its loader, which for musl is the C library.
@@ -47,7 +49,8 @@ struct Breakpoints {
     guard let table = FunctionTable.of(file, isProgram: isProgram) else { return }
     var code = LoadedCode(table: table, addresses: addresses, shift: addresses.lowerBound - offset)
     code.plant(
-      at: (failpoints.offsets(in: table) + CoverageLog.unreached(in: table)).sorted(), in: thread)
+      at: (failpoints.offsets(in: table) + (coverage?.unreached(in: table) ?? [])).sorted(),
+      in: thread)
     if preempts { draw(in: &code, of: thread) }
     thread.process.code.append(code)
     thread.process.nextDraw = kernel.clock.now + Self.epoch
@@ -89,7 +92,7 @@ struct Breakpoints {
     thread.transferRegisters(.setRegisters)
     // The pending interruption comes first, and then this hit again.
     guard !thread.awaitsInterruption else { return .goesOn }
-    CoverageLog.reach(function, of: code.table)
+    coverage?.reach(function, of: code.table)
     let (hits, stays) = failpoints.enter(function, of: code.table)
     kernel.streams.step.failpoints += hits
     // A loop around a marked function must let time pass.

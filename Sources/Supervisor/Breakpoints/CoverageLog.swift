@@ -1,38 +1,34 @@
-#if os(Linux) && arch(x86_64)
 import OrreryPlatform
-import Synchronization
 
 /// A worker's side of `FunctionCoverage`; it watches only for the functions that none of its runs has reached.
-enum CoverageLog {
-  private static let path: String? = UserEnvironment.value(of: FunctionCoverage.variable).flatMap {
-    // The campaign's own process makes runs too, with faults left out.
-    FunctionCoverage.isCollector.load(ordering: .relaxed) ? nil : "\($0)/\(getpid())"
+package final class CoverageLog {
+  private let path: String
+  private var missing: [ObjectIdentifier: Set<Int>] = [:]
+
+  /// Nil unless the campaign that has started this worker collects coverage.
+  package init?() {
+    guard let folder = UserEnvironment.value(of: FunctionCoverage.variable) else { return nil }
+    path = "\(folder)/\(getpid())"
   }
-  private static let missing: Mutex<[ObjectIdentifier: Set<Int>]> = Mutex([:])
 
-  static var isOn: Bool { path != nil }
-
+  #if os(Linux) && arch(x86_64)
   /// Their offsets, in no order.
-  static func unreached(in table: FunctionTable) -> [Int] {
-    guard isOn, !table.own.isEmpty else { return [] }
-    return missing.withLock { missing in
-      if let known = missing[ObjectIdentifier(table)] { return Array(known) }
-      append(table.own, of: table, as: FunctionCoverage.known)
-      missing[ObjectIdentifier(table)] = Set(table.own.map(\.offset))
-      return table.own.map(\.offset)
-    }
+  func unreached(in table: FunctionTable) -> [Int] {
+    guard !table.own.isEmpty else { return [] }
+    if let known = missing[ObjectIdentifier(table)] { return Array(known) }
+    append(table.own, of: table, as: FunctionCoverage.known)
+    missing[ObjectIdentifier(table)] = Set(table.own.map(\.offset))
+    return table.own.map(\.offset)
   }
 
-  static func reach(_ function: CodeFunction, of table: FunctionTable) {
-    guard missing.withLock({ $0[ObjectIdentifier(table)]?.remove(function.offset) }) != nil else {
-      return
-    }
+  func reach(_ function: CodeFunction, of table: FunctionTable) {
+    guard missing[ObjectIdentifier(table)]?.remove(function.offset) != nil else { return }
     append([function], of: table, as: FunctionCoverage.reached)
   }
 
   /// At once, since a worker may be killed at any time.
-  private static func append(_ functions: [CodeFunction], of table: FunctionTable, as kind: UInt8) {
-    guard let path, let file = Descriptor.open(path, flags: O_WRONLY | O_CREAT | O_APPEND) else {
+  private func append(_ functions: [CodeFunction], of table: FunctionTable, as kind: UInt8) {
+    guard let file = Descriptor.open(path, flags: O_WRONLY | O_CREAT | O_APPEND) else {
       return
     }
     let lines: [[UInt8]] = functions.map {
@@ -42,5 +38,5 @@ enum CoverageLog {
     }
     file.put(Array(lines.joined()), at: 0)
   }
+  #endif
 }
-#endif

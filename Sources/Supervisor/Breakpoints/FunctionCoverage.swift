@@ -1,5 +1,4 @@
 import OrreryPlatform
-import Synchronization
 
 /// Collects the functions that the runs of workers reach, through a scratch folder.
 package final class FunctionCoverage {
@@ -16,14 +15,12 @@ package final class FunctionCoverage {
   static let variable: String = "ORRERY_COVERAGE_FOLDER"
   /// A line is one of these bytes, and then the fields of a function with tabs between them.
   static let (known, reached): (UInt8, UInt8) = (UInt8(ascii: "-"), UInt8(ascii: "+"))
-  static let isCollector: Atomic<Bool> = Atomic(false)
 
   private let folders: WorkingDirectories
   private var groups: [(name: String, folder: String)] = []
 
   package init() throws(ProgramFailure) {
     folders = try WorkingDirectories()
-    Self.isCollector.store(true, ordering: .relaxed)
   }
 
   /// Lets the workers that start from now on report under a name.

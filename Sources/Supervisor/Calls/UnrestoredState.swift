@@ -32,7 +32,7 @@ struct UnrestoredState: Sendable {
       "a process has \(name) (\(CallTable.row(of: call.thread.registers.call).name))"
     guard outlivesProcess else { return call.process.traits.snapshotObstacle = reason }
     call.kernel.snapshotObstacle = reason
-    if call.kernel.isRestored { Branch.giveUp(because: reason) }
+    if call.kernel.isRestored { call.kernel.host?.branch?.giveUp(because: reason) }
   }
 }
 #endif

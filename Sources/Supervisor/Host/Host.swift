@@ -36,6 +36,9 @@ final class Host: ServerHost {
   private var hasMetDiskFault: Bool = false
   let place: Int
   let plan: HostPlan
+  let instruments: Instruments
+  /// The branch that has restored it from a snapshot, if any.
+  weak var branch: Branch?
   private(set) var program: SupervisedProgram?
   /// When the program has to run without input; zero if it has some.
   private var programWake: Int64?
@@ -45,8 +48,9 @@ final class Host: ServerHost {
 
   init(
     _ place: Int, of plan: HostPlan, user: String, running container: Container?,
-    in sandbox: Sandbox, seed: UInt64
+    in sandbox: Sandbox, seed: UInt64, instruments: Instruments
   ) {
+    self.instruments = instruments
     self.container = container
     credentials = container?.credentials ?? Credentials(of: user == "root" ? 0 : 1_000)
     (self.place, self.plan, name, userName) = (place, plan, plan.names[place], user)
@@ -159,6 +163,7 @@ final class Host: ServerHost {
     var launch = Launch(
       command: words, directory: container?.directory ?? NodePaths.directory, limits: plan.limits)
     (launch.node, launch.isSetup) = (name, command.isSetup)
+    launch.instruments = instruments
     let own: [String] =
       container?.environment(named: hostname) ?? [
         "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",

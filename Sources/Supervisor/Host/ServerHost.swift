@@ -144,7 +144,9 @@ package protocol ServerHost: NetworkFaultTarget {
 
 extension HostPlan {
   /// Makes the nodes, each with a user's name; their files are removed with the last of them.
-  package func makeHosts(users: [String], seed: UInt64) throws(ProgramFailure) -> [any ServerHost] {
+  func makeHosts(users: [String], seed: UInt64, instruments: Instruments) throws(ProgramFailure)
+    -> [any ServerHost]
+  {
     #if os(Linux) && arch(x86_64)
     var containers: [Container?] = names.map { _ in nil }
     for (place, layout) in layouts.enumerated() {
@@ -158,7 +160,9 @@ extension HostPlan {
     }
     let sandbox = try Sandbox(folder: Launch.absolute(folder))
     return names.indices.map {
-      Host($0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed)
+      Host(
+        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,
+        instruments: instruments)
     }
     #else
     throw .notStarted(call: "ptrace", code: ENOSYS)
@@ -195,7 +199,8 @@ extension HostPlan {
     var plan = HostPlan()
     plan.names = ["n1"]
     do throws(ProgramFailure) {
-      let host = try plan.makeHosts(users: ["orrery"], seed: 0)[0] as? Host
+      let host =
+        try plan.makeHosts(users: ["orrery"], seed: 0, instruments: Instruments())[0] as? Host
       let words: [String] = ["/bin/sh", "-c", ":"]
       try host?.launch(
         ServerCommand(written: words, words: words, environment: [], replies: false), seed: 0)

@@ -13,8 +13,6 @@ package final class ServerRecording: @unchecked Sendable {
     package let text: String
   }
 
-  private static let request: Mutex<ServerRecording?> = Mutex(nil)
-
   /// At least so many of the last log lines are kept.
   private static let keptLines: Int = 500_000
 
@@ -45,15 +43,6 @@ package final class ServerRecording: @unchecked Sendable {
     self.details = details
     capture = capturing ? PacketCapture() : nil
   }
-
-  /// Records the first run of real servers that some work makes.
-  package func observing<Result>(_ work: () -> Result) -> Result {
-    Self.request.withLock { $0 = self }
-    defer { _ = Self.takeRequest() }
-    return work()
-  }
-
-  package static func takeRequest() -> ServerRecording? { request.withLock { $0.take() } }
 
   /// Takes in a log line; one of a setup command has no time.
   package func add(_ text: String, of place: Int, at time: Int64?) {

@@ -36,20 +36,24 @@ package final class SetupResult: @unchecked Sendable {
   /// Sees each step of the command, at a time of its clock, if the command has to run.
   package typealias Watcher = (ProgramStep, Int64) -> Void
 
-  package static func cached(_ recipe: Recipe, watcher: Watcher = { _, _ in }) -> SetupResult {
+  package static func cached(_ recipe: Recipe, instruments: Instruments, watcher: Watcher)
+    -> SetupResult
+  {
     all.withLock { all in
       if let known = all.first(where: { $0.recipe == recipe }) { return known }
       // Shrinking makes ever new clusters.
-      all = all.suffix(31) + [SetupResult(recipe, watcher: watcher)]
+      all = all.suffix(31) + [SetupResult(recipe, instruments: instruments, watcher: watcher)]
       return all[all.count - 1]
     }
   }
 
-  private init(_ recipe: Recipe, watcher: Watcher) {
+  private init(_ recipe: Recipe, instruments: Instruments, watcher: Watcher) {
     self.recipe = recipe
     do throws(ProgramFailure) {
       let users: [String] = recipe.plan.names.indices.map { $0 == recipe.node ? recipe.user : "" }
-      let host: any ServerHost = try recipe.plan.makeHosts(users: users, seed: 0)[recipe.node]
+      let hosts: [any ServerHost] = try recipe.plan.makeHosts(
+        users: users, seed: 0, instruments: instruments)
+      let host: any ServerHost = hosts[recipe.node]
       self.host = host
       _ = host.install(recipe.plan.copies(of: recipe.files))
       var command: ServerCommand = recipe.command

@@ -23,6 +23,7 @@ final class SimulatedKernel {
   var snapshotObstacle: String?
   /// The node of a real server, which owns the program.
   unowned let host: Host?
+  let instruments: Instruments
   let log: CallLogger?
   private(set) var breakpoints: Breakpoints?
   private(set) lazy var view: FileView = FileView(
@@ -40,7 +41,9 @@ final class SimulatedKernel {
     let outputs: [Inode] =
       streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
     for (stream, inode) in outputs.enumerated() { files.record(of: inode).output = stream }
-    let (hasFilter, listener) = (!HandOver.isPrepared, CallLog.listener(to: launch.node))
+    instruments = launch.instruments
+    let hasFilter: Bool = instruments.handOver == nil
+    let listener: CallLog? = instruments.callLog?.covering(launch.node)
     let filter: [UInt] = CallTable.of(host).filter(showingAnswers: listener != nil)
     let group: pid_t = try streams.connect(
       to: launch, group: 0, filter: hasFilter ? filter : [],

@@ -1,7 +1,5 @@
-import Synchronization
-
-/// Lets some work see the trapped calls and the log lines of the programs that it runs.
-package enum CallLog {
+/// Receives the trapped calls and the log lines of supervised programs.
+package struct CallLog {
   /// A call, a signal, a birth or a death; or a line that the program has logged.
   package struct Line: Sendable {
     package let node: String
@@ -25,27 +23,17 @@ package enum CallLog {
     }
   }
 
-  /// Only the thread of the observed run calls it.
-  struct Listener: @unchecked Sendable {
-    let node: String?
-    let take: (Line) -> Void
+  private let node: String?
+  let take: (Line) -> Void
+
+  /// Hands over the lines of one node, or of all, on the thread of the run.
+  package init(of node: String?, take: @escaping (Line) -> Void) {
+    self.node = node
+    self.take = take
   }
 
-  private static let current: Mutex<Listener?> = Mutex(nil)
-
-  /// Hands over the lines of one node, or of all, for the programs that some work starts.
-  package static func observing<Result>(
-    node: String?, by take: @escaping (Line) -> Void, during work: () -> Result
-  ) -> Result {
-    let listener = Listener(node: node, take: take)
-    current.withLock { $0 = listener }
-    defer { current.withLock { $0 = nil } }
-    return work()
-  }
-
-  static func listener(to node: String) -> Listener? {
-    current.withLock { $0 }.flatMap { $0.node ?? node == node ? $0 : nil }
-  }
+  /// Nil if it is about another node.
+  func covering(_ name: String) -> CallLog? { node ?? name == name ? self : nil }
 
   /// Nanoseconds as seconds, cut to some digits after the point.
   package static func seconds(of time: Int64, digits: Int = 6) -> String {

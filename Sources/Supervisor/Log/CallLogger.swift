@@ -15,14 +15,14 @@ final class CallLogger {
   }
 
   private let launch: Launch
-  private let listener: CallLog.Listener
+  private let listener: CallLog
   private let table: ProcessTable
   private let clock: VirtualClock
   /// By the real ID of their thread; only ever looked up.
   private var entries: [pid_t: Entry] = [:]
   private var lines: [CallLog.Line] = []
 
-  init(of launch: Launch, to listener: CallLog.Listener, table: ProcessTable, clock: VirtualClock) {
+  init(of launch: Launch, to listener: CallLog, table: ProcessTable, clock: VirtualClock) {
     (self.launch, self.listener, self.table, self.clock) = (launch, listener, table, clock)
   }
 

@@ -8,8 +8,6 @@ final class Branch: TapeKeeper {
   private static let mostDepth: Int = 12
   /// It runs for so many times the cost of a snapshot before it takes one.
   private static let spacing: Int = 5
-  /// The one that this process is; only its own thread uses that.
-  nonisolated(unsafe) private static var current: Branch?
 
   var tape: HostTape?
   private let origin: Snapshot
@@ -28,16 +26,14 @@ final class Branch: TapeKeeper {
     tape = origin.tape
   }
 
-  /// Leaves the run to be made from the start, if this process is a branch.
-  static func giveUp(because reason: String) {
-    current?.end(with: .failed(SnapshotObstacle(reason)))
-  }
+  /// Leaves the run to be made from the start.
+  func giveUp(because reason: String) { end(with: .failed(SnapshotObstacle(reason))) }
 
   func run() {
-    Self.current = self
+    for case let host as Host in origin.tape.hosts { host.branch = self }
     Watchdog.restartAfterFork()
     brancher.prepareBranch()
-    let reply: Brancher.Reply = TapeHead.lending(to: self) { brancher.work(request.text) }
+    let reply: Brancher.Reply = brancher.run(request.text, keeper: self)
     for host in origin.tape.hosts where due != nil { host.stop() }
     end(with: .reply(reply, stays: false))
   }

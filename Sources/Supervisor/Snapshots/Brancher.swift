@@ -26,18 +26,31 @@ package final class Brancher {
     case fellBack(reason: String)
   }
 
-  let work: (String) -> Reply
+  private let context: RunContext
+  private let work: (String, RunContext) -> Reply
   let prepareBranch: () -> Void
   let report: (Event) -> Void
   /// Snapshots outlast the pin of their run.
   private var pin: ProcessorPin?
 
-  /// `work` makes one run; in a branch it sees this process as it was when the snapshot was taken.
+  /// `work` makes exactly one world in the context that it is given.
+  ///
+  /// In a branch it sees this process as it was when the snapshot was taken.
   package init(
-    prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
-    work: @escaping (String) -> Reply
+    in context: RunContext, prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
+    work: @escaping (String, RunContext) -> Reply
   ) {
-    (self.prepareBranch, self.report, self.work) = (prepareBranch, report, work)
+    self.context = context
+    self.prepareBranch = prepareBranch
+    self.report = report
+    self.work = work
+  }
+
+  /// Without a keeper the run is made from the start.
+  func run(_ text: String, keeper: (any TapeKeeper)? = nil) -> Reply {
+    var context: RunContext = context
+    context.keeper = keeper
+    return work(text, context)
   }
 
   /// Does work that takes locks, which a fork would find taken for ever.
@@ -93,10 +106,10 @@ package final class Brancher {
     }
     keepBoots(takesSnapshots ? 1 : 0)
     if boots.isEmpty { pin = nil }
-    guard credit > 0 else { return (work(text).text, false) }
+    guard credit > 0 else { return (run(text).text, false) }
     pin = pin ?? ProcessorPin()
     let boot: Boot = Boot()
-    let reply: Reply = TapeHead.lending(to: boot) { work(text) }
+    let reply: Reply = run(text, keeper: boot)
     guard let snapshot = boot.snapshot else {
       if let obstacle = boot.obstacle { report(.fellBack(reason: obstacle.reason)) }
       return (reply.text, false)
@@ -128,7 +141,7 @@ package final class Brancher {
     boots.remove(at: place).discard()
     credit -= 1
     report(.fellBack(reason: obstacle.reason))
-    return (work(text).text, false)
+    return (run(text).text, false)
   }
 
   private func keepBoots(_ count: Int) {
@@ -138,7 +151,7 @@ package final class Brancher {
   package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
     text: String, isBranch: Bool
   ) {
-    (work(text).text, false)
+    (run(text).text, false)
   }
   #endif
 }

@@ -34,15 +34,11 @@ protocol TapeKeeper: AnyObject {
   func offerSnapshot(isOfBoot: Bool) -> Bool
 }
 
-/// Lets the worlds of one seed share their programs, which then run only once, however often a study goes back.
-package final class SharedRun: TapeKeeper {
+/// Keeps one tape for all worlds of a study.
+final class SharedRun: TapeKeeper {
   var tape: HostTape? { didSet { pin = ProcessorPin() } }
   /// The programs outlast the pin of the world that has started them.
   private var pin: ProcessorPin?
-
-  package static func during<Result>(_ work: () -> Result) -> Result {
-    TapeHead.lending(to: SharedRun(), work)
-  }
 
   func noteDivergence(at place: Int) {}
 

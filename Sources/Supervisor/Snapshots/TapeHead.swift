@@ -1,13 +1,5 @@
-import Synchronization
-
 /// The way of one run to its hosts: directly, or along a tape.
 package final class TapeHead {
-  private struct Loan: @unchecked Sendable {
-    let keeper: any TapeKeeper
-  }
-
-  private static let loan: Mutex<Loan?> = Mutex(nil)
-
   /// Those of its tape, which may be ahead of the run.
   package var hosts: [any ServerHost] { tape.hosts }
   private var tape: HostTape
@@ -18,35 +10,29 @@ package final class TapeHead {
   private var isLive: Bool = true
   private var isLooking: Bool = false
 
-  /// Gives the runs of some work to a keeper.
-  static func lending<Result>(to keeper: any TapeKeeper, _ work: () -> Result) -> Result {
-    let lent: Loan = Loan(keeper: keeper)
-    loan.withLock { $0 = lent }
-    defer { loan.withLock { $0 = nil } }
-    return work()
-  }
-
-  /// A run that is watched, as for its logs, needs its programs from the start.
-  package init(of plan: HostPlan, users: [String], seed: UInt64, isWatched: Bool)
+  /// A run that is recorded needs its programs from the start, so it uses no tape.
+  package init(of plan: HostPlan, users: [String], seed: UInt64, in context: RunContext)
     throws(ProgramFailure)
   {
-    keeper =
-      isWatched ? nil : Self.loan.withLock { $0?.keeper is SharedRun ? $0 : $0.take() }?.keeper
+    func makeHosts() throws(ProgramFailure) -> [any ServerHost] {
+      try plan.makeHosts(users: users, seed: seed, instruments: context.instruments)
+    }
+    keeper = context.recording == nil ? context.keeper : nil
     if let known = keeper?.tape {
       (tape, isLive) = (known, false)
     } else {
-      tape = HostTape(of: try plan.makeHosts(users: users, seed: seed))
+      tape = HostTape(of: try makeHosts())
       keeper?.tape = tape
       tape.isComplete = keeper != nil
     }
-    if keeper is SharedRun { spare = (try plan.makeHosts(users: users, seed: seed), []) }
+    if keeper is SharedRun { spare = (try makeHosts(), []) }
     call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
   }
 
-  /// `line` tells the kinds of call apart.
+  /// `line` tells the kinds of call apart. The tape ends before a result that is not replayable.
   func call<Result>(
     on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
-    _ work: @escaping (any ServerHost) -> Result
+    _ work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
   ) -> Result {
     guard !isLooking, !isLive || tape.isComplete || place < tape.calls.count else {
       return work(tape.hosts[host])
@@ -69,10 +55,7 @@ package final class TapeHead {
     }
     isLive = true
     let result: Result = work(tape.hosts[host])
-    // The run answers these through the objects themselves.
-    if Result.self == [ControlCall].self, (result as? [ControlCall])?.isEmpty == false {
-      tape.isComplete = false
-    }
+    if !isReplayable(result) { tape.isComplete = false }
     if tape.isComplete { tape.append(result, for: hash) }
     return result
   }

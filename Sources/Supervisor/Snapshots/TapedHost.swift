@@ -66,6 +66,11 @@ package struct TapedHost {
     }
   }
 
+  /// The run answers a call by changing the object, which no tape can repeat.
+  package func takeControlCalls() -> [ControlCall] {
+    head.call(on: place, given: 0, line: #line, { $0.takeControlCalls() }, isReplayable: \.isEmpty)
+  }
+
   package func stop() { call { $0.stop() } }
   package func endBoot(drawingFrom seed: UInt64?) { call(seed) { $0.endBoot(drawingFrom: seed) } }
   package func feed(_ line: String) { call(line) { $0.feed(line) } }
@@ -76,7 +81,6 @@ package struct TapedHost {
   package func kill(command: Int) { call(command) { $0.kill(command: command) } }
   package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
   package func askForTracebacks() { call { $0.askForTracebacks() } }
-  package func takeControlCalls() -> [ControlCall] { call { $0.takeControlCalls() } }
   package func begin(_ fault: ConnectionFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: ConnectionFault) { call(fault) { $0.end(fault) } }
   package func begin(_ fault: NameFault) { call(fault) { $0.begin(fault) } }

@@ -1,10 +1,9 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
-import Synchronization
 
 extension HandOver {
   /// Leaves a program to a debugger.
-  static func release(_ kernel: SimulatedKernel) {
+  func release(_ kernel: SimulatedKernel) {
     let (table, clock) = (kernel.table, kernel.clock)
     let living: [TracedProcess] = table.processes.filter { !$0.hasEnded }
     let size = { (process: TracedProcess) in table.threads.count { $0.process === process } }
@@ -26,12 +25,12 @@ extension HandOver {
       usleep(1_000)
     }
     for thread in table.threads { thread.trace(.detach) }
-    let released = Released(process: node.identifier, outputs: kernel.streams.outputs)
-    stage.withLock { $0 = .done(released) }
+    released = Released(process: node.identifier, outputs: kernel.streams.outputs)
+    isDue = false
   }
 
   /// Switches the trap of `rdtsc` off in place of a held call, and sets the thread before that call again.
-  private static func rewind(_ thread: TracedThread, with reaper: Reaper) {
+  private func rewind(_ thread: TracedThread, with reaper: Reaper) {
     guard let call = thread.call else { return }
     let original: Registers = thread.registers
     thread.apply(TimeStampTrap.removal)

@@ -30,6 +30,9 @@ struct MemoryAccount {
     limit = limits.memory << 20
   }
 
+  /// After a snapshot the count is only an upper bound.
+  var isEstimate: Bool { frozen > 0 }
+
   mutating func addFile(_ number: Int32, of process: TracedProcess) {
     if let copy = try? process.copy(of: number) {
       files.append((process, number, copy.status.inode))
@@ -59,7 +62,6 @@ struct MemoryAccount {
     let exact: Int = processes.filter { !$0.hasEnded }
       .reduce(held) { $0 + Self.share(of: $1.identifier, without: counted) }
     last = (now, quick + limit - exact)
-    if exact > limit, frozen > 0 { Branch.giveUp(because: "a node is close to its memory_mib") }
     return exact > limit
   }
 

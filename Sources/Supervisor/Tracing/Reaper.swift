@@ -43,9 +43,9 @@ struct Reaper {
     guard death.thread == process.identifier else { return }
     kernel.log?.noteEnd(of: thread, status: death.status)
     process.end()
-    process.standIn?.end(with: death.status)
+    process.proxy?.end(with: death.status)
     for child in kernel.table.processes where child.parent === process && !child.hasEnded {
-      if let signal = child.standIn?.deathSignal { kill(child.identifier, signal) }
+      if let signal = child.proxy?.deathSignal { kill(child.identifier, signal) }
     }
     release(process)
     if let parent = process.parent {

@@ -9,7 +9,7 @@ final class TracedProcess {
 
   private(set) var identifier: pid_t
   /// Nil unless it and its parent come from a snapshot.
-  var standIn: StandIn?
+  var proxy: ProxyChild?
   /// Whether it comes from a snapshot, so that its real parent is its frozen original.
   private(set) var isRestored: Bool = false
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
@@ -63,11 +63,11 @@ final class TracedProcess {
   }
 
   /// The real ID that its parent waits for.
-  var childIdentifier: pid_t { standIn?.identifier ?? identifier }
+  var childIdentifier: pid_t { proxy?.identifier ?? identifier }
 
   /// Goes on as a fork of itself.
   func move(to fork: pid_t) {
-    (identifier, standIn, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
+    (identifier, proxy, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
     handle = Descriptor(owning: Int32(Kernel.openProcess(Int(fork), 0)))
   }
 

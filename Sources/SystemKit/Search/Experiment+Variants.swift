@@ -12,7 +12,8 @@ extension Experiment {
       guard !variants.isFixed else { return (variants.base, unvaried) }
       do throws(ScenarioError) {
         let scenario = try variants.scenario(for: seed)
-        return (scenario, try variants.system.simulate(scenario, defects: defects))
+        let varied: SimulationExperiment = try variants.system.simulate(scenario, defects: defects)
+        return (scenario, varied.within(unvaried.deployment.programs?.context))
       } catch {
         preconditionFailure("values that \(unvaried.name) varies do not fit together: \(error)")
       }
@@ -33,6 +34,9 @@ extension Experiment {
         return backlog.reconsider(record, recording: recording)
       })
     programs = unvaried.deployment.programs
+    if programs != nil {
+      withContext = { Experiment(of: variants, defects: defects, unvaried: unvaried.within($0)) }
+    }
     simulation = { variant($0).experiment }
     let base = variants.base
     reach = unvaried.reach(dataRoles: variants.system.dataRoles(in: base.cluster))

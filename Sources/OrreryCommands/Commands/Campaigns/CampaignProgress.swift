@@ -38,7 +38,7 @@ struct CampaignProgress {
   mutating func show(_ result: CampaignResult) {
     guard !context.options.isQuiet else { return }
     let now = Date()
-    cluster = ClusterFeed.take()?.text ?? cluster
+    cluster = RunProgress.feed.take()?.text ?? cluster
     if result.runs != lastRun.count { (lastRun, cluster) = ((result.runs, now), nil) }
     let isFirst: Bool = cluster != nil && lastPlainLine == began
     let interval: TimeInterval = isFirst ? Self.plainIntervalOfFirstRun : Self.plainInterval

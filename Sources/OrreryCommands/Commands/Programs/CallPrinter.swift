@@ -24,19 +24,20 @@ final class CallPrinter {
     self.node = node
   }
 
-  /// Makes a run; `recording` is that of the same run if it is one of real servers.
-  func observing(_ recording: ServerRecording?, run: () -> RunRecord) -> RunRecord {
-    let record: RunRecord = CallLog.observing(
-      node: node,
-      by: { [self] line in
-        // A log line is in the call that wrote it.
-        if line.thread != nil { waiting.append(line) }
-        guard waiting.count >= 100, let origin = recording.map(\.lead) ?? 0 else { return }
-        flush(since: origin)
-      }, during: run)
+  /// `recording` is that of the same run if it is one of real servers.
+  func log(beside recording: ServerRecording?) -> CallLog {
+    CallLog(of: node) { [self, weak recording] line in
+      // A log line is in the call that wrote it.
+      if line.thread != nil { waiting.append(line) }
+      guard waiting.count >= 100, let origin = recording.map(\.lead) ?? 0 else { return }
+      flush(since: origin)
+    }
+  }
+
+  /// Prints the rest, once the run is over.
+  func end(after recording: ServerRecording?) {
     flush(since: recording?.lead ?? 0)
     StandardOutput.write("\n")
-    return record
   }
 
   private func flush(since origin: Int64) {

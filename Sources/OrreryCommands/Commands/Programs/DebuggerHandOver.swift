@@ -12,19 +12,20 @@ struct DebuggerHandOver {
   func run(before event: UInt64) throws(CommandFailure) -> ExitCode {
     let (file, run) = try context.run()
     try file.requireReplay()
-    guard file.runsPrograms, let simulation = file.experiment.simulation?(run.seed)
-    else {
+    let handOver: HandOver = HandOver()
+    let experiment: Experiment = file.running { $0.instruments.handOver = handOver }.experiment
+    guard file.runsPrograms, let simulation = experiment.simulation?(run.seed) else {
       throw failure("it is for external programs; \(Program.name) study steps through other runs")
     }
-    HandOver.prepare()
     var world: Simulator = simulation.world(seed: run.seed, recording: .none)
     try? world.run(before: EventID(event))
     guard world.eventCount == event - 1 else {
       throw failure("the run ends after \(TextLayout.counted(world.eventCount, noun: "event"))")
     }
     world.record(.events)
-    let released: HandOver.Released? = HandOver.release { _ = try? world.step() }
-    guard let released, let stop = world.recorder.events.last else {
+    handOver.isDue = true
+    _ = try? world.step()
+    guard let released = handOver.released, let stop = world.recorder.events.last else {
       throw failure("no program runs in event \(event); replay --log shows those that reach a node")
     }
     Interrupt.install()

@@ -26,7 +26,7 @@ enum InterruptedRun {
   /// Also for the thread of the run: a signal may have broken its calls, so what it has found is void.
   static func endIfRequested() {
     guard let code = Interrupt.exitCode, let save = saving.withLock({ $0 }) else { return }
-    ClusterFeed.holdingRuns {
+    RunProgress.feed.holdingRuns {
       RunProgress.end()
       save()
       ChildProcess.killRemaining()

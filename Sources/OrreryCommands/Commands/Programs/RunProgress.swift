@@ -17,6 +17,9 @@ enum RunProgress {
     var due: TimeInterval = firstPlainLine
   }
 
+  /// Where all runs of this process report, since it has one stderr.
+  static let feed: ClusterFeed = ClusterFeed()
+
   /// A short run shows nothing.
   private static let firstPaint: TimeInterval = 1
   private static let firstPlainLine: TimeInterval = 5
@@ -27,7 +30,7 @@ enum RunProgress {
     DetachedThread.start(stackSize: 1 << 20) {
       while true {
         usleep(200_000)
-        if showing.withLock({ $0 != nil }) { show(ClusterFeed.take()) }
+        if showing.withLock({ $0 != nil }) { show(feed.take()) }
       }
     }
     return true
@@ -43,7 +46,7 @@ enum RunProgress {
       let prints: Bool = context.arguments.givenOptions.contains(where: ["log", "calls"].contains)
       let repaints: Bool = context.diagnostics.canRepaint && !prints
       let line: ProgressLine? = repaints ? ProgressLine(on: context.diagnostics) : nil
-      _ = ClusterFeed.take()
+      _ = feed.take()
       showing.withLock { $0 = Showing(label: label.isEmpty ? "" : "\(label), ", line: line) }
     }
     defer {

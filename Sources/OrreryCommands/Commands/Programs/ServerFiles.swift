@@ -40,12 +40,17 @@ struct ServerFiles {
   }
 
   /// Makes a run, prints what the options ask for, and notes what it leaves if it is one of real servers.
-  mutating func observing(seed: UInt64, calls: CallPrinter? = nil, run: () -> RunRecord)
+  mutating func run(seed: UInt64, level: RecordingLevel, calls: CallPrinter? = nil)
     throws(CommandFailure) -> RunRecord
   {
     let wantsLog: Bool = context.arguments.has(.log)
     let recording: ServerRecording? = file.runsServers ? followedRecording(of: seed) : nil
     self.recording = recording
+    let observed: ScenarioFile = file.running {
+      $0.recording = recording
+      $0.instruments.callLog = calls?.log(beside: recording)
+    }
+    func run() -> RunRecord { observed.experiment.run(seed: seed, recording: level) }
     var written: Int = 0
     func printed() -> RunRecord {
       // The calls of a node would be mixed with the events.
@@ -56,10 +61,8 @@ struct ServerFiles {
           written += 1
         }, during: run)
     }
-    func recorded() -> RunRecord { recording?.observing(printed) ?? printed() }
-    let record: RunRecord = try RunProgress.during(of: file, in: context) {
-      calls?.observing(recording, run: recorded) ?? recorded()
-    }
+    let record: RunRecord = try RunProgress.during(of: file, in: context) { printed() }
+    calls?.end(after: recording)
     if wantsLog { EventLog(context).write(record, after: written) }
     return record
   }

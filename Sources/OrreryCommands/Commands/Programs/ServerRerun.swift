@@ -17,7 +17,8 @@ struct ServerRerun: Sendable {
     file.adoptNodeNames()
     capture = RunCapture()
     let recording: ServerRecording = ServerRecording(capturing: false, details: capture)
-    (self.recording, record) = (recording, recording.observing { file.runForStory(seed: seed) })
+    self.recording = recording
+    record = file.running { $0.recording = recording }.runForStory(seed: seed)
   }
 
   /// The same with progress, and within the limits of the command.

@@ -17,7 +17,7 @@ struct ConsoleCalls: CallHandler {
   func serve(_ number: Int, buffer: Pointer<UInt8>, length: Int) -> Treatment {
     guard let request = Request(rawValue: number), length >= 0 else { return .failure(EINVAL) }
     let count: Int = min(length, 1 << 16)
-    switch (request, TestConsole.current) {
+    switch (request, kernel.instruments.console) {
     case (.query, let console): return .answer(console == nil ? 0 : console == .failures ? 2 : 1)
     case (.stopClock, _), (.startClock, _):
       clock.isStopped = request == .stopClock

@@ -97,7 +97,7 @@ struct UserCalls: ServerCallHandler {
   func control(_ option: Int32, value: Int) -> Treatment {
     // `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_SET_CHILD_SUBREAPER` act on the real parents.
     if process.isRestored, [1, 2, 36].contains(option) {
-      Branch.giveUp(because: "a process calls prctl about its parent or children")
+      kernel.host?.branch?.giveUp(because: "a process calls prctl about its parent or children")
     }
     guard option == Self.keepCapabilities || option == Self.setSecureBits else { return .execute }
     // `SECBIT_KEEP_CAPS` or `SECBIT_NO_SETUID_FIXUP`.

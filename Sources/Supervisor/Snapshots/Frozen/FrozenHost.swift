@@ -83,7 +83,7 @@ final class FrozenHost {
       guard let parent = processes.first(where: { $0.process === child.process.parent }) else {
         continue
       }
-      try child.makeStandIn(below: parent)
+      try child.makeProxyChild(below: parent)
     }
     // This closes files, which would release the locks that come next.
     for process in processes { try process.restoreMemory() }

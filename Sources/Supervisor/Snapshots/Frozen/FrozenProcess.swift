@@ -52,7 +52,7 @@ final class FrozenProcess {
     try inject(.control, Self.getSubreaper, inject.scratch + 4)
     let settings: [Int32] = try inject.results(2)
     try SnapshotObstacle.unless(settings[1] == 0, "a process is a subreaper")
-    deathSignal = process.standIn?.deathSignal ?? settings[0]
+    deathSignal = process.proxy?.deathSignal ?? settings[0]
     try memory.freeze(by: inject, within: &budget)
     sharedObjects = try surveySharedObjects()
   }
@@ -110,8 +110,8 @@ final class FrozenProcess {
   }
 
   /// Call while the fork of the parent has no descriptors.
-  func makeStandIn(below parent: FrozenProcess) throws(SnapshotObstacle) {
-    process.standIn = StandIn(
+  func makeProxyChild(below parent: FrozenProcess) throws(SnapshotObstacle) {
+    process.proxy = ProxyChild(
       try parent.inject.clone(flags: Int(process.exitSignal)), deathSignal: deathSignal)
   }
 

@@ -1,10 +1,12 @@
 #if os(Linux) && arch(x86_64)
 import OrreryPlatform
 
-/// A real child of a restored process, in place of a restored child, whose real parent is its frozen original.
+/// Represents a restored child to its restored parent.
 ///
-/// It never runs, and ends exactly as that child does. So `wait4`, `waitid`, SIGCHLD and zombies stay the kernel's.
-struct StandIn {
+/// A restored process is a fork of its frozen original, so its parent cannot wait for it. The proxy is a real child of
+/// that parent, which never runs and ends exactly as the restored child does.
+/// So `wait4`, `waitid`, SIGCHLD and zombies stay the kernel's.
+struct ProxyChild {
   private let inject: Injector
   /// What `PR_SET_PDEATHSIG` has asked for, or zero.
   let deathSignal: Int32
