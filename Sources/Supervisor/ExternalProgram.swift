@@ -1,4 +1,4 @@
-package import Determinism
+import Determinism
 import OrreryPlatform
 
 /// A running program that reads lines on stdin and writes lines on stdout and stderr.
@@ -29,7 +29,8 @@ package struct ProgramStep: Sendable {
   /// A last one without is not finished; it comes again when it has grown.
   package var assertions: [String] = []
   /// Of every byte that it and its commands wrote, unfinished lines included, and of how they ended.
-  package var digest: Digest = Digest()
+  package var checksum: UInt64 { digest.value }
+  var digest: Digest = Digest()
   /// When the program has to run again even without input; nil if only input can wake it.
   package var wake: Int64?
   /// Why the program is gone, if it is.

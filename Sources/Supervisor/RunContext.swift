@@ -15,7 +15,9 @@ package struct RunContext: @unchecked Sendable {
   package mutating func sharePrograms() { keeper = SharedRun() }
 }
 
-/// The part of a `RunContext` that reaches each supervised program. Hosts keep it, so it must not keep them.
+/// The part of a `RunContext` that reaches each supervised program.
+///
+/// Hosts keep it, so it must not keep them.
 package struct Instruments: @unchecked Sendable {
   package var callLog: CallLog?
   package var console: TestConsole?

@@ -84,7 +84,7 @@ final class Cluster {
   }
 
   /// Describes the run, if somebody has asked how far it has come.
-  func offerStatus(at now: Int64, _ describe: (StatusLine) -> String) {
+  func offerStatus(at now: Int64, describe: (StatusLine) -> String) {
     head?.look {
       context.feed?.offer {
         ClusterFeed.Status(time: now, text: describe(StatusLine(cluster: self, now: now)))

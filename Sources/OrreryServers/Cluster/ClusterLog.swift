@@ -28,7 +28,7 @@ final class ClusterLog {
     for line in lines { recording?.add(line, of: node.id.denseIndex, at: now) }
     for segment in step.segments { recording?.add(segment, at: now) }
     if node.client?.isAskedForTraceback != true {
-      add(output: step.program.digest, of: node, at: now)
+      add(output: step.program.checksum, of: node, at: now)
       for line in lines { add(line, of: node, at: now) }
     }
     for hit in step.program.failpoints { add(mark: hit.mark, of: node, kind: hit.kind) }
@@ -47,10 +47,10 @@ final class ClusterLog {
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
   }
 
-  func add(output: Digest, of node: HostedNode, at now: Int64) {
-    guard output != Digest() else { return }
+  func add(output checksum: UInt64, of node: HostedNode, at now: Int64) {
+    guard checksum != Digest().value else { return }
     digest.absorb(UInt64(node.id.index), UInt64(now))
-    digest.absorb(output.value)
+    digest.absorb(checksum)
   }
 
   /// Takes in a mark that an assertion or a failpoint has reached.

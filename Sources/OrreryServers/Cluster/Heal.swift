@@ -1,4 +1,4 @@
-/// What a run knows about the end of its faults. A test that steers may heal early, and then inject more.
+/// What a run knows about the end of its faults; a test that steers may heal early, and then inject more.
 final class Heal {
   /// Whether the faults have healed at least once; the scenario's own never come back.
   var hasHappened: Bool = false

@@ -3,7 +3,7 @@ import ProtocolKit
 import Simulation
 import Supervisor
 
-/// Runs one step of a node, and hands what it did to the parts that care. Times are those of the programs' clocks.
+/// Runs one step of a node, and hands what it did to the parts that care; times are those of the programs' clocks.
 struct NodeRunner {
   /// What is left of a step for the boot or the world to carry out.
   struct Activity {

@@ -1,4 +1,4 @@
-package import Determinism
+import Determinism
 import Synchronization
 
 /// The result of a setup command, which this process keeps for all of its runs.
@@ -25,7 +25,8 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var host: (any ServerHost)?
   package private(set) var lastLines: [String] = []
   /// Of the command's output and its end.
-  package private(set) var digest: Digest = Digest()
+  package var checksum: UInt64 { digest.value }
+  private var digest: Digest = Digest()
   package private(set) var refusedCalls: [String] = []
   /// The lines of its assertions; the last may lack its line break.
   package private(set) var assertions: [String] = []

@@ -29,10 +29,10 @@ package final class TapeHead {
     call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
   }
 
-  /// `line` tells the kinds of call apart. The tape ends before a result that is not replayable.
+  /// `line` tells the kinds of call apart; the tape ends before a result that is not replayable.
   func call<Result>(
     on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
-    _ work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
+    work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
   ) -> Result {
     guard !isLooking, !isLive || tape.isComplete || place < tape.calls.count else {
       return work(tape.hosts[host])

@@ -11,7 +11,7 @@ package struct TapedHost {
     _ input: @autoclosure () -> some Hashable = 0, line: Int = #line,
     _ work: @escaping (any ServerHost) -> Result
   ) -> Result {
-    head.call(on: place, given: input(), line: line, work)
+    head.call(on: place, given: input(), line: line, work: work)
   }
 
   package var name: String { head.hosts[place].name }
@@ -68,7 +68,8 @@ package struct TapedHost {
 
   /// The run answers a call by changing the object, which no tape can repeat.
   package func takeControlCalls() -> [ControlCall] {
-    head.call(on: place, given: 0, line: #line, { $0.takeControlCalls() }, isReplayable: \.isEmpty)
+    head.call(
+      on: place, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty)
   }
 
   package func stop() { call { $0.stop() } }

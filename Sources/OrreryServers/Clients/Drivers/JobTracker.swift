@@ -4,7 +4,9 @@ import OrreryDrivers
 import ProtocolKit
 import Simulation
 
-/// The workload `jobs`: it records the workers' reports, and waits for the last jobs. The history is the judge.
+/// The workload `jobs`: it records the workers' reports, and waits for the last jobs.
+///
+/// It only decides when the run ends; a checker judges the history.
 final class JobTracker {
   /// Far beyond those of the clients.
   private static let firstWorkerProcess: Int64 = 1_000_000_000
