@@ -88,7 +88,16 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("OrreryPlatform", []),
   ("Terminal", ["OrreryPlatform"]),
   ("OrreryCapture", []),
-  ("Supervisor", ["CSupervisor", "OrreryCapture", "OrreryPlatform", "Determinism"]),
+  ("OrreryLinux", ["CSupervisor", "OrreryPlatform"]),
+  ("OrreryTCP", ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"]),
+  ("OrreryImages", ["OrreryLinux", "CSupervisor", "OrreryPlatform"]),
+  (
+    "Supervisor",
+    [
+      "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture", "OrreryPlatform",
+      "Determinism",
+    ]
+  ),
   (
     "SystemKit",
     [
@@ -113,8 +122,8 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   (
     "OrreryServers",
     [
-      "OrreryDrivers", "OrreryCapture", "Supervisor", "SystemKit", "Exploration", "Scenarios",
-      "Text",
+      "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
+      "SystemKit", "Exploration", "Scenarios", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
@@ -147,7 +156,8 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
-      "OrreryExamples", "OrreryCapture", "OrreryServers",
+      "OrreryExamples", "OrreryCapture", "OrreryServers", "OrreryImages", "OrreryTCP",
+      "OrreryLinux",
     ]
   ),
   (
@@ -191,7 +201,9 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
 let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting", "OrreryHosts"]
 
 /// What has no public declaration, and comes with the modules that use it.
-let unlisted: Set<String> = ["OrreryCapture", "OrreryDrivers", "OrreryServers"]
+let unlisted: Set<String> = [
+  "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryImages", "OrreryTCP", "OrreryLinux",
+]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
 /// protocols it builds on; the catalog sees all.
@@ -290,7 +302,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     [
       "Maelstrom", "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration",
       "Scenarios", "Simulation", "Text", "OrreryPlatform", "ProtocolKit", "Histories",
-      "Determinism", "OrreryCapture",
+      "Determinism", "OrreryCapture", "OrreryTCP", "OrreryLinux",
     ]
   ),
   ("TextTests", ["Text", "Determinism"]),
@@ -323,7 +335,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
       "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench",
     ]
   ),
-  ("ProgramTests", ["orrery", "Supervisor", "OrreryWorkbench"]),
+  ("ProgramTests", ["orrery", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),
   ("OrreryPlatformTests", ["OrreryPlatform"]),
   ("OrreryTestingTests", ["OrreryTesting"]),
   ("OrreryExhaustionTests", ["OrreryExhaustion", "OrreryModels", "OrreryTesting", "ProtocolKit"]),

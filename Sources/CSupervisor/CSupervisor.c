@@ -52,6 +52,7 @@ int orrery_niceness(void) { return getpriority(PRIO_PROCESS, 0); }
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 const int orrery_can_supervise = 1;
 
@@ -92,7 +93,7 @@ static const char *make_namespaces(const struct orrery_sandbox *sandbox) {
   if (sethostname(sandbox->host_name, strlen(sandbox->host_name))) return "sethostname";
   for (int place = 0; place < sandbox->mount_count; place++)
     if (orrery_attach(sandbox->mounts + place)) return "mount";
-  if (chdir(sandbox->root) || syscall(/* pivot_root */ 155, ".", ".") || umount2(".", MNT_DETACH)) return "pivot_root";
+  if (chdir(sandbox->root) || syscall(SYS_pivot_root, ".", ".") || umount2(".", MNT_DETACH)) return "pivot_root";
   return 0;
 }
 
@@ -127,7 +128,7 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
     const char *step = plan->sandbox ? confine(plan->sandbox) : 0;
     if (!step) step = prepare(plan);
     if (!step && plan->filter) step = submit(plan->filter, plan->filter_length, parent);
-    if (!step) syscall(/* execveat */ 322, AT_FDCWD, plan->path, plan->words, plan->environment, 0, ORRERY_FIRST_EXEC);
+    if (!step) syscall(SYS_execveat, AT_FDCWD, plan->path, plan->words, plan->environment, 0, ORRERY_FIRST_EXEC);
     if (!step) step = "execve";
     *failure = (struct failure){step, errno};
     _exit(127);

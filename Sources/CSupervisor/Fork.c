@@ -4,6 +4,9 @@
 #include <pthread.h>
 #include <signal.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/prctl.h>
+#endif
 
 static pthread_mutex_t gate = PTHREAD_MUTEX_INITIALIZER;
 
@@ -16,6 +19,9 @@ int orrery_fork(void) {
   pid_t parent = getpid(), child = fork();
   orrery_release_forks();
   if (child != 0) return child;
-  if (orrery_syscall(/* prctl */ 157, /* PR_SET_PDEATHSIG */ 1, SIGKILL, 0, 0, 0, 0) || getppid() != parent) _exit(1);
+#ifdef __linux__
+  if (prctl(PR_SET_PDEATHSIG, SIGKILL)) _exit(1);
+#endif
+  if (getppid() != parent) _exit(1);
   return 0;
 }

@@ -4,7 +4,7 @@
 #include "CSupervisor.h"
 #include <errno.h>
 
-#if defined(__linux__) && defined(__x86_64__) && !defined(ORRERY_WITHOUT_SUPERVISION)
+#ifdef __linux__
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>

@@ -33,12 +33,7 @@ package struct Launch: Sendable {
     (self.command, self.directory, self.limits) = (command, directory, limits)
   }
 
-  /// The absolute path of a program: relative to the current directory if it has a slash, else on `PATH`.
-  package static func path(ofProgram word: String) -> String? {
-    guard !word.contains("/") else { return isFile(word) ? absolute(word) : nil }
-    let folders = getenv("PATH").map { String(cString: $0) }?.split(separator: ":") ?? []
-    return folders.map { "\($0)/\(word)" }.first(where: isProgram).map(absolute)
-  }
+  package static func path(ofProgram word: String) -> String? { MachinePath.path(ofProgram: word) }
 
   /// The words for `execve`.
   private var words: [String] {
@@ -94,19 +89,11 @@ package struct Launch: Sendable {
     throw .notStarted(call: String(cString: step), code: -identifier)
   }
 
-  static func isProgram(_ path: String) -> Bool { isFile(path) && access(path, X_OK) == 0 }
+  static func isProgram(_ path: String) -> Bool { MachinePath.isProgram(path) }
 
-  static func isFile(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-  }
+  static func isFile(_ path: String) -> Bool { MachinePath.isFile(path) }
 
-  /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
-  static func absolute(_ path: String) -> String {
-    guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
-    defer { free(directory) }
-    return "\(String(cString: directory))/\(path.trimmingPrefix("./"))"
-  }
+  static func absolute(_ path: String) -> String { MachinePath.absolute(path) }
 }
 
 extension Launch {

@@ -59,21 +59,7 @@ package final class WorkingDirectories {
     removeAbandoned()
   }
 
-  /// Removes a tree, even where a program has made its directories read-only.
-  static func remove(_ path: String) {
-    let real: [CChar] = FileName.bytes(of: path)
-    var status = stat()
-    // Foundation reaches deeper than a path can be long, but would take an escaped name literally.
-    if real == Array(path.utf8CString), (try? FileManager.default.removeItem(atPath: path)) != nil {
-      return
-    }
-    guard unlink(real) != 0, lstat(real, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else {
-      return
-    }
-    chmod(real, 0o700)
-    for name in FileName.all(in: path) { remove("\(path)/\(name)") }
-    rmdir(real)
-  }
+  static func remove(_ path: String) { FileTree.remove(path) }
 
   private static func removeAbandoned() {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []

@@ -4,6 +4,7 @@ enum Laws {
   static let systemImports: [String: Set<String>] = [
     "OrreryPlatform": ["Darwin", "Foundation", "FoundationEssentials", "Glibc"],
     "Terminal": ["Synchronization"], "Supervisor": ["Synchronization"],
+    "OrreryLinux": ["Synchronization"], "OrreryImages": ["Synchronization"],
     "OrreryCommands": ["Dispatch", "Synchronization"], "OrreryTesting": ["Testing"],
     "OrreryReplay": ["Testing"], "OrreryHosts": ["Distributed", "Testing"],
     "OrreryConcurrency": ["Runtime", "Testing", "XCTest", "_Concurrency"],
@@ -32,7 +33,9 @@ enum Laws {
     code.lines.compactMap { line in
       let words = line.split(separator: " ")
       guard let place = words.firstIndex(of: "import"), place + 1 < words.count,
-        words[..<place].allSatisfy({ $0.hasPrefix("@") || $0 == "public" || $0 == "internal" })
+        words[..<place].allSatisfy({
+          $0.hasPrefix("@") || ["public", "package", "internal"].contains($0)
+        })
       else { return nil }
       let module = String(words[words.count - 1].prefix { $0 != "." })
       return permitted.contains(module) ? nil : "imports \(module)"

@@ -9,6 +9,11 @@ struct TidyTests {
     "OrreryDrivers", "OrreryServers", "OrreryCapture",
   ]
 
+  /// The supervisor, and the modules that it is made of.
+  static let supervision: Set<String> = [
+    "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
+  ]
+
   private let graph = PackageGraph(manifest: Repository.file("Package.swift")?.text ?? "")
 
   private func expectNone(
@@ -40,7 +45,13 @@ struct TidyTests {
       "Traces": ["Simulation", "Determinism"], "OrreryPlatform": [],
       "Terminal": ["OrreryPlatform"],
       "OrreryCapture": [],
-      "Supervisor": ["CSupervisor", "OrreryCapture", "OrreryPlatform", "Determinism"],
+      "OrreryLinux": ["CSupervisor", "OrreryPlatform"],
+      "OrreryTCP": ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"],
+      "OrreryImages": ["OrreryLinux", "CSupervisor", "OrreryPlatform"],
+      "Supervisor": [
+        "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture",
+        "OrreryPlatform", "Determinism",
+      ],
     ]
     for (module, dependencies) in architecture {
       #expect(graph.dependencies[module] == dependencies, "\(module) in Package.swift")
@@ -62,7 +73,7 @@ struct TidyTests {
       // What it uses of the runtime must not be linked into `orrery`.
       if file.path == "Sources/OrreryConcurrency/Scheduling/Platform.swift" { continue }
       if file.path == "Sources/OrreryConcurrency/Reports/XCTestIssues.swift" { continue }
-      let isSupervisor = file.module == "Supervisor"
+      let isSupervisor = Self.supervision.contains(file.module)
       if isSupervisor, file.text.hasPrefix(condition) { continue }
       let text = isSupervisor ? file.text.replacing(condition, with: "") : file.text
       expectNone(Laws.systemTies(in: text), file)
@@ -72,9 +83,9 @@ struct TidyTests {
   /// Across modules nothing is specialised any more that touches what is imported in that way.
   @Test func `no module is imported for the package alone`() {
     // No module specialises their code.
-    let exempt: Set<String> = [
+    let exempt: Set<String> = Self.supervision.union([
       "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers",
-    ]
+    ])
     for file in Repository.sources where !exempt.contains(file.module) {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)
       // It has nothing public, and no generic code touches it.

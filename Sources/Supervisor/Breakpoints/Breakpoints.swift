@@ -81,7 +81,7 @@ struct Breakpoints {
   /// Acts on a SIGTRAP; nil if that is the program's own.
   func hit(by thread: TracedThread, reaper: Reaper) -> Preemptor.Outcome? {
     thread.transferRegisters(.getRegisters)
-    let (process, address) = (thread.process, thread.registers.instruction - 1)
+    let (process, address) = (thread.process, thread.registers.breakpointAddress)
     guard let place = process.code.firstIndex(where: { $0.addresses.contains(address) }),
       case let code = process.code[place], let function = code.function(at: address)
     else {
@@ -104,9 +104,9 @@ struct Breakpoints {
     // A stall must come before the instruction, which may take a lock; but a mark must count an entry once.
     if stays || stall == nil { code.remove(from: function, in: thread) }
     if stays || stall == nil && budget > 1 {
-      let surprise: Reaper.Report? = Stepper.stepping(thread, by: reaper) { _ = $0.step() }
+      let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { _ = $0.step() }
       code.plant(at: function, in: thread)
-      if let surprise { return .reports(surprise) }
+      if let unexpected { return .reports(unexpected) }
     }
     guard let stall else { return hits.isEmpty ? .goesOn : .isPreempted }
     kernel.log?.notePreemption(of: thread, saying: "at \(function.name)")
@@ -132,12 +132,11 @@ struct Breakpoints {
 extension TracedThread {
   /// Makes the next stack check yield to another goroutine, as Go's own monitor thread does.
   ///
-  /// A goroutine's record begins with the bounds of its stack and two guards. It is in `r14` since Go 1.17.
+  /// A goroutine's record begins with the bounds of its stack and two guards.
   /// The second guard is -1 except on the stacks of the scheduler and of signals, where a yield is fatal.
   fileprivate func preemptGoroutine() {
     let stackPreempt: Int = -1_314
-    let local: Int? = read(Pointer(registers.threadPointer &- 8))
-    for case let record? in [local, registers.general[14]] {
+    for case let record? in [read(registers.goroutineSlot), registers.goroutine] {
       guard let words: [Int] = read(4, at: Pointer(record)), words[3] == -1, words[0] < words[2],
         words[2] &- words[0] < 4_096, words[2] < registers.stack, registers.stack < words[1]
       else { continue }

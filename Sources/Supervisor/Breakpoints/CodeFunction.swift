@@ -25,12 +25,6 @@ struct CodeFunction: Hashable {
 
   var isLock: Bool { Self.locks.contains(name) }
 
-  /// False if it begins with a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see.
-  var canBeStepped: Bool {
-    ![LoadedCode.trap, 0xcd].contains(head & 0xff)
-      && ![0x050f, 0x310f, 0x010f].contains(head & 0xffff)
-  }
-
   /// Whether a scenario means it by a name, which may leave out packages and namespaces.
   func answers(to wanted: String) -> Bool {
     guard name.hasSuffix(wanted) else { return false }

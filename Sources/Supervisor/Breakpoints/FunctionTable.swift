@@ -46,7 +46,7 @@ final class FunctionTable: Sendable {
     if !isGo, !file.checksItself { all = Self.symbols(of: file, named: name, isProgram: isProgram) }
     let code: [Range<Int>] = file.code
     functions = all.filter { function in
-      function.canBeStepped && code.contains { $0.contains(function.offset) }
+      BreakpointCode.canStep(over: function.head) && code.contains { $0.contains(function.offset) }
     }
     byOffset = Dictionary(functions.map { ($0.offset, $0) }) { $0.package == nil ? $1 : $0 }
     own = byOffset.values.filter { $0.package != nil }.sorted { $0.offset < $1.offset }
@@ -70,25 +70,10 @@ final class FunctionTable: Sendable {
       + ((isOwn || isProgram) && !isRuntime ? exchanges(in: file) : [])
   }
 
-  /// Each `lock cmpxchg`, with which an inlined or nameless lock is taken.
-  ///
-  /// The same bytes also stand inside other instructions, so their function is decoded up to them.
   private static func exchanges(in file: CodeFile) -> [CodeFunction] {
-    let opcodes: [Int] = file.code.flatMap { code in
-      [0xb0, 0xb1].flatMap { file.occurrences(of: [0x0f, $0], in: code) }
-    }
-    return opcodes.compactMap { opcode in
-      guard
-        let site = [opcode - 1, opcode - 2].first(where: { file.number(UInt8.self, at: $0) == 0xf0 }
-        )
-      else { return nil }
-      // A static program has no index of its functions; decoding finds the boundaries after a few instructions.
-      var next: Int = file.function(around: site) ?? max(0, site - 128)
-      while next < site { next += Instruction(file.bytes[next...])?.length ?? 1 }
-      guard next == site else { return nil }
-      return CodeFunction(
-        name: CodeFunction.exchange, package: nil, offset: site,
-        head: file.number(Int.self, at: site))
+    BreakpointCode.compareAndSwaps(in: file).map {
+      CodeFunction(
+        name: CodeFunction.exchange, package: nil, offset: $0, head: file.number(Int.self, at: $0))
     }
   }
 }

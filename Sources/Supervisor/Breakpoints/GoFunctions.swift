@@ -20,7 +20,7 @@ struct GoFunctions {
 
   /// Empty for any other program.
   static func all(in file: CodeFile) -> [CodeFunction] {
-    for place in file.occurrences(of: [0xff, 0xff, 0xff, 0, 0, 1, 8], in: file.bytes.indices) {
+    for place in file.occurrences(of: BreakpointCode.goHeader, in: file.bytes.indices) {
       guard let table = GoFunctions(at: place - 1, in: file), let base = table.base else {
         continue
       }
@@ -53,7 +53,7 @@ struct GoFunctions {
     return (width == 8 ? [0] : guesses).first { base in
       (0..<100).count { sample in
         let offset: Int = file.offset(of: base &+ word(2 * (sample * count / 100))) ?? -1
-        return [0x3b49, 0x8d4c, 0x4864].contains(file.number(UInt16.self, at: offset))
+        return BreakpointCode.isGoPrologue(at: offset, in: file)
       } >= 50
     }
   }

@@ -3,9 +3,6 @@ import OrreryPlatform
 
 /// The code of a file in one process; a fork copies it together with the breakpoints in its memory.
 struct LoadedCode {
-  /// `int3`.
-  static let trap: Int = 0xcc
-
   let table: FunctionTable
   let addresses: Range<Int>
   /// What is added to an offset to get its address.
@@ -21,11 +18,9 @@ struct LoadedCode {
   func plant(at function: CodeFunction, in thread: TracedThread) {
     let address: Int = shift + function.offset
     guard addresses.contains(address), let found: Int = thread.read(Pointer(address)),
-      stride(from: 0, to: 64, by: 8).allSatisfy({
-        [function.head >> $0 & 0xff, Self.trap].contains(found >> $0 & 0xff)
-      })
+      BreakpointCode.matches(found, original: function.head)
     else { return }
-    thread.overwriteCode(with: UInt8(Self.trap), at: address)
+    thread.overwriteCode(with: BreakpointCode.trap, at: address)
   }
 
   /// Sets many at once, at the ascending offsets of code that has just been mapped.
@@ -35,10 +30,10 @@ struct LoadedCode {
     if let memory = Descriptor.open("/proc/\(thread.identifier)/mem", flags: O_RDWR),
       case var bytes = memory.bytes(at: first, count: last + 1 - first), bytes.count > last - first
     {
-      for site in sites { bytes[site - first] = UInt8(Self.trap) }
+      for site in sites { bytes[site - first] = BreakpointCode.trap }
       if memory.put(bytes, at: first) { return }
     }
-    for site in sites { thread.overwriteCode(with: UInt8(Self.trap), at: site) }
+    for site in sites { thread.overwriteCode(with: BreakpointCode.trap, at: site) }
   }
 
   func remove(from function: CodeFunction, in thread: TracedThread) {

@@ -27,10 +27,6 @@ package enum ServerEnvironment {
     "PYTHONHOME", "PYTHONUSERBASE", "PYTHONHASHSEED", "PYTHONOPTIMIZE", "GODEBUG", "GOGC",
     "GOMEMLIMIT", "GOTRACEBACK", "RUST_BACKTRACE", "RUST_LOG", "LANG", "TZ",
   ]
-  /// Parts of the names that usually hold a secret; Bundler writes a host's dots as `__`.
-  static let secretMarks: [String] = [
-    "TOKEN", "SECRET", "PASS", "KEY", "AUTH", "CRED", "COOKIE", "__",
-  ]
 
   /// The variables that a program inherits: those with some names, or for nil those of the runtimes.
   package static func inherited(named names: [String]?) -> [String] {
@@ -57,7 +53,9 @@ package enum ServerEnvironment {
       let value: String = String(decoding: entry.utf8.dropFirst(name.utf8.count + 1), as: UTF8.self)
       if harmless.contains(name) { return (name, value) }
       let capitals: String.UTF8View = name.uppercased().utf8
-      if secretMarks.contains(where: { capitals.contains($0.utf8) }) { return (name, "(set)") }
+      if UserEnvironment.secretMarks.contains(where: { capitals.contains($0.utf8) }) {
+        return (name, "(set)")
+      }
       return (name, "(checksum \(Digest(of: Array(value.utf8)).description.prefix(4)))")
     }
   }

@@ -16,7 +16,7 @@ final class FileView {
   }
 
   /// `O_PATH`.
-  static let pathOnly: Int32 = 0x20_0000
+  static let pathOnly: Int32 = Linux.pathOnly
 
   /// A path made absolute, from a directory's descriptor or else the working directory.
   func whole(_ path: String, in folder: Int32 = AT_FDCWD, for thread: TracedThread) -> String {
@@ -33,20 +33,7 @@ final class FileView {
 
   /// The result of `openat2` in the node's root, with further `RESOLVE_` flags.
   func openNumber(_ path: String, resolving flags: Int) -> Int {
-    let resolveInRoot: Int = 0x10
-    let how: [Int] = [Int(Self.pathOnly | O_CLOEXEC), 0, resolveInRoot | flags]
-    return FileName.bytes(of: path).withUnsafeBytes { path in
-      how.withUnsafeBytes { how in
-        var result: Int
-        // A rename anywhere on the machine can make the walk over ".." fail.
-        repeat {
-          result = Kernel.openBeneath(
-            Int(root?.number ?? -1), Int(bitPattern: path.baseAddress),
-            Int(bitPattern: how.baseAddress), 24)
-        } while result == -Int(EAGAIN)
-        return result
-      }
-    }
+    root?.openAsRoot(path, resolving: flags) ?? -Int(EBADF)
   }
 
   /// The status of a path whose folders are no links; that of a link itself, if it ends in one.

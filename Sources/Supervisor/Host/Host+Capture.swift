@@ -36,16 +36,4 @@ extension ProgramStep {
     }
   }
 }
-
-extension NetworkStack {
-  /// Nil unless the run is captured, and the ends are on two nodes.
-  func capturedFlow(from client: Endpoint, to server: Endpoint, token: UInt32?) -> CapturedFlow? {
-    guard let capture, let from = client.node, let to = server.node, from != to,
-      max(from, to) < nodeCount
-    else { return nil }
-    return capture.flow(
-      CapturedFlow.Key(client: (from, client.port), server: (to, server.port), token: token))
-  }
-}
-
 #endif

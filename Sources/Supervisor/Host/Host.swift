@@ -60,10 +60,10 @@ final class Host: ServerHost {
     if container != nil { symlink("assertions.jsonl", "\(annex)/out/sdk.jsonl") }
     let own: UInt64 = Randomness(seed: seed).draw(.nodeChoice, UInt64(place)).bits
     (middlebox, nameView) = (
-      Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan)
+      Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan.zone)
     )
     failpoints = Failpoints(of: place, in: plan.breakpoints, seed: own)
-    stack = NetworkStack(node: place, of: plan, seeing: nameView, seed: own)
+    stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
       container?.layout ?? (plan.layouts.isEmpty ? NodeLayout() : plan.layouts[place]),
       in: annex + "/volumes",
@@ -261,7 +261,7 @@ final class Host: ServerHost {
     stop()
     (syncs, hasMetDiskFault) = ([], true)
     nameView.forget()
-    stack = NetworkStack(node: place, of: plan, seeing: nameView, seed: draw.purpose(1).bits)
+    stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
     attachCapture()
     return disk.losePower(by: draw.purpose(2), tears: tears)
   }

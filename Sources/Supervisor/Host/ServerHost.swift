@@ -15,28 +15,9 @@ package enum NodePaths {
 
 /// How the nodes of a run are made.
 package struct HostPlan: Hashable, Sendable {
-  /// A name that resolves to several nodes, as that of a service does in Compose.
-  package struct Service: Hashable, Sendable {
-    package let name: String
-    /// Places in `names`.
-    package let nodes: [Int]
+  package typealias Service = NameZone.Service
 
-    package init(name: String, nodes: [Int]) { (self.name, self.nodes) = (name, nodes) }
-  }
-
-  /// A name that only the name server knows, and that can move from one node to another.
-  package struct Hostname: Hashable, Sendable {
-    /// In lower case.
-    package let name: String
-    /// The place of the node at which it points at first.
-    package let node: Int
-    /// For how many nanoseconds a node keeps an answer.
-    package let timeToLive: Int64
-
-    package init(name: String, node: Int, timeToLive: Int64) {
-      (self.name, self.node, self.timeToLive) = (name, node, timeToLive)
-    }
-  }
+  package typealias Hostname = NameZone.Hostname
 
   /// The host names of all nodes, in order.
   package var names: [String] = []
@@ -180,6 +161,8 @@ extension HostPlan {
     guard word.hasPrefix("../"), Launch.isFile("\(folder)/\(word)") else { return word }
     return MachineLinks.resolved(Launch.absolute("\(folder)/\(word)"))
   }
+
+  var zone: NameZone { NameZone(names: names, services: services, hostnames: hostnames) }
 
   package var hasFolder: Bool { access("\(folder)/.", F_OK) == 0 }
 

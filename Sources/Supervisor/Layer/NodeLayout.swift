@@ -98,11 +98,3 @@ package struct NodeLayout: Hashable, Sendable {
     ownNames.contains { path.isPath(within: "/" + $0) }
   }
 }
-
-extension String {
-  /// Whether it is the path of a folder, or of something below that.
-  func isPath(within folder: String) -> Bool {
-    utf8.starts(with: folder.utf8)
-      && (utf8.dropFirst(folder.utf8.count).first ?? UInt8(ascii: "/")) == UInt8(ascii: "/")
-  }
-}

@@ -105,8 +105,8 @@ struct Preemptor {
 
   private func stepping(_ thread: TracedThread, work: (Stepper) -> Outcome) -> Outcome {
     var outcome: Outcome = .goesOn
-    let surprise: Reaper.Report? = Stepper.stepping(thread, by: reaper) { outcome = work($0) }
-    return surprise.map(Outcome.reports) ?? outcome
+    let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { outcome = work($0) }
+    return unexpected.map(Outcome.reports) ?? outcome
   }
 
   /// The instruction is drawn anew for each slice, since the loop may hold a lock that another thread needs.

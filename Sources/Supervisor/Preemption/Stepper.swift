@@ -4,7 +4,7 @@ import OrreryPlatform
 /// Runs a stopped thread one instruction at a time, in a way that the program cannot notice.
 final class Stepper {
   /// What the thread has reported in place of the end of a step; the tracer has to take it from there.
-  private(set) var surprise: Reaper.Report?
+  private(set) var unexpected: Reaper.Report?
 
   let thread: TracedThread
   private let reaper: Reaper
@@ -15,9 +15,10 @@ final class Stepper {
     (self.thread, self.reaper) = (thread, reaper)
   }
 
-  /// Lends a stepper to some work, and returns its surprise; a thread that returns from a call is left alone.
+  /// Lets `work` single-step a thread; returns the stop or death that came in place of a step's end, if any did.
   ///
-  /// A step raises SIGTRAP, and Linux would remove the handler of a signal that is blocked then.
+  /// `work` is skipped for a thread that is returning from a system call. SIGTRAP is unblocked meanwhile: each step
+  /// raises it, and Linux would reset its handler if it were blocked.
   static func stepping(_ thread: TracedThread, by reaper: Reaper, work: (Stepper) -> Void)
     -> Reaper.Report?
   {
@@ -27,13 +28,13 @@ final class Stepper {
     thread.signalMask = mask & ~(1 << (SIGTRAP - 1))
     work(stepper)
     thread.signalMask = mask
-    return stepper.surprise
+    return stepper.unexpected
   }
 
   /// The instruction that comes next; nil if it may not be stepped over.
   var next: Instruction? {
     let address: Int = thread.registers.instruction
-    guard surprise == nil, let found = decoded[address] ?? thread.instruction(at: address) else {
+    guard unexpected == nil, let found = decoded[address] ?? thread.instruction(at: address) else {
       return nil
     }
     decoded[address] = found
@@ -54,7 +55,7 @@ final class Stepper {
     // The death of a first thread is reported only after those of the others.
     guard let report = reaper.nextReport() else { return false }
     guard report.thread == thread.identifier, report.isStop, report.signal == SIGTRAP else {
-      surprise = report
+      unexpected = report
       return false
     }
     thread.transferRegisters(.getRegisters)
@@ -83,13 +84,12 @@ extension TracedThread {
     }
   }
 
-  /// The x87 and SSE registers, without the addresses of the last x87 instruction.
   var floatingRegisters: [UInt8] {
-    var state = [UInt8](repeating: 0, count: 512)
+    var state = [UInt8](repeating: 0, count: Registers.floatingSet.size)
     state.withUnsafeMutableBytes {
       _ = trace(.getFloatingRegisters, data: Int(bitPattern: $0.baseAddress))
     }
-    return Array(state[32..<416])
+    return Array(state[Registers.floatingSet.values])
   }
 }
 #endif

@@ -7,13 +7,6 @@ struct MachineFiles {
   /// The `st_dev` of the two file systems; the machine's files have 1, and those of the node's disk 2.
   static let devices: (proc: dev_t, sys: dev_t) = (3, 4)
 
-  /// Those of x86-64-v3, with AES; no source of randomness is among them.
-  private static let flags: String = """
-    fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 ht \
-    syscall nx rdtscp lm constant_tsc nonstop_tsc cpuid pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe \
-    popcnt aes xsave avx f16c hypervisor lahf_lm abm bmi1 avx2 bmi2
-    """
-
   let tree: ProcTree
 
   private var clock: VirtualClock { tree.kernel.clock }
@@ -63,14 +56,7 @@ struct MachineFiles {
   }
 
   private func describe(_ processor: Int) -> String {
-    let count: Int = tree.machine.processors
-    return """
-      processor\t: \(processor)\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 60
-      model name\t: virtual\nstepping\t: 1\ncpu MHz\t\t: 1000.000\ncache size\t: 16384 KB
-      physical id\t: 0\nsiblings\t: \(count)\ncore id\t\t: \(processor)\ncpu cores\t: \(count)
-      apicid\t\t: \(processor)\nfpu\t\t: yes\nflags\t\t: \(Self.flags)\nbogomips\t: 2000.00
-      clflush size\t: 64\ncache_alignment\t: 64\naddress sizes\t: 46 bits physical, 48 bits virtual\n\n
-      """
+    Architecture.describe(processor: processor, among: tree.machine.processors)
   }
 
   private var load: String {

@@ -3,7 +3,7 @@
   import OrreryPlatform
   import Testing
 
-  @testable import Supervisor
+  @testable import OrreryLinux
 
   /// The decoder against objdump, on the machine's own libraries.
   struct InstructionTests {

@@ -2,7 +2,7 @@
   import Foundation
   import Testing
 
-  @testable import Supervisor
+  @testable import OrreryLinux
 
   /// The supervisor's structs and constants are those of the C headers; the C compiler is the judge.
   struct LinuxLayoutTests {

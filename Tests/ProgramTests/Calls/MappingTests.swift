@@ -1,7 +1,7 @@
 #if os(Linux) && arch(x86_64)
   import Testing
 
-  @testable import Supervisor
+  @testable import OrreryLinux
 
   /// Lines as Linux writes them in `maps` and `smaps`.
   struct MappingTests {

@@ -5,8 +5,8 @@ import OrreryPlatform
 struct FrozenThread {
   /// `CLONE_VM`, `_FS`, `_FILES`, `_SIGHAND`, `_THREAD`, `_SYSVSEM` and `_CHILD_CLEARTID`.
   private static let cloneFlags: Int = 0x25_0f00
-  /// `PR_SET_NAME`, `PR_GET_TID_ADDRESS` and `NT_X86_XSTATE`.
-  private static let (setName, getExitWord, extendedState): (Int, Int, Int) = (15, 40, 0x202)
+  /// `PR_SET_NAME` and `PR_GET_TID_ADDRESS`.
+  private static let (setName, getExitWord): (Int, Int) = (15, 40)
 
   private let thread: TracedThread
   private let isFirst: Bool
@@ -15,10 +15,13 @@ struct FrozenThread {
   private let name: [UInt8]
   private let niceness: Int
   private let supervisor: pid_t = getpid()
-  private var vectors: [UInt8] = Array(repeating: 0, count: 16 << 10)
+  private var vectors: [UInt8] = Array(repeating: 0, count: Registers.vectorSet.size)
   private var pending: [(signal: SignalInfo, isShared: Bool)] = []
-  /// A `stack_t`, the address that the kernel clears at its exit, and its robust list with that head's size.
-  private var words: [Int] = []
+  private var signalStack: stack_t = stack_t()
+  /// The address that the kernel clears at its exit.
+  private var exitWord: Int = 0
+  /// The head of its list of robust futexes, and the size of that head.
+  private var robustList: (head: Int, size: Int) = (0, 0)
 
   /// Blocks all of its signals.
   init(_ thread: TracedThread) {
@@ -44,22 +47,26 @@ struct FrozenThread {
     let inject: Injector = first.moved(to: thread.identifier)
     try SnapshotObstacle.unless(!vectors.isEmpty, "the vector registers cannot be read")
     try inject(.signalStack, 0, inject.scratch)
-    try inject(.control, Self.getExitWord, inject.scratch + 24)
-    try inject(.getRobustList, 0, inject.scratch + 32, inject.scratch + 40)
-    words = try inject.results(6)
+    signalStack = try inject.results(1)[0]
+    signalStack.ss_flags &= ~Int32(SS_ONSTACK)
+    try inject(.control, Self.getExitWord, inject.scratch)
+    exitWord = try inject.results(1)[0]
+    try inject(.getRobustList, 0, inject.scratch, inject.scratch + 8)
+    let list: [Int] = try inject.results(2)
+    robustList = (head: list[0], size: list[1])
   }
 
   /// Makes it again in a fork of its process.
   func recreate(by first: Injector, named firstName: [UInt8]) throws(SnapshotObstacle) {
     let inject: Injector =
-      isFirst ? first : try first.clone(flags: Self.cloneFlags, clearing: words[3])
+      isFirst ? first : try first.clone(flags: Self.cloneFlags, clearing: exitWord)
     thread.identifier = inject.thread.identifier
     if isFirst {
-      try inject(.setExitWord, words[3])
-    } else if words[2] != 0 {
-      try inject(.signalStack, inject.lend([words[0], words[1] & ~Int(SS_ONSTACK), words[2]]))
+      try inject(.setExitWord, exitWord)
+    } else if signalStack.ss_size != 0 {
+      try inject(.signalStack, inject.lend([signalStack]))
     }
-    if words[4] != 0 { try inject(.setRobustList, words[4], words[5]) }
+    if robustList.head != 0 { try inject(.setRobustList, robustList.head, robustList.size) }
     if name != firstName { try inject(.control, Self.setName, inject.lend(name + [0])) }
     Kernel.setPriority(0, Int(thread.identifier), niceness)
     // A thread may send itself any `siginfo`.
@@ -113,7 +120,7 @@ struct FrozenThread {
       var vector: IOVector = IOVector(
         base: Pointer(Int(bitPattern: buffer.baseAddress)), length: buffer.count)
       let result: Int = withUnsafeMutablePointer(to: &vector) {
-        thread.trace(request, address: extendedState, data: Int(bitPattern: $0))
+        thread.trace(request, address: Registers.vectorSet.number, data: Int(bitPattern: $0))
       }
       return result < 0 ? 0 : vector.length
     }

@@ -1,0 +1,45 @@
+#if os(Linux) && arch(x86_64)
+/// The constants of Linux that Swift's C library lacks, or has with an unwieldy type.
+package enum Linux {
+  /// `_NSIG`.
+  package static let lastSignal: Int32 = 64
+  /// `__WALL`: threads too.
+  package static let allChildren: Int32 = 0x4000_0000
+  /// `P_PID`.
+  package static let oneChild: Int32 = 1
+  /// `TIMER_ABSTIME`, and the same for a timerfd.
+  package static let absoluteTime: Int = 1
+  /// `ITIMER_REAL`.
+  package static let realTimer: Int32 = 0
+
+  /// `O_PATH`.
+  package static let pathOnly: Int32 = 0x20_0000
+  /// `__O_TMPFILE`.
+  package static let temporaryFile: Int32 = 0x40_0000
+  /// `RENAME_NOREPLACE` and `RENAME_EXCHANGE`.
+  package static let (noReplace, exchange): (Int32, Int32) = (1, 2)
+  /// `FALLOC_FL_KEEP_SIZE`.
+  package static let keepSize: Int32 = 1
+  /// `CLOSE_RANGE_CLOEXEC`.
+  package static let onlyMarks: Int = 4
+  /// `UIO_MAXIOV`.
+  package static let mostVectors: Int = 1_024
+
+  /// `SOCK_STREAM`, `SOCK_DGRAM` and `SOCK_TYPE_MASK`.
+  package static let (stream, datagram, socketTypeMask): (Int32, Int32, Int32) = (1, 2, 0xf)
+  /// `IPPROTO_IP`, `IPPROTO_TCP`, `IPPROTO_UDP` and `IPPROTO_IPV6`.
+  package static let (ip, tcp, udp, ipv6): (Int32, Int32, Int32, Int32) = (0, 6, 17, 41)
+  /// `EPOLL_CTL_ADD`, `EPOLL_CTL_DEL` and `EPOLL_CTL_MOD`.
+  package static let (addInterest, removeInterest, changeInterest): (Int32, Int32, Int32) = (
+    1, 2, 3
+  )
+
+  /// The requests of `ioctl` that matter to a real server.
+  package enum Request: Int32 {
+    /// `TIOCOUTQ`, `FIONREAD` and `FIONBIO`.
+    case countUnsent = 0x5411, countUnread = 0x541b, setNonBlocking = 0x5421
+    /// `FICLONE` and `FICLONERANGE`.
+    case clone = 0x4004_9409, cloneRange = 0x4020_940d
+  }
+}
+#endif

@@ -1,0 +1,38 @@
+#if os(Linux) && arch(x86_64)
+/// The requests of `ptrace`.
+package enum TraceRequest: Int {
+  case pokeText = 4
+  case resume = 7
+  case step = 9
+  case getRegisters = 12
+  case setRegisters = 13
+  case getFloatingRegisters = 14
+  case attach = 16
+  case detach = 17
+  case resumeToCall = 24
+  case setOptions = 0x4200
+  case getEventMessage = 0x4201
+  case getSignalInfo = 0x4202
+  case setSignalInfo = 0x4203
+  case getRegisterSet = 0x4204
+  case setRegisterSet = 0x4205
+  case peekSignalInfo = 0x4209
+  case getSignalMask = 0x420a
+  case setSignalMask = 0x420b
+  case getCallInfo = 0x420e
+}
+
+/// Why a tracee stopped, besides for a signal.
+package enum PtraceEvent: Int32 {
+  case fork = 1
+  case vfork = 2
+  case clone = 3
+  case exec = 4
+  case seccomp = 7
+
+  /// The signal of a stop at the beginning or end of a call, under `PTRACE_O_TRACESYSGOOD`.
+  package static let callSignal: Int32 = 0x85
+  /// That option, all events, and `PTRACE_O_EXITKILL`: no tracee outlives its tracer.
+  package static let options: Int = 1 | 1 << 1 | 1 << 2 | 1 << 3 | 1 << 4 | 1 << 7 | 1 << 20
+}
+#endif

@@ -1,0 +1,85 @@
+#if os(Linux) && arch(x86_64)
+package import OrreryPlatform
+
+/// `siginfo_t`, with the fields of signals from processes, timers and children.
+package struct SignalInfo: BitwiseCopyable {
+  /// `SI_USER`, `SI_TIMER` and `SI_TKILL`.
+  package static let (ofKill, ofTimer, ofThreadKill): (Int32, Int32, Int32) = (0, -2, -6)
+
+  package var signal: Int32
+  var error: Int32 = 0
+  package var code: Int32
+  var padding: Int32 = 0
+  /// The process that sent it, the child that it is about, or its timer.
+  package var sender: Int32
+  package var userOrOverrun: Int32 = 0
+  /// What was sent with it; the status of a child is its lower half.
+  var value: Int64
+  package var childUserTime: Int64 = 0
+  package var childSystemTime: Int64 = 0
+  var rest: InlineArray<10, Int64> = InlineArray(repeating: 0)
+
+  package init(signal: Int32 = 0, code: Int32 = 0, sender: Int32 = 0, value: Int64 = 0) {
+    self.signal = signal
+    self.code = code
+    self.sender = sender
+    self.value = value
+  }
+
+  package var isAboutChild: Bool { signal == SIGCHLD && code > 0 }
+}
+
+/// `signalfd_siginfo`.
+package struct SignalRecord: BitwiseCopyable {
+  let signal: Int32
+  let error: Int32
+  let code: Int32
+  private(set) var sender: Int32 = 0
+  private(set) var user: Int32 = 0
+  private(set) var descriptor: Int32 = 0
+  private(set) var timer: Int32 = 0
+  private(set) var band: Int32 = 0
+  private(set) var overrun: Int32 = 0
+  private(set) var trap: Int32 = 0
+  private(set) var status: Int32 = 0
+  private(set) var integer: Int32 = 0
+  private(set) var pointer: Int64 = 0
+  private var rest: InlineArray<9, Int64> = InlineArray(repeating: 0)
+
+  package init(_ info: SignalInfo) {
+    signal = info.signal
+    error = info.error
+    code = info.code
+    if code == SignalInfo.ofTimer {
+      timer = info.sender
+      overrun = info.userOrOverrun
+    } else {
+      sender = info.sender
+      user = info.userOrOverrun
+    }
+    if info.isAboutChild {
+      status = Int32(truncatingIfNeeded: info.value)
+    } else {
+      integer = Int32(truncatingIfNeeded: info.value)
+      pointer = info.value
+    }
+  }
+}
+
+/// `sigevent`.
+package struct SignalEvent: BitwiseCopyable {
+  /// `SIGEV_NONE` and `SIGEV_THREAD_ID`.
+  package static let (silent, toThread): (Int32, Int32) = (1, 4)
+
+  package let value: Int64
+  package let signal: Int32
+  package var notification: Int32 = 0
+  package var thread: pid_t = 0
+  var padding: InlineArray<11, Int32> = InlineArray(repeating: 0)
+
+  package init(value: Int64, signal: Int32) {
+    self.value = value
+    self.signal = signal
+  }
+}
+#endif

@@ -1,0 +1,68 @@
+#if os(Linux) && arch(x86_64)
+extension CodeFile {
+  /// A function, by the offset of its first instruction.
+  package struct Symbol {
+    package let name: String
+    package let offset: Int
+  }
+
+  /// Where its section headers begin, and how many there are.
+  var sectionTable: (offset: Int, count: Int) {
+    (number(Int.self, at: 0x28), number(UInt16.self, at: 0x3c))
+  }
+
+  /// The functions that it defines in `.symtab` and `.dynsym`.
+  package var symbols: [Symbol] { symbols(placedIn: self) }
+
+  /// Whether it checks a hash of its own code, as a library in FIPS mode does, and would abort at any change.
+  package var checksItself: Bool {
+    !occurrences(of: Array("FIPS integrity test".utf8), in: bytes.indices).isEmpty
+  }
+
+  /// Where a distribution's debug package puts its symbols.
+  package var debugPath: String? {
+    guard let note = sectionAddress(named: ".note.gnu.build-id").flatMap(offset) else { return nil }
+    let digits: [Substring] = (0..<min(64, number(UInt32.self, at: note + 4))).map {
+      String(256 + number(UInt8.self, at: note + 16 + $0), radix: 16).dropFirst()
+    }
+    return digits.first.map {
+      "/usr/lib/debug/.build-id/\($0)/\(digits.dropFirst().joined()).debug"
+    }
+  }
+
+  package func sectionAddress(named name: String) -> Int? {
+    let names: Int = number(
+      Int.self, at: sectionTable.offset &+ 64 * number(UInt16.self, at: 0x3e) &+ 24)
+    return (0..<sectionTable.count).map { sectionTable.offset &+ 64 * $0 }
+      .first { text(at: names &+ number(UInt32.self, at: $0)) == name }
+      .map { number(Int.self, at: $0 &+ 16) }
+  }
+
+  /// A debug file has the symbols of another file's code.
+  package func symbols(placedIn code: CodeFile) -> [Symbol] {
+    let header = { (place: Int) -> Int in sectionTable.offset &+ 64 * place }
+    let tables: [Int] = (0..<sectionTable.count).map(header).filter {
+      [2, 11].contains(number(UInt32.self, at: $0 &+ 4))
+    }
+    return tables.flatMap { table -> [Symbol] in
+      let names: Int = number(Int.self, at: header(number(UInt32.self, at: table + 40)) &+ 24)
+      let (start, size) = (number(Int.self, at: table + 24), number(Int.self, at: table + 32))
+      guard bytes.indices.contains(start), (0...bytes.count - start).contains(size) else {
+        return []
+      }
+      return stride(from: start, to: start + size, by: 24).compactMap { entry in
+        guard number(UInt8.self, at: entry + 4) & 15 == 2, number(UInt16.self, at: entry + 6) != 0,
+          let offset = code.offset(of: number(Int.self, at: entry + 8))
+        else { return nil }
+        return Symbol(name: text(at: names &+ number(UInt32.self, at: entry)), offset: offset)
+      }
+    }
+  }
+
+  /// The C string at an offset; empty outside the file.
+  package func text(at offset: Int) -> String {
+    guard bytes.indices.contains(offset) else { return "" }
+    return String(decoding: bytes[offset...].prefix(4_096).prefix { $0 != 0 }, as: UTF8.self)
+  }
+}
+#endif

@@ -1,0 +1,15 @@
+#if os(Linux) && arch(x86_64)
+package import OrreryPlatform
+
+/// A file with its present contents, through whichever mount.
+package struct FileIdentity: Hashable {
+  private let numbers: [Int]
+
+  package init(_ status: stat) {
+    numbers = [
+      Int(truncatingIfNeeded: status.st_ino), status.st_size, status.st_ctim.tv_sec,
+      status.st_ctim.tv_nsec,
+    ]
+  }
+}
+#endif

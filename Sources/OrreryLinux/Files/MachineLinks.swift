@@ -1,0 +1,31 @@
+import OrreryPlatform
+
+/// Where the symbolic links of the machine lead.
+package enum MachineLinks {
+  /// As many as Linux follows in one path.
+  private static let mostLinks: Int = 40
+
+  /// An absolute path without links; what does not exist stays as it is written.
+  package static func resolved(_ path: String) -> String { walk(path).end }
+
+  /// The links on the way along an absolute path, and where it ends.
+  ///
+  /// Those of the kernel's own folders are not followed, since they mean something else to a node.
+  package static func walk(_ path: String) -> (links: [String], end: String) {
+    var (links, done): ([String], [Substring]) = ([], [])
+    var rest: [Substring] = path.split(separator: "/").reversed()
+    while let part = rest.popLast() {
+      if part == ".." { _ = done.popLast() }
+      guard part != ".", part != ".." else { continue }
+      done.append(part)
+      let here: String = "/" + done.joined(separator: "/")
+      guard done[0] != "proc", links.count < mostLinks,
+        let text = try? FileManager.default.destinationOfSymbolicLink(atPath: here)
+      else { continue }
+      links.append(here)
+      done.removeLast(text.hasPrefix("/") ? done.count : 1)
+      rest += text.split(separator: "/").reversed()
+    }
+    return (links, "/" + done.joined(separator: "/"))
+  }
+}

@@ -1,0 +1,33 @@
+import OrreryPlatform
+
+/// Paths of the user's machine, as this process resolves them.
+package enum MachinePath {
+  /// The absolute path of a program: relative to the current directory if it has a slash, else on `PATH`.
+  package static func path(ofProgram word: String) -> String? {
+    guard !word.contains("/") else { return isFile(word) ? absolute(word) : nil }
+    let folders = getenv("PATH").map { String(cString: $0) }?.split(separator: ":") ?? []
+    return folders.map { "\($0)/\(word)" }.first(where: isProgram).map(absolute)
+  }
+
+  package static func isProgram(_ path: String) -> Bool { isFile(path) && access(path, X_OK) == 0 }
+
+  package static func isFile(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+  }
+
+  /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
+  package static func absolute(_ path: String) -> String {
+    guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
+    defer { free(directory) }
+    return "\(String(cString: directory))/\(path.trimmingPrefix("./"))"
+  }
+}
+
+extension String {
+  /// Whether it is the path of a folder, or of something below that.
+  package func isPath(within folder: String) -> Bool {
+    utf8.starts(with: folder.utf8)
+      && (utf8.dropFirst(folder.utf8.count).first ?? UInt8(ascii: "/")) == UInt8(ascii: "/")
+  }
+}

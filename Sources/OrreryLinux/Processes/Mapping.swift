@@ -1,0 +1,84 @@
+#if os(Linux) && arch(x86_64)
+package import OrreryPlatform
+
+/// A line of `/proc/PID/maps`.
+package struct Mapping {
+  package var addresses: Range<Int>
+  /// Such as `rw-p`.
+  package let permissions: String
+  /// Where it begins in its file.
+  package let offset: Int
+  package let device: String
+  package let inode: ino_t
+  /// Empty for anonymous memory.
+  package let path: String
+
+  package var isAccessible: Bool { !permissions.hasPrefix("---") }
+  package var isWritable: Bool { permissions.contains("w") }
+  package var isExecutable: Bool { permissions.contains("x") }
+  package var isShared: Bool { permissions.hasSuffix("s") }
+
+  /// Nil for any other line, and for the page of `vsyscall`, which lies beyond the addresses of a process.
+  package init?(_ line: [UInt8], onlyShared: Bool) {
+    let parsed: Mapping? = line.withUnsafeBufferPointer { Mapping($0, onlyShared: onlyShared) }
+    guard let parsed else { return nil }
+    self = parsed
+  }
+
+  /// A server with hundreds of mappings may read its `stat` every second, so a line is neither copied nor split.
+  package init?(_ line: UnsafeBufferPointer<UInt8>, onlyShared: Bool) {
+    guard let start = line.baseAddress else { return nil }
+    var fields = Fields(place: start, end: start + line.count)
+    guard let low = fields.number(radix: 16), let high = fields.number(radix: 16), low <= high
+    else { return nil }
+    permissions = fields.word()
+    guard !onlyShared || permissions.hasSuffix("s"), let offset = fields.number(radix: 16)
+    else { return nil }
+    device = fields.word()
+    guard let inode = fields.unsigned(radix: 10) else { return nil }
+    addresses = low..<high
+    self.offset = offset
+    self.inode = ino_t(inode)
+    path = fields.rest()
+  }
+}
+
+/// Reads a line from left to right; each field ends with one separator.
+private struct Fields {
+  var place: UnsafePointer<UInt8>
+  let end: UnsafePointer<UInt8>
+
+  mutating func number(radix: UInt) -> Int? {
+    guard let value = unsigned(radix: radix), value >> 63 == 0 else { return nil }
+    return Int(bitPattern: value)
+  }
+
+  mutating func unsigned(radix: UInt) -> UInt? {
+    var (value, count): (UInt, Int) = (0, 0)
+    let length: Int = end - place
+    while count < length {
+      let byte = UInt(place[count])
+      let digit: UInt = byte >= 97 ? byte - 87 : byte <= 57 ? byte &- 48 : .max
+      guard digit < radix else { break }
+      value = value &* radix &+ digit
+      count = count + 1
+    }
+    place += min(count + 1, length)
+    return count > 0 ? value : nil
+  }
+
+  mutating func word() -> String {
+    var count: Int = 0
+    let length: Int = end - place
+    while count < length, place[count] != 32 { count += 1 }
+    defer { place += min(count + 1, length) }
+    return String(decoding: UnsafeBufferPointer(start: place, count: count), as: UTF8.self)
+  }
+
+  /// What follows the padding.
+  mutating func rest() -> String {
+    while place != end, place.pointee == 32 { place += 1 }
+    return String(decoding: UnsafeBufferPointer(start: place, count: end - place), as: UTF8.self)
+  }
+}
+#endif

@@ -1,0 +1,45 @@
+#if os(Linux) && arch(x86_64)
+// This folder has all that the supervisor knows about x86-64. It is plain data, so it compiles for any processor;
+// on another one `orrery_can_supervise` is zero, and every system call by number fails with ENOSYS.
+
+/// The constants of Linux that have other values on other processors.
+package enum Architecture {
+  /// What `uname` calls the machine.
+  package static let name: String = "x86_64"
+  /// What OCI images call it.
+  package static let imageName: String = "amd64"
+  /// `AUDIT_ARCH_X86_64`, by which a seccomp filter tells whose numbers a call uses.
+  package static let auditIdentifier: UInt32 = 0xc000_003e
+  /// `O_DIRECT`.
+  package static let directFlag: Int32 = 0x4000
+
+  /// The features of x86-64-v3, with AES; no source of randomness is among them.
+  private static let flags: String = """
+    fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 ht \
+    syscall nx rdtscp lm constant_tsc nonstop_tsc cpuid pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe \
+    popcnt aes xsave avx f16c hypervisor lahf_lm abm bmi1 avx2 bmi2
+    """
+
+  /// One entry of `/proc/cpuinfo`.
+  package static func describe(processor: Int, among count: Int) -> String {
+    """
+    processor\t: \(processor)\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 60
+    model name\t: virtual\nstepping\t: 1\ncpu MHz\t\t: 1000.000\ncache size\t: 16384 KB
+    physical id\t: 0\nsiblings\t: \(count)\ncore id\t\t: \(processor)\ncpu cores\t: \(count)
+    apicid\t\t: \(processor)\nfpu\t\t: yes\nflags\t\t: \(Self.flags)\nbogomips\t: 2000.00
+    clflush size\t: 64\ncache_alignment\t: 64\naddress sizes\t: 46 bits physical, 48 bits virtual\n\n
+    """
+  }
+}
+
+/// `epoll_event`, which has no padding on x86-64.
+package struct EpollEvent: BitwiseCopyable {
+  package var mask: UInt32
+  package var data: (UInt32, UInt32)
+
+  package init(mask: UInt32, data: (UInt32, UInt32)) {
+    self.mask = mask
+    self.data = data
+  }
+}
+#endif

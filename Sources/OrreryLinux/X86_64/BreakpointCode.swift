@@ -1,0 +1,45 @@
+#if os(Linux) && arch(x86_64)
+/// The instruction of a breakpoint, and the code at which one may stand.
+package enum BreakpointCode {
+  /// `int3`.
+  package static let trap: UInt8 = 0xcc
+  /// The header of Go's `pclntab` after its version; it ends with the sizes of the least instruction and a pointer.
+  package static let goHeader: [UInt8] = [0xff, 0xff, 0xff, 0, 0, 1, 8]
+
+  /// Whether eight bytes of code are the original ones, except for breakpoints.
+  package static func matches(_ found: Int, original: Int) -> Bool {
+    stride(from: 0, to: 64, by: 8).allSatisfy {
+      [original >> $0 & 0xff, Int(trap)].contains(found >> $0 & 0xff)
+    }
+  }
+
+  /// False if some code begins with a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see.
+  package static func canStep(over head: Int) -> Bool {
+    ![Int(trap), 0xcd].contains(head & 0xff) && ![0x050f, 0x310f, 0x010f].contains(head & 0xffff)
+  }
+
+  /// Whether the stack check of a Go function begins at an offset.
+  package static func isGoPrologue(at offset: Int, in file: CodeFile) -> Bool {
+    [0x3b49, 0x8d4c, 0x4864].contains(file.number(UInt16.self, at: offset))
+  }
+
+  /// The offset of each `lock cmpxchg`, with which an inlined or nameless lock is taken.
+  ///
+  /// Its bytes also occur inside other instructions, so their function is decoded up to them.
+  package static func compareAndSwaps(in file: CodeFile) -> [Int] {
+    let opcodes: [Int] = file.code.flatMap { code in
+      [0xb0, 0xb1].flatMap { file.occurrences(of: [0x0f, $0], in: code) }
+    }
+    return opcodes.compactMap { opcode in
+      guard
+        let site = [opcode - 1, opcode - 2].first(where: { file.number(UInt8.self, at: $0) == 0xf0 }
+        )
+      else { return nil }
+      // A static program has no index of its functions; decoding finds the boundaries after a few instructions.
+      var next: Int = file.function(around: site) ?? max(0, site - 128)
+      while next < site { next += Instruction(file.bytes[next...])?.length ?? 1 }
+      return next == site ? site : nil
+    }
+  }
+}
+#endif

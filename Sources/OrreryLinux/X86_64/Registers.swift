@@ -1,0 +1,102 @@
+#if os(Linux) && arch(x86_64)
+/// `user_regs_struct`.
+package struct Registers: BitwiseCopyable {
+  private var (r15, r14, r13, r12, rbp, rbx, r11, r10): (Int, Int, Int, Int, Int, Int, Int, Int) = (
+    0, 0, 0, 0, 0, 0, 0, 0
+  )
+  private var (r9, r8): (Int, Int) = (0, 0)
+  /// `rax`.
+  package var result: Int = 0
+  private var (rcx, rdx, rsi, rdi): (Int, Int, Int, Int) = (0, 0, 0, 0)
+  /// `orig_rax`, the number of the system call; the kernel skips it if that is -1.
+  package var call: Int = 0
+  /// `rip`.
+  package private(set) var instruction: Int = 0
+  private var (codeSegment, flags): (Int, Int) = (0, 0)
+  /// `rsp`.
+  package var stack: Int = 0
+  private var segments: InlineArray<7, Int> = InlineArray(repeating: 0)
+
+  /// The bytes up to and with `call`.
+  package static let sizeOfCall: Int = 16 * 8
+  /// `NT_X86_XSTATE`, the set of all vector registers, and a bound on its size.
+  package static let vectorSet: (number: Int, size: Int) = (0x202, 16 << 10)
+  /// `user_fpregs_struct`, and its x87 and SSE registers without the addresses of the last x87 instruction.
+  package static let floatingSet: (size: Int, values: Range<Int>) = (512, 32..<416)
+  /// The carry, parity, adjust, zero, sign and overflow flags.
+  private static let statusMask: Int = 0x8d5
+
+  package init() {}
+
+  package var statusFlags: Int { flags & Self.statusMask }
+
+  /// The record of the running goroutine, since Go 1.17.
+  package var goroutine: Int { r14 }
+  /// The thread-local variable in which all versions of Go keep that record, below `fs_base`.
+  package var goroutineSlot: Pointer<Int> { Pointer(segments[1] &- 8) }
+  /// Where the `int3` stands that has just been executed.
+  package var breakpointAddress: Int { instruction - 1 }
+
+  /// The general registers, in the order in which instructions number them.
+  package private(set) var general: [Int] {
+    get { [result, rcx, rdx, rbx, stack, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15] }
+    set(all) {
+      (result, rcx, rdx, rbx, stack, rbp) = (all[0], all[1], all[2], all[3], all[4], all[5])
+      (rsi, rdi, r8, r9, r10) = (all[6], all[7], all[8], all[9], all[10])
+      (r11, r12, r13, r14, r15) = (all[11], all[12], all[13], all[14], all[15])
+    }
+  }
+
+  /// An argument of the system call, from zero.
+  package subscript(argument: Int) -> Int {
+    get {
+      switch argument {
+      case 0: rdi
+      case 1: rsi
+      case 2: rdx
+      case 3: r10
+      case 4: r8
+      case 5: r9
+      default: preconditionFailure("a system call has six arguments")
+      }
+    }
+    set {
+      switch argument {
+      case 0: rdi = newValue
+      case 1: rsi = newValue
+      case 2: rdx = newValue
+      case 3: r10 = newValue
+      case 4: r8 = newValue
+      case 5: r9 = newValue
+      default: preconditionFailure("a system call has six arguments")
+      }
+    }
+  }
+
+  /// Goes back before the `syscall` instruction, which is two bytes long.
+  package mutating func repeatCall() {
+    result = call
+    instruction = instruction - 2
+  }
+
+  /// Goes back before `int3`.
+  package mutating func repeatBreakpoint() { instruction = breakpointAddress }
+
+  /// Does what `rdtsc` (two bytes long) or `rdtscp` (three) would.
+  package mutating func readTimeStamp(_ count: Int, length: Int) {
+    result = count & 0xffff_ffff
+    rdx = count >> 32
+    if length == 3 { rcx = 0 }
+    instruction += length
+  }
+
+  /// Does what `rdrand` or `rdseed` would, with success.
+  package mutating func readRandom(_ bits: UInt64, by read: Instruction) {
+    // A write of 32 bits clears the upper half; one of 16 keeps the rest.
+    let kept: Int = read.operandSize == 2 ? general[read.register] & ~0xffff : 0
+    general[read.register] = kept | Int(truncatingIfNeeded: bits >> (64 - 8 * read.operandSize))
+    flags = flags & ~Self.statusMask | 1
+    instruction = instruction + read.length
+  }
+}
+#endif

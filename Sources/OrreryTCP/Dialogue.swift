@@ -1,0 +1,70 @@
+import OrreryCapture
+
+/// The bytes of a TCP connection, seen as requests and replies.
+///
+/// The end that has connected asks. A request is all that its program has written, or the other has read, since
+/// the last reply began. So a greeting or a pushed message is no reply, and neither is the rest of a long one.
+struct Dialogue {
+  /// A request, and the reply that the program of the accepting end has begun to write.
+  struct Exchange {
+    let request: [UInt8]
+    /// The start of the first write.
+    let reply: [UInt8]
+    /// Where the reply begins in the stream.
+    let place: Int
+    /// When the program read the last of the request.
+    let time: Int64
+  }
+
+  /// How much is kept of a request that is yet to be answered, of the one before, and of a reply.
+  private static let kept: (request: Int, head: Int, reply: Int) = (65_536, 256, 1_024)
+
+  /// Whether this end has accepted the connection.
+  let isServer: Bool
+  private var request: [UInt8] = []
+  private var answered: [UInt8] = []
+  private var time: Int64 = 0
+  /// Those that the middlebox has yet to see.
+  var exchanges: [Exchange] = []
+  /// Nil unless the run is captured.
+  var flow: CapturedFlow?
+
+  init(isServer: Bool) { self.isServer = isServer }
+
+  var awaitsReply: Bool { !request.isEmpty }
+  /// The start of the latest request.
+  var lastRequest: [UInt8] { awaitsReply ? Array(request.prefix(Self.kept.head)) : answered }
+
+  /// The program reads the first bytes of a queue.
+  mutating func read(_ count: Int, of queue: ByteQueue, at now: Int64) {
+    guard count > 0 else { return }
+    flow?.read(count, byServer: isServer)
+    guard isServer else { return closeRequest() }
+    request += queue.bytes(atMost: min(count, Self.kept.request - request.count))
+    time = now
+  }
+
+  /// The program writes some bytes at a place of its stream.
+  mutating func write(_ bytes: [UInt8], at place: Int) {
+    flow?.write(bytes, byServer: isServer)
+    guard isServer else { return request += bytes.prefix(Self.kept.head - request.count) }
+    guard awaitsReply, !bytes.isEmpty, !Self.isInterim(bytes) else { return }
+    let reply: [UInt8] = Array(bytes.prefix(Self.kept.reply))
+    exchanges.append(Exchange(request: request, reply: reply, place: place, time: time))
+    closeRequest()
+  }
+
+  private mutating func closeRequest() {
+    answered = lastRequest
+    request = []
+  }
+
+  /// Whether some bytes are only HTTP's `100 Continue` or the like, after which the request goes on.
+  private static func isInterim(_ bytes: [UInt8]) -> Bool {
+    let starts: [String] = ["HTTP/1.1 10", "HTTP/1.0 10"]
+    guard starts.contains(where: { bytes.starts(with: $0.utf8) }), bytes.count > 11,
+      bytes[11] != UInt8(ascii: "1")
+    else { return false }
+    return bytes.firstRange(of: Array("\r\n\r\n".utf8)).map { $0.upperBound == bytes.count } ?? true
+  }
+}

@@ -1,0 +1,76 @@
+#if os(Linux) && arch(x86_64)
+import OrreryLinux
+import Determinism
+import OrreryCapture
+
+/// Losing a reply.
+extension Middlebox {
+  /// For so long the server notices nothing, so that it can finish a request whose reply it has only begun.
+  private static let grace: Int64 = 50_000_000
+  /// What the server did longer ago was not done for this reply, however long the request has waited.
+  private static let memory: Int64 = 100_000_000
+  /// How long a fault waits for a first request that is not dull, and for the kind of its choice.
+  private static let patience: (dull: Int64, choice: Int64) = (1_000_000_000, 2_500_000_000)
+
+  /// Looks at the replies that the programs have begun in this step, before any of them leaves.
+  func inspectReplies(of stack: NetworkStack) {
+    for connection in stack.connections where !connection.dialogue.exchanges.isEmpty {
+      let exchanges: [Dialogue.Exchange] = connection.dialogue.exchanges
+      connection.dialogue.exchanges = []
+      guard passes(connection, of: stack) else { continue }
+      for exchange in exchanges {
+        let start: Int64 = max(exchange.time, stack.now - Self.memory)
+        let effect: RequestCensus.Effect =
+          lastUse.sync >= start
+          ? .sync : lastUse.call >= start ? .call : lastUse.write >= start ? .write : .none
+        let kind: RequestCensus.Kind = census.add(
+          exchange, with: effect, from: connection.remote.node, to: connection.local.port,
+          at: stack.now)
+        let place: Int? = orders.firstIndex { order in
+          order.fault.kind == .lostReply && !order.hasStruck
+            && isTarget(connection, of: order.fault)
+            && wants(exchange, of: kind, for: order, at: stack.now)
+        }
+        if let place { lose(exchange, on: connection, for: place, at: stack.now) }
+      }
+    }
+  }
+
+  /// A fault that has lost its patience takes any reply.
+  private func wants(
+    _ exchange: Dialogue.Exchange, of kind: RequestCensus.Kind, for order: Order, at now: Int64
+  ) -> Bool {
+    let (fault, waited): (ConnectionFault, Int64) = (order.fault, now - (order.since ?? now))
+    if let text = fault.request {
+      guard RequestText(exchange.request).contains(text) else { return false }
+      guard fault.pick != 0 else { return true }
+    }
+    guard waited < Self.patience.choice else { return true }
+    // Now and then a dull request is not what it seems.
+    let isFussy: Bool = fault.request == nil && order.draw.purpose(2).below(16) != 1
+    if kind.isDull, isFussy || fault.pick == 0 {
+      return waited >= Self.patience.dull && census.isAllDull(for: fault)
+    }
+    return !census.expectsBetter(than: kind, for: fault, at: now)
+  }
+
+  /// One pick in four closes the connection in good order, if the client has all earlier replies.
+  private func lose(
+    _ exchange: Dialogue.Exchange, on connection: Connection, for place: Int, at now: Int64
+  ) {
+    let isClosed: Bool =
+      orders[place].fault.pick != 0 && orders[place].draw.purpose(1).below(4) == 0
+      && connection.acknowledged == exchange.place
+    orders[place].hasStruck = true
+    severances.append(
+      Severance(of: connection, by: isClosed ? .fin : .reset, delay: Self.grace, at: now))
+    let text: String =
+      "\(name(of: connection.local)):\(connection.local.port) answers "
+      + RequestText(secrets.masking(exchange.request)).shown
+      + " of \(name(of: connection.remote)), but the reply is "
+      + "lost and the connection is \(isClosed ? "closed" : "reset")"
+    strikes.append(
+      NetworkStrike(kind: .connection(.lostReply), text: text))
+  }
+}
+#endif

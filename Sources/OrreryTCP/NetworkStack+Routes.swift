@@ -1,0 +1,35 @@
+#if os(Linux) && arch(x86_64)
+import OrreryLinux
+
+/// Which addresses can be reached, and from which.
+extension NetworkStack {
+  package func isOwn(_ endpoint: Endpoint) -> Bool {
+    endpoint.isLoopback || endpoint.address == address
+  }
+
+  /// The two ends of the way to an address, after binding the socket; nil if there is none.
+  ///
+  /// With `mayLeave`, the default route counts, although nothing lies behind its gateway.
+  func route(
+    _ socket: Socket, to wanted: Endpoint, mayLeave: Bool = false
+  ) -> (from: Endpoint, to: Endpoint)? {
+    var (local, remote): (Endpoint, Endpoint) = (socket.local, wanted)
+    if remote.address == 0 {
+      remote.isIPv6 = remote.isIPv6 && socket.chosenAddress.isIPv6
+      remote.address = remote.isIPv6 ? 1 : Endpoint.loopback
+    }
+    // A socket of IPv6 that is connected anew may change its family.
+    if local.isIPv6 != remote.isIPv6 { local = socket.chosenAddress }
+    guard remote.isIPv6 ? local.isIPv6 : !socket.options.isIPv6Only,
+      remote.isLoopback || remote.node ?? .max < nodeCount || mayLeave && !remote.isIPv6,
+      !local.isLoopback || isOwn(remote), local.address == 0 || isOwn(local),
+      socket.local.port != 0 || bindForSending(socket)
+    else { return nil }
+    if local.address == 0 {
+      local.isIPv6 = remote.isIPv6
+      local.address = remote.isIPv6 ? 1 : remote.isLoopback ? Endpoint.loopback : address
+    }
+    return (local.with(port: socket.local.port), remote)
+  }
+}
+#endif

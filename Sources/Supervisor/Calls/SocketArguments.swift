@@ -1,0 +1,55 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+extension Endpoint {
+  /// Reads a `sockaddr_in` or `sockaddr_in6`; nil for any other family, or a bad address.
+  init?(at pointer: Pointer<SocketAddress>, in thread: TracedThread) {
+    guard let head = thread.read(pointer) else { return nil }
+    let start: Pointer<UInt8> = pointer.cast()
+    if head.family == AF_INET {
+      self.init(address: head.address.bigEndian, port: head.port.bigEndian)
+    } else if head.family == AF_INET6, let bytes = thread.read(16, at: start.advanced(by: 8)) {
+      self.init(ipv6: bytes, port: head.port.bigEndian)
+    } else {
+      return nil
+    }
+  }
+}
+
+/// Where a call returns an address, and the room for it, which it replaces by the address's length.
+struct AddressBuffer {
+  let address: Pointer<SocketAddress>
+  let length: Pointer<UInt32>
+
+  init(_ address: Pointer<SocketAddress>, length: Pointer<UInt32>) {
+    self.address = address
+    self.length = length
+  }
+
+  /// Writes as much of an address as there is room for; nothing to a null pointer.
+  @discardableResult
+  func fill(with bytes: [UInt8], in thread: TracedThread) -> Bool {
+    guard !address.isNull, let room = thread.read(length) else { return false }
+    return thread.write(all: Array(bytes.prefix(Int(room))), to: address.cast())
+      && thread.write(UInt32(bytes.count), to: length)
+  }
+}
+
+extension Transfer {
+  /// Where the control messages of `sendmsg` or `recvmsg` lie; nil if there is no room for any.
+  func controlBuffer(in thread: TracedThread) -> Pointer<UInt8>? {
+    guard case .message(let pointer, _) = self, let header = thread.read(pointer),
+      header.controlLength > 0, !header.control.isNull
+    else { return nil }
+    return header.control
+  }
+
+  /// Those that `sendmsg` is given, or that `recvmsg` has returned.
+  func controlMessages(in thread: TracedThread) -> [ControlMessage] {
+    guard case .message(let pointer, _) = self, let header = thread.read(pointer),
+      (1...1 << 17).contains(header.controlLength)
+    else { return [] }
+    return ControlMessage.all(in: thread.read(header.controlLength, at: header.control) ?? [])
+  }
+}
+#endif

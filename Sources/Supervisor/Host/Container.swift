@@ -1,0 +1,102 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// An image as one node runs it: the user, the folders and the variables that follow from both.
+struct Container {
+  let image: ContainerImage
+  let root: RootFolder
+  /// That of the role, with the image's volumes, and without the image's links in its paths.
+  private(set) var layout: NodeLayout
+  /// The folders of the disk that begin with the image's files; one may lie in another.
+  private(set) var volumes: [String] = []
+  private(set) var credentials: Credentials = Credentials(of: 0)
+  private(set) var directory: String = "/"
+  private var home: String = "/"
+
+  /// An empty `user` stands for the image's.
+  init(of image: ContainerImage, as user: String, with written: NodeLayout) throws(ImageError) {
+    self.image = image
+    root = RootFolder(image.folder)
+    layout = written
+    layout.placements = []
+    for placement in written.placements {
+      layout.placements.append(.init(path: try place(placement.path), source: placement.source))
+    }
+    for path in written.disk
+      + (image.settings.volumes ?? [:]).keys.filter({ !$0.hasPrefix("/sys/") })
+    {
+      volumes.append(try place(path))
+    }
+    volumes = Set(volumes).sorted()
+    layout.disk = volumes.filter { path in
+      !volumes.contains { $0 != path && path.isPath(within: $0) }
+    }
+    let start: String = written.directory ?? image.settings.directory ?? ""
+    if start.contains(where: { $0 != "/" && $0 != "." }) { directory = try place(start) }
+    try become(user.isEmpty ? image.settings.user ?? "" : user)
+  }
+
+  private func place(_ path: String) throws(ImageError) -> String {
+    let names: [String] = path.utf8.split(separator: 47).map(FileName.text).filter { $0 != "." }
+    guard path.utf8.count < 1_024, !names.contains(".."), !path.utf8.contains(0),
+      case let found = root.resolved("/" + names.joined(separator: "/")), !found.isEmpty,
+      !Sandbox.coveredInImages.contains(where: found.isPath)
+    else { throw ImageError("a node cannot have its own \(path.prefix(200))") }
+    return found
+  }
+
+  /// Takes `USER[:GROUP]`, each a name or a number.
+  private mutating func become(_ text: String) throws(ImageError) {
+    let rows = { [root] (path: String) -> [[Substring]] in
+      root.lines(of: path).map { $0.split(separator: ":", omittingEmptySubsequences: false) }
+        .filter { $0.count >= 4 }
+    }
+    let parts: [Substring] = text.split(separator: ":")
+    let name: Substring = parts.first.flatMap { $0 == "root" ? nil : $0 } ?? "0"
+    let account: [Substring]? = rows("/etc/passwd").first { $0[0] == name || $0[2] == name }
+    let groups: [[Substring]] = rows("/etc/group")
+    let group: Substring =
+      parts.count > 1 ? groups.first { $0[0] == parts[1] }?[2] ?? parts[1] : account?[3] ?? "0"
+    guard let user = UInt32(account?[2] ?? name), let number = UInt32(group), user != .max else {
+      throw ImageError("it has no user \(text.prefix(80))")
+    }
+    credentials = Credentials(of: user)
+    home = String(account?.dropFirst(5).first ?? "/")
+    credentials.groups = Credentials.Identifiers(all: number)
+    let others: [UInt32] = groups.filter { row in
+      parts.count < 2 && row[3].split(separator: ",").contains { $0 == account?[0] }
+    }.compactMap { UInt32($0[2]) }
+    credentials.supplementary = Set(others + [number]).sorted()
+  }
+
+  /// What comes before the variables of its role.
+  func environment(named hostname: String) -> [String] {
+    let path: String = SearchPath.standardFolders.joined(separator: ":")
+    return ["HOME=\(home)", "HOSTNAME=\(hostname)", "PATH=\(path)", "PYTHONUNBUFFERED=1"]
+      + (image.settings.environment ?? [])
+  }
+
+  /// The path of a program on its `PATH`, in the image or among the files that are copied from a folder.
+  func path(ofProgram word: String, given environment: [String], copyingFrom folder: String)
+    -> String
+  {
+    guard !word.contains("/"), let search = environment.last(where: { $0.hasPrefix("PATH=") })
+    else { return word }
+    return search.dropFirst(5).split(separator: ":").map { "\($0)/\(word)" }.first { written in
+      let path: String = root.resolved(written.hasPrefix("/") ? written : "\(directory)/\(written)")
+      return root.status(of: path)?.isProgram == true
+        || layout.placements.contains {
+          path.isPath(within: $0.path)
+            && Launch.isProgram($0.source(in: folder) + path.dropFirst($0.path.count))
+        }
+    } ?? word
+  }
+
+  /// The owner that the image gives a path, unless that is root.
+  func owner(of path: String) -> FileAttributes.Owner? {
+    guard let owner = image.owners[path], owner.count == 2
+    else { return nil }
+    return FileAttributes.Owner(user: owner[0], group: owner[1])
+  }
+}
+#endif

@@ -1,0 +1,45 @@
+#if os(Linux) && arch(x86_64)
+import OrreryPlatform
+
+/// Lets `rdtsc` trap in the supervisor's thread too, as it does in the programs.
+///
+/// Otherwise each switch between them changes a control register, which under a hypervisor doubles the
+/// cost of a trapped call. The work must not read a clock, so signals, whose handlers may, are blocked; and
+/// nothing is done under `LD_PRELOAD`, since some allocators do.
+enum TimeStampTrap {
+  private static let isSafe: Bool = getenv("LD_PRELOAD") == nil
+  /// `PR_SET_TSC`, and its two modes.
+  private static let (setMode, enabled, trapping): (Int, Int, Int) = (26, 1, 2)
+
+  /// What switches the trap off for a thread, in place of its call.
+  static var removal: Treatment {
+    .rewrite(call: .control, arguments: [0: setMode, 1: enabled])
+  }
+
+  /// Answers the `rdtsc` or `rdtscp` at which a thread got SIGSEGV; false if it is at neither.
+  static func emulate(in thread: TracedThread, by clock: VirtualClock) -> Bool {
+    thread.transferRegisters(.getRegisters)
+    let code: [UInt8] = thread.read(3, at: Pointer(thread.registers.instruction)) ?? []
+    guard let length = Instruction.lengthOfTimeStampRead(code) else { return false }
+    clock.charge(isPolling: true)
+    thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: length)
+    thread.transferRegisters(.setRegisters)
+    return true
+  }
+
+  static func sharing<Result>(_ work: () -> Result) -> Result {
+    guard isSafe else { return work() }
+    var (blocked, before) = (sigset_t(), sigset_t())
+    sigfillset(&blocked)
+    // Each stop raises SIGCHLD, which the kernel drops unless it is blocked.
+    sigdelset(&blocked, SIGCHLD)
+    pthread_sigmask(SIG_SETMASK, &blocked, &before)
+    Kernel.control(setMode, trapping)
+    defer {
+      Kernel.control(setMode, enabled)
+      pthread_sigmask(SIG_SETMASK, &before, nil)
+    }
+    return work()
+  }
+}
+#endif

@@ -1,0 +1,131 @@
+#if os(Linux) && arch(x86_64)
+  import Testing
+
+  import OrreryLinux
+  @testable import OrreryTCP
+
+  /// Which reply a middlebox loses, and how the client learns of that.
+  struct LostReplyTests {
+    /// A client and a server, with a middlebox before the server and a millisecond between them.
+    private struct Talk {
+      var link = StackLink()
+      let box = Middlebox(names: ["n1", "n2"])
+      let server: Connection
+      let client: Connection
+      /// How many of the next segments to the client are lost.
+      var losses: Int = 0
+
+      init() throws {
+        let ends = try link.establish()
+        (server, client) = (
+          try #require(ends.server.connection), try #require(ends.client.connection)
+        )
+      }
+
+      func arm(pick: UInt64, request: String? = nil) {
+        let fault = ConnectionFault(.lostReply, peers: nil, port: nil, request: request, pick: pick)
+        box.orders.append(Middlebox.Order(fault: fault))
+      }
+
+      mutating func wait(_ milliseconds: Int, isSyncing: Bool = false) {
+        for _ in 0..<milliseconds {
+          link.now += StackLink.millisecond
+          for stack in link.stacks { stack.now = link.now }
+          _ = box.act(on: link.stacks[0])
+          for segment in box.takeSegments(
+            of: link.stacks[0], hasWritten: false, isSyncing: isSyncing)
+          {
+            if losses > 0 { losses -= 1 } else { link.stacks[1].deliver(segment) }
+          }
+          for segment in link.stacks[1].takeSegments() where box.admit(segment) {
+            link.stacks[0].deliver(segment)
+          }
+        }
+      }
+
+      /// Returns whether the reply has arrived.
+      mutating func ask(_ request: [UInt8], reply: String, isSynced: Bool = false) -> Bool {
+        client.write(request, wantsMore: false)
+        wait(2)
+        server.consume(server.incoming.count, at: link.now)
+        wait(1, isSyncing: isSynced)
+        server.write(Array(reply.utf8), wantsMore: false)
+        wait(3)
+        defer { client.consume(client.incoming.count, at: link.now) }
+        return client.incoming.count == reply.utf8.count
+      }
+    }
+
+    private static func encrypted(_ count: Int, _ round: Int) -> [UInt8] {
+      [23, 3, 3, 0, UInt8(count)]
+        + (0..<count).map { UInt8(truncatingIfNeeded: 37 * $0 + 91 * round) }
+    }
+
+    /// For how many of 20 picks the fault takes the rare request, which follows five frequent ones.
+    private func hits(frequent: (Int) -> [UInt8], rare: (Int) -> [UInt8], isSynced: Bool) throws
+      -> Int
+    {
+      try (1...20).count { pick in
+        var talk = try Talk()
+        for round in 0..<60 {
+          if round == 12 { talk.arm(pick: UInt64(pick)) }
+          let isRare = round % 6 == 5
+          let request = isRare ? rare(round) : frequent(round)
+          guard
+            talk.ask(
+              request, reply: isRare ? "+job number \(round)\r\n" : "*-1\r\n",
+              isSynced: isRare && isSynced)
+          else { return isRare }
+        }
+        return false
+      }
+    }
+
+    @Test(arguments: [
+      ("*1\r\n$4\r\nPING\r\n", "*2\r\n$4\r\nINCR\r\n$1\r\nk\r\n"),
+      ("BRPOP jobs\r\n", "BRPOP jobs\r\n"),
+      ("GET /health HTTP/1.1\r\n\r\n", "POST /charges/7 HTTP/1.1\r\n\r\n"),
+      ("Q\0\0\0AselECT 1\0", "Q\0\0\0\u{b}COMMIT\0"), ("anything new?\n", "transfer 5\n"),
+    ])
+    func `polls and heartbeats do not absorb it`(frequent: String, rare: String) throws {
+      let count = try hits(
+        frequent: { _ in Array(frequent.utf8) }, rare: { _ in Array(rare.utf8) }, isSynced: false)
+      #expect(count >= 16)
+    }
+
+    @Test func `of encrypted requests it favours those that are synced`() throws {
+      let count = try hits(
+        frequent: { Self.encrypted(30, $0) }, rare: { Self.encrypted(90, $0) }, isSynced: true)
+      #expect(count >= 14)
+    }
+
+    @Test func `an interim answer is no reply`() throws {
+      var talk = try Talk()
+      talk.arm(pick: 0, request: "POST /pay")
+      let head = Array("POST /pay HTTP/1.1\r\nExpect: 100-continue\r\n\r\n".utf8)
+      let arrivals = [
+        talk.ask(head, reply: "HTTP/1.1 100 Continue\r\n\r\n"),
+        talk.ask(Array("sum=5".utf8), reply: "HTTP/1.1 200 OK\r\n\r\n"),
+      ]
+      #expect(arrivals == [true, false])
+      #expect(talk.box.strikes.first?.text.hasPrefix(#"n1:80 answers "POST /pay" of n2"#) == true)
+    }
+
+    @Test func `the client learns of it although segments are lost, and the server later`() throws {
+      var endings: [Bool] = []
+      for pick: UInt64 in 1...12 {
+        var talk = try Talk()
+        talk.arm(pick: pick, request: "INCR k")
+        talk.losses = 2
+        let hasArrived = talk.ask(Array("*2\r\n$4\r\nINCR\r\n$1\r\nk\r\n".utf8), reply: ":1\r\n")
+        #expect(!hasArrived && talk.server.state == .established)
+        talk.wait(1_500)
+        #expect(
+          talk.client.incoming.isEmpty && (talk.client.hasFin || talk.client.state == .closed))
+        #expect(talk.server.state == .closed && talk.box.severances.isEmpty)
+        endings.append(talk.client.hasFin)
+      }
+      #expect(endings.contains(true) && endings.contains(false))
+    }
+  }
+#endif

@@ -1,0 +1,18 @@
+import Testing
+
+/// What a port of the supervisor to another processor has to write again lies in one folder.
+struct SupervisorLawTests {
+  private let portable = Repository.sources.filter {
+    TidyTests.supervision.contains($0.module) && !$0.path.hasPrefix("Sources/OrreryLinux/X86_64/")
+  }
+
+  @Test func `no other file has the registers, opcodes or names of x86-64`() {
+    let marks = [
+      "general[", "0xcc", "[0x0f,", "NT_X86", "\"x86_64\"", "\"amd64\"", "/amd64", "GenuineIntel",
+    ]
+    #expect(portable.count > 200)
+    for file in portable {
+      #expect(marks.filter(file.text.contains) == [], "\(file.path)")
+    }
+  }
+}
