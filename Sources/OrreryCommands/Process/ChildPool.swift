@@ -33,6 +33,7 @@ struct ChildPool {
   /// The events of one call come in the order of the children's numbers. No event means that the
   /// time is over or a signal has arrived: the caller should look at its clock and at `Interrupt`.
   mutating func wait(milliseconds: Int32) -> [Event] {
+    ChildProcess.reapOrphans()
     var requests = members.flatMap { member in
       member.process.openDescriptors.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
     }

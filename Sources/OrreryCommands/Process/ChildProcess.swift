@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
@@ -37,7 +38,11 @@ final class ChildProcess {
   /// Kills the children of work that was given up, which nobody will let go of; call before exit.
   static func killRemaining() {
     living.withLock { for identifier in $0 { kill(identifier, SIGKILL) } }
+    Orphans.reapDying()
   }
+
+  /// Reaps what the programs of children have left to this process.
+  static func reapOrphans() { living.withLock { Orphans.reapEnded(except: $0) } }
 
   deinit {
     guard exit == nil else { return }

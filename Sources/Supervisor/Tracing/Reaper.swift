@@ -18,7 +18,7 @@ struct Reaper {
   /// The next stop or death of one thread, or else of any of the program; nil if none is left.
   func nextReport(of one: pid_t? = nil) -> Report? { Self.report(of: one ?? -kernel.table.group) }
 
-  /// The same for the first argument of `waitpid`.
+  /// The next stop or death among the threads that the first argument of `waitpid` selects.
   static func report(of wanted: pid_t) -> Report? {
     var status: Int32 = 0
     while true {
@@ -47,6 +47,7 @@ struct Reaper {
     for child in kernel.table.processes where child.parent === process && !child.hasEnded {
       if let signal = child.proxy?.deathSignal { kill(child.identifier, signal) }
     }
+    reapZombies(of: process)
     release(process)
     if let parent = process.parent {
       kernel.signals.noteSignal(to: parent)
@@ -61,6 +62,14 @@ struct Reaper {
       kernel.signals.noteSignal(to: adopter)
     }
     kernel.table.forgetReaped(besides: process)
+  }
+
+  /// If we adopt `Orphans`, the zombies that a process leaves are now ours, and would report their deaths again.
+  private func reapZombies(of parent: TracedProcess) {
+    for child in kernel.table.processes
+    where child.parent === parent && child.hasEnded && !child.isReaped {
+      waitpid(child.identifier, nil, WNOHANG | Linux.allChildren)
+    }
   }
 
   /// What follows when a process gives up its memory and descriptors, by exec or by its end.

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryLinux
 import OrreryPlatform
 import Simulation
 import Supervisor
@@ -108,7 +109,8 @@ enum ProgramPermission {
   private static func followParent() {
     let parent = ProcessInfo.processInfo.environment[parentVariable].flatMap { pid_t($0) }
     setenv(parentVariable, "\(getpid())", 1)
-    guard let parent else { return }
+    // The first process outlives all workers and branches, so it can reap what they leave.
+    guard let parent else { return Orphans.adopt() }
     DetachedThread.start(stackSize: 1 << 20) {
       while getppid() == parent { usleep(50_000) }
       _exit(ExitCode.terminated.rawValue)
