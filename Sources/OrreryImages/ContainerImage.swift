@@ -61,15 +61,12 @@ package final class ContainerImage: Sendable {
   package let settings: Settings
   /// The user and group of each path that is not root's.
   package let owners: [String: [UInt32]]
-  /// The last names of those paths, which rule out most others cheaply.
-  package let ownedNames: Set<Substring>
 
   init(digest: String, folder: String, settings: Settings, owners: [String: [UInt32]]) {
     self.digest = digest
     self.folder = folder
     self.settings = settings
     self.owners = owners
-    ownedNames = Set(owners.keys.compactMap { $0.split(separator: "/").last } + [".", ".."])
   }
 
   /// The reference in the first word of a command, if it has one.
