@@ -19,7 +19,7 @@ import Testing
   private func workbench() throws -> Workbench {
     let bench = try Workbench.withNodes()
     try bench.write(Self.counter, to: "counter.py")
-    try bench.write("\(Self.family); \(Workbench.python) echo.py wall_clock; true", to: "node.sh")
+    try bench.write("\(Self.family); \(Workbench.python) $1 wall_clock; true", to: "node.sh")
     try bench.write(
       """
       { orrery: 1, name: "s",
@@ -27,7 +27,7 @@ import Testing
           setup: ["sh", "-c", "\(Self.family)"], ready: { log: "up" },
           command: ["sh", "-c", "\(Self.family); echo up; sleep 1; \(Self.family); wait"] } } } },
         clients: { command: ["sleep", "4"] }, phases: { chaos: "5s", quiet: "1s" },
-        faults: { script: [{ at: "2s", for: "500ms", do: "kill", node: "n1" }] } }
+        faults: { script: [{ at: "2s", for: "500ms", do: "crash", node: "n1" }] } }
       """, to: "s.json5")
     return bench
   }
@@ -36,7 +36,7 @@ import Testing
     "run s.json5 --allow-scenario", "run s.json5 --allow-scenario --in-process",
     "fuzz s.json5 --allow-scenario --runs 2 --jobs 2",
     "fuzz s.json5?system.options.runs_per_boot=4 --allow-scenario --runs 4 --jobs 1",
-    "maelstrom test -w echo --node-count 1 --time-limit 2 --rate 2 --bin /bin/sh node.sh",
+    "maelstrom test -w echo --node-count 1 --time-limit 2 --rate 2 --bin /bin/sh node.sh echo.py",
   ])
   func `a command reaps all of its descendants`(line: String) throws {
     let words = [Workbench.program.path] + line.split(separator: " ").map(String.init)
