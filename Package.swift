@@ -335,7 +335,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
       "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench",
     ]
   ),
-  ("ProgramTests", ["orrery", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),
+  ("ProgramTests", ["orrery", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),
   ("OrreryPlatformTests", ["OrreryPlatform"]),
   ("OrreryTestingTests", ["OrreryTesting"]),
   ("OrreryExhaustionTests", ["OrreryExhaustion", "OrreryModels", "OrreryTesting", "ProtocolKit"]),
