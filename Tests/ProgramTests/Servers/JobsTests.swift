@@ -38,8 +38,13 @@ import Testing
 
   @Test func `a job that a crash interrupts may start again, and delays are waited for`() throws {
     let result = try run(
-      "", clients: Self.busy + #", delay: "40s""#, check: #"duplicates: "fail""#, flags: "")
-    #expect(result.code == 0, "\(result.output)\(result.errors)")
+      "", clients: Self.busy + #", delay: "40s""#, check: #"duplicates: "fail""#, flags: "--log")
+    #expect(result.code == 0, "\(result.output.suffix(2_000))\(result.errors)")
+    let crash = try #require(result.output.firstRange(of: "crash n1 for"))
+    let report = /asks: (start|done) "n1" of key (\d+)/
+    let last = try #require(result.output[..<crash.lowerBound].matches(of: report).last)
+    let later = result.output[crash.upperBound...].matches(of: report).filter { $0.2 == last.2 }
+    #expect(([last] + later).map { String($0.1) } == ["start", "start", "done"])
   }
 
   @Test func `a job that is acknowledged before it is done is lost`() throws {
