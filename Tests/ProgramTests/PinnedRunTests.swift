@@ -128,7 +128,8 @@ struct PinnedRunTests {
   #if os(Linux) && arch(x86_64)
     private func expectEveryCall(of table: CallTable, in scenario: String, node: String) throws {
       let log = try orrery("replay \(scenario).json5@1 --calls \(node)")
-      let made = Set(log.lines.map { $0.drop { $0 != "]" }.dropFirst(2).prefix { $0 != "(" } })
+      let made: Set<Substring> = Set(
+        log.lines.map { $0.drop { $0 != "]" }.dropFirst(2).prefix { $0 != "(" } })
       let simulated = CallTable.sections.flatMap(\.rows).filter {
         [.simulated, .partial].contains(table.handling(of: $0).support)
       }

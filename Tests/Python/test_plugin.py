@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+from orrery_sim._campaign import program
 
 SCENARIO = """{
   orrery: 1, name: "shop", phases: { chaos: "5s", quiet: "2s" },
@@ -26,6 +27,8 @@ CONFTEST = """
 import pytest, socket
 def pytest_addoption(parser):
     parser.addoption("--flavour")
+    parser.getgroup("shop").addoption("--range", nargs=2, type=int)
+    parser.getgroup("shop").addoption("--fresh", action="store_true")
 @pytest.fixture
 def ask():
     def ask(text=" "):
@@ -44,6 +47,19 @@ def test_loss(cluster, ask):
     breakpoint()
     cluster.wait_until_healed()
     assert ask() == "1", f"lost at {began} {time.monotonic_ns()} with {os.urandom(4).hex()}"
+"""
+# Runs orrery, and replaces all its prose with words that suggest another verdict.
+REWORDER = """#!{python}
+import json, subprocess, sys
+done = subprocess.run([{program!r}, *sys.argv[1:]], capture_output=True, text=True)
+never_started = '"property":"cluster-starts"' in done.stdout
+words = "reworded: ok" if never_started else "reworded\\n  cluster-starts: FAIL\\nIN SHORT"
+def reword(fields):
+    return dict(fields, **dict.fromkeys(fields.keys() & ["text", "detail", "violation", "headline"], words))
+for line in done.stdout.splitlines():
+    print(json.dumps(json.loads(line, object_hook=reword)))
+print(words, file=sys.stderr)
+sys.exit(done.returncode)
 """
 
 
@@ -95,6 +111,8 @@ def test_a_failure_replays_among_new_files_and_in_the_debugger(run, tmp_path):
     output = run(LOSS)
     assert "= 1 failed" in output and '>       assert ask() == "1"' in output and "WHAT HAPPENED" in output, output
     assert "clients.runner" not in output and "Orrery's fault" not in output, output
+    more = shlex.split(re.search("^more +orrery (.*)", output, re.M)[1])
+    assert b"serving" in subprocess.run([program(), *more], cwd=tmp_path, capture_output=True).stdout
     message = re.search(r"lost at \d+ \d+ with \w+", output)[0]
     replay = shlex.split(re.search("^replay +pytest (.*)", output, re.M)[1])
     for number in range(20):
@@ -136,3 +154,41 @@ def test_unmarked(cluster): pass
     assert "= 5 failed, 1 skipped, 1 xfailed, 1 error" in output, output
     for text in "undecided, which is no pass", "no scenario absent.json5", "exited with code 65", "mark it with":
         assert text in output, output
+    assert "NEVER HIT: restarts" in output and 'unknown key "nonsense"' in output, output
+    assert "pytest test_shop.py::test_never_starts --orrery-seed 0x" in output, output
+    assert "clients.runner" not in output and "orrery replay" not in output, output
+
+
+@pytest.mark.parametrize("option", ["--orrery-runs=1", "--orrery-seed=1"])
+def test_verdicts_do_not_depend_on_wording(run, lab, monkeypatch, option):
+    lab.write("reworder", REWORDER.format(python=sys.executable, program=program()))
+    monkeypatch.setenv("ORRERY_PROGRAM", str(lab.folder / "reworder"))
+    output = run("""
+@pytest.mark.orrery("shop.json5")
+def test_passes(): pass
+
+@pytest.mark.xfail
+@pytest.mark.orrery("shop.json5")
+def test_finds(): assert False
+
+@pytest.mark.xfail
+@pytest.mark.orrery('shop.json5?system.options.programs.db.command=["false"]')
+def test_never_starts(): pass
+""", option, "-v")
+    for text in "test_passes PASSED", "test_finds XFAIL", "test_never_starts FAILED", "did not start\n\nreworded: ok":
+        assert text in output, output
+
+
+@pytest.mark.parametrize("given, shared", [
+    ("--fresh test_shop.py -x -k shared", "--fresh"),
+    ("test_shop.py --flavour test_shop.py --durations 2", "--flavour test_shop.py"),
+    ("--range -1 2 test_shop.py '--flavour=a b' -vv", "--range -1 2 '--flavour=a b'"),
+    ("-pno:doctest --tb short -l -- test_shop.py", "-pno:doctest --tb short -l"),
+])
+def test_a_node_gets_options_with_their_values_and_no_paths(run, given, shared):
+    output = run(f"""
+from orrery_sim._options import Options
+def test_shared(pytestconfig):
+    assert Options(pytestconfig).shared() == {shlex.split(shared)}
+""", *shlex.split(given))
+    assert "= 1 passed" in output, output

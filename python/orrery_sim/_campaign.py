@@ -12,14 +12,12 @@ import sys
 import tempfile
 import zlib
 from pathlib import Path
+from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 
-# Their options choose, distribute, time or report tests, which the outer pytest does.
-OUTER_GROUPS = {"general", "terminal reporting", "collect", "debugconfig", "xdist", "cov", "timeout", "orrery",
-                "rerunfailures"}
-SHARED_OPTIONS = {"-p", "-o", "--import-mode", "--assert", "--tb", "--showlocals", "--confcutdir", "--noconftest"}
+from ._options import Options
 
 
 class Finding(AssertionError):
@@ -42,27 +40,32 @@ def program() -> str:
     raise NoVerdict("there is no program orrery; install the wheel, or set ORRERY_PROGRAM")
 
 
-def shared_options(config: pytest.Config) -> list[str]:
-    """The user's options that may matter to the test itself, such as those of a conftest.py."""
-    takes_value = {}
-    for group in [config._parser._anonymous, *config._parser._groups]:
-        for option in group.options:
-            if group.name not in OUTER_GROUPS or SHARED_OPTIONS & set(option.names()):
-                attributes = option.attrs()
-                is_flag = attributes.get("nargs") == 0 or str(attributes.get("action")).startswith(("store_", "count"))
-                takes_value.update(dict.fromkeys(option.names(), not is_flag))
-    words = iter([*config.getini("addopts"), *shlex.split(os.environ.get("PYTEST_ADDOPTS", "")),
-                  *map(str, config.invocation_params.args)])
-    shared = []
-    for word in words:
-        if (word.partition("=")[0] if word.startswith("--") else word[:2]) in takes_value:
-            shared += [word, next(words, "")] if takes_value.get(word) else [word]
-    return shared
+class Output:
+    """What `orrery --runner` has printed. Only the exit code and the fields of records decide; text is only shown."""
+
+    def __init__(self, code: int, stdout: str, warnings: str) -> None:
+        self.code = code
+        self.warnings = warnings
+        # A program that was killed may leave an unfinished last line.
+        self.records: list[dict[str, Any]] = [json.loads(line) for line in stdout.split("\n")[:-1]]
+
+    def first(self, kind: str) -> dict[str, Any]:
+        return next((record for record in self.records if record.get("kind", "run") == kind), {})
+
+    @property
+    def finding(self) -> dict[str, str]:
+        return self.first("run").get("finding") or self.first("finding")
+
+    @property
+    def text(self) -> str:
+        story = self.first("story") if self.code == 1 else {}
+        record = story or self.first("summary") or self.first("run")
+        return f"{self.warnings}\n{record.get('text', '')}".strip()
 
 
 class Campaign:
     def __init__(self, item: pytest.Item, node_id: str, scenario: str | os.PathLike[str], runs: int = 10) -> None:
-        self.item, self.node_id, self.config = item, node_id, item.config
+        self.item, self.config = item, item.config
         self.folder = self.config.invocation_params.dir
         self.runs = runs if self.config.option.orrery_runs is None else self.config.option.orrery_runs
         name = re.sub("[^a-z0-9]+", "-", item.name.lower())[:40].strip("-") + f"-{zlib.crc32(node_id.encode()):x}"
@@ -73,11 +76,14 @@ class Campaign:
         path = next((place for place in places if place.is_file()), None)
         if path is None:
             raise NoVerdict(f"there is no scenario {file} beside {item.path.name} or in {self.config.rootpath}")
+        options = Options(self.config).shared()
         command = [sys.executable, "-m", "orrery_sim._node", str(self.folder), node_id.partition("::")[2],
-                   str(item.path), f"--rootdir={self.config.rootpath}", *shared_options(self.config)]
+                   str(item.path), f"--rootdir={self.config.rootpath}", *options]
         command += ["-c", str(self.config.inipath)] if self.config.inipath else []
         runner = "clients.runner=" + json.dumps(command).replace("&", r"\u0026")
-        self.reference = f"{path}?{'&'.join(filter(None, [settings, runner]))}"
+        self.overrides = "?" + "&".join(filter(None, [settings, runner]))
+        self.reference = f"{path}{self.overrides}"
+        self.replay = shlex.join(["pytest", self.config.cwd_relative_nodeid(node_id), *options, "--orrery-seed"])
 
     def run(self) -> None:
         seed, is_worker = self.config.option.orrery_seed, hasattr(self.config, "workerinput")
@@ -86,44 +92,51 @@ class Campaign:
         if seed and not is_worker:
             self.debug(seed)
         with tempfile.TemporaryDirectory() as scratch:
-            results, junit = Path(scratch, "results"), Path(scratch, "junit")
-            search = ["fuzz", f"--runs={self.runs}", "--max-failures=1", f"--results={results}", f"--junit={junit}"]
+            junit = Path(scratch, "junit")
+            search = ["fuzz", f"--runs={self.runs}", "--max-failures=1", f"--junit={junit}"]
             search += ["--jobs=1"] if is_worker else []
             search += [f"--seed-from={text}" for text in [self.config.option.orrery_seed_from] if text]
-            code, output = self.orrery(*(["run", f"--seed={seed}", "--keep"] if seed else search), "--no-diagram")
+            words = ["run", f"--seed={seed}", "--keep"] if seed else search
+            output = self.orrery(*words, "--no-diagram", f"--runner={self.replay}")
             reports = self.kept_reports(seed) if seed else list(filter(Path.exists, [junit]))
-            if code in (0, 2):
-                self.require_run(reports, has_passed=code == 0)
-            records = map(json.loads, results.read_bytes().splitlines() if results.exists() else [])
-            finding: dict[str, str] = next((record for record in records if record["kind"] == "finding"), {})
-        if code == 0:
-            return self.item.add_report_section("call", "orrery", self.shortened(output))
-        if code == 130:
-            raise KeyboardInterrupt
-        if code != 1:
-            heading = "undecided, which is no pass" if code == 2 else f"orrery exited with code {code}"
-            raise NoVerdict(f"{heading}\n\n{self.shortened(output)}")
-        if finding.get("property") == "cluster-starts" or seed and re.search("^ +cluster-starts: ", output, re.M):
-            raise NoVerdict(f"the cluster did not start\n\n{self.shortened(output)}")
-        if not seed and self.config.option.usepdb:
-            self.debug(finding["seed"])
-        raise Finding(self.describe(seed or finding["seed"], output, finding.get("signature")))
+            if output.code in (0, 2):
+                self.require_run(reports, has_passed=output.code == 0)
+        self.judge(output, seed)
 
-    def orrery(self, verb: str, *options: str, captures: bool = True) -> tuple[int, str]:
+    def judge(self, output: Output, seed: str | None) -> None:
+        # Orrery names a scenario with its overrides, which here include the whole command of the test program.
+        text = output.text.replace(self.overrides, "")
+        finding = output.finding
+        if output.code == 0:
+            return self.item.add_report_section("call", "orrery", text)
+        if output.code == 130:
+            raise KeyboardInterrupt
+        if output.code != 1 or not finding:
+            heading = "undecided, which is no pass" if output.code == 2 else f"orrery exited with code {output.code}"
+            raise NoVerdict(f"{heading}\n\n{text}")
+        if finding["property"] == "cluster-starts":
+            raise NoVerdict(f"the cluster did not start\n\n{text}")
+        if seed:
+            raise Finding(self.describe(seed, text, signature=None))
+        if self.config.option.usepdb:
+            self.debug(finding["seed"])
+        raise Finding(self.describe(finding["seed"], text, finding["signature"]))
+
+    def orrery(self, verb: str, *options: str, captures: bool = True) -> Output:
         # The scenario's `python3` is that of the virtual environment, whether or not that is activated.
         path = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", os.defpath)])
         with subprocess.Popen(
             [program(), verb, "--allow-scenario", "--color=never", *options, "--", self.reference],
             cwd=self.folder / self.home, env={**os.environ, "PATH": path}, encoding="utf-8", errors="replace",
-            stdout=subprocess.PIPE if captures else None, stderr=subprocess.STDOUT if captures else None,
+            stdout=subprocess.PIPE if captures else None, stderr=subprocess.PIPE if captures else None,
         ) as child:
             try:
-                output = child.communicate()[0]
+                stdout, stderr = child.communicate()
             except BaseException:
                 child.terminate()
                 child.communicate()
                 raise
-        return child.returncode, output or ""
+        return Output(child.returncode, stdout or "", stderr or "")
 
     def debug(self, seed: str) -> None:
         capture = self.config.pluginmanager.getplugin("capturemanager")
@@ -152,30 +165,10 @@ class Campaign:
         if has_passed and not cases:
             raise NoVerdict("the test's process exited before the test had ended")
 
-    def replay(self, seed: str) -> str:
-        test = self.config.cwd_relative_nodeid(self.node_id)
-        return shlex.join(["pytest", test, *shared_options(self.config), "--orrery-seed", seed])
-
-    def shortened(self, output: str) -> str:
-        """Orrery names a run with the whole command of its test program; pytest's users need only the seed."""
-        lines = []
-        for line in output.splitlines():
-            if re.match(r"\d\d:\d\d:\d\d |orrery fuzz .*: --seed |  logs  ", line):
-                continue
-            if "clients.runner=" not in line:
-                lines.append(line)
-            elif seed := re.search(r"^(.*)orrery (?:replay|run) .*@(0x[0-9a-f]+)", line):
-                lines.append(seed[1] + self.replay(seed[2]))
-            else:
-                lines.append(re.sub(r"\?.*clients\.runner=\[.*\]", "", line))
-        return "\n".join(lines).strip()
-
-    def describe(self, seed: str, output: str, signature: str | None) -> str:
+    def describe(self, seed: str, story: str, signature: str | None) -> str:
         failures = [element for report in self.kept_reports(seed) for element in ElementTree.parse(report).iter()
                     if element.tag in ("failure", "error")]
-        story = re.split(r"^== F-.*\n", output, flags=re.M)[:2][-1]
-        story = self.shortened(re.split(r"^(?:  to \w+ .*:$|IN SHORT)", story, flags=re.M)[0])
         assertions = ["{}\n\n{}".format(each.get("message", "").partition("\n")[0], each.text) for each in failures]
-        steps = [f"replay  {self.replay(seed)}", f"logs    {self.kept(seed)}/"]
+        steps = [f"replay  {self.replay} {seed}", f"logs    {self.kept(seed)}/"]
         steps += [f"more    orrery -C {self.home} logs {signature} --allow-scenario"] if signature else []
         return "\n\n".join([*assertions, story, "\n".join(steps)])

@@ -170,9 +170,11 @@ struct ArgumentParser {
   }
 
   private func globalOptions() throws(UsageError) -> GlobalOptions {
-    let isGiven = { (name: String) in flags.contains(name) }
+    let runner: String? = text(of: "runner")
+    let implied: [String] = runner == nil ? [] : ["json", "quiet"]
+    let isGiven = { (name: String) in flags.contains(name) || implied.contains(name) }
     if isGiven("json") && isGiven("plain") {
-      throw failure("--json and --plain exclude each other")
+      throw failure("--\(runner == nil ? "json" : "runner") and --plain exclude each other")
     }
     var color = ColorChoice.auto
     if case .text(let name) = values["color"] { color = ColorChoice(rawValue: name) ?? .auto }
@@ -180,7 +182,7 @@ struct ArgumentParser {
       isQuiet: isGiven("quiet"),
       wantsJSON: isGiven("json"), wantsPlain: isGiven("plain"), wantsASCII: isGiven("ascii"),
       color: color, directory: text(of: "directory"), scenarios: text(of: "scenarios"),
-      allowed: allowed, allowsScenario: isGiven(FlagName.allowScenario.rawValue))
+      allowed: allowed, allowsScenario: isGiven(FlagName.allowScenario.rawValue), runner: runner)
   }
 
   private func text(of option: String) -> String? {

@@ -58,7 +58,7 @@ extension CommandSpecification {
         .shrink, "DURATION", .duration,
         help: "Shrink each finding for up to this long, then explain it."),
       .flag(.canary, help: "First enable each known bug, and abort if one is not found."),
-      .everyProperty,
+      .everyProperty, .forRunner,
     ] + storyOptions,
     example: "\(Program.name) fuzz raft/swarm --runs 200 --seed 7")
 
@@ -153,4 +153,7 @@ extension OptionSpecification {
   /// What the verbs with a summary understand.
   static let everyProperty: OptionSpecification = .flag(
     .properties, help: "List every property, and the faults of each role.")
+  static let forRunner: OptionSpecification = .value(
+    .runner, "COMMAND", .text,
+    help: "Print JSON with the terminal's text, for a test runner that replays by COMMAND SEED.")
 }

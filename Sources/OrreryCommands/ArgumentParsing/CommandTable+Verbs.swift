@@ -43,6 +43,7 @@ extension CommandSpecification {
       .value(
         .console, "WHEN", .choice(TestConsole.allCases.map(\.rawValue)),
         help: "Lend the terminal to a test's debugger; the run is not judged."),
+      .forRunner,
     ] + storyOptions,
     example: "\(Program.name) run raft/steady --seed 0x2a")
 

@@ -14,6 +14,8 @@ struct GlobalOptions: Equatable, Sendable {
   /// The commands that scenarios may start, each as a shell would take it.
   var allowed: [String] = []
   var allowsScenario: Bool = false
+  /// The command of `--runner`, which only `run` and `fuzz` take, and which sets the form of all their output.
+  var runner: String?
 
   static let specifications: [OptionSpecification] = [
     .flag(.quiet, letter: "q", help: "Print results only, without progress or hints."),

@@ -108,6 +108,7 @@ extension OptionName<String> {
   static let allow = OptionName("allow")
   static let calls: OptionName = OptionName("calls")
   static let console: OptionName = OptionName("console")
+  static let runner: OptionName = OptionName("runner")
   static let exitCodeFrom: OptionName = OptionName("exit-code-from")
   static let pcap: OptionName = OptionName("pcap")
   static let node: OptionName = OptionName("node")

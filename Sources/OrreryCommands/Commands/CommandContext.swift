@@ -1,5 +1,6 @@
 import Exploration
 import Scenarios
+import Synchronization
 import Terminal
 
 /// What every command gets: its arguments, the global options and what the streams can show.
@@ -9,6 +10,7 @@ struct CommandContext {
   let product: Product
   let output: TerminalCapabilities
   let diagnostics: TerminalCapabilities
+  private var capture: CapturedLines?
 
   init(_ arguments: ParsedArguments, options: GlobalOptions, product: Product) {
     self.arguments = arguments
@@ -91,7 +93,21 @@ struct CommandContext {
 
   /// Writes a line of results.
   func print(_ line: String = "") {
-    StandardOutput.write(line + "\n")
+    guard let capture else { return StandardOutput.write(line + "\n") }
+    capture.lines.withLock { $0.append(line) }
+  }
+
+  /// Returns what `write` prints for people, without colours and with control characters escaped.
+  func capturing(_ write: (CommandContext) -> Void) -> String {
+    var options: GlobalOptions = options
+    options.wantsJSON = false
+    options.color = .never
+    var context: CommandContext = CommandContext(arguments, options: options, product: product)
+    let capture: CapturedLines = CapturedLines()
+    context.capture = capture
+    write(context)
+    let lines: [String] = capture.lines.withLock { $0 }
+    return LogText(lines.drop(while: \.isEmpty).joined(separator: "\n")).description
   }
 
   /// Writes a page to a file and says so, or to stdout if it is `-`.

@@ -106,7 +106,10 @@ struct RunCommand {
 
   private func show(_ outcome: Outcome, story: Story?, file: ScenarioFile) {
     if context.options.wantsJSON {
-      context.print(StableJSON.line(RecordedRunReport(outcome, story: story, of: file)))
+      let record = RunnerRecord(RecordedRunReport(outcome, story: story, of: file), in: context) {
+        RunCommand(context: $0).show(outcome, story: story, file: file)
+      }
+      context.print(StableJSON.line(record))
     } else {
       let text = RunText(outcome, of: file, in: context)
       text.write()

@@ -189,8 +189,8 @@ struct RunText {
   func writeNextStep(unless obstacle: [String]?) {
     if let obstacle {
       let lines = obstacle.flatMap { TextLayout.wrap($0, width: width - 2) }.map { "  " + $0 }
-      return (context.options.wantsPlain ? StandardError.write : StandardOutput.write)(
-        "\n" + lines.joined(separator: "\n") + "\n")
+      let text: String = "\n" + lines.joined(separator: "\n")
+      return context.options.wantsPlain ? StandardError.write(text + "\n") : context.print(text)
     }
     let replay = CommandText.replay(reference, seed: outcome.seed)
     guard outcome.finding != nil else { return context.hint("\n  replay   \(replay)") }

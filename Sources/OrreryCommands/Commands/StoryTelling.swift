@@ -15,7 +15,9 @@ struct StoryTelling {
   }
 
   /// Whether a story is wanted at all.
-  var isWanted: Bool { !context.options.isQuiet && !context.arguments.has(.noStory) }
+  var isWanted: Bool {
+    (!context.options.isQuiet || context.options.runner != nil) && !context.arguments.has(.noStory)
+  }
 
   /// The story of a run, or nil if it is not wanted or nothing is violated.
   ///
@@ -127,11 +129,9 @@ struct StoryTelling {
 
   /// Prints lines dressed as the terminal can show them.
   func show(_ lines: [StyledLine]) {
-    var text = ""
     for line in lines {
-      text += (line.style.map { context.palette.apply($0, to: line.text) } ?? line.text) + "\n"
+      context.print(line.style.map { context.palette.apply($0, to: line.text) } ?? line.text)
     }
-    StandardOutput.write(text)
   }
 }
 

@@ -50,11 +50,13 @@ struct CampaignStories {
       guard story != nil || !shapes.isEmpty else { continue }
       if shapes.isEmpty { headlines[group.example.signature] = story?.headline }
       if context.options.wantsJSON {
-        context.print(
-          StableJSON.line(
-            Record(
-              signature: group.example.signature, seed: SeedText.format(seed),
-              shapes: shapes, story: story)))
+        let fields: Record = Record(
+          signature: group.example.signature, seed: SeedText.format(seed), shapes: shapes,
+          story: story)
+        let record = RunnerRecord(fields, in: context) {
+          if let story { StoryTelling($0).show(story, seed: seed, hasDiagram: isInFull) }
+        }
+        context.print(StableJSON.line(record))
       } else {
         context.print("\n\(heading(group))")
         show(shapes)

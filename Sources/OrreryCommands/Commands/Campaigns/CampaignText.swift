@@ -30,12 +30,26 @@ struct CampaignText {
       StandardError.write("functions: \(coverage.summary)\n")
     }
     if context.options.wantsJSON {
-      context.print(StableJSON.line(CampaignReport.Summary(review, replay: replay)))
+      let summary = CampaignReport.Summary(review, replay: replay)
+      context.print(StableJSON.line(RunnerRecord(summary, in: context, write: writeForRunner)))
     } else if context.options.wantsPlain {
       writePlain()
     } else {
       writeText()
     }
+  }
+
+  /// Writes the text with the runner's commands; a shell comment, which says that none can replay a run, stays.
+  private func writeForRunner(in context: CommandContext) {
+    func command(for own: String, seed: UInt64) -> String {
+      own.hasPrefix("#") ? own : context.runnerReplay(of: seed) ?? own
+    }
+    var changed: CampaignReview = review
+    changed.replayOfRun = { command(for: review.replayOfRun($0, $1), seed: $1) }
+    let text: CampaignText = CampaignText(changed, in: context, effort: effort) {
+      command(for: replay($0), seed: $0.example.seed)
+    }
+    text.writeText()
   }
 
   private func writePlain() {

@@ -259,7 +259,8 @@ struct FuzzCommand {
 
   private func tell(_ run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
     let file = files[run.scenario]
-    let replay = CommandText.replay(file.reference, seed: run.seed)
+    let replay: String =
+      context.runnerReplay(of: run.seed) ?? CommandText.replay(file.reference, seed: run.seed)
     if context.options.wantsJSON {
       context.print(
         StableJSON.line(
