@@ -90,11 +90,13 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("OrreryCapture", []),
   ("OrreryLinux", ["CSupervisor", "OrreryPlatform"]),
   ("OrreryTCP", ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"]),
+  ("OrreryDisk", ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"]),
   ("OrreryImages", ["OrreryLinux", "CSupervisor", "OrreryPlatform"]),
   (
     "Supervisor",
     [
-      "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture", "OrreryPlatform",
+      "OrreryDisk", "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture",
+      "OrreryPlatform",
       "Determinism",
     ]
   ),
@@ -202,7 +204,8 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
-  "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryImages", "OrreryTCP", "OrreryLinux",
+  "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
+  "OrreryLinux",
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -302,7 +305,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     [
       "Maelstrom", "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration",
       "Scenarios", "Simulation", "Text", "OrreryPlatform", "ProtocolKit", "Histories",
-      "Determinism", "OrreryCapture", "OrreryTCP", "OrreryLinux",
+      "Determinism", "OrreryCapture", "OrreryDisk", "OrreryTCP", "OrreryLinux",
     ]
   ),
   ("TextTests", ["Text", "Determinism"]),

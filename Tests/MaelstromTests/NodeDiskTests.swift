@@ -3,6 +3,7 @@
   import OrreryPlatform
   import Testing
 
+  @testable import OrreryDisk
   @testable import Supervisor
 
   /// The undo log against a model that keeps all that was ever done to a file, and replays it.

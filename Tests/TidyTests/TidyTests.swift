@@ -47,9 +47,10 @@ struct TidyTests {
       "OrreryCapture": [],
       "OrreryLinux": ["CSupervisor", "OrreryPlatform"],
       "OrreryTCP": ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"],
+      "OrreryDisk": ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"],
       "OrreryImages": ["OrreryLinux", "CSupervisor", "OrreryPlatform"],
       "Supervisor": [
-        "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture",
+        "OrreryDisk", "OrreryImages", "OrreryTCP", "OrreryLinux", "CSupervisor", "OrreryCapture",
         "OrreryPlatform", "Determinism",
       ],
     ]

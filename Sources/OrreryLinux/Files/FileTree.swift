@@ -133,4 +133,13 @@ package struct Inode: Hashable {
     self.number = number
   }
 }
+
+extension Dictionary where Key == Inode {
+  /// Follows files to new inodes; an entry of a file that is gone yields to one that has moved to its inode.
+  package mutating func follow(_ moves: [Inode: Inode]) {
+    let old: Self = self
+    self = old.filter { moves[$0.key] == nil }
+    for (from, to) in moves { self[to] = old[from] }
+  }
+}
 #endif

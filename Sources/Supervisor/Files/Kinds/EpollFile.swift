@@ -101,7 +101,8 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
       found.append(EpollEvent(mask: pending(interest), data: interest.event.data))
       if case .socket(let socket) = interest.source { interest.seen = interest.edges(of: socket) }
       interest.isArmed = interest.event.mask & Self.oneShot == 0
-      (interests[number], lastReported) = (interest, number)
+      interests[number] = interest
+      lastReported = number
     }
     return found
   }

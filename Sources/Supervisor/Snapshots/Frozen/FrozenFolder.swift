@@ -139,12 +139,4 @@ struct FrozenFolder {
   }
 }
 
-extension Dictionary where Key == Inode {
-  /// An entry of a file that is gone yields to one that has moved to its inode.
-  mutating func follow(_ moves: [Inode: Inode]) {
-    let old: Self = self
-    self = old.filter { moves[$0.key] == nil }
-    for (from, to) in moves { self[to] = old[from] }
-  }
-}
 #endif

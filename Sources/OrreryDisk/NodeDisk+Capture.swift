@@ -1,4 +1,5 @@
 #if os(Linux) && arch(x86_64)
+import OrreryLinux
 import OrreryCapture
 import OrreryPlatform
 

@@ -1,50 +1,51 @@
 #if os(Linux) && arch(x86_64)
-import OrreryCapture
-import OrreryPlatform
+package import OrreryCapture
+package import OrreryPlatform
+package import OrreryLinux
 
 /// The directory of a node and the other folders of its disk, and all that a power loss would take from them.
 ///
 /// A name is relative to the node's directory, or absolute in another folder.
 /// The contents of each file have an undo log of their own, and the metadata of all share one journal.
-final class NodeDisk {
+package final class NodeDisk {
   static let mostUndoBytes: Int = 256 << 20
   /// Each dirty file costs us a descriptor, so it counts as this much.
   static let bytesOfDirtyFile: Int = mostUndoBytes / 4_096
   /// Linux looks for dirty pages this often (`dirty_writeback_centisecs`).
   static let scanInterval: Int64 = 5_000_000_000
 
-  let root: String
+  package let root: String
   /// The other folders, and the real directory that has them under those paths.
-  let volumes: (paths: [String], root: String)
+  package let volumes: (paths: [String], root: String)
   /// The bytes that all files may take.
-  let capacity: Int
+  package let capacity: Int
   /// Otherwise the rules are those of `names: "strict"`.
   let isExt4: Bool
   let aside: String
-  var capture: CapturedDisk?
-  var isFull: Bool = false
+  package var capture: CapturedDisk?
+  package var isFull: Bool = false
   /// Nil while syncs succeed.
-  var failureDropsPages: Bool?
-  var errors: (full: Int, failed: Int) = (0, 0)
+  package var failureDropsPages: Bool?
+  package var errors: (full: Int, failed: Int) = (0, 0)
   /// Whether anything has changed since this was reset.
-  var hasChanged: Bool = false
+  package var hasChanged: Bool = false
   /// Whether a store through a mapping has needed more room than there is, since this was reset.
-  var hasOverflowed: Bool = false
+  package var hasOverflowed: Bool = false
   /// Whether `mprotect` or `mremap` could expose more of a file to stores.
-  var hasSharedMappings: Bool = false
+  package var hasSharedMappings: Bool = false
   /// The monotonic and the wall clock of the node.
-  var time: (now: Int64, wall: Int64) = (0, 0)
+  package var time: (now: Int64, wall: Int64) = (0, 0)
   /// The numbers of the orphans that programs have open or mapped, and of the files that they can store to.
-  var heldOrphans: () -> Set<Int> = { [] }
-  var writablyMappedFiles: () -> Set<Int> = { [] }
-  private(set) var hasExceededCapacity: Bool = false
+  package var heldOrphans: () -> Set<Int> = { [] }
+  package var writablyMappedFiles: () -> Set<Int> = { [] }
+  package private(set) var hasExceededCapacity: Bool = false
   private(set) var sequence: Int = 0
 
-  var files: [Inode: DataFile] = [:]
+  package internal(set) var files: [Inode: DataFile] = [:]
   /// The files without a name that a program may still hold.
-  var orphans: [Inode: DataFile] = [:]
+  package internal(set) var orphans: [Inode: DataFile] = [:]
   var dirty: [DataFile] = []
-  var mapped: [DataFile] = []
+  package internal(set) var mapped: [DataFile] = []
   /// The files that were truncated to nothing, which ext4 writes back when they are closed.
   var rewritten: [DataFile] = []
   var journal: Journal = Journal()
@@ -56,34 +57,37 @@ final class NodeDisk {
   private var fileCount: Int = 0
 
   /// Takes all that is in its folders as synced; they and `aside` are on one file system.
-  init(
+  package init(
     root: String, volumes: (paths: [String], root: String), aside: String, capacity: Int,
     isExt4: Bool
   ) {
     self.volumes = volumes
-    (self.root, self.aside, self.capacity, self.isExt4) = (root, aside, capacity, isExt4)
+    self.root = root
+    self.aside = aside
+    self.capacity = capacity
+    self.isExt4 = isExt4
     survey()
   }
 
   /// The real inode number of an orphan that is gone may belong to another file by now.
-  subscript(status: stat) -> DataFile? {
+  package subscript(status: stat) -> DataFile? {
     files[status.inode]
       ?? orphans[status.inode].flatMap { status.st_nlink == $0.linksAside ? $0 : nil }
   }
 
   /// The bytes that are free.
-  var room: Int {
+  package var room: Int {
     releaseOrphans()
     return isFull ? 0 : max(0, capacity - used)
   }
 
   /// The real path of a name.
-  func real(_ name: String) -> String {
+  package func real(_ name: String) -> String {
     name.utf8.first == UInt8(ascii: "/") ? volumes.root + name : "\(root)/\(name)"
   }
 
   /// All names, those of its folders too.
-  var entries: [(path: String, status: stat)] {
+  package var entries: [(path: String, status: stat)] {
     (["."] + volumes.paths).flatMap { (folder: String) -> [(path: String, status: stat)] in
       let prefix: String = folder == "." ? "" : folder + "/"
       return [(folder, FileTree.status(of: real(folder)) ?? stat())]
@@ -94,18 +98,21 @@ final class NodeDisk {
   /// Makes the table agree with the directory.
   func survey() {
     let known: [Inode: DataFile] = files
-    (files, orphans, used) = ([:], [:], 0)
+    files = [:]
+    orphans = [:]
+    used = 0
     for (path, status) in entries where self[status] == nil {
       let file: DataFile =
         known[status.inode] ?? makeFile(path, size: status.isRegular ? status.st_size : 0)
-      (file.name, file.takesRoom) = (path, true)
+      file.name = path
+      file.takesRoom = true
       files[status.inode] = file
       used += file.blocks.bytes
     }
   }
 
   /// Follows files to the inodes that they have in a branch of a snapshot.
-  func follow(_ moves: [Inode: Inode]) {
+  package func follow(_ moves: [Inode: Inode]) {
     files.follow(moves)
     orphans.follow(moves)
   }
@@ -117,12 +124,13 @@ final class NodeDisk {
 
   func stamp() -> DiskStamp {
     noteClosedFiles()
-    (sequence, hasChanged) = (sequence + 1, true)
+    sequence = sequence + 1
+    hasChanged = true
     return DiskStamp(sequence: sequence, time: time.now)
   }
 
   /// Starts the write-back of the rewritten files that have been closed.
-  func noteClosedFiles() {
+  package func noteClosedFiles() {
     guard !rewritten.isEmpty else { return }
     let closed: [DataFile] = rewritten.filter { $0.writer == nil && $0.size > 0 }
     rewritten.removeAll { file in !file.isDirty || closed.contains { $0 === file } }
@@ -135,18 +143,19 @@ final class NodeDisk {
   /// Frees the blocks of an orphan.
   func release(_ inode: Inode) {
     guard let file = orphans.removeValue(forKey: inode) else { return }
-    (used, file.takesRoom) = (used - file.blocks.bytes, false)
+    used = used - file.blocks.bytes
+    file.takesRoom = false
   }
 
   /// No call shows the last close of a file, so this is found out when the room matters.
-  func releaseOrphans() {
+  package func releaseOrphans() {
     guard !orphans.isEmpty else { return }
     let held: Set<Int> = heldOrphans()
     for (inode, file) in orphans where !held.contains(file.number) { release(inode) }
   }
 
   /// Whether a new name fits.
-  func hasRoomForName() -> Bool {
+  package func hasRoomForName() -> Bool {
     if isFull { errors.full += 1 }
     return !isFull
   }
@@ -164,7 +173,9 @@ final class NodeDisk {
   }
 
   /// Begins a write to as much of a range as fits; nil if nothing does.
-  func beginWrite(to file: DataFile, range: Range<Int>, through copy: Descriptor) -> DiskChange? {
+  package func beginWrite(to file: DataFile, range: Range<Int>, through copy: Descriptor)
+    -> DiskChange?
+  {
     findStores(in: file, range: range)
     let part: Range<Int> = fit(range, of: file)
     guard !part.isEmpty else { return nil }
@@ -178,7 +189,7 @@ final class NodeDisk {
   }
 
   /// Begins a change of size; nil if there is no room for the blocks that it reserves.
-  func beginResize(
+  package func beginResize(
     of file: DataFile, to size: Int, reserving range: Range<Int> = 0..<0, through copy: Descriptor
   ) -> DiskChange? {
     guard range.isEmpty || fit(range, of: file) == range else { return nil }
@@ -201,7 +212,7 @@ final class NodeDisk {
   }
 
   /// Call before a range of a file is mapped shared and writable.
-  func watch(_ file: DataFile, range: Range<Int>, through copy: Descriptor) {
+  package func watch(_ file: DataFile, range: Range<Int>, through copy: Descriptor) {
     if file.mapped == nil { mapped.append(file) }
     capture?.hasMappings = true
     file.watch(range, through: copy)
@@ -225,7 +236,8 @@ final class NodeDisk {
     let cost: Int = work()
     guard cost > 0 else { return }
     captureWrites(to: file, after: known)
-    (file.modified, undoBytes) = (time.wall, undoBytes + cost)
+    file.modified = time.wall
+    undoBytes = undoBytes + cost
     if file.takesRoom { used += file.blocks.bytes - before }
     guard !wasDirty else { return }
     dirty.append(file)

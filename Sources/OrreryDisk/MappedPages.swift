@@ -1,17 +1,18 @@
 #if os(Linux) && arch(x86_64)
-import OrreryPlatform
+package import OrreryPlatform
+import OrreryLinux
 
 /// A copy of the pages of a file that programs can write to through shared mappings.
 ///
 /// No call shows a store, so it is found afterwards, by comparing the file with this copy.
-struct MappedPages {
+package struct MappedPages {
   private static let page: Int = FileBlocks.size
   private static let zeros: [UInt8] = Array(repeating: 0, count: page)
   /// How much is read at once.
   private static let chunk: Int = 64 * page
 
   /// The file, open for reading.
-  let handle: Descriptor
+  package let handle: Descriptor
   private var watched: RangeSet<Int> = RangeSet()
   /// By their offsets; a watched page that is missing holds only zeros.
   private var known: [Int: [UInt8]] = [:]

@@ -1,32 +1,41 @@
 #if os(Linux) && arch(x86_64)
-import OrreryPlatform
+package import OrreryPlatform
+import OrreryLinux
 
 /// The owner and the times that a real server sees of a file, in place of the real ones.
-struct FileAttributes {
-  struct Owner {
-    var user: uid_t
-    var group: gid_t
+package struct FileAttributes {
+  package struct Owner {
+    package var user: uid_t
+    package var group: gid_t
+
+    package init(user: uid_t, group: gid_t) {
+      self.user = user
+      self.group = group
+    }
   }
 
   /// Nil if the node has neither made the file nor given it away.
-  var owner: Owner?
+  package var owner: Owner?
   /// In nanoseconds since 1970; as on a file system with `noatime`, a read is no access.
-  var accessed: Int64
-  var modified: Int64
-  var changed: Int64
+  package var accessed: Int64
+  package var modified: Int64
+  package var changed: Int64
 
-  init(owner: Owner? = nil, time: Int64) {
-    (self.owner, accessed, modified, changed) = (owner, time, time, time)
+  package init(owner: Owner? = nil, time: Int64) {
+    self.owner = owner
+    accessed = time
+    modified = time
+    changed = time
   }
 
   /// A time in nanoseconds, within the years 1901 to 2242.
-  static func time(seconds: Int64, nanoseconds: Int64) -> Int64 {
+  package static func time(seconds: Int64, nanoseconds: Int64) -> Int64 {
     min(max(Int64(Int32.min), seconds), 1 << 33) * TimeSpec.second
       + min(max(0, nanoseconds), TimeSpec.second - 1)
   }
 
   /// The fraction is positive before 1970 too.
-  static func parts(of time: Int64) -> timespec {
+  package static func parts(of time: Int64) -> timespec {
     let fraction: Int64 = (time % TimeSpec.second + TimeSpec.second) % TimeSpec.second
     return timespec(tv_sec: Int((time - fraction) / TimeSpec.second), tv_nsec: Int(fraction))
   }

@@ -1,27 +1,28 @@
 #if os(Linux) && arch(x86_64)
+import OrreryLinux
 import OrreryCapture
 import OrreryPlatform
 
 /// Making, removing and renaming, and undoing those.
 extension NodeDisk {
-  func has(_ path: String) -> Bool { status(of: path) != nil }
-
   /// Call after a name was made.
-  func noteMade(_ path: String) {
+  package func noteMade(_ path: String) {
     guard let status = status(of: path) else { return }
     let stamp: DiskStamp = stamp()
     // A real inode number may have belonged to a file that is gone.
     if status.isDirectory || status.st_nlink == 1 {
       release(status.inode)
       let file: DataFile = makeFile(path)
-      (file.creation, file.layoutChange, files[status.inode]) = (stamp.sequence, stamp, file)
+      file.creation = stamp.sequence
+      file.layoutChange = stamp
+      files[status.inode] = file
     }
     journal.append(.made(path), at: stamp)
     touch(path, at: stamp)
   }
 
   /// Begins to remove or replace a name; its file is linked aside, so that a power loss can bring it back.
-  func beginRemoval(of path: String) -> DiskChange {
+  package func beginRemoval(of path: String) -> DiskChange {
     guard let status = status(of: path) else { return .nothing }
     let file: DataFile? = files[status.inode]
     let isLastName: Bool = status.isDirectory || Int(status.st_nlink) - (file?.linksAside ?? 0) == 1
@@ -40,7 +41,7 @@ extension NodeDisk {
     }
   }
 
-  func beginRename(of old: String, to new: String) -> DiskChange {
+  package func beginRename(of old: String, to new: String) -> DiskChange {
     let replaced: stat? = status(of: new)
     // Between two names of one file, `rename` does nothing.
     guard replaced?.inode != status(of: old)?.inode else { return .nothing }
@@ -67,7 +68,7 @@ extension NodeDisk {
   }
 
   /// Call after two names have swapped their files.
-  func noteExchanged(_ one: String, with other: String) {
+  package func noteExchanged(_ one: String, with other: String) {
     let stamp: DiskStamp = stamp()
     journal.append(.exchanged(one, with: other), at: stamp)
     for path in [one, other] { touch(path, at: stamp) }
@@ -80,7 +81,7 @@ extension NodeDisk {
       if let status = status(of: path), status.isDirectory || status.st_nlink == 1 {
         files[status.inode] = nil
       }
-      WorkingDirectories.remove(real(path))
+      FileTree.remove(real(path))
       return "the creation of \(path)"
     case .renamed(let old, let new):
       rename(bytes(new), bytes(old))
@@ -111,7 +112,8 @@ extension NodeDisk {
     let folder: Substring = path.lastIndex(of: "/").map { path[..<$0] } ?? "."
     file(at: String(folder))?.modified = time.wall
     guard let file = file(at: path) else { return }
-    (file.name, file.inodeChange) = (path, stamp)
+    file.name = path
+    file.inodeChange = stamp
   }
 }
 #endif

@@ -33,7 +33,8 @@ struct Journal {
   private var closed: Int
 
   init(committed: Int = 0) {
-    (self.committed, closed) = (committed, committed)
+    self.committed = committed
+    closed = committed
   }
 
   mutating func append(_ entry: Entry, at stamp: DiskStamp) { entries.append((entry, stamp)) }
@@ -55,7 +56,8 @@ struct Journal {
       if case .flushed(let file) = entry { file.sync(through: stamp.sequence) }
     }
     entries.removeFirst(count)
-    (committed, closed) = (max(committed, sequence), max(closed, sequence))
+    committed = max(committed, sequence)
+    closed = max(closed, sequence)
   }
 }
 #endif

@@ -2,14 +2,14 @@
 /// Which blocks of a file take room on the disk, and which of them hold data.
 ///
 /// The real file system could tell, but its answer differs between machines. All ranges are in bytes.
-struct FileBlocks {
+package struct FileBlocks {
   /// The size of a block, and of a page.
-  static let size: Int = 4_096
+  package static let size: Int = 4_096
 
   private var reserved: RangeSet<Int> = RangeSet()
   private var written: RangeSet<Int> = RangeSet()
   /// The room that they take.
-  private(set) var bytes: Int = 0
+  package private(set) var bytes: Int = 0
 
   /// The whole blocks that a range touches.
   static func covering(_ range: Range<Int>) -> Range<Int> {

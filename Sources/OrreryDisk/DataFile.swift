@@ -1,42 +1,46 @@
 #if os(Linux) && arch(x86_64)
+import OrreryLinux
 import OrreryPlatform
 
 /// A file of a node, with the undo log of its changes since its last sync.
 ///
 /// The real file plays the page cache, so reads and read-only mappings need nothing.
-final class DataFile {
+package final class DataFile {
   typealias Saved = (handle: Descriptor?, extents: [Descriptor.Extent])
 
   /// Its inode number as programs see it.
-  let number: Int
+  package let number: Int
   /// Its name on the `NodeDisk`, for stories.
-  var name: String
+  package var name: String
   /// The wall clock at its last change.
-  var modified: Int64
+  package var modified: Int64
   /// Its owner and other times, once a call has set them.
-  var attributes: FileAttributes?
+  package var attributes: FileAttributes?
   /// The sequence of its creation.
   var creation: Int = 0
   /// The last change of its inode, for which `fsync` waits, and the last one that `fdatasync` waits for too.
-  var inodeChange: DiskStamp?
+  package var inodeChange: DiskStamp?
   var layoutChange: DiskStamp?
   /// How many of its real links are ours, to undo a removal.
-  var linksAside: Int = 0
+  package var linksAside: Int = 0
   /// False once it has lost its last name and been closed.
   var takesRoom: Bool = true
   /// Our copy of the descriptor that last wrote to it; nil once the program has closed that.
   weak var writer: Descriptor?
-  private(set) var size: Int
-  private(set) var blocks: FileBlocks = FileBlocks()
+  package private(set) var size: Int
+  package private(set) var blocks: FileBlocks = FileBlocks()
   private(set) var log: UndoLog = UndoLog()
   /// Nil unless a program may store to it through a shared mapping.
-  private(set) var mapped: MappedPages?
+  package private(set) var mapped: MappedPages?
   /// Open only while there is something to undo, and only for reading, or the file could not be executed.
   private(set) var handle: Descriptor?
 
   /// A file that is on the disk already counts as having no holes.
   init(number: Int, name: String, size: Int, modified: Int64) {
-    (self.number, self.name, self.size, self.modified) = (number, name, size, modified)
+    self.number = number
+    self.name = name
+    self.size = size
+    self.modified = modified
     blocks.write(0..<size)
   }
 
@@ -99,7 +103,8 @@ final class DataFile {
   func findStores(in range: Range<Int>, stamping stamp: () -> DiskStamp) -> Int {
     guard let pages = mapped?.takeChanges(in: range, size: size), !pages.isEmpty else { return 0 }
     let stamp: DiskStamp = stamp()
-    (handle, inodeChange) = (handle ?? mapped?.handle, stamp)
+    handle = handle ?? mapped?.handle
+    inodeChange = stamp
     return pages.reduce(0) { cost, page in
       let range: Range<Int> = page.offset..<min(page.offset + FileBlocks.size, size)
       return cost + record(.store, of: range, replacing: [page], at: stamp)
@@ -115,7 +120,7 @@ final class DataFile {
     if !isDirty { handle = nil }
   }
 
-  /// Marks the same as clean without writing them.
+  /// Marks the changes of a range up to one as clean without writing them.
   func drop(_ range: Range<Int>, through sequence: Int) {
     if let handle { log.drop(range, through: sequence, of: handle) }
     if !isDirty { handle = nil }

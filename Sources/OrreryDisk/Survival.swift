@@ -28,7 +28,7 @@ struct Survival {
     case nothing
     /// The changes up to one that the seed chooses, which may be cut at a page.
     case prefix
-    /// The same for what changes the size or the extents, while each overwritten page keeps a prefix of its own.
+    /// A prefix of the changes to the size or the extents, while each overwritten page keeps a prefix of its own.
     case pages
     /// Whole changes up to one, of which each sector keeps a prefix of its own.
     case sectors
@@ -64,7 +64,8 @@ struct Survival {
         if isKept {
           loss.size = size
         } else {
-          (units.hasLostSize, loss.writes) = (true, loss.writes + 1)
+          units.hasLostSize = true
+          loss.writes = loss.writes + 1
         }
         loss.parts.append(isKept ? nil : [])
         continue
@@ -105,7 +106,9 @@ struct Survival {
 
     init(of changes: [UndoLog.Change], for survival: Survival) {
       let (kind, unit, (spared, cut)) = (survival.kind, survival.unit, survival.prefix(of: changes))
-      (self.survival, self.spared, self.cut) = (survival, spared, cut ?? 0)
+      self.survival = survival
+      self.spared = spared
+      self.cut = cut ?? 0
       var (counts, free, grown): ([Int: Int], Set<Int>, Set<Int>) = ([:], [], [])
       for (place, change) in changes.enumerated() where kind != .nothing {
         let isStore: Bool = change.kind == .store

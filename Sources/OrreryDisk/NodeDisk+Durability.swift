@@ -1,11 +1,12 @@
 #if os(Linux) && arch(x86_64)
-import Determinism
+package import Determinism
+import OrreryLinux
 import OrreryCapture
 import OrreryPlatform
 
 /// What syncs and the kernel's write-back make durable, and what faults do to the rest.
 extension NodeDisk {
-  enum SyncScope {
+  package enum SyncScope {
     case everything, directory
     /// Ranges of files; `fdatasync`, `msync` and `O_DSYNC` do not wait for a file's times and names.
     case contents([(file: DataFile, range: Range<Int>)], withInode: Bool)
@@ -17,7 +18,7 @@ extension NodeDisk {
   private var commitAge: Int64 { isExt4 ? Journal.commitInterval : Self.writeBackAge }
 
   /// Begins a sync; the result ends it, and returns its errno.
-  func beginSync(of scope: SyncScope) -> () -> Int32 {
+  package func beginSync(of scope: SyncScope) -> () -> Int32 {
     var parts: [(file: DataFile, range: Range<Int>)] = []
     if case .contents(let given, _) = scope { parts = given }
     if case .everything = scope { parts = (mapped + dirty).map { ($0, UndoLog.everything) } }
@@ -60,14 +61,14 @@ extension NodeDisk {
   }
 
   /// When `writeBack` has something to do.
-  var writeBackTime: Int64? {
+  package var writeBackTime: Int64? {
     let oldest: Int64? = dirty.lazy.compactMap { $0.log.changes.first?.stamp.time }.min()
     let commit: Int64? = journal.entries.first.map { $0.stamp.time + commitAge }
     return [oldest.map { $0 + Self.writeBackAge }, commit, scanTime].compactMap(\.self).min()
   }
 
   /// Lets the kernel write back what is old, or everything if there is too much.
-  func writeBack() {
+  package func writeBack() {
     if let scanTime, scanTime <= time.now { scanMappings() }
     if undoBytes > Self.mostUndoBytes {
       undoBytes = dirty.reduce(0) { $0 + Self.bytesOfDirtyFile + $1.log.bytes }
@@ -104,7 +105,7 @@ extension NodeDisk {
   }
 
   /// Undoes what was not synced, or some of it; returns a clause for each thing that is lost.
-  func losePower(by draw: Draw, tears: Bool) -> (items: [String], isTorn: Bool) {
+  package func losePower(by draw: Draw, tears: Bool) -> (items: [String], isTorn: Bool) {
     // The power loss has ended the programs, but closes no file.
     rewritten = []
     scanMappings()
@@ -133,8 +134,11 @@ extension NodeDisk {
       return (file.name, loss)
     }
     let names: [String] = journal.entries.reversed().compactMap { undo($0.entry) }.reversed()
-    (journal, dirty, undoBytes) = (Journal(committed: sequence), [], 0)
-    (hasSharedMappings, hasOverflowed) = (false, false)
+    journal = Journal(committed: sequence)
+    dirty = []
+    undoBytes = 0
+    hasSharedMappings = false
+    hasOverflowed = false
     survey()
     let items: [String] = losses.flatMap { $1.clauses(about: $0) } + names
     capture?.losePower(taking: items)
@@ -142,7 +146,7 @@ extension NodeDisk {
   }
 
   /// Turns over one bit among the sectors that hold anything but zeros; returns the name of its file.
-  func flipBit(at place: UInt64) -> String? {
+  package func flipBit(at place: UInt64) -> String? {
     var sectors: [(path: String, offset: Int, count: Int)] = []
     for (path, status) in entries where status.isRegular {
       let extents = Descriptor.open(real(path), flags: O_RDONLY)?.extents(

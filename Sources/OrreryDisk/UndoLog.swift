@@ -1,15 +1,16 @@
 #if os(Linux) && arch(x86_64)
+import OrreryLinux
 import Determinism
 import OrreryPlatform
 
 /// When something happened on a disk: its place among all changes of the node, and the node's clock.
-struct DiskStamp {
+package struct DiskStamp {
   let sequence: Int
   let time: Int64
 }
 
 /// The changes of one file that have not reached the disk, each with the bytes that it replaced.
-struct UndoLog {
+package struct UndoLog {
   struct Change {
     enum Kind: Equatable {
       case write
@@ -56,7 +57,7 @@ struct UndoLog {
   }
 
   /// The range of a sync of the whole file.
-  static let everything: Range<Int> = 0..<1 << 62
+  package static let everything: Range<Int> = 0..<1 << 62
   private static let page: Int = FileBlocks.size
 
   private(set) var changes: [Change] = []
@@ -107,7 +108,7 @@ struct UndoLog {
     }
   }
 
-  /// Marks the same as clean without writing it, as ext4 and XFS do after a failed write-back.
+  /// Marks the pages of a range as clean without writing them, as ext4 and XFS do after a failed write-back.
   mutating func drop(_ range: Range<Int>, through sequence: Int, of file: Descriptor) {
     let pages: Range<Int> = FileBlocks.covering(range)
     let early: ArraySlice<Change> = changes.prefix { $0.stamp.sequence <= sequence }
