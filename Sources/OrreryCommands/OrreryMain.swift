@@ -1,4 +1,5 @@
 public import OrreryExhaustion
+import OrreryLinux
 import OrreryPlatform
 import Reporting
 import Supervisor

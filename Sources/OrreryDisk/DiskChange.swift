@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// A change of the disk that has begun: what it would destroy is saved, and nothing is recorded yet.
 ///
 /// The real file system may refuse or shorten any change, so only the result says what happened. Nothing else may

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// Which blocks of a file take room on the disk, and which of them hold data.
 ///
 /// The real file system could tell, but its answer differs between machines. All ranges are in bytes.

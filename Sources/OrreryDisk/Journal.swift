@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// The changes of a node's metadata that are not committed yet; a power loss undoes a suffix of them.

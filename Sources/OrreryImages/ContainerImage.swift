@@ -83,7 +83,7 @@ package final class ContainerImage: Sendable {
   ) throws(ImageError) -> ContainerImage {
     let place: String = "\(MachineLinks.resolved(MachinePath.absolute(folder))) \(reference)"
     if let image = known.withLock({ $0[place] }) { return image }
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     guard orrery_can_supervise != 0 else { throw unsupported }
     let variable: String = "ORRERY_IMAGE_\(SHA256(Array(place.utf8)).hex.prefix(16))"
     let cache: ImageCache = try ImageCache(announce: announce)
@@ -103,14 +103,14 @@ package final class ContainerImage: Sendable {
 
   /// The names in one of its folders.
   package func names(in inner: String) -> [String] {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     return RootFolder(folder).names(in: inner)
     #else
     return []
     #endif
   }
 
-  #if os(Linux) && arch(x86_64)
+  #if os(Linux)
   private static func find(
     _ reference: String, from folder: String, in cache: ImageCache, mayPull: Bool
   ) throws(ImageError) -> ContainerImage {

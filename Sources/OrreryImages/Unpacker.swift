@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 import OrreryPlatform
 
@@ -86,7 +86,7 @@ struct Unpacker {
     let isMade: Bool
     switch entry.kind {
     case "5": isMade = (stays || mkdir(real, 0o700) == 0) && chmod(real, entry.mode | 0o700) == 0
-    case "2": isMade = symlink(entry.link.map(CChar.init(bitPattern:)) + [0], real) == 0
+    case "2": isMade = symlink(entry.link.map(CChar.init(truncatingIfNeeded:)) + [0], real) == 0
     case "1":
       guard let (folder, name) = try place(of: entry.link) else {
         throw Self.escape(by: entry.link)

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// A network interface of a node; it has those of a container on a network without IPv6.

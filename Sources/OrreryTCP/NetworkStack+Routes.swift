@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// Which addresses can be reached, and from which.

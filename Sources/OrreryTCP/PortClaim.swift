@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// The hold that a socket, a connection, or one in TIME_WAIT has on a port.

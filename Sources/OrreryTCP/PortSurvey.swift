@@ -32,7 +32,7 @@ package struct PortSurvey: Sendable {
   }
 }
 
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension NetworkStack {
   /// A port scan must not make the list endless.
   private static let mostRejections: Int = 256

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// Counts the occasions on which Linux would wake those who wait for a socket; each is an edge for `EPOLLET`.

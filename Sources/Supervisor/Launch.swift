@@ -1,4 +1,5 @@
 import CSupervisor
+import OrreryLinux
 import OrreryPlatform
 
 /// Everything that decides how a program starts.
@@ -33,16 +34,14 @@ package struct Launch: Sendable {
     (self.command, self.directory, self.limits) = (command, directory, limits)
   }
 
-  package static func path(ofProgram word: String) -> String? { MachinePath.path(ofProgram: word) }
-
   /// The words for `execve`.
   private var words: [String] {
     guard path == nil else { return command }
     let rest: [String] = Array(command.dropFirst())
     guard server != nil else {
-      return [Self.path(ofProgram: command[0]) ?? command[0]] + rest.map(Self.anchored)
+      return [MachinePath.path(ofProgram: command[0]) ?? command[0]] + rest.map(Self.anchored)
     }
-    let found: String? = command[0].contains("/") ? nil : Self.path(ofProgram: command[0])
+    let found: String? = command[0].contains("/") ? nil : MachinePath.path(ofProgram: command[0])
     return [found.map(SearchPath.spelling(ofProgram:)) ?? command[0]] + rest
   }
 
@@ -53,7 +52,7 @@ package struct Launch: Sendable {
     let parts = argument.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard argument.contains(where: "./".contains), parts.allSatisfy({ access($0, F_OK) == 0 })
     else { return argument }
-    return parts.map(absolute).joined(separator: ":")
+    return parts.map(MachinePath.absolute).joined(separator: ":")
   }
 
   /// A real server gets only what its command brings; of two entries with one name the later counts.
@@ -88,12 +87,6 @@ package struct Launch: Sendable {
     guard let step else { return identifier }
     throw .notStarted(call: String(cString: step), code: -identifier)
   }
-
-  static func isProgram(_ path: String) -> Bool { MachinePath.isProgram(path) }
-
-  static func isFile(_ path: String) -> Bool { MachinePath.isFile(path) }
-
-  static func absolute(_ path: String) -> String { MachinePath.absolute(path) }
 }
 
 extension Launch {
@@ -104,7 +97,7 @@ extension Launch {
     seed: UInt64, switching: UInt64
   ) throws(ProgramFailure) -> any ExternalProgram {
     guard AllowedCommands.all.contains(command) else { throw .notAllowed }
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     return try SupervisedProgram(self, seed: seed, switching: switching)
     #else
     throw .notStarted(call: "ptrace", code: ENOSYS)

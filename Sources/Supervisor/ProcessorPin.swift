@@ -1,11 +1,12 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Keeps the calling thread, and the programs that it starts, on one processor while it lives.
 ///
 /// Only one of them runs at a time, and waking a thread on another processor costs several times as much.
 package final class ProcessorPin {
-  private let thread: Int = Kernel.getThread(0, 0)
+  private let thread: Int = RealCall.getThread(0, 0)
   private var original: [UInt64] = Array(repeating: 0, count: 16)
   /// A lock on the processor's directory in sysfs, by which concurrent runs choose different ones.
   private var claim: Descriptor?
@@ -13,9 +14,9 @@ package final class ProcessorPin {
   /// Pins to the current processor, or to the next one if another run has claimed that.
   package init() {
     var current: Int32 = 0
-    withUnsafeMutablePointer(to: &current) { _ = Kernel.getProcessor(Int(bitPattern: $0), 0) }
+    withUnsafeMutablePointer(to: &current) { _ = RealCall.getProcessor(Int(bitPattern: $0), 0) }
     original.withUnsafeMutableBytes {
-      _ = Kernel.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress))
+      _ = RealCall.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress))
     }
     let allowed = (0..<1_024).map { ($0 + Int(current)) % 1_024 }
       .filter { original[$0 / 64] >> ($0 % 64) & 1 != 0 }
@@ -35,7 +36,7 @@ package final class ProcessorPin {
 
   private func setAffinity(to mask: [UInt64]) {
     mask.withUnsafeBytes {
-      _ = Kernel.setAffinity(thread, $0.count, Int(bitPattern: $0.baseAddress))
+      _ = RealCall.setAffinity(thread, $0.count, Int(bitPattern: $0.baseAddress))
     }
   }
 }

@@ -1,5 +1,7 @@
 import CSupervisor
 import Determinism
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
@@ -37,13 +39,13 @@ package struct ProgramFiles {
     let inner: String =
       prefixes.first(where: word.hasPrefix).map { String(word.dropFirst($0.count)) } ?? word
     // Any other folder with an absolute path may be as large as /usr.
-    if inner.hasPrefix("/") { return Launch.isFile(inner) ? inner : nil }
+    if inner.hasPrefix("/") { return MachinePath.isFile(inner) ? inner : nil }
     let path: String = "\(folder ?? ".")/\(inner)"
     return access(path, F_OK) == 0 ? path : nil
   }
 
   private mutating func add(program word: String) {
-    add(word, at: path(of: word) ?? (word.contains("/") ? nil : Launch.path(ofProgram: word)))
+    add(word, at: path(of: word) ?? (word.contains("/") ? nil : MachinePath.path(ofProgram: word)))
   }
 
   private mutating func add(_ name: String, at path: String?) {
@@ -59,7 +61,7 @@ package struct ProgramFiles {
 
   /// The words after `exec` or `command -v` in a shell script, which is how a start script names its server.
   private static func programs(startedBy path: String) -> [String] {
-    guard Launch.isFile(path) else { return [] }
+    guard MachinePath.isFile(path) else { return [] }
     let file: Descriptor = Descriptor(owning: open(path, O_RDONLY | O_CLOEXEC))
     let bytes: [UInt8] = (try? Descriptor.read(file.number, atMost: 1 << 16)) ?? []
     guard path.hasSuffix(".sh") || bytes.starts(with: "#!".utf8) else { return [] }
@@ -77,14 +79,16 @@ package struct ProgramFiles {
 
   /// Of a folder it takes neither hidden files nor Python's caches, and follows no link to another folder.
   private static func digest(of path: String) -> Digest {
-    if Launch.isFile(path) { return Digest(resuming: orrery_checksum(path)) }
+    if MachinePath.isFile(path) { return Digest(resuming: orrery_checksum(path)) }
     var digest: Digest = Digest()
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     for name in names.sorted() where !name.hasPrefix(".") && name != "__pycache__" {
       var status = stat()
       let inner: String = "\(path)/\(name)"
       digest.absorb(name)
-      if Launch.isFile(inner) || lstat(inner, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR {
+      if MachinePath.isFile(inner)
+        || lstat(inner, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+      {
         digest.absorb(Self.digest(of: inner).value)
       }
     }

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.

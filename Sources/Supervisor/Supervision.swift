@@ -7,13 +7,13 @@ package enum Supervision {
   ///
   /// Found once, by supervising a shell that exits at once.
   package static let obstacle: String? = {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if orrery_can_supervise != 0 { return obstacleToShell() }
     #endif
     return "supervision needs Linux on x86-64"
   }()
 
-  #if os(Linux) && arch(x86_64)
+  #if os(Linux)
   private static func obstacleToShell() -> String? {
     let launch = Launch(command: ["/bin/sh", "-c", "exit 7"], directory: "/", limits: .init())
     do throws(ProgramFailure) {

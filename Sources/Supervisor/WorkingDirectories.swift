@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
@@ -43,7 +44,7 @@ package final class WorkingDirectories {
   }
 
   deinit {
-    if owner == getpid() { Self.remove(root) }
+    if owner == getpid() { FileTree.remove(root) }
     Self.own.withLock { [root] in $0.removeAll { $0 == root } }
   }
 
@@ -55,11 +56,9 @@ package final class WorkingDirectories {
 
   /// Removes the directories of runs that were given up, here or in a killed process; call before exit.
   package static func removeAll() {
-    for path in own.withLock({ $0 }) { remove(path) }
+    for path in own.withLock({ $0 }) { FileTree.remove(path) }
     removeAbandoned()
   }
-
-  static func remove(_ path: String) { FileTree.remove(path) }
 
   private static func removeAbandoned() {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
@@ -69,7 +68,7 @@ package final class WorkingDirectories {
       guard flock(lock.number, LOCK_EX | LOCK_NB) == 0, lock.status.st_uid == getuid() else {
         continue
       }
-      withExtendedLifetime(lock) { remove(path) }
+      withExtendedLifetime(lock) { FileTree.remove(path) }
     }
   }
 }

@@ -1,5 +1,6 @@
 #if os(Linux) && arch(x86_64)
   import Determinism
+  import OrreryLinux
   import OrreryPlatform
   import Testing
 

@@ -15,4 +15,18 @@ struct SupervisorLawTests {
       #expect(marks.filter(file.text.contains) == [], "\(file.path)")
     }
   }
+
+  /// On any other processor all of it compiles, and `orrery_can_supervise` is zero.
+  @Test func `no other file asks for the processor`() {
+    for file in portable
+    where file.code.lines.contains(where: { $0.contains("#") && $0.contains("arch(") }) {
+      Issue.record("\(file.path) has an arch() condition")
+    }
+  }
+
+  @Test func `each file imports the modules that it uses`() {
+    for file in portable where file.text.contains("@_exported") {
+      Issue.record("\(file.path) exports an import")
+    }
+  }
 }

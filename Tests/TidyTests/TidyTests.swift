@@ -11,7 +11,7 @@ struct TidyTests {
 
   /// The supervisor, and the modules that it is made of.
   static let supervision: Set<String> = [
-    "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
+    "Supervisor", "OrreryDisk", "OrreryImages", "OrreryTCP", "OrreryLinux",
   ]
 
   private let graph = PackageGraph(manifest: Repository.file("Package.swift")?.text ?? "")
@@ -67,9 +67,9 @@ struct TidyTests {
     }
   }
 
-  /// The supervisor's tracer is for Linux on x86-64 alone, and says so in its first line.
+  /// The supervisor's tracer is for Linux alone, and says so in its first line.
   @Test func `only the platform and the tracer know the operating system`() {
-    let condition = "#if os(Linux) && arch(x86_64)"
+    let condition = "#if os(Linux)"
     for file in Repository.sources where file.module != "OrreryPlatform" {
       // What it uses of the runtime must not be linked into `orrery`.
       if file.path == "Sources/OrreryConcurrency/Scheduling/Platform.swift" { continue }

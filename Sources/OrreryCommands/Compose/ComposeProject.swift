@@ -1,3 +1,4 @@
+import OrreryImages
 import OrreryPlatform
 import Supervisor
 import Terminal

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryImages
 import Supervisor
 import Text
 

@@ -1,3 +1,4 @@
+import OrreryImages
 import Supervisor
 import Text
 

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// `iovec`.

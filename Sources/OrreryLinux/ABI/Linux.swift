@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The constants of Linux that Swift's C library lacks, or has with an unwieldy type.
 package enum Linux {
   /// `_NSIG`.

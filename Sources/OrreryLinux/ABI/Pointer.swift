@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// An address in the memory of a supervised program, and what lies there.
 ///
 /// Its members are inlinable, since other modules cannot specialise a `package` generic otherwise.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The requests of `ptrace`.
 package enum TraceRequest: Int {
   case pokeText = 4

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 package import OrreryPlatform
 
 /// `siginfo_t`, with the fields of signals from processes, timers and children.

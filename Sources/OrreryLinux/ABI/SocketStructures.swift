@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 package import OrreryPlatform
 
 /// `sockaddr_in`; every other address begins with its family too.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 // Every struct of this folder spells its padding out, so that no byte of ours reaches a program.
 
 /// A span of time in seconds and a fraction.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension CodeFile {
   /// A function, by the offset of its first instruction.
   package struct Symbol {

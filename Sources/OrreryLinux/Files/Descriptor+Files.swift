@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 package import OrreryPlatform
 
 /// Regular files, read and written without moving their offset.
@@ -73,7 +73,7 @@ extension Descriptor {
         var result: Int
         // A rename anywhere on the machine can make the walk over ".." fail.
         repeat {
-          result = Kernel.openBeneath(
+          result = RealCall.openBeneath(
             Int(number), Int(bitPattern: path.baseAddress),
             Int(bitPattern: how.baseAddress), 24)
         } while result == -Int(EAGAIN)

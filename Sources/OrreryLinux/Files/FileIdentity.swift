@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 package import OrreryPlatform
 
 /// A file with its present contents, through whichever mount.

@@ -36,7 +36,7 @@ package enum FileName {
     let bytes: [UInt8] = path.unicodeScalars.flatMap { scalar -> [UInt8] in
       standsForByte(scalar) ? [UInt8(scalar.value - base)] : Array(String(scalar).utf8)
     }
-    return bytes.map(CChar.init(bitPattern:)) + [0]
+    return bytes.map(CChar.init(truncatingIfNeeded:)) + [0]
   }
 
   /// The names in a directory, sorted; none if it cannot be read.

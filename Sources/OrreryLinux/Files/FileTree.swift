@@ -19,7 +19,7 @@ package enum FileTree {
   }
 }
 
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension FileTree {
   /// The entries of a directory, sorted; none if it cannot be read.
   package static func names(in folder: String) -> [String] { FileName.all(in: folder) }

@@ -5,7 +5,7 @@ import Synchronization
 ///
 /// Linux adds the CPU time of a process to the one that reaps it. If that were init, `time` would miss it.
 package enum Orphans {
-  #if os(Linux) && arch(x86_64)
+  #if os(Linux)
   /// `PR_SET_CHILD_SUBREAPER`.
   private static let setSubreaper: Int = 36
   /// `PF_EXITING` and `PF_SIGNALED`.
@@ -17,7 +17,7 @@ package enum Orphans {
   /// Makes them children of this process, unless the kernel has no list of children by which to find them.
   package static func adopt() {
     guard access("/proc/thread-self/children", R_OK) == 0 else { return }
-    isAdopting.store(Kernel.control(setSubreaper, 1) == 0, ordering: .relaxed)
+    isAdopting.store(RealCall.control(setSubreaper, 1) == 0, ordering: .relaxed)
   }
 
   /// Reaps the children that have ended, except those whose owners will wait for them.

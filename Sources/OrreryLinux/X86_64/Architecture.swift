@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 // This folder has all that the supervisor knows about x86-64. It is plain data, so it compiles for any processor;
 // on another one `orrery_can_supervise` is zero, and every system call by number fails with ENOSYS.
 

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The instruction of a breakpoint, and the code at which one may stand.
 package enum BreakpointCode {
   /// `int3`.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The numbers of Linux's system calls on x86-64.
 package enum CallNumbers {
   package static let byName: [Substring: Int] = Dictionary(

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The length and opcode of an x86-64 instruction.
 package struct Instruction {
   /// Which table the opcode is from: one byte, or after `0F`, `0F 38`, `0F 3A`, or a later one of EVEX.

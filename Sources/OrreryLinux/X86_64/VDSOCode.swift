@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// The machine code that replaces the functions of the vDSO, so that they read virtual time or make a system call.
@@ -36,7 +36,7 @@ package enum VDSOCode {
     trapsTimeOfDay: Bool
   ) -> [(offset: Int, word: Int)] {
     let bytes = { (value: Int, count: Int) in (0..<count).map { UInt8(value >> (8 * $0) & 0xff) } }
-    let call = { (call: Kernel) in [0xb8] + bytes(call.rawValue, 4) + [0x0f, 0x05, 0xc3] }
+    let call = { (call: RealCall) in [0xb8] + bytes(call.rawValue, 4) + [0x0f, 0x05, 0xc3] }
     let entries = functions.map { name, offset -> (Int, [UInt8]) in
       switch name {
       case "clock_gettime": (offset, [0xe9] + bytes(spare - offset - 5, 4))

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryCapture
+import OrreryTCP
 import ProtocolKit
 import Simulation
 import Supervisor

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryTCP
 import ProtocolKit
 import Scenarios
 import Simulation

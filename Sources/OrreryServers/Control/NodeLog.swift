@@ -1,3 +1,4 @@
+import OrreryTCP
 import Supervisor
 
 /// The lines that a node has logged in all of its lives, for programs to read.

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryDrivers
+import OrreryTCP
 import ProtocolKit
 import Supervisor
 import Text

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryDrivers
+import OrreryTCP
 import Supervisor
 
 /// Decides whether a server that is starting has become ready; health checks run only until then.

@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryCapture
 import OrreryDrivers
+import OrreryImages
 import ProtocolKit
 import Simulation
 import Supervisor

@@ -1,4 +1,6 @@
 import OrreryCapture
+import OrreryImages
+import OrreryTCP
 import ProtocolKit
 import Simulation
 import Supervisor

@@ -2,6 +2,7 @@ import Checking
 import Determinism
 import Histories
 import OrreryDrivers
+import OrreryTCP
 import PropertyCheckers
 import ProtocolKit
 import Scenarios

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryDrivers
+import OrreryImages
 import Supervisor
 import Text
 

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// The HTTP server of the control interface in one node's stack; others say what it answers.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryLinux
 
 /// The name server that every node has at Docker's address; it knows the nodes, services and hostnames.

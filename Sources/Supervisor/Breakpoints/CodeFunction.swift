@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 /// A function of a program or library, at whose entry a breakpoint can stand.
 struct CodeFunction: Hashable {
   /// The name of a place within a function at which a lock may be taken.

@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 
 /// A worker's side of `FunctionCoverage`; it watches only for the functions that none of its runs has reached.
@@ -11,7 +12,7 @@ package final class CoverageLog {
     path = "\(folder)/\(getpid())"
   }
 
-  #if os(Linux) && arch(x86_64)
+  #if os(Linux)
   /// Their offsets, in no order.
   func unreached(in table: FunctionTable) -> [Int] {
     guard !table.own.isEmpty else { return [] }

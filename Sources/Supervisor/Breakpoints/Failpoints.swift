@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
 
 /// The functions at which one node reaches marks; it outlasts the node's crashes.

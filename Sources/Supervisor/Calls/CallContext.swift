@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 /// What a register can stand for.
 protocol CallArgument {
   init(register: Int)

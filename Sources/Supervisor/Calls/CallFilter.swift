@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
+import OrreryLinux
 
 /// Compiles the table of system calls to a seccomp filter.
 enum CallFilter {
@@ -40,7 +41,7 @@ enum CallFilter {
     ]
     code.append(instruction(.load, number))
     // So is the pause in which the fork of a frozen process changes its tracer.
-    for call in [Kernel.executeAt, .pause] {
+    for call in [RealCall.executeAt, .pause] {
       code += [instruction(.ifEqual, UInt32(call.rawValue), elseSkipping: start.count)] + start
     }
     // One comparison serves a whole run of numbers with the same rule.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The table of system calls, as one kind of program meets it; the filter and the dispatch come from it.

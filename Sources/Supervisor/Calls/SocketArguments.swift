@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 extension Endpoint {
   /// Reads a `sockaddr_in` or `sockaddr_in6`; nil for any other family, or a bad address.

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 /// One row of the table of system calls: all that the supervisor knows about a call.
 final class SystemCall: Sendable {
   /// Decides a call; one that was held is decided again from the start.

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 extension Transfer {
   private static let pageSize: Int = 4_096
 
@@ -30,7 +32,7 @@ extension Transfer {
       let local = IOVector(base: Pointer(Int(bitPattern: room.baseAddress)), length: samples.count)
       return ([local] + samples).withUnsafeBufferPointer { vectors in
         let first = Int(bitPattern: vectors.baseAddress)
-        return Kernel.readMemory(
+        return RealCall.readMemory(
           Int(thread.identifier), first, 1, first + MemoryLayout<IOVector>.stride, samples.count)
       }
     }

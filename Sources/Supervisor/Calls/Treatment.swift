@@ -1,10 +1,13 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
+
 /// What becomes of a trapped call.
 enum Treatment {
   /// The kernel executes it; it is known not to wait.
   case execute
   /// The kernel executes it, or another call, with some arguments replaced; `finish` maps the result.
-  case rewrite(call: Kernel? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
+  case rewrite(call: RealCall? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
   /// It is skipped, and returns this.
   case answer(Int)
   /// A signal ends its wait: it begins again after a handler with `SA_RESTART`, or after any.

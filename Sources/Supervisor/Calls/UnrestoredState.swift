@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 /// State that a call makes in the real kernel, and that a snapshot does not restore.
 ///
 /// A call with such a row is always trapped for a server. No snapshot is taken while its state may exist, and a branch

@@ -1,7 +1,9 @@
+package import OrreryTCP
+
 extension ServerHost {
   /// The requests that have arrived since this was asked last.
   package func takeControlCalls() -> [ControlCall] {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if let host = self as? Host { return host.stack.control.takeCalls() }
     #endif
     return []
@@ -9,7 +11,7 @@ extension ServerHost {
 
   /// Whether a fault of a connection still waits for its chance here.
   package var hasArmedFault: Bool {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if let host = self as? Host { return host.middlebox.orders.contains { !$0.hasStruck } }
     #endif
     return false

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What nodes see as `SearchPath.ownFolder`; a process makes it once, for all its runs.
@@ -45,7 +46,7 @@ final class ProgramFolder: @unchecked Sendable {
   /// A version manager's shim takes its own folder off `PATH` and looks the name up again, which leads back here.
   /// So a process that has been through one script gets the next program of that name.
   private static func starter(named name: String, for paths: [String]) -> String? {
-    guard Launch.isProgram(paths[0]) else { return nil }
+    guard MachinePath.isProgram(paths[0]) else { return nil }
     let scripts: [String] = Array(paths.prefix(while: isShellScript))
     let isOfVirtualEnvironment: Bool =
       ["python", "pypy"].contains(where: name.hasPrefix)

@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 
 /// The `PATH` of real servers: one text on every machine, which finds what the user's `PATH` finds.
@@ -33,8 +34,8 @@ enum SearchPath {
     )
     return own.filter { $0.value.first != standard[$0.key]?.first }.sorted { $0.key < $1.key }
       .compactMap { name, folders in
-        let files: [String] = folders.map { "\($0)/\(name)" }.filter(Launch.isFile)
-        let programs: [String] = files.filter(Launch.isProgram)
+        let files: [String] = folders.map { "\($0)/\(name)" }.filter(MachinePath.isFile)
+        let programs: [String] = files.filter(MachinePath.isProgram)
         // A script may read a file on `PATH` that it cannot execute.
         return files.isEmpty ? nil : (name, programs.isEmpty ? files : programs)
       }

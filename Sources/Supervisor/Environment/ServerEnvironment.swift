@@ -1,5 +1,6 @@
 import CSupervisor
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// What reaches a real server of its user's environment, and how capsules and results record that.

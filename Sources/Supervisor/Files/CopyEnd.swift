@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// One of the two files of `sendfile`, `splice`, `tee` or `copy_file_range`.
 struct CopyEnd {
@@ -60,7 +62,7 @@ struct CopyEnd {
       }
     }
     guard let (reading, writing) = try? Descriptor.pipe() else { return nil }
-    let copied: Int = Kernel.tee(
+    let copied: Int = RealCall.tee(
       Int(copy.number), Int(writing.number), count, CopyCalls.withoutWaiting)
     return try? Descriptor.read(reading.number, atMost: max(0, copied))
   }

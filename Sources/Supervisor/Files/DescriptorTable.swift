@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// The open files of a process by their descriptors, Linux's `files_struct`.
@@ -64,7 +66,7 @@ extension SimulatedKernel {
       if let data = host?.disk[status] { return DiskFile(copy, of: data) }
       guard host != nil, let path = procMount.path(behind: copy.path) else { return PlainFile() }
       return ProcFile(copy, at: path)
-    case S_IFDIR: return copy.flags & FileView.pathOnly == 0 ? DirectoryFile() : PlainFile()
+    case S_IFDIR: return copy.flags & Linux.pathOnly == 0 ? DirectoryFile() : PlainFile()
     case S_IFCHR: return RandomFile.devices.contains(status.st_rdev) ? RandomFile() : PlainFile()
     default: return StreamFile(copy, isSocket: status.st_mode & S_IFMT == S_IFSOCK)
     }

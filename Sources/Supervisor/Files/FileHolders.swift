@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// Which files of a node's disk its processes have open or mapped, as the real kernel tells.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The file system as the processes of a real server see it, in their mount namespace.
@@ -12,11 +13,8 @@ final class FileView {
 
   init(root path: String, layout: NodeLayout) {
     self.layout = layout
-    root = Descriptor.open(path, flags: Self.pathOnly)
+    root = Descriptor.open(path, flags: Linux.pathOnly)
   }
-
-  /// `O_PATH`.
-  static let pathOnly: Int32 = Linux.pathOnly
 
   /// A path made absolute, from a directory's descriptor or else the working directory.
   func whole(_ path: String, in folder: Int32 = AT_FDCWD, for thread: TracedThread) -> String {

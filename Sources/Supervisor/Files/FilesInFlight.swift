@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The open files that are on their way through Unix sockets, and that no process may hold meanwhile.
@@ -22,12 +23,12 @@ final class FilesInFlight {
         mark = .copy(placeholder)
         return
       }
-      let instance: Int = Kernel.createEpoll(Int(O_CLOEXEC), 0)
+      let instance: Int = RealCall.createEpoll(Int(O_CLOEXEC), 0)
       guard instance >= 0 else { return nil }
       mark = .socket(placeholder.status.inode, watch: Descriptor(owning: Int32(instance)))
       // An unconnected socket always reports a hang-up.
       let result: Int = withUnsafePointer(to: EpollEvent(mask: UInt32(POLLHUP), data: (0, 0))) {
-        Kernel.controlEpoll(
+        RealCall.controlEpoll(
           instance, Int(Linux.addInterest), Int(placeholder.number), Int(bitPattern: $0))
       }
       guard result == 0 else { return nil }

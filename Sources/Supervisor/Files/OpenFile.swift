@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// An open file description, Linux's `struct file`: what the descriptors from `dup`, `fork` and `exec` share.

@@ -1,4 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
 
 /// An image as one node runs it: the user, the folders and the variables that follow from both.
@@ -87,7 +90,7 @@ struct Container {
       return root.status(of: path)?.isProgram == true
         || layout.placements.contains {
           path.isPath(within: $0.path)
-            && Launch.isProgram($0.source(in: folder) + path.dropFirst($0.path.count))
+            && MachinePath.isProgram($0.source(in: folder) + path.dropFirst($0.path.count))
         }
     } ?? word
   }

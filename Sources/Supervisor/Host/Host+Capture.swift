@@ -1,6 +1,9 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryCapture
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// What a node adds to the capture of its run, and the reports that its tests leave.
 extension Host {

@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 extension Host: NetworkFaultTarget {
   /// What makes a comment of a line in `/etc/hosts` while its name is to fail.

@@ -1,7 +1,11 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
 import OrreryCapture
+import OrreryDisk
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// A node of a real server on Linux.
 final class Host: ServerHost {
@@ -123,7 +127,7 @@ final class Host: ServerHost {
     precondition(program == nil, "files are installed while nothing runs")
     let old: NodeDisk = disk
     for folder in [old.root, "\(annex)/aside"] {
-      WorkingDirectories.remove(folder)
+      FileTree.remove(folder)
       mkdir(folder, 0o700)
     }
     files.clear()

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
 
 /// The mounts of a container, as copies.
@@ -19,10 +21,10 @@ extension NodeFiles {
       guard let target = isOnDisk ? prepare(path) : (try? ownLayer())?.prepare(path) else {
         return false
       }
-      WorkingDirectories.remove(target)
+      FileTree.remove(target)
       guard let source else { return FileTree.makeFolder(target) }
       let leftOut: [String] = source.isPath(within: container.root.path) ? [] : Self.leftOut
-      guard copy(MachineLinks.resolved(Launch.absolute(source)), to: target, without: leftOut)
+      guard copy(MachineLinks.resolved(MachinePath.absolute(source)), to: target, without: leftOut)
       else {
         return false
       }

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
 
 /// What a node has besides its directory: the other folders of its disk, and its layer.
@@ -26,7 +28,7 @@ final class NodeFiles {
   func clear() {
     layer = nil
     guard !layout.disk.isEmpty else { return }
-    WorkingDirectories.remove(volumes)
+    FileTree.remove(volumes)
     for folder in layout.disk {
       for path in [""] + FileTree.ancestors(of: folder) + [folder] { mkdir(volumes + path, 0o700) }
     }

@@ -1,5 +1,7 @@
 import Determinism
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// What the threads of a program wait for at one instant.
 package struct ProgramSurvey: Sendable {
@@ -20,7 +22,7 @@ package struct ProgramSurvey: Sendable {
 extension ServerHost {
   /// Looks at its program without changing it.
   package var survey: ProgramSurvey {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel { return ProgramSurvey(of: kernel) }
     #endif
     return ProgramSurvey()
@@ -28,7 +30,7 @@ extension ServerHost {
 
   /// Sends each process the signal at which its runtime logs a traceback, if there is one; it may die of that.
   package func askForTracebacks() {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     guard let host = self as? Host, let kernel = host.program?.kernel else { return }
     for process in kernel.table.processes where !process.hasEnded {
       if let signal = process.tracebackSignal { kernel.signals.send(signal, to: process) }
@@ -38,7 +40,7 @@ extension ServerHost {
   }
 }
 
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension ProgramSurvey {
   fileprivate init(of kernel: SimulatedKernel) {
     self.init(output: kernel.streams.total, unendedLine: kernel.streams.unendedLogLine)

@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// The root directory that the nodes of one run see, each in namespaces of its own.

@@ -1,4 +1,5 @@
 import CSupervisor
+import OrreryLinux
 import OrreryPlatform
 
 /// What a command beside a real server has done.
@@ -16,7 +17,7 @@ extension ServerHost {
     guard command.isAskedByProgram || AllowedCommands.all.contains(command.written) else {
       throw .notAllowed
     }
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if let host = self as? Host, let program = host.program {
       defer { host.wakeProgram() }
       return try program.execute(host.plannedLaunch(of: command), on: host)
@@ -26,7 +27,7 @@ extension ServerHost {
   }
 }
 
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension SupervisedProgram {
   /// The command joins the real process group too, so whatever ends the program ends it.
   fileprivate func execute(_ launch: Launch, on host: Host) throws(ProgramFailure) -> Int {
@@ -34,7 +35,7 @@ extension SupervisedProgram {
       throw .notStarted(call: "setns", code: ESRCH)
     }
     let first: Descriptor = Descriptor(
-      owning: Int32(Kernel.openProcess(Int(kernel.table.group), 0)))
+      owning: Int32(RealCall.openProcess(Int(kernel.table.group), 0)))
     guard first.number >= 0 else { throw .notStarted(call: "pidfd_open", code: -first.number) }
     let input: Descriptor = try Descriptor.programPipe().reading
     let output: (reading: Descriptor, writing: Descriptor) = try Descriptor.programPipe()

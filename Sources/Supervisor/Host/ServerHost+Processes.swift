@@ -1,6 +1,8 @@
 import Determinism
 import OrreryCapture
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// A living process of a node's program, as an operator or the OOM killer sees it.
 package struct ProcessSummary: Sendable {
@@ -62,7 +64,7 @@ extension ProgramFailure {
 extension ServerHost {
   /// The processes of its program in the order of creation, without those of commands.
   package var processes: [ProcessSummary] {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {
       return kernel.table.processes.filter { !$0.hasEnded && $0.traits.command == nil }
         .map { ProcessSummary(of: $0, in: kernel) }
@@ -73,7 +75,7 @@ extension ServerHost {
 
   /// Sends a signal to the main process, from outside of the node.
   package func send(_ signal: StopSignal) {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     guard let host = self as? Host, let kernel = host.program?.kernel,
       let main = kernel.table.processes.first, !main.hasEnded
     else { return }
@@ -84,7 +86,7 @@ extension ServerHost {
 
   /// Ends all processes of a command by SIGKILL.
   package func kill(command number: Int) {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     guard let kernel = (self as? Host)?.program?.kernel else { return }
     for process in kernel.table.processes
     where process.traits.command == number && !process.hasEnded {
@@ -95,7 +97,7 @@ extension ServerHost {
 
   /// Ends one process by SIGKILL; if it is the main one, the next step tells of the program's end.
   package func kill(_ victim: ProcessSummary) {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     guard let host = self as? Host, let kernel = host.program?.kernel,
       let process = kernel.table.existingProcess(named: victim.identifier), !process.hasEnded
     else { return }
@@ -106,7 +108,7 @@ extension ServerHost {
   }
 }
 
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension ProcessSummary {
   fileprivate init(of process: TracedProcess, in kernel: SimulatedKernel) {
     let words: [ArraySlice<UInt8>] = (kernel.host?.plan.secrets ?? Secrets()).masking(

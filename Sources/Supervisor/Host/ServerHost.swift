@@ -1,5 +1,8 @@
 package import OrreryCapture
+package import OrreryImages
+import OrreryLinux
 import OrreryPlatform
+package import OrreryTCP
 
 /// The paths that every real server sees.
 package enum NodePaths {
@@ -128,7 +131,7 @@ extension HostPlan {
   func makeHosts(users: [String], seed: UInt64, instruments: Instruments) throws(ProgramFailure)
     -> [any ServerHost]
   {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     var containers: [Container?] = names.map { _ in nil }
     for (place, layout) in layouts.enumerated() {
       guard let name = layout.image else { continue }
@@ -139,7 +142,7 @@ extension HostPlan {
         throw .unusableImage("\(name): \(error)")
       }
     }
-    let sandbox = try Sandbox(folder: Launch.absolute(folder))
+    let sandbox = try Sandbox(folder: MachinePath.absolute(folder))
     return names.indices.map {
       Host(
         $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,
@@ -158,8 +161,8 @@ extension HostPlan {
   /// What a node is given for a word of a command, which may name a file in the folder or beside it.
   func path(for word: String) -> String {
     if hasFile(word) { return "\(NodePaths.scenario)/\(word.trimmingPrefix("./"))" }
-    guard word.hasPrefix("../"), Launch.isFile("\(folder)/\(word)") else { return word }
-    return MachineLinks.resolved(Launch.absolute("\(folder)/\(word)"))
+    guard word.hasPrefix("../"), MachinePath.isFile("\(folder)/\(word)") else { return word }
+    return MachineLinks.resolved(MachinePath.absolute("\(folder)/\(word)"))
   }
 
   var zone: NameZone { NameZone(names: names, services: services, hostnames: hostnames) }
@@ -178,7 +181,7 @@ extension HostPlan {
   package static let obstacle: String? = Supervision.obstacle ?? obstacleToNamespaces()
 
   private static func obstacleToNamespaces() -> String? {
-    #if os(Linux) && arch(x86_64)
+    #if os(Linux)
     var plan = HostPlan()
     plan.names = ["n1"]
     do throws(ProgramFailure) {

@@ -1,4 +1,5 @@
 package import OrreryCapture
+package import OrreryTCP
 import Synchronization
 
 /// What a run of real servers leaves behind if it is asked to: logs, directories and traffic.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
 import OrreryPlatform
 
 /// The users, groups and capabilities that a process of a real server believes it has.

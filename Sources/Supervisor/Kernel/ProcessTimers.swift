@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// The setting of a timerfd or POSIX timer.

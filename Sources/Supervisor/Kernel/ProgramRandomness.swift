@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
 
 /// The draws of one program, each keyed by its purpose and its ordinal.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Signals, which stay within the program.
@@ -59,7 +60,7 @@ struct SignalDelivery {
     if let origin { process.signals.origins[signal] = origin }
     let target: TracedThread? = thread ?? receiver(of: signal, in: process)
     if let target {
-      Kernel.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
+      RealCall.tgkill(Int(process.identifier), Int(target.identifier), Int(signal))
     } else {
       kill(process.identifier, signal)
     }
@@ -80,9 +81,9 @@ struct SignalDelivery {
     let result: Int = withUnsafePointer(to: info) { pointer in
       let (identifier, signal) = (Int(process.identifier), Int(info.signal))
       guard let target else {
-        return Kernel.queueSignal(identifier, signal, Int(bitPattern: pointer))
+        return RealCall.queueSignal(identifier, signal, Int(bitPattern: pointer))
       }
-      return Kernel.queueToThread(
+      return RealCall.queueToThread(
         identifier, Int(target.identifier), signal, Int(bitPattern: pointer))
     }
     guard result == 0 else { return send(info.signal, to: process, thread: target) }

@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// The part of Linux that one supervised program sees in place of the real one: what its calls act on.

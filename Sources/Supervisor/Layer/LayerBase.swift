@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 

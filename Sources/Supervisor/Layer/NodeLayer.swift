@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
+import OrreryImages
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 

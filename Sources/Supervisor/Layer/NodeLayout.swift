@@ -1,3 +1,6 @@
+import OrreryLinux
+import OrreryTCP
+
 /// What a node has besides its directory; all paths are absolute.
 package struct NodeLayout: Hashable, Sendable {
   /// A file or folder of the scenario's folder, and where the node finds its copy.

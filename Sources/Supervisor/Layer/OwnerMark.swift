@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// Whom a program sees as the owner of a folder that stands in for one of the machine.

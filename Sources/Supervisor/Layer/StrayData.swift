@@ -1,3 +1,5 @@
+import OrreryLinux
+
 /// A file in a node's layer that may hold data, which no disk fault reaches there.
 struct StrayData {
   /// What servers write here without a sync is seldom data.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// How the call log shows one argument.
 enum ArgumentFormat: Sendable {
   case int, long, bits, mode, address

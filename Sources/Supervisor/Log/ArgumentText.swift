@@ -1,6 +1,8 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// Puts the arguments of one call into words, much as strace does.
 struct ArgumentText {

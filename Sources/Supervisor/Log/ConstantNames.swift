@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// The names of Linux's constants, for the call log.
 enum ConstantNames {

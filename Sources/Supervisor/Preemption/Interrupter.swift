@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
@@ -86,7 +87,7 @@ final class Interrupter: Sendable {
     else { return }
     let latest: Int = self.target.load(ordering: .relaxed)
     let isSame: Bool = self.stretch.load(ordering: .relaxed) == stretch
-    if isSame { Kernel.tgkill(latest >> 32, latest & 0xffff_ffff, Int(SIGSTOP)) }
+    if isSame { RealCall.tgkill(latest >> 32, latest & 0xffff_ffff, Int(SIGSTOP)) }
     phase.store(isSame ? .signalled : .running, ordering: .releasing)
   }
 

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
 
 /// Takes the processor from a thread that would keep it for ever, so that its node's clock and other threads go on.

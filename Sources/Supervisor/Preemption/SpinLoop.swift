@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// A loop that its thread cannot leave by itself, as single steps have shown it.
 ///
 /// Every lap takes the same path, and every conditional instruction finds the same flags. A loop that counts toward a

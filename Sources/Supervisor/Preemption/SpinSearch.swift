@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 /// Finds out by single steps whether a thread is in a `SpinLoop`.
 struct SpinSearch {
   /// A loop, where in it the thread now stands, and what its laps leave unchanged.

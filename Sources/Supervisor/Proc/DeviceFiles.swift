@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The files of `/sys`: one socket with a core for each processor, one NUMA node, and one disk.
 struct DeviceFiles {
   private static let fixed: String = """

@@ -1,6 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
 import OrreryPlatform
+import OrreryTCP
 
 /// The files of `/proc/sys`, none of which can be written.
 struct KernelSettings {

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// The hardware that a program is told of.
 struct Machine {
   static let memory: Int = 8 << 30

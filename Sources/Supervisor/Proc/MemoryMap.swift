@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// What `/proc` tells of the memory of a process.

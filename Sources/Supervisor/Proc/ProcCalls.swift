@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What calls do at a `Location` below a server's `/proc` or `/sys`; most are answered without a real file.
@@ -94,7 +95,7 @@ struct ProcCalls: ServerCallHandler {
     status.st_uid = subject.map(tree.identity)?.users[1] ?? 0
     status.st_gid = subject.map(tree.identity)?.groups[1] ?? 0
     if subject != nil, place.path.hasSuffix("/task"), case .folder(let list, _) = place.entry {
-      status.st_nlink = UInt(2 + list().count)
+      status.st_nlink = nlink_t(2 + list().count)
     }
     let age: Int64 = clock.reading(of: .monotonic) - (subject?.traits.start ?? mount.start)
     status.st_mtim.tv_sec = Int((clock.reading(of: .wall) - age) / TimeSpec.second)

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// What a name below a node's `/proc` or `/sys` stands for; contents are computed only when a call asks.

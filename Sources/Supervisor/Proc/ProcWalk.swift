@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// The resolution of an absolute path that may lead through a node's `/proc` or `/sys`.

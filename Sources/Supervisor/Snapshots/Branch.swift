@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// The life of a fork of a snapshot: it makes one run, along the tape and then with restored programs.

@@ -60,7 +60,7 @@ package final class Brancher {
     orrery_release_forks()
   }
 
-  #if os(Linux) && arch(x86_64)
+  #if os(Linux)
   /// Makes a run up to the end of its boot, and takes the snapshot there.
   private final class Boot: TapeKeeper {
     var tape: HostTape?

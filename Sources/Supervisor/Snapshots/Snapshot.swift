@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// A frozen cluster with its tape, which answers a request in a fork of this process, one at a time.

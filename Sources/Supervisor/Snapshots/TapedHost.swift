@@ -1,4 +1,6 @@
 package import OrreryCapture
+package import OrreryImages
+package import OrreryTCP
 
 /// A `ServerHost` as a run sees it: every call goes through the run's `TapeHead`, with all of its arguments.
 package struct TapedHost {

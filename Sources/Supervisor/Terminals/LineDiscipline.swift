@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
 
 /// The kernel's `termios`, which is shorter than that of libc, with the defaults of a pseudo-terminal.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What a thread has asked of `clone`, `clone3`, `fork` or `vfork`.
@@ -31,10 +32,10 @@ struct CloneRequest {
   /// Reads the request of a thread that has stopped at the birth of its child.
   init(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
-    if thread.registers.call == Kernel.clone.rawValue {
+    if thread.registers.call == RealCall.clone.rawValue {
       flags = thread.registers[0]
       exitSignal = Int32(flags & 0xff)
-    } else if thread.registers.call == Kernel.clone3.rawValue,
+    } else if thread.registers.call == RealCall.clone3.rawValue,
       let given = thread.read(Pointer<Arguments>(thread.registers[0]))
     {
       flags = given.flags

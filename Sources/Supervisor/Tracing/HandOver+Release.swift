@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 extension HandOver {
@@ -19,7 +20,7 @@ extension HandOver {
     }
     for thread in table.threads { rewind(thread, with: Reaper(kernel: kernel)) }
     // The others find the stop of their process pending when they are let go.
-    Kernel.tkill(Int(node.identifier), Int(SIGSTOP))
+    RealCall.tkill(Int(node.identifier), Int(SIGSTOP))
     table.thread(named: node.identifier)?.trace(.detach)
     for _ in 0..<2_000 where !ProcessFile("stat", of: node.identifier).text.contains(") T ") {
       usleep(1_000)

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Waits for the stops and deaths of a program's threads, and carries out what follows from a death.
@@ -10,7 +11,7 @@ struct Reaper {
 
     var isStop: Bool { status & 0xff == 0x7f }
     var signal: Int32 { status >> 8 & 0xff }
-    var event: TraceEvent? { TraceEvent(rawValue: status >> 16) }
+    var event: PtraceEvent? { PtraceEvent(rawValue: status >> 16) }
   }
 
   let kernel: SimulatedKernel

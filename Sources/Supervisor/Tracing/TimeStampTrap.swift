@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Lets `rdtsc` trap in the supervisor's thread too, as it does in the programs.
@@ -34,9 +35,9 @@ enum TimeStampTrap {
     // Each stop raises SIGCHLD, which the kernel drops unless it is blocked.
     sigdelset(&blocked, SIGCHLD)
     pthread_sigmask(SIG_SETMASK, &blocked, &before)
-    Kernel.control(setMode, trapping)
+    RealCall.control(setMode, trapping)
     defer {
-      Kernel.control(setMode, enabled)
+      RealCall.control(setMode, enabled)
       pthread_sigmask(SIG_SETMASK, &before, nil)
     }
     return work()

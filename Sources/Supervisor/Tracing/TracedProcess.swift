@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// A process of a supervised program, and what its file descriptors stand for.
@@ -59,7 +60,7 @@ final class TracedProcess {
     (nextDraw, lastCall) = (parent?.nextDraw ?? 0, parent?.lastCall)
     self.files = files
     memory = MemoryGauge(of: identifier)
-    handle = Descriptor(owning: Int32(Kernel.openProcess(Int(identifier), 0)))
+    handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))
   }
 
   /// The real ID that its parent waits for.
@@ -68,7 +69,7 @@ final class TracedProcess {
   /// Goes on as a fork of itself.
   func move(to fork: pid_t) {
     (identifier, proxy, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
-    handle = Descriptor(owning: Int32(Kernel.openProcess(Int(fork), 0)))
+    handle = Descriptor(owning: Int32(RealCall.openProcess(Int(fork), 0)))
   }
 
   var hasEnded: Bool { handle == nil }
@@ -88,7 +89,7 @@ final class TracedProcess {
   func copy(of number: Int32) throws(ProgramFailure) -> Descriptor {
     let handle = handle?.number ?? -ESRCH
     guard handle >= 0 else { throw .notStarted(call: "pidfd_open", code: -handle) }
-    let copy = Int32(Kernel.copyDescriptor(Int(handle), Int(number)))
+    let copy = Int32(RealCall.copyDescriptor(Int(handle), Int(number)))
     guard copy >= 0 else { throw .notStarted(call: "pidfd_getfd", code: -copy) }
     return Descriptor(owning: copy)
   }

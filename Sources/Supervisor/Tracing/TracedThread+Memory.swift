@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
+
 extension Pointer: CallArgument {
   init(register: Int) { self.init(register) }
 }
@@ -55,7 +57,8 @@ extension TracedThread {
     values.withUnsafeBytes { transfer($0, at: pointer.address, by: .writeMemory) }
   }
 
-  private func transfer(_ bytes: UnsafeRawBufferPointer, at address: Int, by call: Kernel) -> Bool {
+  private func transfer(_ bytes: UnsafeRawBufferPointer, at address: Int, by call: RealCall) -> Bool
+  {
     guard !bytes.isEmpty else { return true }
     let local = IOVector(base: Pointer(Int(bitPattern: bytes.baseAddress)), length: bytes.count)
     let remote = IOVector(base: Pointer(address), length: bytes.count)

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// A thread of a supervised program; unless it is the one that runs, it is in a ptrace stop.
@@ -74,7 +75,7 @@ final class TracedThread {
   }
 
   /// Whether it is about to make a certain call, or held in it.
-  func isIn(_ other: Kernel) -> Bool { call?.row.number == other.rawValue }
+  func isIn(_ other: RealCall) -> Bool { call?.row.number == other.rawValue }
 
   /// Whether the call at which it has stopped is the one of its `attempt`.
   var isRetrying: Bool { attempt?.stack == registers.stack }
@@ -136,7 +137,7 @@ final class TracedThread {
 
   @discardableResult
   func trace(_ request: TraceRequest, address: Int = 0, data: Int = 0) -> Int {
-    Kernel.ptrace(request.rawValue, Int(identifier), address, data)
+    RealCall.ptrace(request.rawValue, Int(identifier), address, data)
   }
 
   /// Copies the registers from the thread, or to it.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Runs one thread to its next stop, and follows the calls, signals and births on the way.
@@ -29,7 +30,7 @@ final class Tracer {
       kernel.table.removeAll()
       throw ProgramFailure(waitStatus: report.status)
     }
-    thread.trace(.setOptions, data: TraceEvent.options)
+    thread.trace(.setOptions, data: PtraceEvent.options)
     _ = try thread.process.copy(of: 0)
     prepareImage(of: thread)
   }
@@ -44,7 +45,7 @@ final class Tracer {
     let (number, now) = (kernel.addCommand(writingTo: output), kernel.clock.reading(of: .monotonic))
     (thread.process.traits.command, thread.process.traits.start) = (number, now)
     thread.traits.start = now
-    thread.trace(.setOptions, data: TraceEvent.options)
+    thread.trace(.setOptions, data: PtraceEvent.options)
     prepareImage(of: thread)
     return number
   }
@@ -105,8 +106,8 @@ final class Tracer {
   /// Acts on a stop during a thread's turn; returns whether the turn goes on.
   private func follow(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
     let isEntry: Bool =
-      !kernel.table.hasFilter && report.signal == TraceEvent.callSignal && thread.isEnteringCall
-    let event: TraceEvent? = isEntry ? .seccomp : report.event
+      !kernel.table.hasFilter && report.signal == PtraceEvent.callSignal && thread.isEnteringCall
+    let event: PtraceEvent? = isEntry ? .seccomp : report.event
     if event != nil, event != .seccomp { kernel.clock.charge(isPolling: false) }
     guard event != .exec else {
       finishExec(of: thread)
@@ -199,7 +200,7 @@ final class Tracer {
   /// Acts on a signal, which may stop the process or stand for an instruction; returns whether the turn goes on.
   private func deliver(_ signal: Int32, to thread: TracedThread) -> Bool {
     switch signal {
-    case TraceEvent.callSignal:
+    case PtraceEvent.callSignal:
       thread.finishCall()
       thread.proceed()
     case SIGSTOP where watchdog.verdict == .spins:
@@ -250,7 +251,7 @@ final class Tracer {
     kill(-kernel.table.group, SIGKILL)
   }
 
-  private func adoptChild(of parent: TracedThread, by event: TraceEvent) {
+  private func adoptChild(of parent: TracedThread, by event: PtraceEvent) {
     let identifier: pid_t = parent.eventMessage
     while !earlyStops.contains(identifier), let report = reaper.nextReport() {
       guard report.isStop else {

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
@@ -118,7 +119,7 @@ final class Watchdog: Sendable {
       state.verdict = verdict(on: thread, after: suspicion, processorTime: activity.processorTime)
       if state.verdict == .spins {
         // The supervisor sees this stop, and looks where the thread is.
-        Kernel.tkill(Int(thread), Int(SIGSTOP))
+        RealCall.tkill(Int(thread), Int(SIGSTOP))
       } else if state.verdict != nil {
         kill(-group, SIGKILL)
       }

@@ -1,9 +1,10 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
   import Foundation
   import Testing
 
   import OrreryLinux
   @testable import OrreryTCP
+  @testable import Supervisor
 
   /// The name server of a node, and the tables of its sockets.
   struct NetworkNameTests {

@@ -1,5 +1,6 @@
 #if os(Linux) && arch(x86_64)
   import Foundation
+  import OrreryLinux
   import Testing
 
   @testable import Supervisor

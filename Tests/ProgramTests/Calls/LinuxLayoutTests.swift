@@ -3,6 +3,7 @@
   import Testing
 
   @testable import OrreryLinux
+  @testable import Supervisor
 
   /// The supervisor's structs and constants are those of the C headers; the C compiler is the judge.
   struct LinuxLayoutTests {

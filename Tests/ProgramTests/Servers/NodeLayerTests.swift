@@ -40,6 +40,17 @@ extension Workbench {
     }
   }
 
+  @Test func `a real time of change decides no owner`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.scripting(
+      client:
+        "touch /tmp/own; echo saw $(stat -c %u /scenario/hosted.py /scenario /etc/profile /tmp/own /tmp)"
+    )
+    let touching = "until test -e done; do chmod u+w hosted.py .; sleep 0.01; done"
+    _ = try bench.shell("(\(touching)) & \(Self.run); touch done; wait")
+    #expect(try bench.logged("saw", by: "n2") == ["0 0 0 1000 1000"])
+  }
+
   @Test func `what a node writes reaches neither the machine nor another node`() throws {
     let bench = try Workbench.withNodes()
     let paths: String = "/etc/orrery-test /var/lib/orrery-test /var/log/orrery-test /orrery-test"

@@ -24,7 +24,8 @@ import Testing
           system: { protocol: "programs", roles: { store: 1 },
             options: { programs: { store: { command: ["sh", "s.sh"], setup: ["sh", "setup.sh"] } } } },
           clients: { count: 1, command: ["sh", "c.sh"], \(clients) }, phases: { chaos: "10s", quiet: "1s" },
-          faults: { script: [{ at: "100ms", for: "1s", do: "command", node: "n1", command: ["sh", "command.sh"] }, \(fault)] } }
+          faults: { script: [{ at: "100ms", for: "1s", do: "command", node: "n1", command: ["sh", "command.sh"] },
+            \(fault)] } }
         """, to: "s.json5")
       return bench
     }

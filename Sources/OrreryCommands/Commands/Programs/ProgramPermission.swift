@@ -1,4 +1,5 @@
 import Exploration
+import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 import Simulation
@@ -91,7 +92,7 @@ enum ProgramPermission {
   }
 
   static func requireProgram(_ word: String) throws(CommandFailure) {
-    guard let path = Launch.path(ofProgram: word) else {
+    guard let path = MachinePath.path(ofProgram: word) else {
       let place = word.contains("/") ? "seen from the current directory" : "on PATH"
       throw CommandFailure(badInput: "\(Program.name): there is no program \(word), \(place)\n")
     }

@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryCapture
 import OrreryDrivers
+import OrreryTCP
 import ProtocolKit
 import Supervisor
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryImages
 import ProtocolKit
 import Simulation
 import Supervisor

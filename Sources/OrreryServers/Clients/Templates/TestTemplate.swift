@@ -1,4 +1,5 @@
-package import Supervisor
+package import OrreryImages
+import Supervisor
 
 /// A folder of test commands in an image, as Antithesis defines it.
 package struct TestTemplate {

@@ -1,4 +1,5 @@
 import OrreryCapture
+import OrreryTCP
 import ProtocolKit
 import Supervisor
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryTCP
 import ProtocolKit
 import Supervisor
 

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// Keeps the `FileAttributes` of a real server's files: the calls that set them, and what other calls do to them.

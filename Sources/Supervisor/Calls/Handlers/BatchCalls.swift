@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// `sendmmsg` and `recvmmsg`, as a row of single calls; an error is reported only if it meets the first.

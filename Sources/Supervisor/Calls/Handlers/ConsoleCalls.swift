@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Orrery's own option of `prctl`, by which a test runner stops the clock and reaches the `TestConsole`.

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// The calls that sync and resize a node's files, which its `NodeDisk` must see.
@@ -87,7 +89,7 @@ struct DiskCalls: ServerCallHandler {
   var sizeLimit: Int {
     var limit: rlimit = rlimit(rlim_cur: .max, rlim_max: .max)
     withUnsafeMutablePointer(to: &limit) {
-      _ = Kernel.resourceLimit(
+      _ = RealCall.resourceLimit(
         Int(thread.identifier), Int(RLIMIT_FSIZE.rawValue), 0, Int(bitPattern: $0))
     }
     return Int(clamping: limit.rlim_cur)

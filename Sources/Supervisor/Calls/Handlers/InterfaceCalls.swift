@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// The requests of `ioctl` about network interfaces, which any socket answers.
 struct InterfaceCalls: ServerCallHandler {

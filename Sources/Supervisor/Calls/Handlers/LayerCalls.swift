@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What calls do outside of a node's disk: they may meet a folder that has no overlay, or leave data in the layer.

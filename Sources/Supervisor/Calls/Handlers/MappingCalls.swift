@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
 import OrreryPlatform
 
 /// The calls that expose a node's files to stores through shared mappings, and `msync`.

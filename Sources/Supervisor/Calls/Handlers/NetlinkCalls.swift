@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// The calls on the netlink sockets of a real server, which talk only to the simulated kernel.
 struct NetlinkCalls: ServerCallHandler {

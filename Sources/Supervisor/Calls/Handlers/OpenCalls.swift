@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// Opening a file, which may be a named pipe, lie below `/proc`, or be on the disk of a real server.
@@ -54,7 +56,7 @@ struct OpenCalls: CallHandler {
     let arguments: [Int: Int] = place.map { buffered == flags ? [:] : [$0: Int(buffered)] } ?? [:]
     let layer: LayerCalls = LayerCalls(call)
     // With `O_PATH`, Linux ignores the flags that would change anything.
-    guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & FileView.pathOnly == 0 else {
+    guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & Linux.pathOnly == 0 else {
       return layer.read(path, arguments: arguments)
     }
     let noted: Treatment = .rewrite(arguments: arguments) {

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The owner of a file, to whom Linux sends `SIGIO` and `SIGURG`.

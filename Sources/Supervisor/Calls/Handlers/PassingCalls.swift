@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// The control messages of real Unix sockets, which pass open files and the IDs of processes.

@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// `poll`, `select` and epoll: readiness is the kernel's, asked of our copies of the descriptors.

@@ -1,6 +1,8 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// The calls that create, name and connect the sockets of a real server.
 ///

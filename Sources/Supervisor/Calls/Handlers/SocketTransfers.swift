@@ -1,5 +1,7 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// Sending and receiving on the sockets of a real server.
 struct SocketTransfers: ServerCallHandler {

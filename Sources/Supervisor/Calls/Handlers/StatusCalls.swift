@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// What a real server learns about files and its machine: nothing that differs from one machine to the next.
@@ -41,12 +43,12 @@ struct StatusCalls: ServerCallHandler {
     (status.st_uid, status.st_gid) = (owner.user, owner.group)
     if real.isDirectory { status.st_size = Self.blockSize }
     // A file that has lost a name may be linked aside.
-    let aside: UInt = UInt(file?.linksAside ?? 0)
+    let aside: nlink_t = nlink_t(file?.linksAside ?? 0)
     status.st_nlink =
       real.isDirectory
       ? 1 : file == nil ? min(real.st_nlink, 1) : real.st_nlink - min(aside, real.st_nlink)
     let taken: Int = (real.isRegular ? file?.blocks.bytes : nil) ?? status.st_size
-    (status.st_blksize, status.st_blocks) = (Self.blockSize, (taken + 511) / 512)
+    (status.st_blksize, status.st_blocks) = (blksize_t(Self.blockSize), (taken + 511) / 512)
     return status
   }
 

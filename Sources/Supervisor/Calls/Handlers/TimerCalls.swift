@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Alarms, interval timers, timerfd and POSIX timers; the last never fire on a clock of processor time.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 extension CallTable {
   static let users: Section = Section(
     title: "Users",

@@ -1,4 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
 import OrreryPlatform
 
 /// An open directory, real or below `/proc` or `/sys`, with the listing that is being read.
@@ -68,7 +70,8 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
         // Zero would mark the entry as deleted.
         guard
           fstatat(
-            directory.number, name.map(CChar.init(bitPattern:)) + [0], &status, AT_SYMLINK_NOFOLLOW)
+            directory.number, name.map(CChar.init(truncatingIfNeeded:)) + [0], &status,
+            AT_SYMLINK_NOFOLLOW)
             == 0
         else { return (name, 1, head.type) }
         if let file = call.host.disk[status] { return (name, file.number, head.type) }
@@ -86,7 +89,7 @@ extension Descriptor {
     var found: [(head: DirectoryEntry, name: [UInt8])] = []
     withUnsafeTemporaryAllocation(byteCount: 32_768, alignment: 8) { buffer in
       let address = Int(bitPattern: buffer.baseAddress)
-      while case let count = Kernel.listDirectory(Int(number), address, buffer.count), count > 0 {
+      while case let count = RealCall.listDirectory(Int(number), address, buffer.count), count > 0 {
         var start: Int = 0
         while start < count {
           let head: DirectoryEntry = buffer.load(fromByteOffset: start, as: DirectoryEntry.self)

@@ -1,6 +1,8 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// An epoll instance of a real server: we watch the sockets, and the kernel watches all other files.
 final class EpollFile: SimulatedFile, @unchecked Sendable {
@@ -94,7 +96,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     // The kernel's come first: they are few, such as the pipe that wakes an event loop.
     var found = [EpollEvent](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
       let address = Int(bitPattern: buffer.baseAddress)
-      count = max(0, Kernel.epollWait(Int(copy.number), address, min(limit, 64), 0))
+      count = max(0, RealCall.epollWait(Int(copy.number), address, min(limit, 64), 0))
     }
     for number in ordered.prefix(limit - found.count) {
       var interest: Interest = interests[existing: number]

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The program's stdout, stderr or assertions, or the output of a command; bytes are taken straight from memory.

@@ -1,4 +1,4 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 /// A regular file outside the disk, or a device such as `/dev/null`; reads and writes never wait.
 final class PlainFile: OpenFile {
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// A file below `/proc` or `/sys`; the real file holds its text as of the last read from its start.

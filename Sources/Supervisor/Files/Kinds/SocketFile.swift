@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import OrreryPlatform
+import OrreryTCP
 
 /// A TCP, UDP or netlink socket as an open file.
 ///

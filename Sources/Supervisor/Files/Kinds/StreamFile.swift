@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// A real file that may wait: a pipe, a Unix socket, an eventfd or a pidfd.

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Those of a file that a program can tell: its own, and the one by which an overlay's folder hides the lower layers.
@@ -8,12 +9,12 @@ struct ExtendedAttributes: Equatable {
   init(at path: String) {
     FileName.bytes(of: path).withUnsafeBytes {
       let path: Int = Int(bitPattern: $0.baseAddress)
-      for name in Self.answer(of: { Kernel.listAttributes(path, $0, $1) }).split(separator: 0)
+      for name in Self.answer(of: { RealCall.listAttributes(path, $0, $1) }).split(separator: 0)
       where !name.starts(with: "user.overlay.".utf8)
         || name.elementsEqual("user.overlay.opaque".utf8)
       {
         values[Array(name)] = (name + [0]).withUnsafeBytes { name in
-          Self.answer { Kernel.getAttribute(path, Int(bitPattern: name.baseAddress), $0, $1) }
+          Self.answer { RealCall.getAttribute(path, Int(bitPattern: name.baseAddress), $0, $1) }
         }
       }
     }

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The bytes of a regular file, without its holes.
@@ -38,7 +39,7 @@ struct FrozenContents {
     for (offset, bytes) in chunks + [(size, [])] where isRestored {
       if end < offset, file.nextData(from: end) ?? .max < offset {
         isRestored =
-          Kernel.allocate(Int(writable?.number ?? -1), Self.punchHole, end, offset - end) == 0
+          RealCall.allocate(Int(writable?.number ?? -1), Self.punchHole, end, offset - end) == 0
       }
       let found: [UInt8] = file.bytes(at: offset, count: bytes.count)
       if isRestored, found.count != bytes.count || memcmp(found, bytes, bytes.count) != 0 {

@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import Determinism
+import OrreryLinux
 import OrreryPlatform
 
 /// All open files of a node, and who has each under which number: its processes, and the supervisor.
@@ -70,7 +71,7 @@ struct FrozenDescriptors {
   }
 
   private func rewound(_ inode: Inode) -> FrozenFile.Kind? {
-    paths[inode].map { path in .named { Descriptor.open(path, flags: FileView.pathOnly) } }
+    paths[inode].map { path in .named { Descriptor.open(path, flags: Linux.pathOnly) } }
   }
 
   private func pipe(_ copy: Descriptor) -> FrozenFile.Kind? {
@@ -113,7 +114,7 @@ struct FrozenDescriptors {
     for place in tables.indices { try tables[place].freeze() }
     for file in files { file.close() }
     let filler: Descriptor = try SnapshotObstacle.need(
-      Descriptor.open("/", flags: FileView.pathOnly), "open")
+      Descriptor.open("/", flags: Linux.pathOnly), "open")
     for (number, _) in own { try replace(number, by: filler) }
   }
 
@@ -134,7 +135,7 @@ struct FrozenDescriptors {
 
   private func replace(_ number: Int32, by file: Descriptor) throws(SnapshotObstacle) {
     let result: Int = withExtendedLifetime(file) {
-      Kernel.duplicate(Int(file.number), Int(number), Int(O_CLOEXEC))
+      RealCall.duplicate(Int(file.number), Int(number), Int(O_CLOEXEC))
     }
     guard result >= 0 else { throw SnapshotObstacle("dup3", code: Int32(-result)) }
   }

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What the kernel's side of an epoll instance watches, and which of that it is about to report.
@@ -70,7 +71,8 @@ struct FrozenEpoll {
     [EpollEvent](unsafeUninitializedCapacity: quiet.count) { buffer, count in
       count = max(
         0,
-        Kernel.epollWait(Int(instance.number), Int(bitPattern: buffer.baseAddress), quiet.count, 0))
+        RealCall.epollWait(
+          Int(instance.number), Int(bitPattern: buffer.baseAddress), quiet.count, 0))
     }
   }
 }

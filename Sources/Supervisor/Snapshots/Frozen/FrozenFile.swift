@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// An open file description; each branch gets a new one, so its last close, its locks and its offset are its own.
@@ -109,9 +110,9 @@ final class FrozenFile {
       return flags & Self.wasOpened == 0 ? pair[Int(flags & O_WRONLY)] : pair[0].reopened(as: flags)
     case .counter(let count, let isSemaphore):
       let new = Descriptor(
-        owning: Int32(Kernel.createEvent(0, Int(O_CLOEXEC) | (isSemaphore ? 1 : 0))))
+        owning: Int32(RealCall.createEvent(0, Int(O_CLOEXEC) | (isSemaphore ? 1 : 0))))
       return write(new.number, [count], 8) == 8 ? new : nil
-    case .epoll: return Descriptor(owning: Int32(Kernel.createEpoll(Int(O_CLOEXEC), 0)))
+    case .epoll: return Descriptor(owning: Int32(RealCall.createEpoll(Int(O_CLOEXEC), 0)))
     case .socket(let socket, let peer):
       guard ends[inode] == nil, let inject = holder?.process.inject, let view else {
         return ends[inode]?[0]

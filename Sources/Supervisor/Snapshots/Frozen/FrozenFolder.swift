@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// A tree of files that is rewound in place, since the frozen processes have it mounted.
@@ -114,14 +115,14 @@ struct FrozenFolder {
 
   private func file(at path: String) throws(SnapshotObstacle) -> Descriptor {
     try SnapshotObstacle.need(
-      Descriptor.open(root + path, flags: FileView.pathOnly | O_NOFOLLOW), "opening a file")
+      Descriptor.open(root + path, flags: Linux.pathOnly | O_NOFOLLOW), "opening a file")
   }
 
   /// Each folder comes before its entries; what is mounted in the tree is left out.
   private func walk() throws(SnapshotObstacle) -> [Entry] {
     var (found, paths): ([Entry], [String]) = ([], ["/."])
     let top: Descriptor = try SnapshotObstacle.need(
-      Descriptor.open(upper, flags: FileView.pathOnly), "opening a folder")
+      Descriptor.open(upper, flags: Linux.pathOnly), "opening a folder")
     // Only a tmpfs has mounts in it, and on overlayfs the device of a file need not be that of its folder.
     let device: dev_t? = upper.hasPrefix("/proc/") ? top.status.st_dev : nil
     while let path = paths.popLast() {

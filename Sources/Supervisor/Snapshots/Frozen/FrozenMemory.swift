@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// The memory of a process that `fork` does not copy: shared mappings, and what `madvise` has excluded.

@@ -1,5 +1,6 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
+import OrreryLinux
 import OrreryPlatform
 
 /// A process that never runs again; each branch gets a fork of it.
@@ -59,7 +60,8 @@ final class FrozenProcess {
 
   /// The number of System V segments and the modes of its own; a removal cannot be undone.
   private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
-    func field(_ place: Int, of call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int32
+    func field(_ place: Int, of call: RealCall, _ arguments: Int...) throws(SnapshotObstacle)
+      -> Int32
     {
       try inject.attempt(call, with: arguments + [inject.scratch]) < 0
         ? 0 : inject.results(place + 1)[place]
@@ -102,7 +104,7 @@ final class FrozenProcess {
     try SnapshotObstacle.unless(
       inject.thread.trace(.attach) == 0, "ptrace may not attach to a fork")
     try inject.awaitStop()
-    inject.thread.trace(.setOptions, data: TraceEvent.options)
+    inject.thread.trace(.setOptions, data: PtraceEvent.options)
     process.move(to: identifier)
     if kernel.view.open(directory.path)?.status.inode != directory.inode {
       try inject(.changeDirectory, inject.lend(FileName.bytes(of: directory.path)))
@@ -132,7 +134,7 @@ extension TracedThread {
     var list: [Int] = [0, 0]
     list.withUnsafeMutableBytes {
       let address: Int = Int(bitPattern: $0.baseAddress)
-      Kernel.getRobustList(Int(identifier), address, address + 8)
+      RealCall.getRobustList(Int(identifier), address, address + 8)
     }
     // The head of an empty list points to itself.
     return read(Pointer<Int>(list[0])) ?? list[0] != list[0]

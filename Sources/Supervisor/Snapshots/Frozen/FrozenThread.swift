@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// What the kernel knows of a thread, none of which but the first one's survives `fork`.
@@ -30,7 +31,7 @@ struct FrozenThread {
       thread, thread.registers, thread.signalMask, thread.realName
     )
     isFirst = thread.identifier == thread.process.identifier
-    niceness = 20 - Kernel.getPriority(0, Int(thread.identifier))
+    niceness = 20 - RealCall.getPriority(0, Int(thread.identifier))
     vectors = Self.transfer(vectors, by: .getRegisterSet, of: thread)
     for isShared in isFirst ? [false, true] : [false] {
       var place: Int = 0
@@ -68,7 +69,7 @@ struct FrozenThread {
     }
     if robustList.head != 0 { try inject(.setRobustList, robustList.head, robustList.size) }
     if name != firstName { try inject(.control, Self.setName, inject.lend(name + [0])) }
-    Kernel.setPriority(0, Int(thread.identifier), niceness)
+    RealCall.setPriority(0, Int(thread.identifier), niceness)
     // A thread may send itself any `siginfo`.
     for (var info, isShared) in pending {
       if info.code <= 0, info.sender == supervisor { info.sender = getpid() }

@@ -1,4 +1,5 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 /// Makes a stopped thread, all of whose signals are blocked, execute system calls of ours.
@@ -17,7 +18,7 @@ struct Injector {
   }
 
   @discardableResult
-  func callAsFunction(_ call: Kernel, _ arguments: Int...) throws(SnapshotObstacle) -> Int {
+  func callAsFunction(_ call: RealCall, _ arguments: Int...) throws(SnapshotObstacle) -> Int {
     let result: Int = try attempt(call, with: arguments)
     guard result >= 0 else {
       throw SnapshotObstacle("system call \(call.rawValue)", code: Int32(-result))
@@ -26,14 +27,14 @@ struct Injector {
   }
 
   /// The result, or a negated errno.
-  func attempt(_ call: Kernel, with arguments: [Int]) throws(SnapshotObstacle) -> Int {
+  func attempt(_ call: RealCall, with arguments: [Int]) throws(SnapshotObstacle) -> Int {
     prepare(call, with: arguments)
     var hasEntered: Bool = false
     while true {
       try SnapshotObstacle.unless(thread.trace(.resumeToCall) == 0, "a frozen process was killed")
       let stop: Reaper.Report = try awaitStop()
       try SnapshotObstacle.unless(
-        stop.event != nil || stop.signal == TraceEvent.callSignal,
+        stop.event != nil || stop.signal == PtraceEvent.callSignal,
         "a thread got signal \(stop.signal)")
       guard stop.event == nil else { continue }
       if hasEntered { break }
@@ -44,7 +45,7 @@ struct Injector {
   }
 
   /// Sets the thread before a call; the one at which it may have stopped is skipped.
-  func prepare(_ call: Kernel, with arguments: [Int]) {
+  func prepare(_ call: RealCall, with arguments: [Int]) {
     thread.registers = base
     thread.registers.call = call.rawValue
     for place in 0..<6 { thread.registers[place] = place < arguments.count ? arguments[place] : 0 }

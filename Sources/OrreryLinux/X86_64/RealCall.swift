@@ -1,8 +1,8 @@
-#if os(Linux) && arch(x86_64)
+#if os(Linux)
 import CSupervisor
 
 /// The system calls that the supervisor makes itself, looks for, or puts in place of a program's.
-package enum Kernel: Int {
+package enum RealCall: Int {
   case open = 2
   case close = 3
   case map = 9
