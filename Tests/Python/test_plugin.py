@@ -174,8 +174,9 @@ def test_finds(): assert False
 @pytest.mark.xfail
 @pytest.mark.orrery('shop.json5?system.options.programs.db.command=["false"]')
 def test_never_starts(): pass
-""", option, "-v")
-    for text in "test_passes PASSED", "test_finds XFAIL", "test_never_starts FAILED", "did not start\n\nreworded: ok":
+""", option, "-rA")
+    for text in ["PASSED test_shop.py::test_passes", "XFAIL test_shop.py::test_finds",
+                 "FAILED test_shop.py::test_never_starts", "did not start\n\nreworded: ok"]:
         assert text in output, output
 
 

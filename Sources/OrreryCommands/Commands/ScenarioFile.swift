@@ -67,6 +67,10 @@ struct ScenarioFile {
     runContext.feed = RunProgress.feed
     experiment = experiment.within(runContext)
     adoptNodeNames()
+    showWarnings(of: translated)
+  }
+
+  private func showWarnings(of translated: ProductScenario) {
     for warning in translated.warnings { DeprecationWarnings.show(warning, about: warning) }
     let warnings = (scenario.warnings + system.warnings(scenario)).joined(separator: "\n")
     if !warnings.isEmpty { DeprecationWarnings.show(warnings, about: path) }

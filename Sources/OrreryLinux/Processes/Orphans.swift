@@ -1,3 +1,4 @@
+#if os(Linux)
 package import OrreryPlatform
 import Synchronization
 
@@ -5,7 +6,6 @@ import Synchronization
 ///
 /// Linux adds the CPU time of a process to the one that reaps it. If that were init, `time` would miss it.
 package enum Orphans {
-  #if os(Linux)
   /// `PR_SET_CHILD_SUBREAPER`.
   private static let setSubreaper: Int = 36
   /// `PF_EXITING` and `PF_SIGNALED`.
@@ -56,9 +56,13 @@ package enum Orphans {
     return pending.contains { $0 >> (SIGKILL - 1) & 1 != 0 }
       || ProcessFile("stat", of: process).taskFlags & dyingFlags != 0
   }
-  #else
+}
+#else
+package import OrreryPlatform
+
+package enum Orphans {
   package static func adopt() {}
   package static func reapEnded(except owned: Set<pid_t>) {}
   package static func reapDying() {}
-  #endif
 }
+#endif

@@ -129,7 +129,7 @@ final class FrozenProcess {
 }
 
 extension TracedThread {
-  /// No call shows this. The mutex holds its real ID, so in a branch the kernel would not mark it when it dies.
+  /// Such a mutex holds its real ID, so in a branch the kernel would not mark the mutex at its death.
   fileprivate var ownsRobustMutex: Bool {
     var list: [Int] = [0, 0]
     list.withUnsafeMutableBytes {
