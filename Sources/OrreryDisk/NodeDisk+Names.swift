@@ -92,9 +92,9 @@ extension NodeDisk {
       rename("\(aside)/swap", bytes(other))
       return "the exchange of \(one) and \(other)"
     case .removed(let path, let aside, let mode, let file):
-      _ = aside.map { rename($0, bytes(path)) } ?? mkdir(bytes(path), mode & 0o777)
+      _ = aside.map { rename($0, bytes(path)) } ?? mkdir(bytes(path), mode & 0o7777)
       // The mode of `mkdir` depends on the user's umask.
-      if aside == nil { chmod(bytes(path), mode & 0o777) } else { file?.linksAside -= 1 }
+      if aside == nil { chmod(bytes(path), mode & 0o7777) } else { file?.linksAside -= 1 }
       if let status = status(of: path) { files[status.inode] = file }
       return "the removal of \(path)"
     case .resized, .flushed: return nil

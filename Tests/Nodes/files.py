@@ -1,5 +1,6 @@
 """Probes of files, names and the machine, for a real server."""
 import ctypes
+import fcntl
 import mmap
 import os
 import resource
@@ -7,7 +8,7 @@ import socket
 import stat
 import struct
 
-from probing import AT_FDCWD, NUMBERS, attempt, call, in_child, probe, report, room, vectors
+from probing import AT_FDCWD, NUMBERS, attempt, call, in_child, later, probe, report, room, vectors
 
 NUMBERS.update(mprotect=10, msync=26, mknod=133, mknodat=259, pkey_mprotect=329)
 
@@ -234,6 +235,54 @@ def limit_of_file_size():
             seen += [os.fstat(file).st_size]
         return seen
     return in_child(work)
+
+
+@probe
+def removal_during_a_shared_listing():
+    def remove_some():
+        return [attempt(os.unlink, b"emptied/" + name) for name in some_names(directory)]
+    directory = folder("emptied")
+    for name in range(20):
+        make(f"emptied/{name}")
+    in_child(remove_some)
+    while remove_some():
+        pass
+    return os.listdir("emptied")
+
+
+@probe
+def shared_descriptor_table():
+    file, server = make("shared-table", b"a"), socket.create_server(("127.0.0.1", 0))
+    number = server.fileno()
+    for work in [lambda: os.dup2(number, 900), lambda: (call(272, 0x400), os.dup2(2, file)),
+                 lambda: call("close_range", number, number, 2), lambda: call("close_range", number, number, 64)]:
+        if (child := call(56, 0x400 | 17, 0, 0, 0, 0)) == 0:
+            work()
+            os._exit(0)
+        os.waitpid(child, 0)
+    os.write(file, b"b")
+    return contents("shared-table"), server.getsockname()[0], socket.socket(fileno=900).getsockname()[0]
+
+
+@probe
+def lock_of_a_directory_that_is_never_received():
+    directory, ends = folder("sent"), socket.socketpair()
+    fcntl.flock(directory, fcntl.LOCK_EX)
+    some_names(directory)
+    socket.send_fds(ends[0], [b"x"], [directory])
+    for number in [directory] + [end.detach() for end in ends]:
+        os.close(number)
+    return attempt(fcntl.flock, os.open("sent", os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+@probe
+def files_of_sockets_and_pipes():
+    socket.socket(socket.AF_UNIX).bind("bound")
+    os.mkfifo("linked-pipe")
+    os.symlink(os.path.abspath("linked-pipe"), "pipe-link")
+    later(lambda: os.write(os.open("pipe-link", os.O_WRONLY), b"x"))
+    same_disk = os.stat("bound").st_dev == os.stat("linked-pipe").st_dev
+    return same_disk, os.read(os.open("pipe-link", os.O_RDONLY), 1)
 
 
 report()

@@ -226,6 +226,16 @@ def refused_and_short_changes():
     commit()
 
 
+@loses(twin="ooo")
+def truncation_of_a_file_that_has_lost_a_name():
+    put("first", b"o" * 3 * PAGE)
+    file = os.open("first", os.O_RDONLY)
+    os.link("first", "twin")
+    os.unlink("first")
+    os.sync()
+    os.truncate(f"/proc/self/fd/{file}", PAGE)
+
+
 def files():
     """The first byte of each page of each file."""
     names = set(os.listdir()) - {"lost+found"}

@@ -203,6 +203,9 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("f = os.memfd_create('m'); snapshot(); fails(os.setxattr, f, 'user.a', b'1')",
      "a process has extended attributes on a deleted file"),
     ("os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0)); snapshot()", "a process has a scheduling policy"),
+    ("os.waitpid(child(lambda: os.sched_setscheduler(os.getppid(), os.SCHED_BATCH, os.sched_param(0))), 0); snapshot()",
+     "a process has a scheduling policy"),
+    ("os.pipe2(os.O_DIRECT); snapshot()", "a pipe is in packet mode"),
     ("libc.mlockall(6); snapshot()", "a process has locks on future pages"),
     ("kind, lock = (ctypes.create_string_buffer(64) for _ in 'ab'); libc.pthread_mutexattr_setrobust(kind, 1); "
      "libc.pthread_mutex_init(lock, kind); libc.pthread_mutex_lock(lock); snapshot()", "a thread owns a robust mutex"),

@@ -12,12 +12,16 @@ struct UnrestoredState: Sendable {
   let name: String
   private let outlivesProcess: Bool
   private let isMade: Condition
+  /// The argument with the ID of the process, if that need not be the caller.
+  private var target: Int?
 
   /// State that ends with the process, and that its children may inherit.
-  static func ofProcess(_ name: String, when isMade: @escaping Condition = { _ in true })
+  static func ofProcess(
+    _ name: String, namedBy target: Int? = nil, when isMade: @escaping Condition = { _ in true }
+  )
     -> UnrestoredState
   {
-    UnrestoredState(name: name, outlivesProcess: false, isMade: isMade)
+    UnrestoredState(name: name, outlivesProcess: false, isMade: isMade, target: target)
   }
 
   /// State of a file or namespace, which all branches of a snapshot share.
@@ -32,7 +36,9 @@ struct UnrestoredState: Sendable {
     guard call.kernel.host != nil, isMade(call) else { return }
     let reason: String =
       "a process has \(name) (\(CallTable.row(of: call.thread.registers.call).name))"
-    guard outlivesProcess else { return call.process.traits.snapshotObstacle = reason }
+    let process: TracedProcess =
+      target.flatMap { call.kernel.table.existingProcess(named: call[$0]) } ?? call.process
+    guard outlivesProcess else { return process.traits.snapshotObstacle = reason }
     call.kernel.snapshotObstacle = reason
     if call.kernel.isRestored { call.kernel.host?.branch?.giveUp(because: reason) }
   }

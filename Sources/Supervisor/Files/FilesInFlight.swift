@@ -11,6 +11,8 @@ final class FilesInFlight {
       case socket(Inode, watch: Descriptor)
       /// All other placeholders have the same inode; nobody can tell that a copy keeps them open.
       case copy(Descriptor)
+      /// A copy would keep the `flock` of a directory that is never received.
+      case directory(Inode)
     }
 
     let file: any OpenFile
@@ -20,7 +22,8 @@ final class FilesInFlight {
     init?(_ file: any OpenFile, placeholder: Descriptor) {
       self.file = file
       guard file.isSocket else {
-        mark = .copy(placeholder)
+        mark =
+          placeholder.status.isDirectory ? .directory(placeholder.status.inode) : .copy(placeholder)
         return
       }
       let instance: Int = RealCall.createEpoll(Int(O_CLOEXEC), 0)
@@ -42,7 +45,7 @@ final class FilesInFlight {
 
     fileprivate func has(placeholder: Descriptor) -> Bool {
       switch mark {
-      case .socket(let inode, _): placeholder.status.inode == inode
+      case .socket(let inode, _), .directory(let inode): placeholder.status.inode == inode
       case .copy(let copy): copy.isSameOpenFile(as: placeholder)
       }
     }

@@ -12,7 +12,7 @@ final class Location {
     /// Whether Orrery or a program has made or changed it for this run; a folder of a service counts as that.
     var isMadeByRun: Bool {
       if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
-      return status.st_nlink == 0 || location.isOfRun(on: status.st_dev)
+      return status.st_nlink == 0 || location.isOfRun(status)
     }
   }
 
@@ -51,11 +51,21 @@ final class Location {
   /// The resolved path, if that lies in the node's layer.
   var layerPath: String? { resolved.flatMap { call.host.layout.isInLayer($0) ? $0 : nil } }
 
+  /// Our own descriptor for the real file that is there now.
+  var handle: Descriptor? {
+    if isDescriptor { return try? call.process.copy(of: descriptor) }
+    if let resolved { return call.kernel.view.open(resolved) }
+    // A magic link still leads to a file that has lost its name.
+    guard let last = walk?.steps.last, case .magicLink(let real, _, _) = last.entry,
+      whole.split(separator: "/").last == last.path.split(separator: "/").last
+    else { return nil }
+    return Descriptor.open("/proc/" + real, flags: Linux.pathOnly)
+  }
+
   /// The real file that is there now.
   var file: File? {
     let status: stat? =
-      isDescriptor
-      ? try? call.process.copy(of: descriptor).status : resolved.flatMap(call.kernel.view.status)
+      isDescriptor || resolved == nil ? handle?.status : resolved.flatMap(call.kernel.view.status)
     return status.map { File(status: $0, location: self) }
   }
 
@@ -68,13 +78,15 @@ final class Location {
   }
 
   /// The place of a file tells, and never its real times, which anything on the machine may change.
-  private func isOfRun(on device: dev_t) -> Bool {
+  private func isOfRun(_ status: stat) -> Bool {
     // Pipes and sockets have no path.
     guard let path = resolved, path.hasPrefix("/") else { return !whole.hasPrefix("anon_inode:") }
+    // The path of a message queue lies in a file system that is not mounted.
+    if isDescriptor, call.kernel.view.status(of: path)?.inode != status.inode { return true }
     if layerPath != nil { return call.host.files.layer?.has(path) == true }
     // Folders and devices of the machine are mounted below these.
     if let top = (NodeLayout.temporaryFolders + ["/dev"]).first(where: path.isPath) {
-      return call.kernel.view.status(of: top)?.st_dev == device
+      return call.kernel.view.status(of: top)?.st_dev == status.st_dev
     }
     return !path.isPath(within: NodePaths.scenario)
   }

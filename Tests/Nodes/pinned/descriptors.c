@@ -15,6 +15,7 @@ void pipes(void) {
   GET(16, readv, ends[0], WORDS((long)out, 1, (long)out + 8, 8), 2);
   SEE(dup2, ends[1], 30), SEE(dup3, 30, 31, O_CLOEXEC), SEE(dup3, 31, 31, 0), SEE(dup2, 99, 31);
   SEE(close, ends[1]), SEE(close, 30), SEE(close, 30), SEE(close_range, 31, 31, 4);
+  CALL(unshare, /* CLONE_FILES */ 0x400);
   spawn(fill_and_close, 31);
   drain(ends[0]);
   join_all();

@@ -23,6 +23,7 @@ void writes(void) {
   SEE(pwrite64, file, "at", 2, 9000), SEE(pwrite64, file, "at", 2, -1), SEE(pwrite64, file, "at", 2, 1L << 51);
   SEE(pwritev, file, vectors, 2, 10, 0), SEE(pwritev2, file, vectors, 2, -1, 0, 0);
   SEE(pwritev2, file, vectors, 2, 0, 0, 2);
+  GET(8, preadv, file, WORDS((long)out, 8), 1, 10, 0), GET(8, preadv2, file, WORDS((long)out, 8), 1, 0, 0, 0);
   SEE(pwrite64, 1, "x", 1, 0), SEE(pwrite64, file, "x", 1, 1L << 31);
   spawn(sync_too, file);
   handle(SIGALRM, 0);

@@ -51,6 +51,18 @@ extension Workbench {
     #expect(try bench.logged("saw", by: "n2") == ["0 0 0 1000 1000"])
   }
 
+  @Test func `a message queue has no real time`() throws {
+    let bench = try Workbench.withNodes()
+    try bench.scripting(
+      client: """
+        \(Workbench.python) -Sc "import ctypes, os, time
+        status = os.fstat(ctypes.CDLL(None).mq_open(b'/q', os.O_CREAT, 0o600, None))
+        print('saw', status.st_uid, abs(status.st_mtime - time.time()) < 60)"
+        """)
+    #expect(try bench.host().code == 0)
+    #expect(try bench.logged("saw", by: "n2") == ["1000 True"])
+  }
+
   @Test func `what a node writes reaches neither the machine nor another node`() throws {
     let bench = try Workbench.withNodes()
     let paths: String = "/etc/orrery-test /var/lib/orrery-test /var/log/orrery-test /orrery-test"

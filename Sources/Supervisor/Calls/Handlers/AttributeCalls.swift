@@ -164,16 +164,6 @@ extension AttributeCalls {
     treatment.onSuccess { _ in noteMade(path.file, in: path.folder) }
   }
 
-  /// `bind`, which makes a file for a Unix socket with a path.
-  func binding(_ address: Pointer<UInt8>, after treatment: Treatment) -> Treatment {
-    guard let head = thread.read(3, at: address), head[0] == AF_UNIX, head[2] != 0 else {
-      return treatment
-    }
-    let path: Location = Location(
-      thread.string(at: address.advanced(by: 2)), follows: false, in: call)
-    return making(path, after: treatment)
-  }
-
   /// A call that links, unlinks or renames changes the file of its first path, and the folders of some paths.
   func naming(_ path: Location, in folders: [Location], after treatment: Treatment) -> Treatment {
     let file: Location.File? = path.file

@@ -5,6 +5,9 @@ import OrreryPlatform
 
 /// The calls that create, copy, lock and close descriptors.
 struct DescriptorCalls: CallHandler {
+  /// `CLOSE_RANGE_UNSHARE`.
+  private static let unsharesFirst: Int = 2
+
   let call: CallContext
 
   func close(_ number: Int32) -> Treatment {
@@ -12,9 +15,18 @@ struct DescriptorCalls: CallHandler {
     return executeRelease()
   }
 
-  func close(from first: UInt32, through last: UInt32, flags: Int) -> Treatment {
+  func close(from first: UInt32, through last: UInt32, flags: UInt32) -> Treatment {
+    guard case let flags = Int(flags), flags & ~(Self.unsharesFirst | Linux.onlyMarks) == 0,
+      first <= last
+    else { return executeRelease() }
+    if flags & Self.unsharesFirst != 0 { process.files = process.files.unshared() }
     process.files.close { flags & Linux.onlyMarks == 0 && first <= $0 && $0 <= last }
     return executeRelease()
+  }
+
+  func unshare(flags: Int) -> Treatment {
+    guard flags & CloneRequest.Flag.descriptors.rawValue != 0 else { return .execute }
+    return Treatment.execute.onSuccess { _ in process.files = process.files.unshared() }
   }
 
   func shutDown(_ number: Int32, how: Int32) -> Treatment {

@@ -47,11 +47,7 @@ struct DiskCalls: ServerCallHandler {
   /// Executes a call that sets the size of a real file, with some arguments replaced.
   func resize(_ path: Location, to size: Int, arguments: [Int: Int] = [:]) -> Treatment {
     var change: DiskChange?
-    if size >= 0,
-      let copy = path.isDescriptor
-        ? try? process.copy(of: path.descriptor) : path.resolved.flatMap(kernel.view.open),
-      copy.status.isRegular, let file = host.disk[copy.status]
-    {
+    if size >= 0, let copy = path.handle, copy.status.isRegular, let file = host.disk[copy.status] {
       guard size <= Self.largestFile else { return .failure(EFBIG) }
       change = host.disk.beginResize(of: file, to: size, through: copy)
     }

@@ -12,6 +12,16 @@ struct NameCalls: ServerCallHandler {
     change(path, failingInProc: EEXIST) { AttributeCalls(call).making(path, after: add(path)) }
   }
 
+  /// `bind` of a real socket, which makes a file if its address has a path.
+  func bind(to address: Pointer<UInt8>, length: Int32) -> Treatment {
+    kernel.scheduler.noteChange()
+    guard (3...128).contains(length), let bytes = thread.read(Int(length), at: address),
+      bytes[0] == AF_UNIX, bytes[2] != 0
+    else { return .execute }
+    return make(
+      Location(FileName.text(of: bytes[2...].prefix { $0 != 0 }), follows: false, in: call))
+  }
+
   func link(_ source: Location, as path: Location) -> Treatment {
     change(source, failingInProc: EXDEV) {
       change(path, failingInProc: EEXIST) {
@@ -60,13 +70,15 @@ struct NameCalls: ServerCallHandler {
   }
 
   private func move(_ source: Location, to target: Location, exchanges: Bool) -> Treatment {
-    guard let old = source.diskName, let new = target.diskName, old != new else {
+    guard let old = source.diskName, let new = target.diskName else {
       let paths: [String] = [source, target].compactMap(\.layerPath)
       return LayerCalls(call).change(source, target).onSuccess { _ in
         for path in paths { kernel.files.forgetFolders(within: path) }
       }
     }
-    guard exchanges else { return .recording(host.disk.beginRename(of: old, to: new)) }
+    guard exchanges, !old.utf8.elementsEqual(new.utf8) else {
+      return .recording(host.disk.beginRename(of: old, to: new))
+    }
     return Treatment.execute.onSuccess { _ in host.disk.noteExchanged(old, with: new) }
   }
 }

@@ -11,9 +11,16 @@ struct OpenCalls: CallHandler {
   func open(_ text: Pointer<UInt8>, in folder: Int32, flags: Int32) -> Treatment {
     guard let path = thread.string(at: text) else { return .execute }
     guard !path.hasPrefix("/proc/") else { return open(path, belowProcAt: text) }
-    guard flags & O_DIRECTORY == 0, let found = look(at: path, in: folder), found.kind == S_IFIFO
-    else { return .execute }
-    return open(pipeAt: found.path, flags: flags)
+    // Below `/dev` a path may mean something else to us than to the program; no named pipe lies there.
+    guard flags & O_DIRECTORY == 0, !path.hasPrefix("/dev/") || path.hasPrefix("/dev/shm/") else {
+      return .execute
+    }
+    let start: String = path.hasPrefix("/") ? "root" : folder == AT_FDCWD ? "cwd" : "fd/\(folder)"
+    let own: String = "/proc/\(thread.identifier)/\(start)/\(path)"
+    var status: stat = stat()
+    let isPipe: Bool =
+      stat(FileName.bytes(of: own), &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
+    return isPipe ? open(pipeAt: own, flags: flags) : .execute
   }
 
   /// For a real server; `place` is that of the flags among the arguments, and `creat` has none.
@@ -26,29 +33,18 @@ struct OpenCalls: CallHandler {
     } atTerminal: {
       TerminalCalls(call).open($0, flags: flags)
     } otherwise: {
-      if !isDirectory, let found = look(at: path.text ?? "", in: path.descriptor) {
-        guard found.kind != S_IFIFO else { return open(pipeAt: found.path, flags: flags) }
-        isDirectory = found.kind == S_IFDIR
+      let existing: stat? = isDirectory ? nil : path.file?.status
+      if let existing, existing.st_mode & S_IFMT == S_IFIFO, let name = path.resolved {
+        return open(pipeAt: "/proc/\(thread.identifier)/root\(name)", flags: flags)
       }
-      return open(real: path, flags: flags, at: place)
+      isDirectory = isDirectory || existing?.isDirectory == true
+      return open(existing, at: path, flags: flags, place: place)
     }
     // A directory has state of its own, so the table must know it before any `dup` or `fork`.
     return isDirectory ? treatment.onSuccess { _ = file(Int32($0)) } : treatment
   }
 
-  /// The type of a file and our own path to it, for the price of one call.
-  private func look(at path: String, in folder: Int32) -> (kind: mode_t, path: String)? {
-    // Below these two, a path means something else to us than to the program; no named pipe lies there.
-    if path.hasPrefix("/proc/") || path.hasPrefix("/dev/") && !path.hasPrefix("/dev/shm/") {
-      return nil
-    }
-    let start: String = path.hasPrefix("/") ? "root" : folder == AT_FDCWD ? "cwd" : "fd/\(folder)"
-    let own: String = "/proc/\(thread.identifier)/\(start)/\(path)"
-    var status: stat = stat()
-    return stat(FileName.bytes(of: own), &status) == 0 ? (status.st_mode & S_IFMT, own) : nil
-  }
-
-  private func open(real path: Location, flags: Int32, at place: Int?) -> Treatment {
+  private func open(_ existing: stat?, at path: Location, flags: Int32, place: Int?) -> Treatment {
     guard flags & Linux.temporaryFile == 0 else {
       return kernel.refuse("O_TMPFILE", with: EOPNOTSUPP)
     }
@@ -62,9 +58,9 @@ struct OpenCalls: CallHandler {
     let noted: Treatment = .rewrite(arguments: arguments) {
       layer.noting($0, ofOpening: path, flags: flags)
     }
-    guard flags & (O_CREAT | O_TRUNC) != 0, path.resolved != nil else { return noted }
-    guard let existing = path.file?.status else {
-      return flags & O_CREAT == 0 ? noted : create(path, by: noted)
+    guard let existing else {
+      return flags & (O_CREAT | O_DIRECTORY) == O_CREAT && path.resolved != nil
+        ? create(path, by: noted) : noted
     }
     guard flags & O_TRUNC != 0, existing.isRegular else { return noted }
     return call.host.disk[existing] == nil

@@ -62,7 +62,7 @@ struct SocketCalls: ServerCallHandler {
 
   func bind(_ number: Int32, to address: Pointer<SocketAddress>) -> Treatment {
     guard let file = simulated(SocketFile.self, number) else {
-      return AttributeCalls(call).binding(address.cast(), after: executeChange())
+      return NameCalls(call).bind(to: address.cast(), length: call[2])
     }
     guard file.socket.netlink == nil else {
       return NetlinkCalls(call).bind(file.socket, to: address)

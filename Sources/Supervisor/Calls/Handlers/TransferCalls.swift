@@ -7,6 +7,8 @@ struct TransferCalls: CallHandler {
   private static let meanings: [(flag: Int32, meaning: Int32)] = [
     (0x1, 0), (0x2, O_DSYNC), (0x4, O_SYNC), (0x10, O_APPEND),
   ]
+  /// `RWF_NOWAIT`.
+  private static let withoutWaiting: Int32 = 0x8
 
   let call: CallContext
 
@@ -22,6 +24,11 @@ struct TransferCalls: CallHandler {
   func transfer(_ transfer: Transfer, of number: Int32, at offset: Int, flags: Int32, isWrite: Bool)
     -> Treatment
   {
+    // Whether a file's pages are cached depends on the machine, so they always count as cached.
+    if flags == Self.withoutWaiting, !isWrite, file(number)?.isSeekable == true {
+      let treatment: Treatment = read(number, into: transfer, at: offset == -1 ? nil : offset)
+      return if case .execute = treatment { .rewrite(arguments: [5: 0]) } else { treatment }
+    }
     let known: [(flag: Int32, meaning: Int32)] = Self.meanings.filter { flags & $0.flag != 0 }
     guard known.reduce(0, { $0 | $1.flag }) == flags else { return .failure(EOPNOTSUPP) }
     let access: FileAccess = FileAccess(

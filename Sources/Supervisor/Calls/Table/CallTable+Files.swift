@@ -48,9 +48,9 @@ extension CallTable {
         all: .partial(.immediate) {
           DescriptorCalls($0).control($0[0], command: $0[1], argument: $0[2])
         },
-        // `F_SETSIG`, `F_NOTIFY` and `F_ADD_SEALS`.
-        unrestored: .ofNode("seals or notifications on a file") {
-          [10, 1_026, 1_033].contains($0[1] as Int32)
+        // `F_SETSIG`, `F_SETLEASE`, `F_NOTIFY` and `F_ADD_SEALS`.
+        unrestored: .ofNode("seals, a lease or notifications on a file") {
+          [10, 1_024, 1_026, 1_033].contains($0[1] as Int32)
         },
         note: "Only a server can wait for a lock, and no deadlock is reported. "
           + "A file can have an owner, but no `SIGIO` is sent."),

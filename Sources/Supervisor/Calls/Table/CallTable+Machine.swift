@@ -83,7 +83,12 @@ extension CallTable {
       SystemCall(
         "ioprio_set", [.int, .identifier, .int], probe: "settings_of_a_process",
         servers: .partial(.immediate) { ProcessCalls($0).translate($0.slot(1)) },
-        unrestored: .ofProcess("an I/O priority"), note: priorityOfIONote),
+        unrestored: .ofProcess("an I/O priority", namedBy: 1), note: priorityOfIONote),
+      SystemCall(
+        "unshare", [.bits], probe: "shared_descriptor_table",
+        all: .partial(.immediate) { DescriptorCalls($0).unshare(flags: $0[0]) },
+        unrestored: .ofProcess("namespaces of its own") { $0[0] as Int32 != 0 },
+        note: "Only `CLONE_FILES` is followed, and only between processes."),
       SystemCall(
         "uname", [.address], probe: "kernel_and_groups",
         servers: .simulated(.immediate) { StatusCalls($0).describeKernel(into: $0[0]) },
@@ -92,7 +97,7 @@ extension CallTable {
       + SystemCall.native(
         """
         mount umount2 pivot_root chroot open_tree open_tree_attr move_mount fsopen fsconfig fsmount
-        fspick mount_setattr unshare setns listns sethostname setdomainname
+        fspick mount_setattr setns listns sethostname setdomainname
         """, unrestored: .ofNode("other mounts or namespaces"),
         note: "The supervisor does not follow a program into other mounts or namespaces.")
       + SystemCall.native(

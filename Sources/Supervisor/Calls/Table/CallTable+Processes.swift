@@ -81,7 +81,8 @@ extension CallTable {
         SystemCall(
           "sched_setscheduler", [.identifier, .int, .address], probe: "scheduling_by_identifier",
           all: translating(0),
-          unrestored: .ofProcess("a scheduling policy") { $0[1] != SCHED_OTHER }, note: priorityNote
+          unrestored: .ofProcess("a scheduling policy", namedBy: 0) { $0[1] != SCHED_OTHER },
+          note: priorityNote
         ),
         SystemCall(
           "sched_getattr", [.identifier, .address, .int, .bits], probe: "scheduling_by_identifier",
@@ -89,7 +90,8 @@ extension CallTable {
           note: priorityNote),
         SystemCall(
           "sched_setattr", [.identifier, .address, .bits], probe: "scheduling_by_identifier",
-          all: translating(0), unrestored: .ofProcess("a scheduling policy"), note: priorityNote),
+          all: translating(0), unrestored: .ofProcess("a scheduling policy", namedBy: 0),
+          note: priorityNote),
         SystemCall(
           "prlimit64", [.identifier, .int, .address, .address], probe: "scheduling_by_identifier",
           all: translating(0),
@@ -113,9 +115,10 @@ extension CallTable {
         sched_get_priority_min rseq_slice_yield landlock_create_ruleset landlock_add_rule
         lsm_get_self_attr lsm_list_modules
         """, unrestored: nil)
+      // `personality(-1)` only asks.
       + SystemCall.native(
         "personality set_thread_area seccomp landlock_restrict_self lsm_set_self_attr",
-        unrestored: .ofProcess("a sandbox or personality of its own")))
+        unrestored: .ofProcess("a sandbox or personality of its own") { $0[0] as Int32 != -1 }))
 
   private static let waitNote: String =
     "A child's resource usage is zero, and no child is ever stopped."

@@ -99,7 +99,7 @@ extension CallTable {
   }
 
   private static let flagsNote: String =
-    "Flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail."
+    "Flags other than `RWF_HIPRI`, `DSYNC`, `SYNC` and `APPEND` fail, but a file can be read with `NOWAIT`."
 
   private static let copyNote: String =
     "With a socket of datagrams they fail with `EINVAL`, after which programs read and write. "

@@ -12,7 +12,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
 
   /// Taken whole at offset 0, so that a program which removes the entries it has read misses none.
   private var listing: [Entry]?
-  var hasOwnState: Bool { true }
+  var hasOwnState: Bool { listing != nil }
 
   func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
     let isOnDisk: Bool = call.location(of: number).file.flatMap { call.host.disk[$0.status] } != nil
@@ -23,7 +23,9 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
   func list(_ path: Location, into buffer: Pointer<UInt8>, room: Int, in call: CallContext)
     -> Treatment
   {
-    guard let copy = try? call.process.copy(of: path.descriptor) else { return .execute }
+    guard !buffer.isNull, let copy = try? call.process.copy(of: path.descriptor) else {
+      return .execute
+    }
     var place: Int = max(0, lseek(copy.number, 0, SEEK_CUR))
     if place == 0 || listing == nil {
       switch path.walk?.end {

@@ -94,7 +94,11 @@ struct FrozenDescriptors {
     if path.hasPrefix("socket:") {
       return .socket(try FrozenSocket(copy, of: owner.inject.thread, in: owner.kernel), peer: nil)
     }
-    if let pipe = pipe(copy) { return pipe }
+    if let pipe = pipe(copy) {
+      try SnapshotObstacle.unless(
+        copy.flags & Architecture.directFlag == 0, "a pipe is in packet mode")
+      return pipe
+    }
     if status.st_mode & S_IFMT == S_IFCHR { return .shared }
     if status.isRegular || status.isDirectory, path.hasPrefix("/") {
       if view.open(path)?.status.inode == status.inode { return .named { view.open(path) } }
