@@ -50,6 +50,7 @@ pages = mmap.mmap(-1, 1, mmap.MAP_PRIVATE); libc.mlock(ctypes.byref(ctypes.c_cha
 file = os.memfd_create("m"); os.fchmod(file, 0o640)
 quiet = libc.syscall(56, 0, 0, 0, 0, 0) or os._exit(time.sleep(2) or 0)
 os.waitpid(child(lambda: libc.mlockall(6)), 0)
+libc.syscall(238, 4, 0, 0)  # set_mempolicy, as libnuma calls it
 snapshot()
 clients = [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) for _ in range(3)]
 assert [fails(client.connect, "s") for client in clients] == [False, False, True]

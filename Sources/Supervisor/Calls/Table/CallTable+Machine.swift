@@ -41,8 +41,12 @@ extension CallTable {
         "mincore mbind set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
         unrestored: nil,
         note: "The answer depends on the real machine's memory.")
+      // libnuma tries a policy when it is loaded; that of a lone thread is inherited, in a branch too.
       + SystemCall.native(
-        "set_mempolicy", unrestored: .ofProcess("a NUMA policy") { $0[0] as Int32 != 0 }))
+        "set_mempolicy",
+        unrestored: .ofProcess("a NUMA policy for one of its threads") {
+          $0.kernel.table.hasSiblings($0.thread)
+        }))
 
   static let machine: Section = Section(
     title: "The machine",
