@@ -31,8 +31,21 @@ struct Reaper {
 
   /// Waits until every thread of a dying process is gone, so that its end is one step.
   func awaitEnd(of process: TracedProcess) {
+    let children: [TracedProcess] = kernel.table.processes.filter {
+      $0.parent === process && !$0.hasEnded
+    }
     while !process.hasEnded, let report = nextReport() {
       if !report.isStop { bury(report) }
+    }
+    // A child with `PR_SET_PDEATHSIG` dies in the same step, or real time would decide when its files close.
+    for child in children where kernel.failure == nil && (child.hasEnded || isKilled(child)) {
+      awaitEnd(of: child)
+    }
+  }
+
+  private func isKilled(_ process: TracedProcess) -> Bool {
+    ProcessFile("status", of: process.identifier).signalSets(["ShdPnd"]).contains {
+      $0 >> (SIGKILL - 1) & 1 != 0
     }
   }
 
