@@ -74,6 +74,8 @@ public struct Caveats: Hashable, Sendable {
 
     package let name: String
     package let kind: Kind
+    /// When it was violated, if the run went on afterwards; it then comes before all other findings.
+    package var instant: Instant?
 
     package init(_ name: String, kind: Kind) {
       (self.name, self.kind) = (name, kind)
@@ -85,6 +87,8 @@ public struct Caveats: Hashable, Sendable {
   package var clients: ClientTroubles?
   /// What the test programs of real servers have reported.
   package var tests: [TestResult] = []
+  /// What each node of real servers has written and sent.
+  package var nodeDigests: [NodeDigest] = []
 
   /// Creates the caveats of rules that were enforced throughout.
   public init() {}
@@ -162,6 +166,7 @@ public struct Caveats: Hashable, Sendable {
     both.remarks += right.remarks
     both.claims += right.claims
     both.tests += right.tests
+    both.nodeDigests += right.nodeDigests
     both.clients = left.clients ?? right.clients
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both

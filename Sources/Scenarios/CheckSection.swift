@@ -18,6 +18,14 @@ extension Scenario.Checks {
     goals = try section.optional("sometimes").map(marks) ?? []
     forbidden = try section.optional(Self.neverName).map(marks) ?? []
     stopsEarly = try section.optional("early_stop")?.boolean() ?? false
+    if let value = section.optional("focus") {
+      let text: String = try value.string()
+      guard text.hasPrefix("F-"), text.count == 10, text.dropFirst(2).allSatisfy(\.isHexDigit)
+      else {
+        throw value.failure("focus must be the signature of a finding", hint: "such as F-1a2b3c4d")
+      }
+      focus = text
+    }
     obeysWaivers = try section.optional("waivers")?.boolean() ?? true
     for anomaly in DataAnomaly.allCases {
       let policy = try section.optional(anomaly.option)?.choice(

@@ -170,6 +170,8 @@ public struct Scenario: Sendable {
     public internal(set) var maxOutage: Nanoseconds?
     /// Whether known bugs waive the rules that they declare.
     package internal(set) var obeysWaivers: Bool = true
+    /// The signature of the finding that comes first in a run that has several.
+    package internal(set) var focus: String?
   }
 }
 

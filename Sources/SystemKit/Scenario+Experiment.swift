@@ -27,6 +27,7 @@ extension Scenario {
       forbidden: checks.forbidden, waitingFunctions: setup.waitingFunctions)
     bench.unasked = judges.filter { judge in !asked.contains { $0.property == judge.property } }
     (bench.failsOn, bench.maxOutage) = (checks.failsOn, checks.maxOutage)
+    bench.focus = focus
     bench.named = asked.filter { ($0.needsWholeRun ? checks.eventually : checks.always) != nil }
       .map(\.property)
     var world = worldConfiguration
@@ -38,6 +39,13 @@ extension Scenario {
     return SimulationExperiment(
       name: name, world: world, deployment: setup.deployment,
       profile: profile, script: script, interventions: interventions, judges: bench)
+  }
+
+  /// A capsule is about the finding that it records, unless `check.focus` names another.
+  private var focus: (@Sendable (Finding) -> Bool)? {
+    if let signature = checks.focus { return { $0.signature == signature } }
+    guard let capsule else { return nil }
+    return { $0.shows(capsule.property, by: capsule.kind) }
   }
 
   private func refuseFaultsOfHosts() throws(ScenarioError) {

@@ -14,7 +14,7 @@ extension CampaignResult {
       public fileprivate(set) var without: [String]
     }
 
-    /// The example, which has the lowest number.
+    /// The example, which has the lowest number among the runs that show it first, or else among all.
     public private(set) var example: Finding
     /// The scenario that shows it.
     public let scenario: String
@@ -56,6 +56,13 @@ extension CampaignResult {
     /// Takes in other findings with the same signature.
     mutating func merge(_ other: Group) {
       count += other.count
+      // A run in which no other finding comes first shows this one more clearly.
+      if (example.isFurther == true) != (other.example.isFurther == true) {
+        guard example.isFurther == true else { return }
+        let total: Int = count
+        self = other
+        return count = total
+      }
       if other.ordinal < ordinal {
         (example, ordinal, events) = (other.example, other.ordinal, other.events)
       }

@@ -94,6 +94,8 @@ public struct RunRecord: Sendable {
   public let recorder: TraceRecorder
   /// What the rules measured, with every sample.
   public var metrics: [Metric] = []
+  /// What each of the further findings rests on.
+  var furtherEvidence: [Evidence] = []
   /// The last changes of the fields that a violation involves, if they were looked for.
   package internal(set) var fieldChanges: [FieldChange] = []
   /// The `machines` of an `UntimedPath`; nil for a run of the simulator.
@@ -101,6 +103,21 @@ public struct RunRecord: Sendable {
 
   /// Whether its instants only number its steps.
   package var isUntimed: Bool { pathMachines != nil }
+
+  /// This run with a further finding in first place, where stories and shrinking look.
+  package func focused(on isWanted: (Finding) -> Bool) -> RunRecord {
+    guard var first = outcome.finding, let evidence, var further = outcome.furtherFindings,
+      let place = further.firstIndex(where: isWanted)
+    else { return self }
+    var record: RunRecord = self
+    first.isFurther = true
+    further[place].isFurther = false
+    record.outcome.finding = further.remove(at: place)
+    record.outcome.furtherFindings = [first] + further
+    record.evidence = record.furtherEvidence.remove(at: place)
+    record.furtherEvidence.insert(evidence, at: 0)
+    return record
+  }
 
   /// Takes the finding back, which leaves the run undecided for a reason.
   package mutating func withdrawFinding(because reason: String) {

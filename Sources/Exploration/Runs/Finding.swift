@@ -21,10 +21,15 @@ public struct Finding: Codable, Hashable, Sendable {
   public internal(set) var replayObstacle: ReplayObstacle?
 
   /// True if its run has another finding first, which stories and shrinking are about.
+  ///
+  /// False if it has been put first in place of that one, and nil if it was judged first.
   package internal(set) var isFurther: Bool?
 
   /// The last setting in the name of a scenario whose runs end at the first impossible answer.
   public static let earlyStop = "check.early_stop=true"
+
+  /// With a signature after it, the last setting in the name of a scenario that puts that finding first.
+  package static let focus: String = "check.focus="
 
   /// Creates a finding of a scenario.
   public init(
@@ -37,6 +42,7 @@ public struct Finding: Codable, Hashable, Sendable {
     self.detail = detail
     self.seed = seed
     var digest = Digest()
+    let scenario: String = Self.withoutFocus(scenario)
     // When a run is stopped says nothing about what is wrong with it.
     let stop = Self.earlyStop
     digest.absorb(scenario.hasSuffix(stop) ? String(scenario.dropLast(stop.count + 1)) : scenario)
@@ -44,6 +50,14 @@ public struct Finding: Codable, Hashable, Sendable {
     digest.absorb(kind)
     if breach != nil { digest.absorb("outside") }
     signature = "F-\(digest.description.prefix(8))"
+  }
+
+  /// A scenario's name or reference without that setting, which changes neither a run nor a signature.
+  package static func withoutFocus(_ name: String) -> String {
+    guard let last = name.lastIndex(where: { $0 == "?" || $0 == "&" }),
+      name[last...].dropFirst().hasPrefix(focus)
+    else { return name }
+    return String(name[..<last])
   }
 
   /// The property that real servers violate if they cannot be started.

@@ -165,6 +165,8 @@ public struct ScenarioJudges: Sendable {
   package var named: [String] = []
   /// The longest time without service that is no violation; nil for any.
   public var maxOutage: Nanoseconds?
+  /// Chooses which of a run's findings comes first; nil keeps the order of judging.
+  package var focus: (@Sendable (Finding) -> Bool)?
 
   /// The same bench in a run that has ended the promises about its history under a setting.
   func waiving(by setting: String?) -> ScenarioJudges {

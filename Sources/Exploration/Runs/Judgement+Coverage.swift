@@ -39,7 +39,7 @@ extension Judgement {
   mutating func list(_ claims: [Caveats.Claim], besides violation: InvariantViolation?) {
     for claim in claims {
       switch claim.kind {
-      case .violated(let kind, let detail): list(violated: claim.name, how: kind, detail: detail)
+      case .violated(let kind, let detail): list(violated: claim, how: kind, detail: detail)
       case _ where claim.name == violation?.property: break
       case .held(let count): list(held: claim.name, count: count)
       case .owed(let count):
@@ -49,7 +49,7 @@ extension Judgement {
             kind: .sometimes, name: claim.name, status: count > 0 ? .holds : .unknown,
             detail: count > 0 ? "evaluated" : "not evaluated in this run"))
       case .undecided(let reason) where violation == nil && isWhole:
-        results.removeAll { $0.name == claim.name }
+        results.removeAll { $0.name == claim.name && $0.status != .violated }
         results.append(Result(kind: .always, name: claim.name, status: .unknown, detail: reason))
       case .undecided, .goal: break
       }
@@ -62,14 +62,15 @@ extension Judgement {
       Result(kind: .always, name: name, status: .holds, detail: detail, checked: count))
   }
 
-  private mutating func list(violated name: String, how: String, detail: String) {
+  private mutating func list(violated claim: Caveats.Claim, how: String, detail: String) {
+    let name: String = claim.name
     results.removeAll { $0.name == name && $0.status != .violated }
     violate(
-      .always, property: name, how: how, detail: detail,
+      .always, property: name, how: how,
+      detail: claim.instant.map { "\(detail), at \($0)" } ?? detail,
       evidence: Evidence(
-        detail: Sentence(detail), instant: world.now,
+        detail: Sentence(detail), instant: claim.instant ?? world.now,
         rationale: rules.first { $0.slug == name }?.rationale))
-    addFinding(of: name, how: how, detail: detail)
   }
 
   /// What would have stood beside a finding may also explain why a run is undecided.
@@ -84,7 +85,7 @@ extension Judgement {
 
   /// Leaves the rule undecided under which the simulation gave up.
   mutating func list(obstacle: InvariantViolation) {
-    results.removeAll { $0.name == obstacle.property }
+    results.removeAll { $0.name == obstacle.property && $0.status != .violated }
     let detail: String =
       "Orrery could not simulate the run beyond event \(world.eventCount), \(world.now): \(obstacle.detail)"
     results.insert(

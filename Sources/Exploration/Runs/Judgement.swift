@@ -18,12 +18,13 @@ struct Judgement {
   /// Whether it ended at something that cannot be simulated, and not because it had shown enough.
   private let hasMetObstacle: Bool
   var results: [Outcome.PropertyResult] = []
-  private(set) var finding: Finding?
-  private var furtherFindings: [Finding] = []
+  /// One for each signature, in the order of judging.
+  private(set) var findings: [(finding: Finding, evidence: Evidence)] = []
+  var finding: Finding? { findings.first?.finding }
+  /// Whether a story may be told of a finding that is not the first.
+  let explainsAll: Bool
   /// The names of the anomalies that have violated each property about a history.
   private(set) var anomalies: [(property: String, name: String)] = []
-  /// What the finding rests on.
-  private(set) var evidence: Evidence?
   var allowances: [Outcome.Allowance] = []
   /// What those judges said that were asked and can detect lost, duplicated or reordered data.
   private(set) var assessed: [(judge: HistoryJudge, assessment: Assessment?)] = []
@@ -33,6 +34,7 @@ struct Judgement {
   let metrics: [Metric]
   let remarks: [String]
   private let clients: (troubles: ClientTroubles?, tests: [TestResult])
+  private let nodeDigests: [NodeDigest]
 
   init(
     of world: Simulator, violation: InvariantViolation?,
@@ -49,6 +51,8 @@ struct Judgement {
     let judges = judges.waiving(by: caveats.historyWaiver)
     (metrics, remarks) = (caveats.metrics, caveats.remarks)
     clients = (caveats.clients, caveats.tests)
+    nodeDigests = caveats.nodeDigests
+    explainsAll = judges.focus != nil || world.deployment.programs != nil
     judgeRules(violation, caveats: caveats)
     let wasCutShort = violation != nil || world.isAtLimit || !isWhole
     for judge in judges.histories {
@@ -68,7 +72,7 @@ struct Judgement {
         wasCutShort: violation != nil || !isWhole, besides: judges.waitingFunctions)
     }
     judgeForbidden(judges.forbidden)
-    list(caveats.claims, besides: violation)
+    list(caveats.claims.filter { $0.instant == nil }, besides: violation)
     if let obstacle { list(obstacle: obstacle) }
     listLimit()
     explainDoubt()
@@ -99,8 +103,9 @@ struct Judgement {
       metrics: metrics.isEmpty ? nil : metrics.map(MetricSummary.init),
       outageNanoseconds: longestOutage?.count, faultsByRole: [RoleFaults](of: world),
       answers: answers, outageCircumstances: outageCircumstances,
-      furtherFindings: furtherFindings.isEmpty ? nil : furtherFindings, clients: clients.troubles,
-      tests: clients.tests.isEmpty ? nil : clients.tests)
+      furtherFindings: findings.count > 1 ? findings.dropFirst().map(\.finding) : nil,
+      clients: clients.troubles, tests: clients.tests.isEmpty ? nil : clients.tests,
+      nodeDigests: nodeDigests.isEmpty ? nil : nodeDigests)
   }
 
   mutating func violate(
@@ -109,30 +114,29 @@ struct Judgement {
   ) {
     let detail = ([detail] + (finding == nil ? remarks : [])).joined(separator: ". ")
     results.append(Result(kind: kind, name: property, status: .violated, detail: detail))
-    guard finding == nil else { return }
-    self.evidence = evidence
+    addFinding(of: property, how: how, detail: detail, evidence: evidence)
+  }
+
+  /// Every violation has its own signature, so that a known one in a baseline hides no other.
+  private mutating func addFinding(
+    of property: String, how: String, detail: String, evidence: Evidence
+  ) {
+    guard !findings.contains(where: { $0.finding.shows(property, by: how) }) else { return }
     var breach = contract?.firstBreach(
       in: world.plan, of: world.configuration.cluster, until: world.now)?.description
     if contract != nil, world.configuration.deliversDamage {
       breach = breach ?? "links that deliver damaged messages"
     }
-    finding = Finding(
+    var found: Finding = Finding(
       scenario: scenario, property: property, kind: how, detail: detail, seed: seed,
       breach: breach)
-  }
-
-  /// Lets a violation of the finding's property have a signature of its own.
-  mutating func addFinding(of property: String, how: String, detail: String) {
-    guard let finding, finding.property == property, finding.kind != how else { return }
-    var further: Finding = Finding(
-      scenario: scenario, property: property, kind: how, detail: detail, seed: seed,
-      breach: finding.breach)
-    further.isFurther = true
-    furtherFindings.append(further)
+    if finding != nil { found.isFurther = true }
+    findings.append((found, evidence))
   }
 
   private mutating func judgeRules(_ violation: InvariantViolation?, caveats: Caveats) {
     results = results(of: rules, besides: violation?.property, caveats: caveats)
+    list(caveats.claims.filter { $0.instant != nil }, besides: violation)
     guard let violation else { return }
     if violation.property == "history" { anomalies.append((violation.property, violation.kind)) }
     violate(
@@ -185,48 +189,15 @@ struct Judgement {
       violate(
         .always, property: property, how: anomaly?.name ?? "the history is invalid",
         detail: anomaly?.text ?? "", evidence: evidence(of: anomaly, judge: judge))
+      guard world.deployment.programs != nil else { return }
+      for other in assessment.anomalies
+      where !anomalies.contains(where: { $0 == (property, other.name) }) {
+        anomalies.append((property, other.name))
+        addFinding(
+          of: property, how: other.name, detail: other.text,
+          evidence: evidence(of: other, judge: judge))
+      }
     }
-  }
-
-  private func evidence(of explanation: Explanation, judge: HistoryJudge) -> Evidence {
-    let culprit = world.history.operations[explanation.operation.position]
-    let isWanted = finding == nil && world.recorder.level == .events
-    return Evidence(
-      detail: Sentence(describe(culprit, explanation: explanation)),
-      instant: culprit.completionTime,
-      explanation: explanation,
-      essential: isWanted
-        ? EssentialOperations(of: world.history, explanation: explanation) {
-          (history) throws(SpecificationError) in try judge.examine(history).explanation
-        } : nil)
-  }
-
-  private func evidence(of anomaly: Anomaly?, judge: HistoryJudge) -> Evidence {
-    let operations = (anomaly?.operations ?? []).map { world.history.operations[$0.position] }
-    // What never ended, and what only the whole run can show, has no instant of its own.
-    let isLasting = judge.needsWholeRun || operations.contains { $0.completedAt == nil }
-    return Evidence(
-      detail: Sentence(anomaly?.text ?? "", about: anomaly?.subjects ?? []),
-      instant: isLasting ? nil : operations.compactMap(\.completionTime).max(),
-      essential: anomaly.map {
-        EssentialOperations(operations: $0.operations.sorted(), forgotten: 0, isSufficient: false)
-      }, cycle: anomaly?.cycle ?? [])
-  }
-
-  private func describe(_ culprit: Operation, explanation: Explanation) -> String {
-    var result = ""
-    if case .ok(let value) = culprit.completion, value != .none { result = " -> \(value)" }
-    if culprit.invocation.function == "read", case .ok(.none) = culprit.completion {
-      result = " -> nil"
-    }
-    let states = explanation.possibleStates.prefix(4).joined(separator: " or ")
-    let choice = states.isEmpty ? "" : "; the value could only be \(states)"
-    let time = culprit.completionTime.map { ", answered at \($0)" } ?? ""
-    let key = explanation.key.map { $0 == .none ? "" : " of key \($0)" } ?? ""
-    let input = culprit.invocation.input == .none ? "" : " \(culprit.invocation.input)"
-    let asker = world.askers[explanation.operation.position].node
-    return "\(asker): \(culprit.invocation.function)"
-      + "\(input)\(key)\(result) is impossible\(time)\(choice)"
   }
 
   private mutating func judgeForbidden(_ places: [String]) {

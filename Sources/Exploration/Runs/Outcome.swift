@@ -125,12 +125,14 @@ public struct Outcome: Codable, Hashable, Sendable {
   @AsOneText package var answers: [DataAnswer] = []
   /// When the longest outage began, and the faults that were active in it.
   package var outageCircumstances: OutageCircumstances?
-  /// Other violations of the finding's property, such as further tests that failed; nil if there are none.
+  /// The other violations, such as further properties or tests that failed; nil if there are none.
   package var furtherFindings: [Finding]?
   /// What went wrong for the drivers of real servers; nil if nothing.
   var clients: ClientTroubles?
   /// What its test programs have reported; nil if nothing.
   var tests: [TestResult]?
+  /// What each node of real servers has written and sent; nil for any other system.
+  var nodeDigests: [NodeDigest]?
 
   /// Takes the finding back: what is violated becomes undecided, for a reason.
   mutating func withdrawFinding(because reason: String) {

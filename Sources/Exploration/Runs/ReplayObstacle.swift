@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 import Simulation
 
 /// Why a seed does not repeat a run.
@@ -15,10 +16,12 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
   /// Likewise the first trapped system call, and the first log line; nil if none differs.
   package fileprivate(set) var call: [String]?
   package fileprivate(set) var logLine: [String]?
+  /// Which node of real servers differed first between the failing run and its rerun, and when.
+  package fileprivate(set) var place: String?
 
   private enum CodingKeys: String, CodingKey {
     case isRealTime = "real_time"
-    case cause, difference
+    case cause, difference, place
     case call = "first_call"
     case logLine = "first_log_line"
   }
@@ -34,14 +37,21 @@ public struct ReplayObstacle: Codable, Hashable, Sendable {
     guard rerun?.digest != outcome.digest || rerun?.finding?.signature != outcome.finding?.signature
     else { return nil }
     self.init(isRealTime: false, cause: cause, difference: [])
+    place = rerun.flatMap(outcome.place(ofDifferenceFrom:))
   }
 
   init(isRealTime: Bool, cause: String, difference: [String]) {
     (self.isRealTime, self.cause, self.difference) = (isRealTime, cause, difference)
   }
 
-  /// The likely cause of a difference between two runs of supervised programs.
-  package static func likelyCause(ofDifferenceIn fields: [String]) -> String {
+  /// What can make two runs of real servers differ; a node cannot leave a file for a later run.
+  package static let causesInServers: String =
+    "a file that a node or a setup command reads has changed between the runs, such as a program, "
+    + "a library or a file in the scenario's folder; or a node used something that is not "
+    + "simulated, such as cpuid or how far a preempted thread had computed"
+
+  /// The likely cause of a difference between two runs of Maelstrom nodes.
+  fileprivate static func likelyCause(ofDifferenceIn fields: [String]) -> String {
     fields == ["content"]
       ? "a node put something into a message that is not simulated, such as the laps "
         + "that a spinning thread has counted, a thread ID, its directory's name, a file's time or /proc"
@@ -62,6 +72,22 @@ extension Outcome {
       }
   }
 
+  /// The streams of nodes that may have been the first to differ in another run, with the time.
+  fileprivate func place(ofDifferenceFrom other: Outcome) -> String? {
+    let spans: [(name: String, span: ClosedRange<Int64>)] = (nodeDigests ?? []).compactMap { own in
+      other.nodeDigests?.first { $0.name == own.name }?.divergence(from: own).map { (own.name, $0) }
+    }
+    guard let end = spans.map(\.span.upperBound).min() else { return nil }
+    let first: [(name: String, span: ClosedRange<Int64>)] =
+      spans.filter { $0.span.lowerBound <= end }.sorted { $0.span.upperBound < $1.span.upperBound }
+    let start: Int64 = first.map(\.span.lowerBound).min() ?? end
+    let times: [String] = (start == end ? [end] : [start, end]).map {
+      "\(Instant.start + Nanoseconds(max(0, $0)))"
+    }
+    return first.map(\.name).joined(separator: " or ")
+      + (end <= 0 ? "" : ", \(times.joined(separator: " to ")) after the boot began")
+  }
+
   /// The same outcome, with the reason why its finding does not replay, if there is one.
   package func noting(_ obstacle: ReplayObstacle?) -> Outcome {
     var outcome = self
@@ -78,7 +104,12 @@ extension Experiment {
   package func causes(ofDifferenceIn fields: [String]) -> String {
     programs == nil
       ? "common causes: \(ReplayObstacle.usualCauses)"
-      : "likely cause: \(ReplayObstacle.likelyCause(ofDifferenceIn: fields))"
+      : "likely cause: \(likelyCause(ofDifferenceIn: fields))"
+  }
+
+  private func likelyCause(ofDifferenceIn fields: [String]) -> String {
+    programs?.areServers == true
+      ? ReplayObstacle.causesInServers : ReplayObstacle.likelyCause(ofDifferenceIn: fields)
   }
 
   /// The same outcome; a finding of external programs is run again, and says so if that run differs.
@@ -104,12 +135,15 @@ extension Experiment {
         cause: "the same limit was exceeded at another event, since real resources are measured",
         difference: [])
     }
-    return locatingDifference(ofSeed: outcome.seed)
-      ?? ReplayObstacle(
-        isRealTime: false,
-        cause:
-          "only the first run differs, so it probably left a file outside its working directory",
-        difference: [])
+    let cause: String =
+      programs?.areServers == true
+      ? "\(ReplayObstacle.causesInServers). Four more runs in one process agreed with each other"
+      : "only the first run differs, so it probably left a file outside its working directory"
+    var obstacle: ReplayObstacle =
+      locatingDifference(ofSeed: outcome.seed)
+      ?? ReplayObstacle(isRealTime: false, cause: cause, difference: [])
+    obstacle.place = outcome.place(ofDifferenceFrom: second)
+    return obstacle
   }
 
   /// Where further runs of programs part; nil if a few of them agree, or if it runs no programs.
@@ -122,7 +156,7 @@ extension Experiment {
       let (here, there) = (one.fields(of: number), other.fields(of: number))
       var obstacle = ReplayObstacle(
         isRealTime: false,
-        cause: ReplayObstacle.likelyCause(ofDifferenceIn: here.differences(from: there)),
+        cause: likelyCause(ofDifferenceIn: here.differences(from: there)),
         difference: [here.text, there.text])
       let difference = ProgramDifference(between: transcript, and: otherTranscript)
       (obstacle.call, obstacle.logLine) = (difference.call, difference.logLine)

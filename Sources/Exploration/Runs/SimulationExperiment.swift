@@ -240,10 +240,12 @@ public struct SimulationExperiment: Sendable {
       of: world, violation: violation, judges: judges, contract: profile.contract, scenario: name,
       seed: seed,
       isWhole: isWhole)
-    return RunRecord(
-      outcome: judgement.outcome, evidence: judgement.evidence, world: world.configuration,
-      plan: world.plan, history: world.history, recorder: world.recorder, metrics: judgement.metrics
-    )
+    let evidence: [Evidence] = judgement.findings.map(\.evidence)
+    let record: RunRecord = RunRecord(
+      outcome: judgement.outcome, evidence: evidence.first, world: world.configuration,
+      plan: world.plan, history: world.history, recorder: world.recorder,
+      metrics: judgement.metrics, furtherEvidence: Array(evidence.dropFirst()))
+    return judges.focus.map { record.focused(on: $0) } ?? record
   }
 
   /// Runs a world up to where it leaves the course of its seed, and changes what is to be different.

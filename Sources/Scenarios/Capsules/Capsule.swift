@@ -22,6 +22,8 @@ public struct Capsule: Hashable, Sendable {
   public let build: String?
   /// What the run depended on, if it is one of external programs; older capsules do not say.
   package private(set) var programs: ProgramRecord?
+  /// Measured only for external programs, whose runs are too costly to try many seeds without need.
+  package var failureRate: FailureRate?
 
   /// Creates what a capsule says.
   public init(
@@ -61,6 +63,7 @@ public struct Capsule: Hashable, Sendable {
     origin = try section.required("from").string()
     build = try section.optional("build")?.string()
     programs = try ProgramRecord.read(in: &section)
+    failureRate = try section.optional(FailureRate.key)?.object(FailureRate.init(section:))
   }
 
   /// The section as a file has it; seeds are texts, because not every reader of JSON keeps 64 bits.
@@ -74,7 +77,8 @@ public struct Capsule: Hashable, Sendable {
         ("events", JSON5Value(made: .integer(Int128(events)))),
         ("from", JSON5Value(made: .string(origin))),
       ] + (build.map { [("build", JSON5Value(made: .string($0)))] } ?? [])
-    return .object(of: members + (programs?.members ?? []))
+    let rate: [(String, JSON5Value)] = failureRate.map { [(FailureRate.key, $0.section)] } ?? []
+    return .object(of: members + rate + (programs?.members ?? []))
   }
 }
 

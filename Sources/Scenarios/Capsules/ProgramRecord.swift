@@ -9,11 +9,15 @@ package struct ProgramRecord: Hashable, Sendable, Codable {
   package let fingerprints: [String: String]
   /// What real servers have inherited from the user, without the values that may be secret.
   package let environment: [String: String]
+  /// The real architecture, kernel release and processor features; nil in files of earlier versions.
+  package let machine: [String: String]?
 
   package init(
     revision: Int, fingerprints: [(name: String, text: String)],
-    environment: [(name: String, text: String)]
+    environment: [(name: String, text: String)], machine: [(name: String, text: String)] = []
   ) {
+    self.machine =
+      machine.isEmpty ? nil : Dictionary(machine.map { ($0.name, $0.text) }) { first, _ in first }
     kernel_revision = revision
     self.fingerprints = Dictionary(fingerprints.map { ($0.name, $0.text) }) { first, _ in first }
     self.environment = Dictionary(environment.map { ($0.name, $0.text) }) { first, _ in first }
@@ -24,8 +28,10 @@ package struct ProgramRecord: Hashable, Sendable, Codable {
     let revision: Int? = try section.optional("kernel_revision")?.integer(in: 1...1_000_000)
     let fingerprints = try pairs(in: section.optional("fingerprints"))
     let environment = try pairs(in: section.optional("environment"))
+    let machine: [(name: String, text: String)] = try pairs(in: section.optional("machine"))
     return revision.map {
-      ProgramRecord(revision: $0, fingerprints: fingerprints, environment: environment)
+      ProgramRecord(
+        revision: $0, fingerprints: fingerprints, environment: environment, machine: machine)
     }
   }
 
@@ -43,7 +49,7 @@ package struct ProgramRecord: Hashable, Sendable, Codable {
   /// Its keys in the section of a capsule.
   var members: [(String, JSON5Value)] {
     let tables: [(String, [String: String])] = [
-      ("fingerprints", fingerprints), ("environment", environment),
+      ("fingerprints", fingerprints), ("environment", environment), ("machine", machine ?? [:]),
     ]
     return [("kernel_revision", .integer(kernel_revision))]
       + tables.filter { !$0.1.isEmpty }.map { key, table -> (String, JSON5Value) in

@@ -59,7 +59,11 @@ extension Scenario {
     -> ScenarioDraft
   {
     let varied = try varied(for: seed)
-    let fixed: JSON5Value = varied.document.removing(["varies", "axes", "expect", Capsule.key])
+    var fixed: JSON5Value = varied.document.removing(["varies", "axes", "expect", Capsule.key])
+    // A signature depends on the scenario's name, which a draft does not keep.
+    if checks.focus != nil, let check = fixed[["check"]] {
+      fixed = fixed.setting("check", to: check.removing(["focus"]))
+    }
     guard placed != nil || varied.profile.nemesis != .adaptive else { return ScenarioDraft(fixed) }
     let drawn = varied.profile.plan(
       for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed))

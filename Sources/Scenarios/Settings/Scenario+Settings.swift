@@ -32,7 +32,7 @@ extension Scenario {
       scenario.extremes?.fixed += paths
       scenario.isExpectationVoid =
         !paths.contains { ($0 + ".").hasPrefix("expect.") }
-        && (!applied.isEmpty || paths.contains { $0 != "check.early_stop" })
+        && (!applied.isEmpty || paths.contains { $0 != "check.early_stop" && $0 != "check.focus" })
       // A setting that makes the stress `any` has added the last variation, which it must not fix.
       let isAny = settings.last { $0.name == Stress.path }?.text == "any"
       let stress = isAny ? scenario.variations.suffix(1) : []
@@ -40,7 +40,9 @@ extension Scenario {
       scenario.variations += stress
     }
     if isLegacy || !settings.isEmpty {
-      scenario.deprecationWarning = LegacySpelling(written: written, source: source)
+      // The phases that a preset supplies are no migration.
+      let completed: JSON5Value = FaultPreset.completing(written)
+      scenario.deprecationWarning = LegacySpelling(written: completed, source: source)
         .warning(migratedTo: scenario.unstressedDocument ?? scenario.document)
     }
     self = scenario

@@ -57,7 +57,7 @@ final class ServerFindings {
   private func obstacle(to outcome: Outcome, of file: ScenarioFile) -> ReplayObstacle? {
     do throws(CommandFailure) {
       let second: Outcome = try rerun(of: outcome.seed, in: file).outcome
-      let cause: String = ReplayObstacle.likelyCause(ofDifferenceIn: [])
+      let cause: String = ReplayObstacle.causesInServers
       guard let plain = ReplayObstacle(between: outcome, and: second, cause: cause) else {
         return nil
       }
