@@ -17,15 +17,20 @@ extension NodeDisk {
 
   private var commitAge: Int64 { isExt4 ? Journal.commitInterval : Self.writeBackAge }
 
-  /// Begins a sync; the result ends it, and returns its errno.
-  package func beginSync(of scope: SyncScope) -> () -> Int32 {
+  /// Begins a sync; `finish` ends it, and returns its errno.
+  ///
+  /// One with no page to write and no commit to await does not need the device, unless that is failing.
+  package func beginSync(of scope: SyncScope) -> (needsDevice: Bool, finish: () -> Int32) {
     var parts: [(file: DataFile, range: Range<Int>)] = []
     if case .contents(let given, _) = scope { parts = given }
     if case .everything = scope { parts = (mapped + dirty).map { ($0, UndoLog.everything) } }
     for (file, range) in parts { findStores(in: file, range: range) }
     noteClosedFiles()
     let (sequence, committed) = (sequence, beginCommit(for: scope))
-    return { [self, parts] in
+    let commits: Bool =
+      if case .contents = scope { committed > journal.committed } else { !journal.entries.isEmpty }
+    let writes: Bool = parts.contains { !$0.file.log.changes.isEmpty }
+    let finish: () -> Int32 = { [self, parts] in
       defer { dirty.removeAll { !$0.isDirty } }
       if let dropsPages = failureDropsPages {
         for (file, range) in parts where dropsPages {
@@ -42,6 +47,7 @@ extension NodeDisk {
       journal.commit(through: committed)
       return 0
     }
+    return (commits || writes || failureDropsPages != nil, finish)
   }
 
   /// The sequence up to which a sync commits the journal.

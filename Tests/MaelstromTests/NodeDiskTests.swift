@@ -47,7 +47,7 @@
 
       @discardableResult
       func sync(_ name: String, range: Range<Int> = UndoLog.everything) throws -> Int32 {
-        disk.beginSync(of: .contents([(try make(name).file, range)], withInode: false))()
+        disk.beginSync(of: .contents([(try make(name).file, range)], withInode: false)).finish()
       }
 
       func act(_ draw: Draw, step: UInt8) throws {
@@ -60,7 +60,7 @@
         }
         switch draw.below(16) {
         case 0:
-          #expect(disk.beginSync(of: .directory)() == 0)
+          #expect(disk.beginSync(of: .directory).finish() == 0)
           names = [now]
         case 1 where name != other:
           let change = disk.beginRename(of: name, to: other)
@@ -267,7 +267,7 @@
     @Test func `a page that is written during a failing sync is not dropped`() throws {
       let model = try Model()
       _ = try model.write([1], to: "f")
-      let finish = model.disk.beginSync(of: .everything)
+      let finish = model.disk.beginSync(of: .everything).finish
       _ = try model.write([2], to: "f", at: 1)
       model.disk.failureDropsPages = true
       #expect(finish() == EIO)

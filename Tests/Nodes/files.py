@@ -55,7 +55,7 @@ def sizes():
 @probe
 def syncs():
     file, seen = make("synced", b"x"), []
-    for target in (file, os.open(".", os.O_DIRECTORY), os.pipe()[0], 999):
+    for target in (file, os.open(".", os.O_DIRECTORY), os.open("synced", os.O_PATH), os.pipe()[0], 999):
         seen += [attempt(os.fsync, target), attempt(os.fdatasync, target)]
     return seen + [call("sync_file_range", file, 0, 0, 2), call("syncfs", file), call("sync")]
 

@@ -213,9 +213,11 @@ final class Host: ServerHost {
   }
 
   func beginSync(of scope: NodeDisk.SyncScope) -> Sync {
-    syncCount += 1
-    syncs.append(Sync(number: syncCount, finish: disk.beginSync(of: scope)))
-    return syncs[syncs.count - 1]
+    let (needsDevice, finish) = disk.beginSync(of: scope)
+    if needsDevice { syncCount += 1 }
+    let sync: Sync = Sync(number: syncCount, finish: finish)
+    if needsDevice { syncs.append(sync) } else { sync.error = finish() }
+    return sync
   }
 
   func finishSyncs(through number: Int) {

@@ -12,7 +12,12 @@ struct DiskCalls: ServerCallHandler {
 
   /// `fsync`, or without the inode `fdatasync`.
   func sync(_ number: Int32, withInode: Bool) -> Treatment {
-    sync { file(number)?.sync(through: number, withInode: withInode, in: call) ?? .failure(EBADF) }
+    sync {
+      guard let file = file(number), let copy = try? process.copy(of: number),
+        copy.flags & Linux.pathOnly == 0
+      else { return .failure(EBADF) }
+      return file.sync(through: number, withInode: withInode, in: call)
+    }
   }
 
   func syncEverything() -> Treatment { sync { beginSync(of: .everything) } }
@@ -28,7 +33,7 @@ struct DiskCalls: ServerCallHandler {
     thread.call?.sync = sync
     let file: DataFile? = if case .contents(let parts, _) = scope { parts.first?.0 } else { nil }
     kernel.reach("file-sync", by: "begins to sync \(file?.name ?? "a directory")")
-    return .hold(.change)
+    return awaitSync()
   }
 
   /// No signal ends this wait.
