@@ -10,7 +10,12 @@ struct GoldenFile {
   let scenario: String
   let seed: UInt64
 
-  var path: String { "\(Self.folder)/\(GoldenTrace.fileName(scenario: scenario, seed: seed))" }
+  var path: String {
+    let whole: String = GoldenTrace.fileName(scenario: scenario, seed: seed)
+    let short: String = GoldenTrace.fileName(scenario: scenario.fitForFileName, seed: seed)
+    // Earlier versions used the whole name wherever it fitted.
+    return "\(Self.folder)/\(ScenarioFile.isFile("\(Self.folder)/\(whole)") ? whole : short)"
+  }
 
   /// What was recorded, or nil if nothing was.
   func read() throws(CommandFailure) -> GoldenTrace? {

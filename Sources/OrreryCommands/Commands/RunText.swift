@@ -179,7 +179,10 @@ struct RunText {
   /// Writes the findings besides the first, such as further tests that failed.
   func writeFurtherFindings() {
     for finding in outcome.furtherFindings ?? [] {
-      for part in TextLayout.wrap("also \(finding.signature): \(finding.kind)", width: width - 6) {
+      let property: String =
+        finding.property == outcome.finding?.property ? "" : "\(finding.property): "
+      let text: String = "also \(finding.signature): \(property)\(finding.kind)"
+      for part in TextLayout.wrap(text, width: width - 6) {
         context.print("      " + part)
       }
     }

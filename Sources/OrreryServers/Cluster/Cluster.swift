@@ -40,9 +40,9 @@ final class Cluster {
     self.seed = seed
     randomness = Randomness(seed: bootSeed)
     heal = Heal(isSteered: options.control.chaosEndsWithTest)
-    log = ClusterLog(recording: context.recording, heal: heal)
-    verdicts = Verdicts(options, log: log)
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
+    log = ClusterLog(of: ids, recording: context.recording, heal: heal)
+    verdicts = Verdicts(options, log: log)
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {
       let head: TapeHead = try TapeHead(
@@ -81,6 +81,7 @@ final class Cluster {
   func beginStep(at now: Int64) {
     _ = head?.offerSnapshot(isOfBoot: false)
     latest = now
+    if let lead { verdicts.now = .start + Nanoseconds(now - lead) }
   }
 
   /// Describes the run, if somebody has asked how far it has come.

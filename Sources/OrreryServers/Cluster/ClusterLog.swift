@@ -12,6 +12,8 @@ final class ClusterLog {
   ///
   /// The run's digest absorbs it at the end. Every segment carries it too, so that runs diverge near the cause.
   private(set) var digest: Digest = Digest()
+  /// The digests of each node's output and traffic, which locate a difference between two runs.
+  private(set) var nodeDigests: [NodeDigest]
   /// The node of each role that logged its `leader` line last.
   private(set) var leaders: SortedMap<Int, NodeID> = SortedMap()
   private var marks: [String] = []
@@ -19,7 +21,22 @@ final class ClusterLog {
   private var shapes: [UInt64]?
   private let heal: Heal
 
-  init(recording: ServerRecording?, heal: Heal) {
+  private enum Stream: Int, CaseIterable {
+    case setup, output, traffic
+
+    var words: String {
+      switch self {
+      case .setup: "the output of the setup command of"
+      case .output: "the output of"
+      case .traffic: "the data sent by"
+      }
+    }
+  }
+
+  init(of nodes: [NodeID], recording: ServerRecording?, heal: Heal) {
+    nodeDigests = nodes.flatMap { node in
+      Stream.allCases.map { NodeDigest(name: "\($0.words) \(node)") }
+    }
     self.recording = recording
     self.heal = heal
   }
@@ -27,7 +44,10 @@ final class ClusterLog {
   /// Takes in a step of a node, with those of its lines that belong to the log.
   func add(_ step: HostStep, lines: [String], of node: HostedNode, at now: Int64) {
     for line in lines { recording?.add(line, of: node.id.denseIndex, at: now) }
-    for segment in step.segments { recording?.add(segment, at: now) }
+    for segment in step.segments {
+      recording?.add(segment, at: now)
+      add(Digest(of: segment.payload).value, to: .traffic, of: node, at: now)
+    }
     if node.client?.isAskedForTraceback != true {
       add(output: step.program.checksum, of: node, at: now)
       for line in lines { add(line, of: node, at: now) }
@@ -48,8 +68,13 @@ final class ClusterLog {
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
   }
 
-  func add(output checksum: UInt64, of node: HostedNode, at now: Int64) {
+  private func add(_ checksum: UInt64, to stream: Stream, of node: HostedNode, at now: Int64) {
+    nodeDigests[node.id.denseIndex * Stream.allCases.count + stream.rawValue].add(checksum, at: now)
+  }
+
+  func add(output checksum: UInt64, of node: HostedNode, at now: Int64, isOfSetup: Bool = false) {
     guard checksum != Digest().value else { return }
+    add(checksum, to: isOfSetup ? .setup : .output, of: node, at: now)
     digest.absorb(UInt64(node.id.index), UInt64(now))
     digest.absorb(checksum)
   }

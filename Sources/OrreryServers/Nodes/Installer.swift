@@ -28,7 +28,7 @@ struct Installer {
       }
       cluster.offerStatus(at: now) { $0.text(ofSetupOf: node) }
     }
-    cluster.log.add(output: prepared.checksum, of: node, at: 0)
+    cluster.log.add(output: prepared.checksum, of: node, at: 0, isOfSetup: true)
     verdicts.note(refused: prepared.refusedCalls, to: node, at: 0)
     // That the setup has got on says nothing about the server.
     if prepared.complaint == nil, cluster.isBooting { verdicts.refusals.forget(node.id) }

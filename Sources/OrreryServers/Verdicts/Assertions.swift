@@ -6,25 +6,32 @@ import ProtocolKit
 /// The assertions that programs make with Antithesis's SDKs, from the lines of their local output.
 struct Assertions: Sendable {
   private static let most: Int = 10_000
+  private static let mostViolated: Int = 100
   /// The property for what has no message of its own.
   private static let property: String = "assertions"
 
   /// By their messages.
   private var known: SortedMap<String, Caveats.Claim.Kind> = SortedMap()
+  /// The first violation of each message. The run goes on, so that a known one hides no other.
+  private var violations: [Caveats.Claim] = []
   /// Why some assertion may have gone unjudged.
   private var doubt: String?
 
   var claims: [Caveats.Claim] {
-    known.map { Caveats.Claim($0, kind: $1) }
+    let others: [Caveats.Claim] = known.map { Caveats.Claim($0, kind: $1) }
+    return violations + others.filter { !isViolated($0.name) }
       + (doubt.map { [Caveats.Claim(Self.property, kind: .undecided($0))] } ?? [])
   }
 
   /// Takes in a line; returns the marks that its assertions reach.
-  mutating func add(_ text: String, of node: NodeID) throws(InvariantViolation) -> [String] {
+  mutating func add(_ text: String, of node: NodeID, at now: Instant) -> [String] {
     let line: AssertionLine = AssertionLine(text)
     var (marks, isRead): ([String], Bool) = ([], !line.hasDebris)
     for entry in line.entries {
-      if entry.isViolated { throw entry.violation(named: entry.name ?? Self.property, by: node) }
+      if entry.isViolated {
+        add(violated: entry, named: entry.name ?? Self.property, of: node, at: now)
+        continue
+      }
       guard let name = entry.name, entry.isComplete else {
         isRead = false
         continue
@@ -38,11 +45,23 @@ struct Assertions: Sendable {
     return marks
   }
 
-  /// Throws if the beginning of a line shows that an assertion is violated, and which.
-  static func look(atUnended text: String, of node: NodeID) throws(InvariantViolation) {
+  /// Takes in the beginning of a line, if it shows that an assertion is violated, and which.
+  mutating func look(atUnended text: String, of node: NodeID, at now: Instant) {
     for entry in AssertionLine(text).entries where entry.isViolated {
-      if let name = entry.name { throw entry.violation(named: name, by: node) }
+      if let name = entry.name { add(violated: entry, named: name, of: node, at: now) }
     }
+  }
+
+  private func isViolated(_ name: String) -> Bool { violations.contains { $0.name == name } }
+
+  private mutating func add(
+    violated entry: AssertionLine.Entry, named name: String, of node: NodeID, at now: Instant
+  ) {
+    guard !isViolated(name) else { return }
+    guard violations.count < Self.mostViolated else {
+      return doubt = doubt ?? "more than \(Self.mostViolated) different ones are violated"
+    }
+    violations.append(Caveats.Claim(entry.violation(named: name, by: node), at: now))
   }
 
   /// Whether it reaches a mark.

@@ -77,6 +77,7 @@ struct ServerRules: Invariants {
     caveats.remarks =
       (session.verdicts.hasNamedAddresses ? [] : cluster.nodes.addressMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
+    caveats.nodeDigests = cluster.log.nodeDigests
     clients.addFigures(to: &caveats)
     return caveats
   }

@@ -21,5 +21,10 @@ extension Verdicts {
     record(
       ServerRule.history.broken(
         anomaly?.name ?? "the history is invalid", detail: "in \(name), \(text)"))
+    var known: [String?] = [anomaly?.name]
+    for other in assessment.anomalies where !known.contains(other.name) {
+      known.append(other.name)
+      record(ServerRule.history.broken(other.name, detail: "in \(name), \(other.text)"))
+    }
   }
 }

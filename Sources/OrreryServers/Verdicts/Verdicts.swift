@@ -19,6 +19,8 @@ final class Verdicts {
   var operations: RecordedHistory = RecordedHistory()
   /// Whether a node has reported `setup_complete` through an SDK.
   private(set) var hasSeenSetup: Bool = false
+  /// The time of the node that is running; the whole boot is the world's first nanosecond.
+  var now: Instant = .start + Nanoseconds(1)
   private let log: ClusterLog
   private let options: ServerOptions
   private var assertions: Assertions = Assertions()
@@ -31,8 +33,12 @@ final class Verdicts {
     refusals = Refusals(accepting: options.acceptedRefusals)
   }
 
-  /// Records a violation, unless there is one.
-  func record(_ violation: InvariantViolation) { failure = failure ?? violation }
+  /// Records a violation that ends the run; a later one in the same event is a further finding.
+  func record(_ violation: InvariantViolation) {
+    guard let failure else { return self.failure = violation }
+    guard !failure.isBeyondSimulation, !violation.isBeyondSimulation else { return }
+    claims.append(Caveats.Claim(violation))
+  }
 
   /// Records a violation by a node, with clauses about its cause, and with what its log says.
   func fail(
@@ -90,12 +96,8 @@ final class Verdicts {
   /// One without its line break may yet grow, or be cut off by a fault, so only a violation in it counts.
   private func judge(assertion line: String, of node: HostedNode) -> [String] {
     node.unendedAssertion = line.utf8.last == UInt8(ascii: "\n") ? nil : line
-    do throws(InvariantViolation) {
-      guard node.unendedAssertion != nil else { return try assertions.add(line, of: node.id) }
-      try Assertions.look(atUnended: line, of: node.id)
-    } catch {
-      record(error)
-    }
+    guard node.unendedAssertion != nil else { return assertions.add(line, of: node.id, at: now) }
+    assertions.look(atUnended: line, of: node.id, at: now)
     return []
   }
 
@@ -119,5 +121,14 @@ final class Verdicts {
       caveats.claims.append(Caveats.Claim(ServerRule.recovers.rule.slug, kind: .undecided(reason)))
     }
     return caveats
+  }
+}
+
+extension Caveats.Claim {
+  /// A violation that is not thrown.
+  init(_ violation: InvariantViolation, at instant: Instant? = nil) {
+    self.init(
+      violation.property, kind: .violated(kind: violation.kind, detail: violation.detail.text))
+    self.instant = instant
   }
 }

@@ -177,6 +177,8 @@ package struct DataSummary {
     guard !DataAnswer.Question.freshness.contains(property) else {
       return "a stale or otherwise wrong read violates \(property)\(place)"
     }
+    // A guarantee allows an anomaly, and says nothing about its cause.
+    guard cause.setting != "at-least-once delivery" else { return "violating \(property)\(place)" }
     return (setting.map { "caused by \($0), " } ?? "") + "violating \(property)\(place)"
   }
 

@@ -47,6 +47,25 @@ struct Baseline {
     !signatures.contains(group.example.signature)
   }
 
+  /// What a campaign with only known findings has not judged, so that it cannot say that nothing is new.
+  func gaps(in result: CampaignResult) -> [String] {
+    guard !result.groups.isEmpty, !result.groups.contains(where: isNew) else { return [] }
+    let unknown: (count: Int, reason: String) = result.unknown
+    let runs: String = TextLayout.counted(unknown.count, noun: "run")
+    // These end a run of real servers before its workload or its test has a verdict.
+    let fatal: [String] = ["server-keeps-running", "server-recovers", "driver-works"]
+    let unfinished: [CampaignResult.Judged] = result.judged.filter { judged in
+      let cut: [CampaignResult.Group] = result.groups.filter {
+        $0.scenario == judged.scenario && fatal.contains($0.example.property)
+      }
+      return cut.map(\.count).reduce(0, +) >= judged.tally?.runs ?? .max
+    }
+    return (unknown.count > 0 ? ["a new finding may hide in \(runs) without a verdict"] : [])
+      + unfinished.map {
+        "a known finding ended every run of \($0.scenario) before its last checks"
+      }
+  }
+
   /// Says which findings are new, which are still there and which were not seen again.
   func show(_ result: CampaignResult, in context: CommandContext) {
     let found = result.groups.map(\.example.signature)

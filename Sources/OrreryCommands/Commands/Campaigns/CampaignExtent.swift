@@ -11,6 +11,8 @@ struct CampaignExtent {
   private let mostFailures: Int
   /// How many seconds shrinking may take for each finding.
   private let secondsToShrink: TimeInterval
+  /// The signatures that do not fail the campaign, and so must not end it either.
+  var tolerated: [String] = []
   /// How many behaviours are known, and since when.
   private var known: (count: Int, since: Date)
 
@@ -56,7 +58,8 @@ struct CampaignExtent {
     // Shrinking counts towards the time of the campaign, and gets at most half of it.
     let reserve = min(secondsToShrink * Double(result.groups.count), (limits.seconds ?? 0) / 2)
     if let deadline, now + reserve >= deadline { return "the rest of its time is for shrinking" }
-    if result.groups.count >= mostFailures { return "enough distinct failures" }
+    let failures: Int = result.groups.count { !tolerated.contains($0.example.signature) }
+    if failures >= mostFailures { return "enough distinct failures" }
     guard let patience = limits.quiet_seconds, now.timeIntervalSince(known.since) >= patience else {
       return nil
     }

@@ -73,7 +73,8 @@ struct CampaignHeader: Codable {
 
   /// The run that shows a group of findings.
   func example(of group: CampaignResult.Group) -> RunReference {
-    run(of: group.scenario, seed: group.example.seed)
+    let whole: RunReference = run(of: group.scenario, seed: group.example.seed)
+    return RunReference(scenario: group.example.focusing(whole.scenario), seed: whole.seed)
   }
 
   /// A result of this campaign as its reports take it.
@@ -91,7 +92,9 @@ struct CampaignHeader: Codable {
 
   /// The command that repeats it, or a comment of the shell that says why none does.
   func replay(_ group: CampaignResult.Group) -> String {
-    if let obstacle = group.example.replayObstacle { return "# \(obstacle.lines[0])" }
+    if let obstacle = group.example.replayObstacle {
+      return "# \(obstacle.lines[0]) (seed \(SeedText.format(group.example.seed)))"
+    }
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
       return replay(run)

@@ -10,7 +10,7 @@ struct CampaignStories {
   /// With more signatures than this, stories are brief: nothing is tested and nothing drawn.
   private static let mostInFull = 3
   /// The most stories that a campaign tells.
-  private static let most = 10
+  static let most = 10
 
   private let result: CampaignResult
   private let context: CommandContext
@@ -43,8 +43,10 @@ struct CampaignStories {
     var headlines: [String: String] = [:]
     for (place, group) in result.groups.enumerated() where !Interrupt.isRequested {
       guard let whole = files.first(where: { $0.scenario.name == group.scenario }) else { continue }
-      guard group.example.hasStory, group.example.isFurther != true else { continue }
-      let shapes = shapes(of: group, in: whole)
+      // Only for real servers does one rerun tell the stories of all findings in a run.
+      let isFurther: Bool = group.example.isFurther == true
+      guard group.example.hasStory, !isFurther || whole.runsServers else { continue }
+      let shapes = isFurther ? [] : shapes(of: group, in: whole)
       if context.options.wantsPlain { continue }
       let (seed, story) = try story(of: group, in: whole, small: shapes.first, place: place)
       guard story != nil || !shapes.isEmpty else { continue }
@@ -61,13 +63,17 @@ struct CampaignStories {
         context.print("\n\(heading(group))")
         show(shapes)
         if let story { telling.show(story, seed: seed, hasDiagram: isInFull) }
-        if let story, shapes.isEmpty { telling.suggestCommands(after: story, of: seed, in: whole) }
+        if let story, shapes.isEmpty, !isFurther {
+          telling.suggestCommands(after: story, of: seed, in: whole)
+        }
       }
     }
     return headlines
   }
 
-  private var isInFull: Bool { result.groups.count <= Self.mostInFull }
+  private var isInFull: Bool {
+    result.groups.count { $0.example.isFurther != true } <= Self.mostInFull
+  }
   private var telling: StoryTelling { StoryTelling(context) }
 
   /// The story of the small run if there is one, or of the example; nil if unwanted or given up.
@@ -82,7 +88,7 @@ struct CampaignStories {
     }
     do throws(CommandFailure) {
       if whole.runsServers, shape == nil {
-        return (seed, try servers.rerun(of: seed, in: whole).story)
+        return (seed, try servers.rerun(of: seed, in: whole).stories[group.example.signature])
       }
       let small = try shape.map { (shape) throws(CommandFailure) in
         try context.product.scenario(shape.capsule)

@@ -119,6 +119,7 @@ struct CampaignText {
     let breach = example.breach.map { "outside the contract: \($0)" } ?? ""
     for part in TextLayout.wrap(breach, width: width - 12) { context.print("            " + part) }
     let obstacle = example.replayObstacle?.lines.flatMap { TextLayout.wrap($0, width: width - 12) }
+    if obstacle != nil { context.print("            seed \(SeedText.format(example.seed))") }
     for line in obstacle ?? [replay(group)] { context.print("            " + line) }
     let others = group.exemplars.map(\.seed).filter { $0 != example.seed }.prefix(3)
     guard !others.isEmpty else { return }

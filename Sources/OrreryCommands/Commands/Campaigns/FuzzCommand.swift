@@ -38,6 +38,7 @@ struct FuzzCommand {
     var header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
     try header.requireDistinctNames(at: "\(Program.name) fuzz")
     let baseline = try Baseline(context)
+    if FindingsPolicy(context) == .new { extent.tolerated = baseline?.signatures ?? [] }
     header.shares = try balancedShares(
       CampaignShares(files: files, seeds: extent.seeds), jobs: jobs, goingOnWith: earlier)
     let capsules = CapsuleFile.kept(of: header.scenarios, in: context.product)
@@ -87,6 +88,7 @@ struct FuzzCommand {
     review.failsOnKnown = FindingsPolicy(context) == .any
     // A baseline or --fail-on may accept the finding, but not that nothing was tested.
     if result.hasNeverStarted { review.omissions.append("the cluster never started") }
+    if FindingsPolicy(context) == .new { review.omissions += baseline?.gaps(in: result) ?? [] }
     if Interrupt.isRequested {
       review.omissions.append("the campaign was interrupted")
     } else if review.isPart, result.runs == 0, context.product.limits.isOver {

@@ -41,3 +41,12 @@ struct KeptFindings {
     return .runReference(run)
   }
 }
+
+extension Finding {
+  /// The reference of its scenario under which it comes first in its run.
+  func focusing(_ reference: String) -> String {
+    guard isFurther == true else { return reference }
+    let plain: String = Finding.withoutFocus(reference)
+    return plain + (plain.contains("?") ? "&" : "?") + Finding.focus + signature
+  }
+}

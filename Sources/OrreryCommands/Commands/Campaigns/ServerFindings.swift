@@ -11,7 +11,8 @@ final class ServerFindings {
   private static let mostKept: Int = 10
 
   private let context: CommandContext
-  private var reruns: [String: Result<(outcome: Outcome, story: Story?), CommandFailure>] = [:]
+  private var reruns:
+    [String: Result<(outcome: Outcome, stories: [String: Story]), CommandFailure>] = [:]
   /// The failing runs since the last check, each with the signatures that it was the first to show.
   private var unchecked: [(outcome: Outcome, file: ScenarioFile, news: [String])] = []
 
@@ -37,7 +38,7 @@ final class ServerFindings {
 
   /// What the rerun of a seed shows; only the first call makes it.
   func rerun(of seed: UInt64, in file: ScenarioFile) throws(CommandFailure)
-    -> (outcome: Outcome, story: Story?)
+    -> (outcome: Outcome, stories: [String: Story])
   {
     let name: String = RunReference(scenario: file.reference, seed: seed).description
     let result =
@@ -47,7 +48,7 @@ final class ServerFindings {
           of: seed, in: file, for: context, label: "repeating a failure")
         try ServerFiles(context: context, file: file, recording: rerun.recording)
           .keep(seed: seed, hasFailed: reruns.count < Self.mostKept)
-        return (rerun.record.outcome, StoryTelling(context).isWanted ? rerun.story : nil)
+        return (rerun.record.outcome, StoryTelling(context).isWanted ? rerun.stories : [:])
       }
     reruns[name] = result
     return try result.get()

@@ -13,7 +13,8 @@ enum CapsuleFile {
   }
 
   static func name(of run: RunReference) -> String {
-    let name = run.description.trimmingPrefix(".orrery/")
+    let short: RunReference = RunReference(scenario: run.scenario.fitForFileName, seed: run.seed)
+    let name = short.description.trimmingPrefix(".orrery/")
     return String(name.map { $0.isLetter || $0.isNumber ? $0 : "-" }) + suffix
   }
 

@@ -55,15 +55,33 @@ struct CapsuleMaker {
       guard error.isCutOff else { throw error }
     }
     try confirm(&shrinker, of: run, in: file)
-    let capsule = Capsule(
+    var capsule = Capsule(
       seed: shrinker.best.seed, property: finding.property, kind: finding.kind,
       digest: shrinker.outcome.digest.description, events: shrinker.outcome.events,
       origin: run.description, build: Program.fingerprint
     ).recording(file.programRecord)
+    if file.runsPrograms { capsule.failureRate = try failureRate(of: &shrinker, in: file) }
     return Result(
       draft: shrinker.best.draft, capsule: capsule, finding: finding,
       events: (whole.events, shrinker.outcome.events), attempts: shrinker.state.attempts,
       isMinimal: shrinker.isMinimal)
+  }
+
+  private func failureRate(of shrinker: inout ScenarioShrinker, in file: ScenarioFile)
+    throws(CommandFailure) -> FailureRate?
+  {
+    var line: ProgressLine = ProgressLine(on: context.diagnostics)
+    defer { StandardError.writeVerbatim(line.clear()) }
+    let began: Date = Date()
+    return try shrinker.failureRate { runs in
+      if !context.options.isQuiet {
+        let status: String = "measuring the failure rate: \(TextLayout.counted(runs, noun: "run"))"
+        StandardError.writeVerbatim(
+          line.update(status, at: UInt64(Date().timeIntervalSince(began) * 1_000)))
+      }
+      return file.limits.isOver
+        || runs >= FailureRate.fewestRuns && Date() >= deadline ?? .distantFuture
+    }
   }
 
   /// It uses snapshots, unless the finding does not show through them.
@@ -115,6 +133,10 @@ struct CapsuleMaker {
     var line = ProgressLine(on: context.diagnostics)
     defer { StandardError.writeVerbatim(line.clear()) }
     let began = Date()
+    // A fifth of the time is left for measuring the failure rate.
+    let deadline: Date? = deadline.map {
+      file.runsPrograms ? $0 - $0.timeIntervalSince(began) / 5 : $0
+    }
     try shrinker.run(in: file) { state, outcome in
       if !context.options.isQuiet {
         let status =

@@ -14,7 +14,7 @@ import Terminal
 struct CapsuleReplay {
   /// How many other seeds must be clean before something counts as mended.
   private static let neighbourCount: UInt64 = 200
-  /// The same where a rerun is expensive.
+  /// The fewest where a rerun is expensive; a low failure rate asks for more.
   private static let expensiveNeighbourCount: Int = 20
 
   /// Those seeds, for a capsule with a seed of its own.
@@ -165,18 +165,25 @@ struct CapsuleReplay {
       let reason = outcomes[0].properties.first(where: \.isInconclusive)?.detail ?? ""
       return Result(path: path, state: .stale, detail: "no run could be judged: \(reason)")
     }
-    let held: String = "\(capsule.property) holds, with \(outcomes.count - 1) other seeds as well"
-    guard let doubt = changes.flatMap(doubt) else {
+    let rate: String? = capsule.failureRate.map { " (\($0.failed) of \($0.runs) failed before)" }
+    let held: String =
+      "\(capsule.property) holds, with \(outcomes.count - 1) other seeds as well\(rate ?? "")"
+    guard let doubt = changes.flatMap({ Self.doubt(about: capsule, after: $0) }) else {
       return Result(path: path, state: .fixed, detail: held)
     }
     return Result(path: path, state: .stale, detail: "\(held), but \(doubt)")
   }
 
   /// Why clean runs show no fix, and what to do; the times in a capsule are fitted to the run that it records.
-  private static func doubt(after changes: ProgramChanges) -> String? {
+  private static func doubt(about capsule: Capsule, after changes: ProgramChanges) -> String? {
     if changes.kernel != nil {
       return "the kernel's revision differs, which may hide the bug. Fuzz the scenario to find it "
         + "again; if it is fixed, write kernel_revision: \(KernelRevision.current) in the capsule section"
+    }
+    // Other seeds speak for a changed program only if some of them showed the bug.
+    if !changes.machine.isEmpty, changes.programs.isEmpty || capsule.failureRate?.failed ?? 0 == 0 {
+      return "the machine differs, which may hide the bug. Replay the capsule on a machine like "
+        + "the recorded one; if the bug is fixed, remove machine from the capsule section"
     }
     guard changes.programs.isEmpty, !changes.lost.isEmpty else { return nil }
     return "no recorded program has changed, and the environment differs, which may hide the bug. "
@@ -206,7 +213,9 @@ struct CapsuleReplay {
   ) throws(CommandFailure) -> [Outcome] {
     var seeds = Self.neighbours(of: own.seed)
     if file.experiment.isExpensiveToRerun {
-      seeds = Array(seeds.prefix(Self.expensiveNeighbourCount))
+      let needed: Int? = file.scenario.capsule?.failureRate?
+        .seedsNeeded(within: Self.expensiveNeighbourCount...seeds.count)
+      seeds = Array(seeds.prefix(needed ?? Self.expensiveNeighbourCount))
       if !context.options.isQuiet {
         let found: String = own.finding == nil ? "nothing" : "something else"
         StandardError.write("the capsule's own seed finds \(found); trying \(seeds.count) others\n")

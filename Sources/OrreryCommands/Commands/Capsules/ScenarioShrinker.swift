@@ -52,7 +52,9 @@ struct ScenarioShrinker {
 
   /// Whether a run breaks the same property in the same way; what it is about may have another name.
   private static func isAlike(_ outcome: Outcome, to finding: Finding) -> Bool {
-    outcome.finding?.shows(finding.property, by: finding.kind) ?? false
+    // A finding that was not judged first may stay behind the one that was.
+    outcome.findings.prefix(finding.isFurther == nil ? 1 : .max)
+      .contains { $0.shows(finding.property, by: finding.kind) }
   }
 
   /// Leaves out and makes smaller what can be, until nothing more can or it is enough.
@@ -183,6 +185,27 @@ struct ScenarioShrinker {
     let run = (text: best.draft.text, seed: best.seed)
     let again = try Self.outcomes(of: [run], &fresh)[0]
     return again?.digest == outcome.digest && again.map { Self.isAlike($0, to: finding) } ?? false
+  }
+
+  /// Runs other seeds of the smallest scenario until few more would change the estimate; nil if none has run.
+  mutating func failureRate(isLate: (_ runs: Int) -> Bool) throws(CommandFailure) -> FailureRate? {
+    let seeds: [UInt64] = Array(
+      CapsuleReplay.neighbours(of: best.seed).prefix(FailureRate.mostRuns))
+    var rate: FailureRate = FailureRate(failed: 0, runs: 0)
+    do throws(CommandFailure) {
+      while !rate.isSettled, !isLate(rate.runs) {
+        let runs: [(text: String, seed: UInt64)] =
+          seeds[rate.runs...].prefix(team.count).map { (best.draft.text, $0) }
+        for outcome in try Self.outcomes(of: runs, &team) where !rate.isSettled {
+          let fails: Bool =
+            outcome?.findings.contains { $0.shows(finding.property, by: finding.kind) } == true
+          rate = FailureRate(failed: rate.failed + (fails ? 1 : 0), runs: rate.runs + 1)
+        }
+      }
+    } catch {
+      guard error.isCutOff else { throw error }
+    }
+    return rate.runs == 0 ? nil : rate
   }
 
   /// What the runs of some witnesses say; nil for a draft that is no scenario.

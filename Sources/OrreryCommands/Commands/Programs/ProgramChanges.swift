@@ -12,6 +12,8 @@ struct ProgramChanges {
   private(set) var lost: [String] = []
   /// The same for those that only this machine has.
   private(set) var added: [String] = []
+  /// A clause for each recorded trait of the real machine that is different here.
+  private(set) var machine: [String] = []
 
   /// Compares two records; a file without one is of the first revision, and says nothing else.
   init(from recorded: ProgramRecord?, to present: ProgramRecord) {
@@ -25,6 +27,10 @@ struct ProgramChanges {
     }
     for (name, old) in recorded.environment.sorted(by: <) where present.environment[name] != old {
       lost.append(Self.clause(for: name, from: old, to: present.environment[name]))
+    }
+    for (name, old) in (recorded.machine ?? [:]).sorted(by: <) {
+      guard let new = present.machine?[name], new != old else { continue }
+      machine.append(Self.clause(for: "the machine's \(name)", from: old, to: new))
     }
     for (name, new) in present.environment.sorted(by: <) where recorded.environment[name] == nil {
       added.append(Self.clause(for: name, from: nil, to: new))
@@ -41,7 +47,7 @@ struct ProgramChanges {
     return PrintableText("\(name) was \(texts[0]), and is \(texts[1]) here").description
   }
 
-  var all: [String] { [kernel].compactMap(\.self) + programs + lost + added }
+  var all: [String] { [kernel].compactMap(\.self) + programs + lost + added + machine }
 
   /// Writes them to stderr below a heading, if there are any.
   func warn(_ heading: String) {

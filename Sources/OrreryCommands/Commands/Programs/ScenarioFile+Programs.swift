@@ -31,8 +31,9 @@ extension ReplayObstacle {
   /// What stands in place of a replay command, in paragraphs; the first can stand alone.
   var lines: [String] {
     guard !isRealTime else { return Self.lines(inRealTimeBecause: cause) }
+    let located: [String] = place.map { ["the two runs first differ in \($0)"] } ?? []
     return ["NOT REPLAYABLE: the same seed gave another run; likely cause: \(cause)"]
-      + linesOfPrograms + Self.lines(of: difference, labelled: "first difference")
+      + located + linesOfPrograms + Self.lines(of: difference, labelled: "first difference")
   }
 
   /// The first call and the first log line that differ.

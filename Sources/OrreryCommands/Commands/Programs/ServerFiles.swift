@@ -95,7 +95,7 @@ struct ServerFiles {
 
   private func folder(of seed: UInt64) -> String {
     let name: String = String(file.scenario.name.prefix { $0 != "?" }).replacing("/", with: "-")
-    return "\(Self.root)/\(name)@\(SeedText.format(seed))"
+    return "\(Self.root)/\(name.fitForFileName)@\(SeedText.format(seed))"
   }
 
   /// Writes the files of the observed run if it has failed, and what the options ask for.

@@ -35,4 +35,18 @@ struct ServerRerun: Sendable {
   var story: Story? {
     record.outcome.finding?.hasStory == true ? Story(record, capture: capture) : nil
   }
+
+  /// The story of the first finding of each property, by signature.
+  var stories: [String: Story] {
+    var told: Set<String> = []
+    var stories: [String: Story] = [:]
+    for finding in record.outcome.findings
+    where finding.hasStory && told.count < CampaignStories.most
+      && told.insert(finding.property).inserted
+    {
+      let focused: RunRecord = record.focused { $0.signature == finding.signature }
+      stories[finding.signature] = Story(focused, capture: capture)
+    }
+    return stories
+  }
 }

@@ -25,7 +25,7 @@ final class TestGroup: ClientGroup {
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {
     guard tests.allSatisfy({ $0.isDone || $0.node.isGone }) else { return }
-    judgeRecordedHistory()
+    if verdicts.failure == nil { judgeRecordedHistory() }
     if let heal = test.deadline.healTime(at: effects.now),
       effects.now - max(heal, cluster.endOfStops) >= options.patience
     {
@@ -38,9 +38,9 @@ final class TestGroup: ClientGroup {
   }
 
   /// Judges what all test programs have recorded; if that is nothing, each owes a history of its own.
-  private func judgeRecordedHistory() {
+  func judgeRecordedHistory() {
     let recorded: RecordedHistory = verdicts.operations
-    guard verdicts.failure == nil, !recorded.hasOverflowed else { return }
+    guard !recorded.hasOverflowed else { return }
     guard recorded.bytes.isEmpty else {
       return verdicts.judge(history: recorded.bytes, named: "the recorded history", under: options)
     }

@@ -28,7 +28,9 @@ final class TestProgram: TestClient {
       reported[place].message = options.plan.secrets.masking(reported[place].message)
     }
     group.results += reported
-    guard exit.isSuccess else { return fail(at: exit, hasReport: !reported.isEmpty) }
+    // The history is judged all the same, so that a known failure of a test hides no anomaly.
+    if !exit.isSuccess { fail(at: exit, hasReport: !reported.isEmpty) }
+    defer { if !exit.isSuccess { group.judgeRecordedHistory() } }
     guard options.checker != nil else { return }
     guard let bytes = node.host.history else {
       return verdicts.operations.silentNode = verdicts.operations.silentNode ?? node.id
