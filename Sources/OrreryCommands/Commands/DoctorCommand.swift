@@ -2,6 +2,7 @@ import OrreryPlatform
 import Text
 import CheckerAudit
 import Exploration
+import OrreryLinux
 import Reporting
 import Scenarios
 import Simulation
@@ -54,7 +55,7 @@ struct DoctorCommand {
   }
 
   private func examineMachine() throws(CommandFailure) -> ExitCode {
-    var examinations = [build, cores, programs, servers]
+    var examinations = [build, cores, programs, servers] + oldProcessor
     let paths = context.product.allowedScenarios()
     examinations.append(
       paths.isEmpty
@@ -215,6 +216,15 @@ struct DoctorCommand {
     return Examination(
       status: context.arguments.has(.requireServers) ? .fail : .warn,
       text: "real servers cannot run: \(obstacle)")
+  }
+
+  private var oldProcessor: [Examination] {
+    let missing: [String] = RealMachine.current.missingFeatures
+    guard Supervision.obstacle == nil, !missing.isEmpty else { return [] }
+    let text: String =
+      "the processor is below x86-64-v3 with AES, so seeds of external programs may give other runs "
+      + "elsewhere: it lacks \(missing.joined(separator: ", ")); give a virtual machine the host's CPU model"
+    return [Examination(status: .warn, text: text)]
   }
 
   /// A few seeds of one scenario in all surroundings.
