@@ -9,6 +9,19 @@ unasked=()
 
 step() { printf '\n== %s (at %ss)\n' "$1" "$SECONDS"; }
 
+# SwiftPM 6.3 itself crashes now and then, in libdispatch, so it gets three tries. A crash of the compiler or of a
+# test is exit code 1. `swift run` becomes the program that it has built, whose crash must count.
+swift() {
+  local status attempt
+  for attempt in 1 2 3; do
+    status=0
+    command swift "$@" || status=$?
+    [[ $status = 139 && $1 != run ]] || break
+    echo "swift $1 crashed in try $attempt of 3" >&2
+  done
+  return "$status"
+}
+
 # Says that something is not checked, now and again at the end.
 skip() {
   echo "skipped: $1"
@@ -82,7 +95,7 @@ exits() {
 
 # Installs Debian packages where it may; elsewhere the step that needs one fails or skips.
 require_packages() {
-  command -v swift >/dev/null || { echo "a Swift toolchain (tested: 6.3.1) is needed: see swift.org/install" >&2; return 1; }
+  type -P swift >/dev/null || { echo "a Swift toolchain (tested: 6.3.1) is needed: see swift.org/install" >&2; return 1; }
   swift --version
   if dpkg -s "$@" >/dev/null 2>&1; then return; fi
   if test "$(id -u)" -eq 0 && command -v apt-get >/dev/null; then
