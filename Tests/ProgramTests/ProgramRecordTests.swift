@@ -85,6 +85,33 @@ import Testing
     #expect(run.errors.contains("GOGC was 50, and is 60 here"))
   }
 
+  @Test func `a miss on another machine is stale, unless other seeds speak for a fix`() throws {
+    let capsule = try orrery("shrink s.json5@1 --jobs 1 --for 1ms").output
+    #expect(capsule.contains("failure_rate: { failed: 3, runs: 3 }"), "\(capsule)")
+    let foreign = capsule.replacing(/kernel: "[^"]*"/, with: #"kernel: "2.6""#)
+    try bench.write(foreign, to: "traces/s.capsule")
+    try expectReplay("STILL FAILING", code: 1, changes: nil)
+    let missed = try orrery("replay traces", with: ["GOGC": "60"])
+    #expect(
+      missed.code == 2 && missed.output.contains(/the\s+machine\s+differs/), "\(missed.output)")
+    #expect(missed.output.contains("the machine's kernel was 2.6"))
+    try bench.write("true\n", to: "check.sh")
+    try bench.edit("traces/s.capsule", "failed: 3, runs: 3", "failed: 2, runs: 16")
+    let fixed = try orrery("replay traces")
+    #expect(fixed.code == 0 && fixed.output.contains("with 59 other seeds"), "\(fixed.output)")
+  }
+
+  @Test func `long overrides give short file names`() throws {
+    for digit in ["0", "1"] {
+      let run = "s.json5?summary=x\(String(repeating: digit, count: 300))@1"
+      let result = try orrery("shrink \(run) --save --jobs 1 --for 1ms")
+      #expect(result.code == 0, "\(result.errors)")
+      #expect(try orrery("replay \(run) --record --no-story").code != 74)
+    }
+    let names = try bench.shell("ls traces").lines
+    #expect(names.count == 4 && names.allSatisfy { $0.hasPrefix("s-") && $0.count < 40 })
+  }
+
   @Test func `a recorded variable reaches no program`() throws {
     try save()
     try bench.edit("traces/s.capsule", #"GOGC: "50""#, #"GOGC: "60", LD_PRELOAD: "x", PATH: "/x""#)

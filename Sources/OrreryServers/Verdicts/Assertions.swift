@@ -12,7 +12,7 @@ struct Assertions: Sendable {
 
   /// By their messages.
   private var known: SortedMap<String, Caveats.Claim.Kind> = SortedMap()
-  /// The first violation of each message. The run goes on, so that a known one hides no other.
+  /// The first violation of each message; the run goes on, so that a known one hides no other.
   private var violations: [Caveats.Claim] = []
   /// Why some assertion may have gone unjudged.
   private var doubt: String?

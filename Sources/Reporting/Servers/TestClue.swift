@@ -12,6 +12,7 @@ struct TestClue {
   let span: ClosedRange<Moment>
 
   init?(in run: CapturedRun) {
+    guard run.record.outcome.finding?.property == "test-passes" else { return nil }
     let words: [Substring] = (run.capture.failedTest?.assertion ?? "").split {
       !$0.isLetter && !$0.isNumber
     }

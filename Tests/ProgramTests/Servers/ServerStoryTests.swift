@@ -101,6 +101,8 @@ import Testing
       "    print(os.readlink('/orrery/proc/self'))\n    while True:")
     let result = try bench.orrery("fuzz s.json5 --seeds 1..2 --allow-scenario")
     #expect(result.code == 3 && result.output.contains("NOT REPLAYABLE"), "\(result.output)")
+    #expect(result.output.contains("seed 0x") && !result.output.contains("working directory"))
+    #expect(result.output.contains("the two runs first differ in the output of n"))
   }
 
   @Test func `shrinking without time writes a capsule that replays`() throws {

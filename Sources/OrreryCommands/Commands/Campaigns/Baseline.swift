@@ -62,7 +62,7 @@ struct Baseline {
     }
     return (unknown.count > 0 ? ["a new finding may hide in \(runs) without a verdict"] : [])
       + unfinished.map {
-        "a known finding ended every run of \($0.scenario) before its last checks"
+        "known findings cut short every run of \($0.scenario)"
       }
   }
 
