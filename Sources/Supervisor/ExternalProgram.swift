@@ -45,6 +45,8 @@ package struct ProgramStep: Sendable {
   package var hasSurvivors: Bool = false
   /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.
   package var commandEvents: [(command: Int, event: CommandEvent)] = []
+  /// The lines on stdout of the commands that reply there.
+  package var commandOutput: [(command: Int, line: String)] = []
 }
 
 /// How a program ended, or which limit it exceeded; the program is dead in either case.

@@ -12,14 +12,15 @@ extension Descriptor {
 struct Streams {
   static let firstCommand: Int = 3
 
-  private let input: (reading: Descriptor, writing: Descriptor)
+  private var input: InputPipe
   /// Our ends of stdout and stderr.
   let outputs: [Descriptor]
   /// The program's ends of the same, until it has started.
   private var theirs: [Descriptor]
   /// Our ends of the outputs of commands, whose streams are numbered from `firstCommand`.
   private var commandOutputs: [Descriptor] = []
-  private var backlog: ArraySlice<UInt8> = []
+  /// The commands that take requests; the stdout of each is the stream after its own.
+  private var commandInputs: SortedMap<Int, InputPipe> = SortedMap()
   private var partialLines: [[UInt8]] = [[], [], []]
   private let limit: Int
   /// The second of the program's clock in which it wrote last, and how much.
@@ -36,12 +37,11 @@ struct Streams {
 
   var unendedLogLine: String { String(decoding: partialLines[1].suffix(200), as: UTF8.self) }
 
-  /// We keep the reading end of stdin open, so that writing to a dead program raises no SIGPIPE.
   init(limits: ProgramLimits) throws(ProgramFailure) {
-    input = try Descriptor.programPipe()
+    input = try InputPipe()
     let (output, errors) = (try Descriptor.programPipe(), try Descriptor.programPipe())
     (outputs, theirs) = ([output.reading, errors.reading], [output.writing, errors.writing])
-    for end in outputs + [input.writing] { _ = fcntl(end.number, F_SETFL, O_NONBLOCK) }
+    for end in outputs { _ = fcntl(end.number, F_SETFL, O_NONBLOCK) }
     limit = limits.output << 20
   }
 
@@ -67,22 +67,24 @@ struct Streams {
 
   mutating func endCommand(_ stream: Int, as end: ProgramFailure, at time: Int64) {
     if !partialLines[stream].isEmpty { endLine(of: stream, at: time) }
+    commandInputs[stream] = nil
     step.commandEvents.append((stream, .ended(end)))
     if !isMuted { step.digest.absorb(UInt64(stream), end.fingerprint) }
   }
 
-  mutating func feed(_ line: String) {
-    backlog += line.utf8
-    backlog.append(UInt8(ascii: "\n"))
-  }
+  mutating func connect(_ pipe: InputPipe, toCommand number: Int) { commandInputs[number] = pipe }
 
-  /// Moves as much input into the pipe as fits; false if nothing did.
+  mutating func feed(_ line: String) { input.feed(line) }
+
+  mutating func feed(_ line: String, toCommand number: Int) { commandInputs[number]?.feed(line) }
+
+  /// Moves as much input into the pipes as fits; false if nothing did.
   mutating func flushInput() -> Bool {
-    guard !backlog.isEmpty else { return false }
-    let count = backlog.withUnsafeBytes { write(input.writing.number, $0.baseAddress, $0.count) }
-    guard count > 0 else { return false }
-    backlog = count == backlog.count ? [] : backlog.dropFirst(count)
-    return true
+    var hasMoved: Bool = input.flush()
+    for number in commandInputs.keys where commandInputs[number]?.flush() == true {
+      hasMoved = true
+    }
+    return hasMoved
   }
 
   /// Takes what the program wrote to stdout (0), stderr (1) or its assertions (2); throws if that exceeds the limit.
@@ -122,6 +124,8 @@ struct Streams {
     case 0: step.output.append(text)
     case 1: step.errors.append((time, text))
     case 2: step.assertions.append(text + "\n")
+    case _ where commandInputs.contains(key: stream - 1):
+      step.commandOutput.append((stream - 1, text))
     default:
       step.errors.append((time, text))
       step.commandEvents.append((stream, .wrote(text)))

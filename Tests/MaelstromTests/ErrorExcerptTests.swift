@@ -56,6 +56,17 @@ struct ErrorExcerptTests {
     #expect(quoted.contains("REASON") && !quoted.contains("HARMLESS"), "\(quoted)")
   }
 
+  @Test(arguments: [
+    "psycopg2.OperationalError: connection failed: FATAL:  the database system is in recovery mode",
+    "org.postgresql.util.PSQLException: FATAL: the database system is starting up",
+    "2026/01/01 00:00:07 pq: the database system is shutting down",
+    "psycopg.errors.AdminShutdown: terminating connection due to administrator command",
+  ])
+  func `a client that quotes PostgreSQL has an error`(line: String) {
+    let quoted: String = quote("[7] FATAL:  57P03: the database system is HARMLESS", line)
+    #expect(quoted.contains(line) && !quoted.contains("HARMLESS"), "\(quoted)")
+  }
+
   @Test func `a late traceback comes with the error before it`() {
     let traceback =
       "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\n    f()\nOSError: LATE"

@@ -17,6 +17,8 @@ protocol Client: AnyObject {
   var acceptsCommands: Bool { get }
   /// A traceback that Orrery has asked for may hold real thread IDs, so its output and exit no longer count.
   var isAskedForTraceback: Bool { get }
+  /// Whether Orrery runs further copies of its program, which share the node's memory.
+  var hasStandIn: Bool { get }
 
   // `NodeRunner` calls these in this order within a step, during the boot too.
 
@@ -41,6 +43,8 @@ protocol Client: AnyObject {
 }
 
 extension Client {
+  var hasStandIn: Bool { false }
+
   func follow(_ step: ProgramStep, at now: Int64) -> Int64? { nil }
 }
 

@@ -38,12 +38,14 @@ enum ClientKind: Sendable {
   /// How long after the quiet phase the clients end the run at the latest, by their own clocks.
   func overtime(under options: ServerOptions) -> Nanoseconds {
     guard case .drivers(let workload) = self else {
-      return options.testOvertime + TestDeadline.tracebackTime
+      return options.patience + options.testOvertime + TestDeadline.tracebackTime
     }
     let patience: Nanoseconds = options.patience
     let postponement: Nanoseconds =
       workload.workload.hasFinalPhase ? options.end - options.heal + patience : .zero
     let jobs: Nanoseconds = workload.timeForJobs(patience: patience) + workload.probingTime
-    return postponement + jobs + patience + workload.timeout * 2 + WorkloadOptions.finalTime
+    let hang: Nanoseconds = HangWatch.backoff + patience + TestDeadline.tracebackTime
+    let waits: Nanoseconds = hang + postponement + jobs
+    return waits + patience + workload.timeout * 2 + WorkloadOptions.finalTime
   }
 }

@@ -105,10 +105,28 @@ final class Cluster {
     log.recording?.details?.endBoot(after: duration)
   }
 
+  /// Whether what waits for the heal may go on.
+  var areServersReady: Bool {
+    servers.allSatisfy {
+      $0.isGone
+        || $0.isUp && !$0.reassessment.isPending && !$0.commands.all.contains(where: \.isDuty)
+    }
+  }
+
+  /// Judges readiness anew at a heal; returns the servers that need a step for that.
+  func reassessServers() -> [NodeID] {
+    // A health check may ask for a peer that is gone for good.
+    let isWhole: Bool = !servers.contains { $0.isGone }
+    return servers.filter { (isWhole || !$0.program.readiness.hasCheck) && $0.reassessment.begin() }
+      .map { $0.id }
+  }
+
   /// A server that is not ready; nil once one has refused its files, since the others may be waiting for it.
   var lateServer: HostedNode? {
     guard verdicts.waiver == nil else { return nil }
-    let late: [HostedNode] = servers.filter { !$0.isGone && !$0.isUp }
+    let late: [HostedNode] = servers.filter {
+      !$0.isGone && (!$0.isUp || $0.reassessment.isFailing)
+    }
     return late.first { $0.damage != nil } ?? late.first
   }
 

@@ -15,6 +15,7 @@ struct Caller {
 final class Steerer {
   static let mostRequests: Int = 10_000
 
+  private let cluster: Cluster
   private let options: ServerOptions
   private let verdicts: Verdicts
   private let heal: Heal
@@ -30,6 +31,7 @@ final class Steerer {
   private var ownFaultsEnd: Instant?
 
   init(of cluster: Cluster) {
+    self.cluster = cluster
     options = cluster.options
     verdicts = cluster.verdicts
     heal = cluster.heal
@@ -92,6 +94,7 @@ final class Steerer {
   }
 
   private func observe(_ state: ChaosState) {
+    if state.hasHealed, !heal.isInEffect { orders += cluster.reassessServers().map { .alert($0) } }
     if heal.update(isInEffect: state.hasHealed) {
       orders += options.cluster.clients.map { .alert($0) }
     }
@@ -165,11 +168,7 @@ final class Steerer {
   /// The answer for those who wait, once the faults have healed; nil while a server is not ready yet.
   private var readiness: HTTPResponse? {
     if let waiver = verdicts.waiver { return HTTPResponse(.unavailable, text: waiver) }
-    let isReady: Bool = verdicts.nodes.allSatisfy {
-      $0.isClient || $0.isGone
-        || $0.isUp && !$0.commands.all.contains(where: \.isDuty)
-    }
-    return isReady ? HTTPResponse(json: "{}") : nil
+    return cluster.areServersReady ? HTTPResponse(json: "{}") : nil
   }
 
   /// For each kind, how often it has hit; a campaign owes that as it does for the faults of a scenario.

@@ -58,8 +58,8 @@ enum Severity: Comparable {
 
   /// Reads a line as `String.readableLogLine` gives it.
   init(of line: String) {
-    let level: Severity? = Self.level(of: line)
-    if level == .harmless || Self.ofSessions.contains(where: line.has) {
+    let level: Severity? = Self.level(ofSessionEndIn: line) ?? Self.level(of: line)
+    if level == .harmless {
       self = .harmless
     } else if Self.endings.contains(where: line.has) {
       self = .ending
@@ -78,6 +78,18 @@ enum Severity: Comparable {
       self =
         !isFrame && Self.complaints.contains(where: line.lowercased().has) ? .complaint : .harmless
     }
+  }
+
+  /// The end of a session is routine in PostgreSQL's own log, and an error where a client quotes it.
+  private static func level(ofSessionEndIn line: String) -> Severity? {
+    guard let phrase = ofSessions.first(where: line.has), let head = line.before(phrase),
+      level(of: line) != .harmless
+    else { return nil }
+    // A verbose log has the SQLSTATE after the level.
+    let last: Substring? = head.split(separator: " ").last { $0.first?.isNumber != true }
+    let isOwn: Bool =
+      (last == "FATAL:" || last == "FATAL") && !complaints.contains(where: head.lowercased().has)
+    return isOwn ? .harmless : .error
   }
 
   /// The first word that is written as a level: in capitals, in brackets, before a colon or after `level=`.

@@ -161,6 +161,7 @@ final class ProcessFaults {
         + "(\(victim.commandLine.clipped(to: 60)))"
       node.tell("loses its \(name) to SIGKILL", counting: .processesKilled)
       orders[place].hasStruck = true
+      node.reassessment.disturb()
       lastKill = Cause("the kill of its \(name)", at: now)
       lostProcess = lastKill.map { ($0.words, node.lives) }
       return true

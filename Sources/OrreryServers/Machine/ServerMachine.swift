@@ -88,6 +88,7 @@ struct ServerMachine: StateMachine {
     while !cluster.isOver {
       let now: Int64 = cluster.programTime(effects.now)
       session.network.prepare(node)
+      node.reassessment.isSyncing = !syncs.isEmpty
       let activity: NodeRunner.Activity = session.runner.run(
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)

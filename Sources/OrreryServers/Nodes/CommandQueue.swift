@@ -40,6 +40,9 @@ final class CommandQueue {
       do throws(ProgramFailure) {
         next.start = (try node.host.execute(next.command), now)
         node.tell("runs the command \(next.name)")
+        if node.faults.orders.contains(where: { $0.command === next }) {
+          node.reassessment.disturb()
+        }
         hasStarted = true
       } catch {
         finish(next, as: .notStarted(error))

@@ -3,7 +3,7 @@ import OrreryDrivers
 import OrreryTCP
 import Supervisor
 
-/// Decides whether a server that is starting has become ready; health checks run only until then.
+/// Decides whether a server shows its signs of readiness; checks run from a start or a heal until one passes.
 final class Health {
   /// Whether a container without a stated readiness listened after its first start; nil until that is known.
   private(set) var opensPort: Bool?
@@ -24,6 +24,7 @@ final class Health {
   /// What the server has yet to do besides `ready.port` and `ready.log`, as an infinitive.
   var pendingSign: String? {
     if readiness.isExit { return "exit" }
+    if node.state == .ready, opensPort == true, !listensOnLikelyPort { return "listen on a port" }
     guard !hasPassed else { return nil }
     if readiness.likelyPorts != nil { return "listen on a port" }
     return readiness.hasCheck ? "pass its health check" : nil
@@ -57,8 +58,18 @@ final class Health {
     hasLoggedReadiness = false
   }
 
+  /// Asks for a new health check, one interval from the next step, so that the server can notice the last fault.
+  func forgetPass() {
+    guard readiness.hasCheck, hasPassed else { return }
+    hasPassed = false
+    next = nil
+    lastLine = nil
+  }
+
   func read(_ line: String) {
-    if readiness.line.map(line.has) == true { hasLoggedReadiness = true }
+    guard readiness.line.map(line.has) == true else { return }
+    hasLoggedReadiness = true
+    node.reassessment.noteSign()
   }
 
   /// Runs the checks, and takes their output out of the log lines; returns when to look again.
@@ -66,10 +77,11 @@ final class Health {
     -> Int64?
   {
     if opensPort == false, listensOnLikelyPort { opensPort = true }
-    guard case .starting(let since) = node.state, step.failure == nil,
-      !hasPassed
+    guard node.state.isStarting || node.state == .ready, step.failure == nil, !hasPassed
     else { return nil }
-    if readiness.likelyPorts != nil { return settle(since: since, at: now, patience: patience) }
+    if readiness.likelyPorts != nil, case .starting(let since) = node.state {
+      return settle(since: since, at: now, patience: patience)
+    }
     guard readiness.hasCheck else { return nil }
     for (number, event) in step.commandEvents where number == check {
       switch event {
@@ -82,7 +94,8 @@ final class Health {
         next = now + readiness.interval.count
       }
     }
-    let due: Int64 = next ?? since + readiness.interval.count
+    let due: Int64 = next ?? now + readiness.interval.count
+    next = due
     guard due <= now else { return due }
     check.take().map(node.host.kill(command:))
     do throws(ProgramFailure) {

@@ -61,6 +61,7 @@ final class HostedNode {
   /// Nil for a server; the run's `ClientGroup` owns it.
   weak var client: (any Client)?
   private(set) lazy var health: Health = Health(of: self)
+  private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
   private(set) lazy var faults: ProcessFaults = ProcessFaults(of: self)
 
@@ -119,6 +120,7 @@ final class HostedNode {
     firstStart = firstStart ?? now
     errorsAtStart = diskErrorCount
     health.reset()
+    reassessment.reset()
     if !failsAtEachStart { log = ServerLog() }
   }
 

@@ -53,7 +53,9 @@ struct NodeRunner {
       activity.end = end
     }
     var wake: Int64? = step.wake
-    for case let time? in [node.startTime, nextCheck, node.client?.follow(step, at: now)] {
+    let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
+    for case let time? in [node.startTime, nextCheck, nextLook, node.client?.follow(step, at: now)]
+    {
       wake = min(time, wake ?? .max)
     }
     activity.wake = node.faults.strike(at: now, wake: wake)

@@ -45,6 +45,10 @@ struct ProgramExit {
     verdicts.judgeUnendedAssertion(of: node)
     if node.client?.isAskedForTraceback == true {
       node.state = .finished
+    } else if end == .exceedsMemory, node.client?.hasStandIn == true {
+      let reason: String = "\(node.id) \(detail) while its overdue driver had a stand-in"
+      verdicts.leaveUndecided(.withinLimits, because: reason)
+      restart()
     } else if isAtLimit {
       verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
     } else if let client = node.client {

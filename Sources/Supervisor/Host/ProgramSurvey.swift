@@ -17,22 +17,36 @@ package struct ProgramSurvey: Sendable {
   package var output: Int = 0
   /// What it has logged since the last line break.
   package var unendedLine: String = ""
+  /// The remote ends of its open TCP connections, each once.
+  package var peers: [String] = []
+}
+
+/// Some of the processes of a node.
+package enum ProcessScope: Hashable, Sendable {
+  case all
+  /// A command with its descendants, or for nil the node's program with its own.
+  case tree(command: Int?)
+
+  fileprivate func covers(command: Int?) -> Bool { self == .all || self == .tree(command: command) }
 }
 
 extension ServerHost {
   /// Looks at its program without changing it.
-  package var survey: ProgramSurvey {
+  package var survey: ProgramSurvey { survey(of: .all) }
+
+  package func survey(of scope: ProcessScope) -> ProgramSurvey {
     #if os(Linux)
-    if let kernel = (self as? Host)?.program?.kernel { return ProgramSurvey(of: kernel) }
+    if let kernel = (self as? Host)?.program?.kernel { return ProgramSurvey(of: scope, in: kernel) }
     #endif
     return ProgramSurvey()
   }
 
   /// Sends each process the signal at which its runtime logs a traceback, if there is one; it may die of that.
-  package func askForTracebacks() {
+  package func askForTracebacks(of scope: ProcessScope) {
     #if os(Linux)
     guard let host = self as? Host, let kernel = host.program?.kernel else { return }
-    for process in kernel.table.processes where !process.hasEnded {
+    for process in kernel.table.processes
+    where !process.hasEnded && scope.covers(command: process.traits.command) {
       if let signal = process.tracebackSignal { kernel.signals.send(signal, to: process) }
     }
     host.wakeProgram()
@@ -42,9 +56,15 @@ extension ServerHost {
 
 #if os(Linux)
 extension ProgramSurvey {
-  fileprivate init(of kernel: SimulatedKernel) {
+  fileprivate init(of scope: ProcessScope, in kernel: SimulatedKernel) {
     self.init(output: kernel.streams.total, unendedLine: kernel.streams.unendedLogLine)
-    for thread in kernel.table.threads {
+    for process in kernel.table.processes where scope.covers(command: process.traits.command) {
+      for case let file as SocketFile in process.files.all.values {
+        guard let connection = file.socket.connection, connection.state != .closed else { continue }
+        if !peers.contains("\(connection.remote)") { peers.append("\(connection.remote)") }
+      }
+    }
+    for thread in kernel.table.threads where scope.covers(command: thread.process.traits.command) {
       isBusy = isBusy || thread.isRunnable
       guard !thread.isRunnable, let call = thread.call else { continue }
       let timeout: String = call.deadline == nil ? " without a timeout" : ""

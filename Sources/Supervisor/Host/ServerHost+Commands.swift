@@ -12,7 +12,8 @@ package enum CommandEvent: Sendable {
 extension ServerHost {
   /// Starts a command beside the program, as `docker exec` does; returns its number in `commandEvents`.
   ///
-  /// It has an empty stdin, its output is part of the log, and it ends with the program at the latest.
+  /// Unless it replies, it has an empty stdin, and its stdout is part of the log.
+  /// It ends with the program at the latest.
   package func execute(_ command: ServerCommand) throws(ProgramFailure) -> Int {
     guard command.isAskedByProgram || AllowedCommands.all.contains(command.written) else {
       throw .notAllowed
@@ -24,6 +25,15 @@ extension ServerHost {
     }
     #endif
     throw .notStarted(call: "setns", code: ESRCH)
+  }
+
+  /// Queues a line for the stdin of a command that replies.
+  package func feed(_ line: String, toCommand number: Int) {
+    #if os(Linux)
+    guard let host = self as? Host else { return }
+    host.program?.kernel.streams.feed(line, toCommand: number)
+    host.wakeProgram()
+    #endif
   }
 }
 
@@ -37,12 +47,14 @@ extension SupervisedProgram {
     let first: Descriptor = Descriptor(
       owning: Int32(RealCall.openProcess(Int(kernel.table.group), 0)))
     guard first.number >= 0 else { throw .notStarted(call: "pidfd_open", code: -first.number) }
-    let input: Descriptor = try Descriptor.programPipe().reading
+    let input: InputPipe = try InputPipe()
     let output: (reading: Descriptor, writing: Descriptor) = try Descriptor.programPipe()
-    defer { withExtendedLifetime((first, input, output)) {} }
+    let replies: (reading: Descriptor, writing: Descriptor)? =
+      launch.server?.replies == true ? try Descriptor.programPipe() : nil
+    defer { withExtendedLifetime((first, input, output, replies)) {} }
     let filter: [UInt] = CallTable.of(host).filter(showingAnswers: kernel.log != nil)
     let identifier: pid_t = try launch.spawn(
-      streams: [input.number, output.writing.number, output.writing.number],
+      streams: [input.reading.number, (replies ?? output).writing.number, output.writing.number],
       group: kernel.table.group, filter: kernel.table.hasFilter ? filter : []
     ) { _, work in
       "".withCString { unused in
@@ -52,7 +64,13 @@ extension SupervisedProgram {
         return withUnsafePointer(to: sandbox, work)
       }
     }
-    return try tracer.adopt(command: identifier, writingTo: output.reading)
+    let number: Int = try tracer.adopt(command: identifier, writingTo: output.reading)
+    if let replies {
+      _ = kernel.addCommand(writingTo: replies.reading)
+      kernel.streams.connect(input, toCommand: number)
+      kernel.table.processes.last?.traits.snapshotObstacle = "a driver has a stand-in"
+    }
+    return number
   }
 }
 #endif

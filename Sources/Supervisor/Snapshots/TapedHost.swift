@@ -83,13 +83,24 @@ package struct TapedHost {
   package func send(_ signal: StopSignal) { call(signal) { $0.send(signal) } }
   package func kill(command: Int) { call(command) { $0.kill(command: command) } }
   package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
-  package func askForTracebacks() { call { $0.askForTracebacks() } }
   package func begin(_ fault: ConnectionFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: ConnectionFault) { call(fault) { $0.end(fault) } }
   package func begin(_ fault: NameFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: NameFault) { call(fault) { $0.end(fault) } }
   package func setRates(_ rates: [Int64?]) { call(rates) { $0.setRates(rates) } }
   package func takeNetworkStrikes() -> [NetworkStrike] { call { $0.takeNetworkStrikes() } }
+
+  package func survey(of scope: ProcessScope) -> ProgramSurvey {
+    call(scope) { $0.survey(of: scope) }
+  }
+
+  package func askForTracebacks(of scope: ProcessScope = .all) {
+    call(scope) { $0.askForTracebacks(of: scope) }
+  }
+
+  package func feed(_ line: String, toCommand number: Int) {
+    call([line, number] as [AnyHashable]) { $0.feed(line, toCommand: number) }
+  }
 
   package func move(hostname: Int, to node: Int) {
     call([hostname, node]) { $0.move(hostname: hostname, to: node) }

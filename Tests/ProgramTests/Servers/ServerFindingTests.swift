@@ -85,7 +85,7 @@ import Testing
     #expect(try bench.logged("said", by: "n1") == ["n1 n1:1", "store n1:1", "store n1:1"])
   }
 
-  @Test func `a driver that hangs is replaced, however fast it starts`() throws {
+  @Test func `a driver that hangs is a finding, however fast it starts`() throws {
     let bench = try Workbench.withNodes()
     try bench.write(
       #"""
@@ -99,7 +99,7 @@ import Testing
     try bench.edit(
       "s.json5", #""\#(Workbench.python)", "hosted.py", "sleeps", "3""#, #""sh", "driver.sh""#)
     let result = try bench.host()
-    #expect(try result.code == 0 && result.value("operations.info") == 1, "\(result.output)")
+    #expect(try result.code == 1 && result.value("operations.info") == 1, "\(result.output)")
   }
 
   @Test func `a queue that cannot be drained has lost nothing`() throws {

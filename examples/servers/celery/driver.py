@@ -1,6 +1,9 @@
 """Submits the jobs of the workload jobs to Celery."""
 from orrery_sim.driver import CRASH, Body, errors_as, serve
-from tasks import work
+from tasks import app, work
+
+# By default, a request waits for ever if Redis loses power before it answers.
+app.conf.broker_transport_options.update(socket_timeout=4, socket_connect_timeout=4)
 
 
 def submit(request: Body) -> None:

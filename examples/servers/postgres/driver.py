@@ -1,10 +1,11 @@
 """Performs txn-list-append, bank and set with psycopg2, on whichever server accepts writes."""
 import contextlib
 import os
+import select
 from typing import Any
 
 import psycopg2
-from psycopg2.extensions import TransactionRollbackError
+from psycopg2.extensions import POLL_OK, POLL_WRITE, TransactionRollbackError, set_wait_callback
 from orrery_sim.driver import ABORT, CRASH, Body, errors_as, serve, workload
 
 HOSTS = ",".join(filter(None, map(os.environ.get, ["ORRERY_NODES_STANDBY", "ORRERY_NODES_PRIMARY"])))
@@ -39,6 +40,13 @@ def perform(request: Body, cursor: Any) -> Body:
     return {}
 
 
+def wait(busy: Any) -> None:
+    """A commit waits for ever for a standby that is gone, and no setting of libpq or the server limits that."""
+    while (state := busy.poll()) != POLL_OK:
+        if not any(select.select([busy], [busy] if state == POLL_WRITE else [], [], 4)):
+            raise psycopg2.OperationalError("no answer in time")
+
+
 def close() -> None:
     if connection is not None:
         connection.close()
@@ -53,11 +61,14 @@ def transact(request: Body) -> Body:
     global connection
     with errors_as(ABORT, psycopg2.Error, then=close), errors_as(ABORT, TransactionRollbackError, then=roll_back):
         if connection is None or connection.closed:
+            # With a callback, psycopg2 would ignore connect_timeout.
+            set_wait_callback(None)
             # Without keep-alive, a query waits for hours if its server loses power before it answers.
             connection = psycopg2.connect(
                 host=HOSTS, user="postgres", target_session_attrs="read-write", sslmode="disable",
                 gssencmode="disable", connect_timeout=2, tcp_user_timeout=2000,
                 keepalives_idle=1, keepalives_interval=1, keepalives_count=2)
+            set_wait_callback(wait)
             connection.set_session(isolation_level=os.environ.get("ISOLATION", "serializable"))
         result = perform(request, connection.cursor())
     # Only a commit that gets no answer may have taken effect.

@@ -6,24 +6,31 @@ import OrreryTCP
 import ProtocolKit
 import Supervisor
 
-/// A client whose program carries out the requests of a `Worker`, one at a time, and is replaced if it hangs.
+/// A client whose program carries out the requests of a `Worker`, one at a time.
+///
+/// A timeout does not kill it, since that would cure a library that hangs. During the faults a stand-in keeps
+/// up the load, and the program gets the work back once it has answered.
 final class Driver: Client {
+  /// With so many overdue, the client waits.
+  private static let mostProcesses: Int = 3
+
   let node: HostedNode
   let worker: Worker
   let status: String = "yet to answer init"
   let repliesOnStdout: Bool = true
-  let isAskedForTraceback: Bool = false
-  /// When its program was given the last request.
-  private(set) var askedAt: LocalTime = LocalTime(nanoseconds: 0)
   private unowned let pool: DriverPool
   private let cluster: Cluster
-  private var link: DriverLink
-  /// The bodies of the replies in the last step, besides that to `init`.
-  private var replies: [JSON] = []
-  /// The request that awaits a reply, and the life of the program that has it.
-  private var pending: (body: JSON, life: UInt64)?
-  /// Whether its program has exceeded the timeout after the heal, and is still waited for.
-  private var isOverdue: Bool = false
+  private let watch: HangWatch
+  /// Its program, and then the stand-ins; the first that is not overdue gets the next request.
+  private var processes: [DriverProcess] = []
+  /// The process whose reply the worker awaits.
+  private var pending: DriverProcess?
+  /// Message IDs go on through all processes and lives.
+  private var messageID: Int64 = 0
+  /// Whether a process that the worker had given up has answered, and has yet to get the work back.
+  private var hasReturned: Bool = false
+  private var nextStandIn: LocalTime = LocalTime(nanoseconds: 0)
+  private var hasWritten: Bool = false
   private var hasRefusedInit: Bool = false
   /// How long its first program took to answer `init`; later ones get twice that, besides the timeout.
   private var startDuration: Int64 = 0
@@ -33,45 +40,89 @@ final class Driver: Client {
     self.pool = pool
     cluster = pool.cluster
     worker = Worker(on: node, in: pool)
-    link = DriverLink(to: node.host)
+    watch = HangWatch(of: node, in: pool)
   }
 
   var lack: String? { node.isUp ? nil : "did not answer init" }
   var acceptsCommands: Bool { node.state == .ready }
+  var isAskedForTraceback: Bool { watch.hasAskedForTraceback }
+  var hasStandIn: Bool { processes.count > 1 }
 
-  /// The type of the request that is still unanswered after its timeout.
-  var overdueRequest: String? {
-    guard isOverdue else { return nil }
-    return pending.map { $0.body["type"]?.string ?? "" } ?? (node.state.isStarting ? "init" : nil)
+  /// The oldest process that has exceeded the timeout in some phase, and has not answered since.
+  func overdue(_ lateness: DriverProcess.Lateness) -> DriverProcess? {
+    guard node.state == .ready || node.state.isStarting || isAskedForTraceback else { return nil }
+    return processes.first { $0.lateness == lateness }
+  }
+
+  /// Two copies must not share files or a port, and a lock or a consumer's position belongs to one process.
+  private var mayHaveStandIn: Bool {
+    !cluster.heal.hasHappened && processes.count < Self.mostProcesses && !hasWritten
+      && pool.workload.workload != .lock && pool.workload.workload != .kafka
+      && node.host.ports.listeners.isEmpty
   }
 
   func programDidStart() {
-    isOverdue = false
     hasRefusedInit = false
-    link.initialize(as: node.id, for: pool.workload, with: cluster.options)
+    processes = []
+    adopt(command: nil)
+  }
+
+  private func adopt(command: Int?) {
+    var link: DriverLink = DriverLink(to: node.host, command: command)
+    messageID += 1
+    link.initialize(as: node.id, for: pool.workload, with: cluster.options, numbered: messageID)
+    processes.append(DriverProcess(link: link))
   }
 
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
     if case .starting(let since) = node.state, cluster.isBooting { startDuration = now - since }
-    replies = []
-    for line in step.output {
-      switch link.read(line) {
-      case .logLine: lines.append(cluster.options.plan.secrets.masking(line))
-      case .stray(let detail):
-        cluster.verdicts.fail(.driverWorks, "answered no request", at: node, detail: detail)
-      case .misfit(let misfit):
-        let kind: String = "found no value in the response to \(misfit.operation)"
-        cluster.verdicts.fail(.driverWorks, kind, at: node, detail: misfit.detail)
-      case .reply(let body) where !node.state.isStarting: replies.append(body)
-      case .reply(let body) where body["type"]?.string == "init_ok":
-        node.becomeReady()
-        cluster.verdicts.refusals.noteSuccess(of: node.id)
-      case .reply:
-        lines.append(line)
-        hasRefusedInit = true
-        isOverdue = false
-      }
+    guard !isAskedForTraceback else {
+      let output: [String] = step.output + step.commandOutput.map(\.line)
+      lines += output.map { cluster.options.plan.secrets.masking($0) }
+      return watch.read(traceback: lines)
     }
+    for process in processes {
+      let output: [String] =
+        process.command == nil
+        ? step.output : step.commandOutput.filter { $0.command == process.command }.map(\.line)
+      for line in output { read(line, of: process, into: &lines) }
+    }
+    for case (let number, .ended(let end)) in step.commandEvents where step.failure == nil {
+      guard let standIn = processes.first(where: { $0.command == number }) else { continue }
+      dismiss(standIn)
+      guard !standIn.isStarting else { continue }
+      let reason: String =
+        "a stand-in for the overdue driver of \(node.id) \(end), perhaps because two cannot run "
+        + "at once, so lengthen clients.timeout"
+      cluster.verdicts.leaveUndecided(.driverWorks, because: reason)
+    }
+  }
+
+  private func read(_ line: String, of process: DriverProcess, into lines: inout [String]) {
+    switch process.link.read(line) {
+    case .logLine: lines.append(cluster.options.plan.secrets.masking(line))
+    case .stray(let detail):
+      cluster.verdicts.fail(.driverWorks, "answered no request", at: node, detail: detail)
+    case .misfit(let misfit):
+      let kind: String = "found no value in the response to \(misfit.operation)"
+      cluster.verdicts.fail(.driverWorks, kind, at: node, detail: misfit.detail)
+    case .reply(let body) where !process.isStarting: process.reply = process.reply ?? body
+    case .reply(let body) where body["type"]?.string == "init_ok":
+      process.becomeIdle()
+      guard node.state.isStarting else { return }
+      node.becomeReady()
+      cluster.verdicts.refusals.noteSuccess(of: node.id)
+    case .reply:
+      lines.append(cluster.options.plan.secrets.masking(line))
+      guard process.command == nil else { return dismiss(process) }
+      hasRefusedInit = true
+      process.lateness = nil
+    }
+  }
+
+  private func dismiss(_ standIn: DriverProcess) {
+    processes.removeAll { $0 === standIn }
+    if let number = standIn.command { node.host.kill(command: number) }
   }
 
   func excuse(for end: ProgramFailure) -> ProcessFaults.Excuse { .recentFault }
@@ -95,49 +146,106 @@ final class Driver: Client {
     switch timer {
     case .operation: worker.beginOperation(with: &effects)
     case .timeout: timeOut(with: &effects)
-    case .end: pool.approachEnd(as: worker, with: &effects)
+    case .end:
+      if let process = overdue(.duringFaults),
+        worker.isExcused && !isAskedForTraceback
+          || watch.advance(for: process, of: worker, with: &effects)
+      {
+        restart(with: &effects)
+      }
+      pool.approachEnd(as: worker, with: &effects)
     case .alert, .wakeUp, .failure: break
     }
   }
 
-  func observe(_ segments: [Segment], hasWritten: Bool) {}
+  func observe(_ segments: [Segment], hasWritten: Bool) {
+    if hasWritten { self.hasWritten = true }
+  }
 
   func act(with effects: inout Effects<Frame>) -> Bool {
-    if let reply = replies.first, pending.take() != nil {
-      cluster.verdicts.count(.driverWorks)
-      if isOverdue { pool.progress.lateAnswers += 1 }
-      isOverdue = false
-      worker.accept(reply, with: &effects)
-    } else if let life = pending?.life, node.state != .ready || node.lives != life {
+    guard !isAskedForTraceback else { return false }
+    for process in processes { takeReply(of: process, with: &effects) }
+    if let process = pending, node.state != .ready || !processes.contains(where: { $0 === process })
+    {
       pending = nil
       worker.giveUp(isDefinite: false, with: &effects)
     }
-    if case .starting(let since) = node.state, !isOverdue {
-      askedAt = cluster.localTime(since)
-      let deadline: LocalTime = askedAt + Nanoseconds(2 * startDuration) + pool.workload.timeout
+    if case .starting(let since) = node.state, let first = processes.first, first.lateness == nil {
+      first.askedAt = cluster.localTime(since)
+      let deadline: LocalTime =
+        first.askedAt + Nanoseconds(2 * startDuration) + pool.workload.timeout
       effects.setTimer(NodeTimer.timeout, after: max(.zero, deadline - effects.now))
     }
-    guard node.state == .ready, pending == nil, let body = worker.nextMessage(with: &effects) else {
-      return false
+    guard node.state == .ready, pending == nil else { return false }
+    let free: [DriverProcess] = processes.filter { $0.lateness == nil }
+    guard let process = free.first else { return startStandIn(with: &effects) }
+    if hasReturned {
+      hasReturned = false
+      for standIn in free.dropFirst() { dismiss(standIn) }
+      worker.startOver(with: &effects)
+      return true
     }
-    link.send(body)
-    pending = (body, node.lives)
-    askedAt = effects.now
-    isOverdue = false
+    guard !process.isStarting, let body = worker.nextMessage(with: &effects) else { return false }
+    messageID += 1
+    process.link.send(body, numbered: messageID)
+    process.request = body["type"]?.string ?? ""
+    process.askedAt = effects.now
+    pending = process
     effects.setTimer(NodeTimer.timeout, after: pool.workload.timeout)
     return true
   }
 
-  /// A driver that does not answer is replaced, as Jepsen replaces a client.
-  ///
-  /// After the heal that would cure a library that hangs. A sound one may still wait for a retransmission or
-  /// an election, so the driver gets all of the time for recovery.
-  private func timeOut(with effects: inout Effects<Frame>) {
-    guard pending != nil || node.state.isStarting else { return }
-    guard !cluster.heal.hasHappened || worker.isExcused || hasRefusedInit else {
-      effects.note("the driver of \(node.id) has not answered within its timeout")
-      return isOverdue = true
+  private func takeReply(of process: DriverProcess, with effects: inout Effects<Frame>) {
+    guard let reply = process.reply.take(), let request = process.request else { return }
+    cluster.verdicts.count(.driverWorks)
+    let lateness: DriverProcess.Lateness? = process.lateness
+    process.becomeIdle()
+    if lateness != nil, cluster.heal.hasHappened {
+      pool.progress.lateAnswers += 1
+      if lateness == .duringFaults { pool.noteWait(until: effects.now) }
     }
+    if process === pending {
+      pending = nil
+      worker.accept(reply, with: &effects)
+    } else if lateness != nil {
+      // The history says that the outcome is unknown, which allows for an effect at any later time.
+      effects.note("the driver of \(node.id) answers its overdue \(request)")
+      hasReturned = true
+    }
+  }
+
+  /// Without one the client waits, so a stand-in that cannot start costs only load.
+  private func startStandIn(with effects: inout Effects<Frame>) -> Bool {
+    guard mayHaveStandIn else { return false }
+    guard effects.now >= nextStandIn else {
+      effects.setTimer(NodeTimer.timeout, after: nextStandIn - effects.now)
+      return false
+    }
+    nextStandIn = effects.now + pool.workload.timeout
+    let variables: [ServerProgram.Pair] =
+      node.variables + cluster.options.controlVariables(of: node, seed: cluster.seed)
+    let command: ServerCommand = node.program.expand(node.command, with: variables, replies: true)
+    guard let number = try? node.host.execute(command) else { return false }
+    effects.note("\(node.id) starts a stand-in for its driver")
+    adopt(command: number)
+    return true
+  }
+
+  private func timeOut(with effects: inout Effects<Frame>) {
+    guard !isAskedForTraceback,
+      let process = pending ?? (node.state.isStarting ? processes.first : nil)
+    else { return }
+    guard !worker.isExcused, !hasRefusedInit else { return restart(with: &effects) }
+    effects.note("the driver of \(node.id) has not answered within its timeout")
+    process.lateness = process.lateness ?? (cluster.heal.hasHappened ? .afterHeal : .duringFaults)
+    guard pending != nil, mayHaveStandIn else { return }
+    pending = nil
+    worker.lastError = "a timeout"
+    worker.giveUp(isDefinite: false, with: &effects)
+  }
+
+  /// Only for a driver that has been judged, or owes no answer.
+  private func restart(with effects: inout Effects<Frame>) {
     effects.note("the driver of \(node.id) times out, and starts again")
     worker.lastError = "a timeout"
     pool.progress.kills += 1

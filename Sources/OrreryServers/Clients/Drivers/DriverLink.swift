@@ -3,7 +3,7 @@ import OrreryDrivers
 import ProtocolKit
 import Supervisor
 
-/// The stdin and stdout of a node's driver, in Maelstrom's envelope; message IDs go on through all of its lives.
+/// The stdin and stdout of one process of a driver, in Maelstrom's envelope.
 struct DriverLink {
   /// What a line on stdout is.
   enum Reading {
@@ -18,17 +18,21 @@ struct DriverLink {
   }
 
   private let host: TapedHost
+  /// The number of a stand-in among the commands of its host; nil for the node's program.
+  let command: Int?
   private var messageID: Int64 = 0
   /// Nil unless the driver is Orrery's HTTP client.
   private var translator: HTTPTranslator?
 
-  init(to host: TapedHost) {
+  init(to host: TapedHost, command: Int?) {
+    self.command = command
     self.host = host
   }
 
   /// Tells a driver that has started who it is, and which server to use.
   mutating func initialize(
-    as id: NodeID, for workload: WorkloadOptions, with options: ServerOptions
+    as id: NodeID, for workload: WorkloadOptions, with options: ServerOptions,
+    numbered number: Int64
   ) {
     let name = { (id: NodeID) -> JSON in .text(options.plan.names[id.denseIndex]) }
     let fields: [(key: String, value: JSON)] = [
@@ -40,15 +44,16 @@ struct DriverLink {
       HTTPTranslator(
         $0, of: host.name, server: options.plan.names[options.server(of: id).denseIndex])
     }
-    send(.body("init", with: fields))
+    send(.body("init", with: fields), numbered: number)
   }
 
-  mutating func send(_ body: JSON) {
-    messageID += 1
+  mutating func send(_ body: JSON, numbered number: Int64) {
+    messageID = number
     let body: JSON = translator?.message(for: body, numbered: messageID) ?? body
     let packet: Packet = Packet(
       from: "c1", to: host.name, body: body.adding("msg_id", value: .integer(messageID)))
-    host.feed(packet.line(numbered: Int(messageID)))
+    let line: String = packet.line(numbered: Int(messageID))
+    if let command { host.feed(line, toCommand: command) } else { host.feed(line) }
   }
 
   mutating func read(_ line: String) -> Reading {

@@ -18,6 +18,8 @@ final class DriverPool: ClientGroup {
   let finalRule: ServerRule = .servesAgain
   let absentRules: [ServerRule] = [.testPasses]
   private var all: [Driver] = []
+  /// How far the wait for drivers that were overdue at the heal has reached beyond the quiet phase.
+  private var delay: Nanoseconds = .zero
 
   init(running workload: WorkloadOptions, in cluster: Cluster) {
     self.cluster = cluster
@@ -50,7 +52,14 @@ final class DriverPool: ClientGroup {
 
   /// Whether a worker's rest before the final reads has to wait.
   func keepsWorking(_ worker: Worker, at now: LocalTime) -> Bool {
-    now < options.end + options.patience + cluster.overrun && needsEvidence(from: worker)
+    now < options.end + options.patience + max(cluster.overrun, delay)
+      && needsEvidence(from: worker)
+  }
+
+  /// The rest before the final reads, and `ready_within`, begin when no request from the faults is under way.
+  func noteWait(until now: LocalTime) {
+    delay = max(delay, now - options.end)
+    if workload.workload.hasFinalPhase { progress.postpone(by: now - options.heal) }
   }
 
   /// Each worker polls this from the end of the quiet phase on, until all are done and all servers ready.
@@ -58,7 +67,16 @@ final class DriverPool: ClientGroup {
     effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
     guard cluster.heal.hasHappened else { return }
     let now: LocalTime = effects.now
+    let areServersDue: Bool = now - options.end >= options.patience + cluster.overrun
+    // An overdue driver may hold locks or messages, which the others and the final reads would miss.
+    guard drivers.allSatisfy({ $0.overdue(.duringFaults) == nil }) else {
+      if areServersDue, jobs == nil { cluster.judgeLateServer(until: options.deadlineWords) }
+      return noteWait(until: now)
+    }
     if workload.workload.hasFinalPhase, worker.finalStart == nil {
+      if !areServersDue, cluster.servers.contains(where: { $0.reassessment.isFailing }) {
+        return progress.postpone(by: now - options.end)
+      }
       if workers.contains(where: { $0.finalStart == nil && keepsWorking($0, at: now) }) {
         return progress.postpone(by: now - options.heal)
       }
@@ -68,11 +86,13 @@ final class DriverPool: ClientGroup {
     worker.leaveIfDone(at: now)
     let areDone: Bool = workers.allSatisfy { $0.isDone }
     let isLate: Bool =
-      now - options.end - progress.postponement >= options.patience + cluster.overrun
+      now - options.end >= max(progress.postponement + cluster.overrun, delay) + options.patience
     guard isLate || areDone && cluster.lateServer == nil else { return }
     if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
       // Clocks differ, so one client keeps the time.
-      guard worker === workers.first, jobs.endWait(on: worker.node, with: &effects) else { return }
+      guard worker === workers.first,
+        jobs.endWait(on: worker.node, delayedBy: delay, with: &effects)
+      else { return }
     }
     // A server that runs jobs and restarts by itself may be between two lives.
     if jobs?.isAwaited != true { cluster.judgeLateServer(until: options.deadlineWords) }

@@ -74,10 +74,13 @@ final class JobTracker {
   }
 
   /// Polled once the clients are done; false while the run must go on for its jobs.
-  func endWait(on node: HostedNode, with effects: inout Effects<Frame>) -> Bool {
+  func endWait(
+    on node: HostedNode, delayedBy delay: Nanoseconds, with effects: inout Effects<Frame>
+  ) -> Bool {
     let idle: Nanoseconds = idleTime(at: effects.now)
     let patience: Nanoseconds = cluster.options.patience
-    let isLate: Bool = effects.now - cluster.options.end >= workload.timeForJobs(patience: patience)
+    let isLate: Bool =
+      effects.now - cluster.options.end - delay >= workload.timeForJobs(patience: patience)
     // A second copy of the last job may be running.
     if unfinished.isEmpty { return isLate || idle >= workload.work + NodeTimer.pollInterval * 2 }
     let isIdle: Bool = idle >= workload.longestIdleTime(patience: patience)

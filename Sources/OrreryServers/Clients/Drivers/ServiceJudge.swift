@@ -47,27 +47,59 @@ struct ServiceJudge {
     verdicts.alsoFail(.servesAgain, lapse.kind, at: lapse.client.node, detail: detail)
   }
 
-  private func excuse(for client: Worker) -> String? {
+  private func excuse(ofServerOf client: Worker) -> String? {
     if let waiver = verdicts.waiver { return waiver }
-    guard let servedAt = progress.servedAt else { return nil }
     let server: HostedNode = client.server
     if server.isGone { return "its server \(server.id) is gone for good" }
-    if let damage = server.damage { return "its server \(server.id) has suffered \(damage)" }
+    return server.damage.map { "its server \(server.id) has suffered \($0)" }
+  }
+
+  private func excuse(for client: Worker) -> String? {
+    guard let servedAt = progress.servedAt else { return verdicts.waiver }
+    if let excuse = excuse(ofServerOf: client) { return excuse }
     guard pool.workload.workload == .lock, now - servedAt < options.patience / 2 else { return nil }
     return "others still took turns with the lock, so lengthen ready_within"
   }
 
-  private func hang() -> Lapse? {
-    let hung: [Driver] = pool.drivers.filter {
-      $0.overdueRequest != nil && now - $0.askedAt >= options.patience / 2
+  /// Judges a process of the caller that has been overdue since the faults; the run goes on for its final reads.
+  func judge(hangOf process: DriverProcess, waitingAs survey: ProgramSurvey, until limit: String) {
+    pool.cluster.judgeLateServer(until: options.deadlineWords)
+    let detail: String = words(forHangOf: process, waitingAs: survey, until: limit)
+    let awaitsFile: Bool = survey.waits.contains { $0.hasPrefix("flock") || $0.hasPrefix("fcntl") }
+    let rivalry: String? =
+      awaitsFile && process.command != nil
+      ? "it is a stand-in, and the driver may hold that lock, so lengthen clients.timeout" : nil
+    if let excuse = rivalry ?? excuse(ofServerOf: caller) {
+      let reason: String = "\(caller.node.id) \(detail); \(excuse)"
+      return verdicts.leaveUndecided(.servesAgain, because: reason)
     }
-    guard let driver = hung.first, let request = driver.overdueRequest else { return nil }
+    verdicts.alsoFail(
+      .servesAgain, "hung during the faults", at: caller.node,
+      detail: "\(detail); \(caller.node.log.ending)")
+  }
+
+  private func hang() -> Lapse? {
+    let hung: [(client: Worker, process: DriverProcess)] = pool.drivers.compactMap { driver in
+      guard let process = driver.overdue(.afterHeal), now - process.askedAt >= options.patience / 2
+      else { return nil }
+      return (driver.worker, process)
+    }
+    guard let (client, process) = hung.first else { return nil }
     progress.kills += hung.count
-    let client: Worker = driver.worker
-    let detail: String =
-      "was given \(request) at \(Self.words(for: driver.askedAt)), and had not answered "
-      + "\(options.deadlineWords); \(client.node.host.survey.words)\(serverWords(for: client))"
-    return Lapse(client: client, kind: "hung after the heal", detail: detail)
+    let survey: ProgramSurvey = client.node.host.survey(of: .tree(command: process.command))
+    let detail: String = words(
+      forHangOf: process, waitingAs: survey, until: options.deadlineWords)
+    return Lapse(
+      client: client, kind: "hung after the heal", detail: detail + serverWords(for: client))
+  }
+
+  private func words(
+    forHangOf process: DriverProcess, waitingAs survey: ProgramSurvey, until limit: String
+  ) -> String {
+    let peers: [String] = Array(survey.peers.filter { !survey.words.has($0) }.prefix(8))
+    let connections: String = peers.isEmpty ? "" : "; it is connected to \(Sentence.list(peers))"
+    return "was given \(process.request ?? "") at \(Self.words(for: process.askedAt)), and had not "
+      + "answered \(limit); \(survey.words)\(connections)"
   }
 
   private var unservedClient: Lapse? {

@@ -55,6 +55,15 @@ final class Worker {
     if !pool.needsEvidence(from: self) { isDone = true }
   }
 
+  /// Goes on with a process that was overdue, about whose recovery its stand-in has shown nothing.
+  func startOver(with effects: inout Effects<Frame>) {
+    guard finalStart == nil else { return }
+    generation += 1
+    hasRecovered = false
+    isDone = false
+    if open == nil { planOperation(with: &effects) }
+  }
+
   /// Begins its final operations, unless another is still open.
   func beginFinalPhase(with effects: inout Effects<Frame>) {
     guard open == nil else { return }

@@ -23,6 +23,8 @@ final class TestDeadline {
   private var stage: Stage = .distant
   /// The number of the last steered heal that it has heard of, and when that was by its node's clock.
   private var lastHeal: (number: Int, time: LocalTime)?
+  /// What the deadline includes of `settling`.
+  private var granted: Nanoseconds = .zero
 
   init(of node: HostedNode, in cluster: Cluster) {
     self.node = node
@@ -31,6 +33,11 @@ final class TestDeadline {
 
   private var options: ServerOptions { cluster.options }
   private var verdicts: Verdicts { cluster.verdicts }
+
+  /// How long the servers that outlived the faults have kept the test waiting since the last heal.
+  private var settling: Nanoseconds {
+    cluster.servers.map { $0.reassessment.duration }.max() ?? .zero
+  }
 
   var hasAskedForTraceback: Bool { if case .askedForTraceback = stage { true } else { false } }
 
@@ -48,7 +55,9 @@ final class TestDeadline {
   func schedule(with effects: inout Effects<Frame>) {
     guard let heal = healTime(at: effects.now) else { return effects.cancelTimer(NodeTimer.end) }
     let quietStart: LocalTime = options.control.chaosEndsWithTest ? heal : max(heal, options.heal)
-    let deadline: LocalTime = quietStart + (options.end - options.heal) + options.testOvertime
+    granted = settling
+    let deadline: LocalTime =
+      quietStart + granted + (options.end - options.heal) + options.testOvertime
     effects.setTimer(NodeTimer.end, after: max(.zero, deadline - effects.now - options.patience))
   }
 
@@ -74,6 +83,7 @@ final class TestDeadline {
     case .distant where effects.now < cluster.endOfStops:
       // The test may be waiting for a server that is still in its grace period.
       effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
+    case .distant where settling > granted: schedule(with: &effects)
     case .distant:
       stage = .watching(TestWatch(from: node.host.survey))
       effects.setTimer(NodeTimer.end, after: options.patience)

@@ -1,0 +1,28 @@
+import OrreryPlatform
+
+/// The stdin of a program, and the input that it has not taken yet.
+struct InputPipe {
+  /// We keep this end open too, so that writing to a dead program raises no SIGPIPE.
+  let reading: Descriptor
+  private let writing: Descriptor
+  private var backlog: ArraySlice<UInt8> = []
+
+  init() throws(ProgramFailure) {
+    (reading, writing) = try Descriptor.programPipe()
+    _ = fcntl(writing.number, F_SETFL, O_NONBLOCK)
+  }
+
+  mutating func feed(_ line: String) {
+    backlog += line.utf8
+    backlog.append(UInt8(ascii: "\n"))
+  }
+
+  /// Moves as much input into the pipe as fits; false if nothing did.
+  mutating func flush() -> Bool {
+    guard !backlog.isEmpty else { return false }
+    let count: Int = backlog.withUnsafeBytes { write(writing.number, $0.baseAddress, $0.count) }
+    guard count > 0 else { return false }
+    backlog = count == backlog.count ? [] : backlog.dropFirst(count)
+    return true
+  }
+}
