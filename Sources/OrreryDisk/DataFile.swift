@@ -7,6 +7,7 @@ import OrreryPlatform
 /// The real file plays the page cache, so reads and read-only mappings need nothing.
 package final class DataFile {
   typealias Saved = (handle: Descriptor?, extents: [Descriptor.Extent])
+  package typealias ExtendedAttribute = (name: [UInt8], value: [UInt8])
 
   /// Its inode number as programs see it.
   package let number: Int
@@ -16,8 +17,11 @@ package final class DataFile {
   package var modified: Int64
   /// Its owner and other times, once a call has set them.
   package var attributes: FileAttributes?
-  /// The sequence of its creation.
+  /// The real file has none of them: its file system may lack them, and the sandbox denies those of root.
+  package var extended: [ExtendedAttribute] = []
+  /// The sequence of its creation, and of the last call that set its mode, owner, times or extended attributes.
   var creation: Int = 0
+  var attributeChange: Int = 0
   /// The last change of its inode, for which `fsync` waits, and the last one that `fdatasync` waits for too.
   package var inodeChange: DiskStamp?
   var layoutChange: DiskStamp?

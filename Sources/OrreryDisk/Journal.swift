@@ -10,6 +10,8 @@ struct Journal {
     case exchanged(String, with: String)
     /// A file that lost a name is linked aside; a directory needs only its mode.
     case removed(String, aside: String?, mode: mode_t, file: DataFile?)
+    /// A part of an inode, such as its mode.
+    case changed(String, from: NodeDisk.SavedInode)
     /// The file's own log undoes it.
     case resized
     /// The kernel has begun to write a file back, and the commit waits for that (`auto_da_alloc`).

@@ -58,7 +58,9 @@ extension NodeDisk {
     }
     return parts.reduce(0) { committed, part in
       let (file, range) = part
-      guard isExt4 else { return max(committed, file.creation) }
+      guard isExt4 else {
+        return max(committed, file.creation, withInode ? file.attributeChange : 0)
+      }
       // Blocks are allocated only now, in the running transaction.
       let change: DiskStamp? =
         file.log.allocates(in: range) ? now : withInode ? file.inodeChange : file.layoutChange

@@ -74,7 +74,7 @@ extension NodeDisk {
     for path in [one, other] { touch(path, at: stamp) }
   }
 
-  /// Returns a clause about what is lost, if the entry tells of a name.
+  /// Returns a clause about what is lost, unless the file's own log tells of it.
   func undo(_ entry: Journal.Entry) -> String? {
     switch entry {
     case .made(let path):
@@ -93,10 +93,14 @@ extension NodeDisk {
       return "the exchange of \(one) and \(other)"
     case .removed(let path, let aside, let mode, let file):
       _ = aside.map { rename($0, bytes(path)) } ?? mkdir(bytes(path), mode & 0o7777)
-      // The mode of `mkdir` depends on the user's umask.
-      if aside == nil { chmod(bytes(path), mode & 0o7777) } else { file?.linksAside -= 1 }
+      // The mode of `mkdir` depends on the user's umask, and that of an open file may have changed since.
+      setMode(of: path, to: mode)
+      if aside != nil { file?.linksAside -= 1 }
       if let status = status(of: path) { files[status.inode] = file }
       return "the removal of \(path)"
+    case .changed(let part, let old):
+      restore(old)
+      return "the change of the \(part) of \(old.name)"
     case .resized, .flushed: return nil
     }
   }

@@ -25,6 +25,13 @@ package struct SocketOption: Sendable {
     case fails(Int32)
   }
 
+  /// What a program must do with a socket before an option has any effect.
+  package enum Use: Sendable {
+    /// Giving it an address, after which packets can reach it; the other uses imply that.
+    case binding
+    case sending, receiving
+  }
+
   let rule: Rule
   /// Nil if it cannot be read.
   package var initial: [UInt8]?
@@ -32,6 +39,7 @@ package struct SocketOption: Sendable {
   package var isPrivileged: Bool = false
   /// The name under which its use is recorded, if Linux acts on it, we do not, and that may matter.
   package var refusal: String?
+  package var use: Use = .binding
 
   /// The value to store, or an errno.
   package func accept(_ given: [UInt8], level: Int32) -> (value: [UInt8], error: Int32) {
@@ -122,8 +130,8 @@ extension SocketOption {
     SocketOption(rule: rule, initial: initial, isPrivileged: true, refusal: refusal)
   }
 
-  private func recorded(as name: String) -> SocketOption {
-    SocketOption(rule: rule, initial: initial, isPrivileged: isPrivileged, refusal: name)
+  private func recorded(as name: String, on use: Use = .binding) -> SocketOption {
+    SocketOption(rule: rule, initial: initial, isPrivileged: isPrivileged, refusal: name, use: use)
   }
 
   private static let ofSockets: Rows = [
@@ -152,16 +160,17 @@ extension SocketOption {
     // ATTACH_FILTER, ATTACH_BPF, ATTACH_REUSEPORT_CBPF, ATTACH_REUSEPORT_EBPF
     ([26, 50, 51, 52], writeOnly(size: 4).recorded(as: "SO_ATTACH_FILTER")),
     ([27, 53, 68], writeOnly(size: 4)),  // DETACH_FILTER, CNX_ADVICE, DETACH_REUSEPORT_BPF
-    ([29, 35, 63, 64], flag().recorded(as: "SO_TIMESTAMP")),  // and TIMESTAMPNS, old and new
-    ([37, 65], number().recorded(as: "SO_TIMESTAMP")),  // TIMESTAMPING
-    ([42], number(-1).recorded(as: "SO_PEEK_OFF")),
-    ([47], number(-1).recorded(as: "SO_MAX_PACING_RATE")),
+    // TIMESTAMP and TIMESTAMPNS, old and new
+    ([29, 35, 63, 64], flag().recorded(as: "SO_TIMESTAMP", on: .receiving)),
+    ([37, 65], number().recorded(as: "SO_TIMESTAMP", on: .receiving)),  // TIMESTAMPING
+    ([42], number(-1).recorded(as: "SO_PEEK_OFF", on: .receiving)),
+    ([47], number(-1).recorded(as: "SO_MAX_PACING_RATE", on: .sending)),
     ([48], constant(64)),  // BPF_EXTENSIONS
     ([49], number(-1)),  // INCOMING_CPU
     ([55], unreadable("SO_MEMINFO")),
     ([56], constant(0)),  // INCOMING_NAPI_ID
     ([57, 71], unreadable("SO_COOKIE")),  // and NETNS_COOKIE
-    ([60], number(in: 0...1).recorded(as: "SO_ZEROCOPY")),
+    ([60], number(in: 0...1).recorded(as: "SO_ZEROCOPY", on: .sending)),
     ([61], structure(size: 8)),  // TXTIME
     ([72], number(in: 0...3)),  // BUF_LOCK
     ([74], mapped(1) { $0 == -1 ? 1 : (0...1).contains($0) ? $0 : nil }),  // TXREHASH
@@ -236,23 +245,23 @@ extension SocketOption {
     ([18, 37], number(in: 0...Int32.max)),  // USER_TIMEOUT, TX_DELAY
     ([19], number().privileged.recorded(as: "TCP_REPAIR")),
     ([23], mapped(0) { $0 < 0 ? nil : min($0, 4_096) }),  // FASTOPEN
-    ([25], number().recorded(as: "TCP_NOTSENT_LOWAT")),
+    ([25], number().recorded(as: "TCP_NOTSENT_LOWAT", on: .sending)),
     ([26, 28], constant()),  // CC_INFO, SAVED_SYN
     ([43], constant(0)),  // IS_MPTCP
     ([31], SocketOption(rule: .fails(ENOENT), initial: [], refusal: "TCP_ULP")),
     ([33], SocketOption(rule: .structure(size: 16), initial: [])),  // FASTOPEN_KEY
     ([35], unreadable("TCP_ZEROCOPY_RECEIVE")),
-    ([36], number(in: 0...1).recorded(as: "TCP_INQ")),
+    ([36], number(in: 0...1).recorded(as: "TCP_INQ", on: .receiving)),
     ([44], number(120_000, in: 1_000...120_000).recorded(as: "TCP_RTO_MAX_MS")),
     ([45], number(200_000, in: 1...200_000).recorded(as: "TCP_RTO_MIN_US")),
     ([46], number(200_000, in: 1...200_000)),  // DELACK_MAX_US
   ]
 
   private static let ofUDP: Rows = [
-    ([1], flag().recorded(as: "UDP_CORK")),
+    ([1], flag().recorded(as: "UDP_CORK", on: .sending)),
     ([100], number(in: 0...5)),  // ENCAP
     ([101, 102, 104], flag()),  // NO_CHECK6_TX, NO_CHECK6_RX, GRO
-    ([103], number(in: 0...65_535).recorded(as: "UDP_SEGMENT")),
+    ([103], number(in: 0...65_535).recorded(as: "UDP_SEGMENT", on: .sending)),
   ]
 
   /// Linux rounds the seconds of `TCP_DEFER_ACCEPT` up to a retransmission of the SYN-ACK.

@@ -9,6 +9,8 @@ package struct SocketOptions {
   private static let second: Int64 = 1_000_000_000
 
   private var values: [SocketOption.Key: [UInt8]] = [:]
+  /// The options that are set and that Linux would act on, each with the name of its refusal.
+  package var ignored: [(key: SocketOption.Key, name: String, use: SocketOption.Use)] = []
   // Every step asks for these; each is nil unless the program has set it.
   private(set) var keepAlive: (idle: Int64, interval: Int64, count: Int64)?
   private(set) var userTimeout: Int64?

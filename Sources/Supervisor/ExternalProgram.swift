@@ -20,6 +20,9 @@ package protocol ExternalProgram: AnyObject {
 
 /// What a program did in one call of `run`.
 package struct ProgramStep: Sendable {
+  /// Among `refusedCalls`, it says that a sanitizer's leak check was turned off, which explains no failure.
+  package static let leakCheck: String = "detect_leaks"
+
   /// The complete lines of stdout.
   package var output: [String] = []
   /// The lines of stderr, each with the time at which it was completed.
@@ -71,6 +74,8 @@ package enum ProgramFailure: Error, Hashable, Sendable {
   case exceedsMemory
   case exceedsThreads
   case exceedsBuffers
+  /// It began LeakSanitizer's check.
+  case checksForLeaks
 }
 
 /// What a program may use.
@@ -96,6 +101,7 @@ extension ProgramFailure {
   package var isBeyondSimulation: Bool {
     switch self {
     case .notStarted(let call, _): call != "execve"
+    case .checksForLeaks: true
     case .unusableImage, .lostControl, .blocks, .starvesOthers, .exceedsThreads, .exceedsBuffers:
       true
     default: false
@@ -130,6 +136,8 @@ extension ProgramFailure: CustomStringConvertible {
     case .exceedsMemory: "used too much memory"
     case .exceedsThreads: "had more than \(ProgramLimits.threads) threads"
     case .exceedsBuffers: "held more than 256 MiB in the buffers of its sockets"
+    case .checksForLeaks:
+      "began LeakSanitizer's leak check, which cannot run under Orrery's ptrace (set detect_leaks=0)"
     }
   }
 }

@@ -130,4 +130,23 @@ def write_from_a_bad_address():
     return on_disk_and_off(work)
 
 
+@probe
+def extended_attributes():
+    NUMBERS.update(getxattr=191, listxattr=194)
+    file, seen = os.open("marked", os.O_CREAT | os.O_RDWR, 0o644), []
+    os.mkdir("marked.d")
+    os.symlink("marked", "marked.l")
+    for target in ("marked", "marked.d", "marked.l", file, os.open("marked", os.O_PATH), "absent", ""):
+        for value, flags in ((b"0", os.XATTR_REPLACE), (b"", os.XATTR_CREATE), (b"2", os.XATTR_CREATE), (b"3", 0)):
+            seen += [attempt(os.setxattr, target, "user.a", value, flags), attempt(os.getxattr, target, "user.a")]
+        seen.append(attempt(lambda: [name for name in os.listxattr(target) if name.startswith("user.")]))
+        seen += [attempt(os.removexattr, target, "user.a") for _ in range(2)]
+    seen += [attempt(os.setxattr, file, name, b"abc") for name in ("", "user.", "a.b", "user." + "a" * 251, "user.b")]
+    seen += [call("getxattr", b"marked", b"user.b", room(), size) for size in (0, 2, 3)]
+    seen += [call("listxattr", b"marked", room(), 1), attempt(os.setxattr, file, "user.b", bytes(65537))]
+    for function, *rest in ((os.setxattr, b"1"), (os.getxattr,), (os.removexattr,)):
+        seen.append(attempt(lambda: function("marked.l", "user.b", *rest, follow_symlinks=False)))
+    return seen
+
+
 report()

@@ -35,6 +35,14 @@ for top, file, twin, status, pages in kept:
     pages[:1] = b"x"
     assert Path(top, "b/f").read_text() == "x123"
     shutil.rmtree(top); Path(top).write_text("new")
+""", "attributes": """
+Path("f").touch(); os.mkdir("d")
+for name in "fd": os.setxattr(name, "user.a", b"1")
+snapshot()
+for name in "fd":
+    assert os.listxattr(name) == ["user.a"] and os.getxattr(name, "user.a") == b"1"
+    os.setxattr(name, "user.a", b"2"); os.setxattr(name, "user.b", b"3")
+os.unlink("f")
 """, "contents": """
 files = [os.memfd_create("m"), os.open("gone", os.O_RDWR | os.O_CREAT), os.open("f", os.O_RDWR | os.O_CREAT)]
 os.unlink("gone")
@@ -215,7 +223,10 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed /etc/default"),
     ("Path('/etc/default/a').touch(); snapshot(); shutil.rmtree('/etc/default'); os.mkdir('/etc/default')",
      "a run has changed /etc/default"),
-    ("Path('f').touch(); snapshot(); os.setxattr('f', 'user.a', b'1', os.XATTR_CREATE)", "a run has changed /f"),
+    # An ACL that names a user, and so is more than a mode.
+    ("Path('f').touch(); snapshot(); os.setxattr('f', 'system.posix_acl_access', bytes.fromhex("
+     "'02000000 01000600ffffffff 02000400e8030000 04000400ffffffff 10000400ffffffff 20000400ffffffff'))",
+     "a run has changed /f"),
     ("libc.shmget(1, 9, 0o1600); snapshot()", "no process has a System V segment attached"),
     ("pages = mmap.mmap(-1, 1, prot=mmap.PROT_READ); snapshot()", "shared memory is write-protected"),
     ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),

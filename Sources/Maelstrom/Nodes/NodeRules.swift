@@ -77,7 +77,7 @@ extension Misbehaviour {
       case .exited, .killed: .keepsRunning
       case .spins, .starvesOthers, .blocks, .floodsOutput, .exceedsMemory, .lostControl,
         .exceedsThreads,
-        .exceedsBuffers:
+        .exceedsBuffers, .checksForLeaks:
         .withinLimits
       }
   }

@@ -33,6 +33,7 @@ extension ProgramFailure {
     case .lostControl: ("could not be supervised", description)
     case .exceedsThreads: ("has too many threads", description)
     case .exceedsBuffers: ("buffers too much", description)
+    case .checksForLeaks: ("checks for leaks", description)
     }
   }
 }

@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Supervisor
 
 /// All that the supervisor has refused to the nodes of one run, and which of that could explain a finding.
 ///
@@ -21,12 +22,14 @@ struct Refusals {
   private static let dispensable: [Substring] = """
     io_uring_setup io_setup splice tee vmsplice sendfile copy_file_range O_TMPFILE fallocate adjtimex
     clock_adjtime IPPROTO_MPTCP TCP_DEFER_ACCEPT TCP_NOTSENT_LOWAT TCP_INQ TCP_ULP SO_MEMINFO SO_ZEROCOPY AF_ALG
+    setrlimit mlock* setpriority sched_set* ioprio_set perf_event_open
     AF_3 AF_4 AF_5 AF_6 AF_9 AF_11 AF_18 AF_19
     /sys/* /proc/sys/* /proc/cgroups /proc/filesystems /proc/mounts /proc/self/cgroup /proc/self/mount*
     """.split(whereSeparator: \.isWhitespace) + ["this machine's *"]
   /// Libraries try these in passing, but a program that relies on one may go on with a wrong answer.
   private static let usual: [Substring] =
     "AF_NETLINK O_ASYNC SO_LINGER IP_RECVERR /proc/*".split(separator: " ")
+    + ["writing to /proc/sys/*", "writing to /sys/*"]
 
   /// What `accept_refusals` lists.
   private let accepted: [String]
@@ -66,7 +69,7 @@ struct Refusals {
   func remarks(started: Int64?, hasServed: Bool?) -> [String] {
     let hasWorked: Bool = hasServed ?? started.map { latest - $0 >= Self.shortly } ?? false
     var named: RefusedCalls = RefusedCalls()
-    for (name, all) in meetings where !name.matches(accepted) {
+    for (name, all) in meetings where !name.matches(accepted) && name != ProgramStep.leakCheck {
       let isExcusable: Bool =
         name.matches(Self.dispensable) || hasWorked && name.matches(Self.usual)
       for meeting in all {
@@ -75,8 +78,13 @@ struct Refusals {
         if !isExcusable || !hasGotOn { named.add(name, to: meeting.node) }
       }
     }
-    return named.remarks(
-      ending: "\(RefusedCalls.doubt) (accept_refusals takes a name off this list)")
+    let isUnchecked: Bool =
+      meetings[ProgramStep.leakCheck] != nil && !ProgramStep.leakCheck.matches(accepted)
+    let notes: [String] =
+      isUnchecked ? ["LeakSanitizer cannot run under ptrace, so Orrery set detect_leaks=0"] : []
+    return notes
+      + named.remarks(
+        ending: "\(RefusedCalls.doubt) (accept_refusals takes a name off this list)")
   }
 }
 

@@ -88,6 +88,11 @@ package enum Netlink {
   /// `NLMSG_ERROR`, `NLMSG_DONE` and `NLM_F_MULTI`.
   private static let (error, done, isPart): (UInt16, UInt16, UInt16) = (2, 3, 2)
 
+  /// The names of those routing requests that would change something, and so fail.
+  package static func changes(in requests: [UInt8]) -> [String] {
+    Message.all(in: requests).filter(\.isRequest).compactMap(RoutingService.change)
+  }
+
   private static func aligned(_ bytes: [UInt8]) -> [UInt8] {
     bytes.padded(to: (bytes.count + 3) & ~3)
   }

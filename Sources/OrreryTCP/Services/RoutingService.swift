@@ -17,6 +17,17 @@ struct RoutingService {
 
   let stack: NetworkStack
 
+  /// The name of a request that would change something; nil for one that only asks.
+  static func change(by request: Netlink.Message) -> String? {
+    guard request.type >= link, request.type & 3 != 2 else { return nil }
+    let verb: String = ["NEW", "DEL", "GET", "SET"][Int(request.type & 3)]
+    let objects: [String] = [
+      "LINK", "ADDR", "ROUTE", "NEIGH", "RULE", "QDISC", "TCLASS", "TFILTER",
+    ]
+    let object: String? = objects.dropFirst(Int(request.type - link) / 4).first
+    return object.map { "RTM_\(verb)\($0)" } ?? "RTM_\(request.type)"
+  }
+
   func reply(to request: Netlink.Message) -> Netlink.Reply {
     guard request.type & 3 == 2 else { return .failure(EPERM) }
     let family: UInt8 = request.body.first ?? 0

@@ -98,7 +98,8 @@ final class SystemCall: Sendable {
       preconditionFailure("\(name) is missing in CallNumbers")
     }
     (self.number, self.name, self.arguments) = (number, name, arguments)
-    (forNodes, forServers) = (nodes ?? all, servers ?? all)
+    forNodes = nodes ?? all
+    forServers = SandboxDenial.watching(servers ?? all, of: name)
     self.conditions = conditions.map { Condition(argument: $0.argument, bits: $0.bits) }
     self.unrestored = unrestored
     (self.probe, self.note) = (probe, note)

@@ -119,6 +119,7 @@ final class Host: ServerHost {
 
   func install(filesOf other: any ServerHost) -> Bool {
     guard let other = other as? Host else { return false }
+    defer { disk.copyExtendedAttributes(of: other.disk) }
     return replaceFiles { FileTree.copy(other.directory, to: directory) && files.copy(other.files) }
   }
 

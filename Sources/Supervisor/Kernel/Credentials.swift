@@ -47,9 +47,11 @@ struct Credentials {
     }
   }
 
-  /// `CAP_CHOWN`, `CAP_KILL`, `CAP_SETGID` and `CAP_SETUID`.
+  /// With the numbers of `CAP_CHOWN` and its kin.
   enum Capability: UInt64 {
-    case changeOwner = 0, kill = 5, setGroup = 6, setUser = 7
+    case changeOwner = 0, overrideModes = 1, kill = 5, setGroup = 6, setUser = 7
+    case administerNetwork = 12, lockMemory = 14, changeRoot = 18, administer = 21
+    case raisePriority = 23, raiseLimits = 24, makeDevice = 27
   }
 
   /// As on Linux, the capabilities come and go with root.

@@ -1,17 +1,28 @@
 #if os(Linux)
-/// The files of `/sys`: one socket with a core for each processor, one NUMA node, and one disk.
+import OrreryTCP
+
+/// The files of `/sys`: one socket with a core for each processor, one NUMA node, one disk, and one cgroup.
 struct DeviceFiles {
   private static let fixed: String = """
     block/vda/dev 254:0\nblock/vda/queue/hw_sector_size 512\nblock/vda/queue/logical_block_size 512
     block/vda/queue/physical_block_size 512\nblock/vda/queue/read_ahead_kb 128\nblock/vda/queue/rotational 0
     block/vda/queue/scheduler [none]\nblock/vda/stat 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0
+    kernel/mm/hugepages/hugepages-2048kB/free_hugepages 0\nkernel/mm/hugepages/hugepages-2048kB/nr_hugepages 0
+    kernel/mm/hugepages/hugepages-2048kB/nr_overcommit_hugepages 0
     kernel/mm/transparent_hugepage/defrag always defer defer+madvise madvise [never]
     kernel/mm/transparent_hugepage/enabled always madvise [never]
+    kernel/mm/transparent_hugepage/hpage_pmd_size 2097152
     kernel/mm/transparent_hugepage/khugepaged/max_ptes_none 0
+    kernel/mm/transparent_hugepage/shmem_enabled always within_size advise [never] deny force
     """
+  /// The last is shared, and has the size that `cpuinfo` gives.
+  private static let caches: [(level: Int, type: String, kibibytes: Int)] = [
+    (1, "Data", 32), (1, "Instruction", 32), (2, "Unified", 256), (3, "Unified", 16_384),
+  ]
 
-  let machine: Machine
+  let tree: ProcTree
 
+  private var machine: Machine { tree.machine }
   private var list: String { Machine.list(machine.everyProcessor) }
   private var bits: String { machine.bits(machine.everyProcessor) }
 
@@ -22,15 +33,16 @@ struct DeviceFiles {
         + [("cpu", .listing { processors }), ("node", .listing { nodes })]
     }
     let others: ProcEntry.Listing = [
+      ("class", .listing { [("net", .listing { interfaces })] }),
       ("devices", .listing { [("system", system)] }),
-      ("fs", .listing { [("cgroup", .listing { [] })] }),
+      ("fs", .listing { [("cgroup", .listing { controlGroup })] }),
     ]
     return ProcEntry.tree(Self.fixed) + others
   }
 
   private var processors: ProcEntry.Listing {
     let table: String =
-      "isolated \nkernel_max 63\noffline \nonline \(list)\npossible \(list)\npresent \(list)"
+      "isolated \nkernel_max 63\noffline \nonline \(list)\npossible \(list)\npresent \(list)\nsmt/active 0"
     return ProcEntry.tree(table)
       + (0..<machine.processors).map { number in ("cpu\(number)", .listing { processor(number) }) }
   }
@@ -43,9 +55,54 @@ struct DeviceFiles {
       physical_package_id 0\nthread_siblings \(own)\nthread_siblings_list \(number)
       """
     return [
+      ("cache", .listing { caches(of: number) }),
       ("node0", .link("../../node/node0")), ("online", .line("1")),
       ("topology", .listing { ProcEntry.tree(topology) }),
     ]
+  }
+
+  private func caches(of processor: Int) -> ProcEntry.Listing {
+    Self.caches.enumerated().map { index, cache -> (name: String, entry: ProcEntry) in
+      let users: UInt64 = cache.level == 3 ? machine.everyProcessor : 1 << UInt64(processor)
+      let table: String = """
+        coherency_line_size 64\nid \(users.trailingZeroBitCount)\nlevel \(cache.level)
+        number_of_sets \(cache.kibibytes * 2)\nphysical_line_partition 1\nshared_cpu_list \(Machine.list(users))
+        shared_cpu_map \(machine.bits(users))\nsize \(cache.kibibytes)K\ntype \(cache.type)\nways_of_associativity 8
+        """
+      return ("index\(index)", .listing { ProcEntry.tree(table) })
+    }
+  }
+
+  private var interfaces: ProcEntry.Listing {
+    tree.host.stack.interfaces.map { interface -> (name: String, entry: ProcEntry) in
+      let address: String = interface.hardwareAddress.map { String(hex: $0, width: 2) }.joined(
+        separator: ":")
+      let table: String = """
+        address \(address)\ncarrier 1\nifindex \(interface.index)\nmtu \(interface.largestPacket)
+        operstate \(interface.name == "lo" ? "unknown" : "up")\ntype \(interface.hardwareType)
+        """
+      return (interface.name, .listing { ProcEntry.tree(table) })
+    }
+  }
+
+  /// Its usage is that of the whole machine.
+  private var controlGroup: ProcEntry.Listing {
+    let used: Int = Machine.memory - Machine.freeMemory
+    let busy: Int64 = tree.kernel.clock.reading(of: .processor) / 1_000
+    let table: String = """
+      cgroup.controllers cpuset cpu memory pids\ncpu.max max 100000\ncpu.weight 100\ncpuset.cpus \(list)
+      cpuset.cpus.effective \(list)\ncpuset.mems 0\ncpuset.mems.effective 0\nmemory.current \(used)
+      memory.high max\nmemory.low 0\nmemory.max max\nmemory.min 0\nmemory.swap.current 0\nmemory.swap.max max
+      pids.current \(tree.kernel.table.threads.count)\npids.max max
+      """
+    let time: String =
+      "usage_usec \(busy)\nuser_usec \(busy)\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0"
+    let memory: String = """
+      anon \(used)\nfile 0\nkernel 0\nsock 0\nshmem 0\nfile_dirty 0\ninactive_anon 0\nactive_anon \(used)
+      inactive_file 0\nactive_file 0\nunevictable 0\nslab_reclaimable 0
+      """
+    let statistics: ProcEntry.Listing = [("cpu.stat", .line(time)), ("memory.stat", .line(memory))]
+    return ProcEntry.tree(table) + statistics
   }
 
   private var nodes: ProcEntry.Listing {

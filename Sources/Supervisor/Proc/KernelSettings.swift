@@ -24,6 +24,7 @@ struct KernelSettings {
     net/core/rmem_max \(SocketOptions.usualBuffer)\nnet/core/somaxconn 4096
     net/core/wmem_default \(SocketOptions.usualBuffer)\nnet/core/wmem_max \(SocketOptions.usualBuffer)
     net/ipv4/ip_forward 0\nnet/ipv4/ip_local_port_range 32768\t60999\nnet/ipv4/ip_nonlocal_bind 0
+    net/ipv4/ip_local_reserved_ports \nnet/ipv4/ip_unprivileged_port_start 0
     net/ipv4/tcp_congestion_control cubic\nnet/ipv4/tcp_fastopen 0\nnet/ipv4/tcp_fin_timeout 60
     net/ipv4/tcp_keepalive_intvl 75\nnet/ipv4/tcp_keepalive_probes 9\nnet/ipv4/tcp_keepalive_time 7200
     net/ipv4/tcp_max_syn_backlog 4096\nnet/ipv4/tcp_retries2 15\nnet/ipv4/tcp_rmem 4096\t131072\t6291456

@@ -58,8 +58,9 @@ struct ProcCalls: ServerCallHandler {
     mount.prepare(toPass: walk)
   }
 
-  /// A missing file that Linux may have is a refusal; a process, thread or descriptor that is gone is none.
+  /// A missing file that every Linux has is a refusal; a process, thread or descriptor that is gone is none.
   func miss(_ path: String) -> Treatment {
+    guard !OptionalFiles.contains(path) else { return .failure(ENOENT) }
     let parts: [Substring] = path.split(separator: "/")
     let last: Substring = parts.last ?? ""
     guard
@@ -76,7 +77,12 @@ struct ProcCalls: ServerCallHandler {
     guard let walk = path.walk else { preconditionFailure("a walk has found the place") }
     if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL { return .failure(EEXIST) }
     if flags & Linux.temporaryFile != 0 { return .failure(EOPNOTSUPP) }
-    if case .file(_, nil) = place.entry, flags & O_ACCMODE != O_RDONLY { return .failure(EACCES) }
+    if case .file(_, nil) = place.entry, flags & O_ACCMODE != O_RDONLY {
+      guard ["/proc/sys", "/sys"].contains(where: place.path.isPath) else {
+        return .failure(EACCES)
+      }
+      return deny("writing to \(place.path)", needing: .administer, with: EACCES)
+    }
     mount.sweep { entry(at: $0) != nil }
     mount.prepare(toOpen: walk)
     return .rewrite { [mount] result in

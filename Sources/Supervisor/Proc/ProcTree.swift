@@ -17,7 +17,7 @@ struct ProcTree {
     .listing {
       [
         ("proc", .folder(list: list, find: find)),
-        ("sys", .listing { DeviceFiles(machine: machine).entries }),
+        ("sys", .listing { DeviceFiles(tree: self).entries }),
       ]
     }
   }

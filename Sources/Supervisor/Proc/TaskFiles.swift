@@ -50,9 +50,10 @@ struct TaskFiles {
       ("smaps", .text(memory.text(withAmounts: true))), ("smaps_rollup", .text(memory.sums)),
       ("stat", .file(read: { statistics }, write: nil)), ("statm", .line(memory.pages)),
       ("status", .file(read: { status }, write: nil)), ("wchan", .text("0")),
+      ("environ", .file(read: { environment }, write: nil)),
     ]
     // The program has decided all that is in these.
-    let passed: ProcEntry.Listing = ["auxv", "cmdline", "environ", "limits", "personality"].map {
+    let passed: ProcEntry.Listing = ["auxv", "cmdline", "limits", "personality"].map {
       name in
       (name, .file(read: { ProcessFile(name, of: realIdentifier).bytes }, write: nil))
     }
@@ -65,6 +66,12 @@ struct TaskFiles {
     }
     let last: ProcEntry.Listing = withTasks ? [("task", tasks)] : [("children", .text(children))]
     return made + passed + links + settings + last
+  }
+
+  private var environment: [UInt8] {
+    let real: [UInt8] = ProcessFile("environ", of: realIdentifier).bytes
+    guard tree.reader.process === process else { return real }
+    return LeakCheck(CallContext(thread: tree.reader, kernel: tree.kernel)).turnedOff(in: real)
   }
 
   private var tasks: ProcEntry {

@@ -24,6 +24,10 @@ void attributes(void) {
   SEE(utimes, "alias", WORDS(30, 1, 40, 2)), see_status("owned");
   SEE(futimesat, AT_FDCWD, "owned", 0), see_status("owned");
   SEE(chmod, "absent", 0600), SEE(chown, "absent", -1, -1), SEE(utimes, "owned", WORDS(0, -1, 0, 0));
+  SEE(setxattr, "alias", "user.a", "1", 1, 0), SEE(lsetxattr, "alias", "trusted.a", "2", 1, 0);
+  SEE(fsetxattr, file, "user.b", "3", 1, 0), GET(8, fgetxattr, file, "user.a", out, 8);
+  GET(16, flistxattr, file, out, 16), SEE(removexattr, "owned", "user.a");
+  SEE(lremovexattr, "alias", "trusted.a"), SEE(fremovexattr, file, "user.b");
   SEE(access, "owned", 6), SEE(access, "owned", 1), SEE(faccessat, AT_FDCWD, "absent", 0);
 }
 

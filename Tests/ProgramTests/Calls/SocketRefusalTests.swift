@@ -35,6 +35,9 @@ struct SocketRefusalTests {
       "IP_MULTICAST": "udp.sendto, b'x', ('224.0.0.1', 9)",
       "SO_RCVLOWAT": "a.setsockopt, SOL_SOCKET, SO_RCVLOWAT, 9",
       "SO_LINGER": "a.setsockopt, SOL_SOCKET, SO_LINGER, struct.pack('ii', 1, 5)",
+      "UDP_SEGMENT":
+        "lambda: (udp.setsockopt(SOL_UDP, 103, 1), udp.sendto(b'xy', ('127.0.0.1', 9)))",
+      "SO_PEEK_OFF": "lambda: (b.setsockopt(SOL_SOCKET, 42, 0), a.send(b'x'), b.recv(1, MSG_PEEK))",
     ]
     let output = try finding(after: attempts.map { "attempt(\($1))" }.joined(separator: "\n"))
     for (name, _) in attempts { #expect(output.contains(name), "\(name)") }
@@ -51,6 +54,9 @@ struct SocketRefusalTests {
         a.setsockopt(IPPROTO_TCP, TCP_NODELAY, 1)
         attempt(a.getsockopt, IPPROTO_TCP, 200)
         attempt(socket, 200)
+        socket().setsockopt(SOL_SOCKET, SO_RCVLOWAT, 9)
+        udp.setsockopt(SOL_UDP, 103, 1), udp.bind(('', 0))
+        udp.setsockopt(SOL_UDP, 103, 0), udp.sendto(b'xy', ('127.0.0.1', 9))
         """)
     #expect(!output.contains("Orrery's fault"), "\(output)")
   }

@@ -87,9 +87,24 @@ struct AttributeCalls: ServerCallHandler {
 
 /// The calls that set attributes; the real call runs first, and finds the errors.
 extension AttributeCalls {
-  private func decide(_ path: Location, as real: Treatment) -> Treatment {
+  private func decide(_ path: Location, changing part: String, as real: Treatment) -> Treatment {
     path.decide(
-      inProc: { _ in .failure(EPERM) }, atTerminal: { _ in .answer(0) }, otherwise: { real })
+      inProc: { _ in .failure(EPERM) }, atTerminal: { _ in .answer(0) },
+      otherwise: { journaling(part, of: path) { real } })
+  }
+
+  /// Lets a power loss undo what a treatment does to an inode on the disk.
+  private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
+  {
+    guard let status = path.file?.status, let file = host.disk[status] else { return treat() }
+    let change: DiskChange = host.disk.beginChange(
+      of: part, in: file, withMode: Int(status.st_mode))
+    return treat().onSuccess(change.finish)
+  }
+
+  /// The same, and moves the time of change.
+  func changing(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment {
+    journaling(part, of: path, by: treat).onSuccess { _ in change(path.file) }
   }
 
   /// `chown` and its kin.
@@ -108,12 +123,12 @@ extension AttributeCalls {
       change(target) { $0.owner = new }
       return 0
     }
-    return decide(path, as: real)
+    return decide(path, changing: "owner", as: real)
   }
 
   /// `chmod` and its kin.
   func setMode(of path: Location) -> Treatment {
-    decide(path, as: Treatment.execute.onSuccess { _ in change(path.file) })
+    decide(path, changing: "mode", as: Treatment.execute.onSuccess { _ in change(path.file) })
   }
 
   /// `utimensat`, and with microseconds `utimes` and `futimesat`.
@@ -143,7 +158,7 @@ extension AttributeCalls {
         $0.modified = modification ?? $0.modified
       }
     }
-    return decide(path, as: real)
+    return decide(path, changing: "times", as: real)
   }
 }
 

@@ -13,6 +13,17 @@ struct InterfaceCalls: ServerCallHandler {
     case map = 0x8970
   }
 
+  /// The requests that change an interface, a route, a neighbour or a bridge.
+  static let changes: [Int32: String] = [
+    0x890b: "SIOCADDRT", 0x890c: "SIOCDELRT", setFlags: "SIOCSIFFLAGS", 0x8916: "SIOCSIFADDR",
+    0x8918: "SIOCSIFDSTADDR", 0x891a: "SIOCSIFBRDADDR", 0x891c: "SIOCSIFNETMASK",
+    0x8922: "SIOCSIFMTU", 0x8923: "SIOCSIFNAME", 0x8924: "SIOCSIFHWADDR", 0x8931: "SIOCADDMULTI",
+    0x8932: "SIOCDELMULTI", 0x8936: "SIOCDIFADDR", 0x8943: "SIOCSIFTXQLEN", 0x8953: "SIOCDARP",
+    0x8955: "SIOCSARP", 0x89a0: "SIOCBRADDBR", 0x89a1: "SIOCBRDELBR", 0x89a2: "SIOCBRADDIF",
+    0x89a3: "SIOCBRDELIF",
+  ]
+  private static let setFlags: Int32 = 0x8914
+
   /// `IFNAMSIZ`, and the size of an `ifreq`, which is a name and a value.
   private static let (nameSize, entrySize): (Int, Int) = (16, 40)
 
@@ -31,6 +42,19 @@ struct InterfaceCalls: ServerCallHandler {
     guard let value = value(for: request, of: found) else { return .failure(EOPNOTSUPP) }
     return answer(
       0, writingAll: value, to: entry.advanced(by: request == .name ? 0 : Self.nameSize))
+  }
+
+  /// One of `changes`; root may only bring up an interface, which is up already.
+  func change(by request: Int32, named name: String, at entry: Pointer<UInt8>) -> Treatment {
+    if request == Self.setFlags, UserCalls(call).credentials.can(.administerNetwork),
+      let given = thread.read(Self.nameSize + 2, at: entry),
+      let found = host.stack.interfaces.first(where: { given.starts(with: ($0.name + "\0").utf8) }),
+      case let flags = Int32(given.integer(UInt16.self, at: Self.nameSize)),
+      flags & 1 != 0, flags & ~found.flags == 0
+    {
+      return .answer(0)
+    }
+    return deny("ioctl \(name)", needing: .administerNetwork, with: EPERM)
   }
 
   private func value(for request: Request, of interface: Interface) -> [UInt8]? {

@@ -55,11 +55,16 @@ struct NameCalls: ServerCallHandler {
       && !host.disk.hasRoomForName()
   }
 
-  /// No name can be made or removed in `/proc` and `/sys`, so a missing one is no refusal.
+  /// No name can be made or removed in `/proc` and `/sys`, so a missing one is no refusal, but for a new cgroup.
   private func change(_ path: Location, failingInProc code: Int32, otherwise real: () -> Treatment)
     -> Treatment
   {
-    if case .missing = path.walk?.end { return .failure(ENOENT) }
+    if case .missing(let missing) = path.walk?.end {
+      guard code == EEXIST, missing.isPath(within: "/sys/fs/cgroup") else {
+        return .failure(ENOENT)
+      }
+      return deny("writing to /sys/fs/cgroup", needing: .administer, with: ENOENT)
+    }
     return path.decide(inProc: { _ in .failure(code) }, otherwise: real)
   }
 

@@ -5,6 +5,11 @@ import OrreryPlatform
 
 /// Opening a file, which may be a named pipe, lie below `/proc`, or be on the disk of a real server.
 struct OpenCalls: CallHandler {
+  /// Those that Linux has, a node lacks, and no program opens in passing.
+  private static let absentDevices: [String] = [
+    "/dev/fuse", "/dev/net/tun", "/dev/loop-control", "/dev/mapper/control", "/dev/kvm",
+  ]
+
   let call: CallContext
 
   /// For a Maelstrom node, which sees the machine's files.
@@ -46,7 +51,12 @@ struct OpenCalls: CallHandler {
 
   private func open(_ existing: stat?, at path: Location, flags: Int32, place: Int?) -> Treatment {
     guard flags & Linux.temporaryFile == 0 else {
-      return kernel.refuse("O_TMPFILE", with: EOPNOTSUPP)
+      // With `O_EXCL` it could never get a name, so libc and Python lose nothing by unlinking a named file.
+      return flags & O_EXCL != 0
+        ? .failure(EOPNOTSUPP) : kernel.refuse("O_TMPFILE", with: EOPNOTSUPP)
+    }
+    if existing == nil, let text = path.text, Self.absentDevices.contains(text) {
+      return kernel.refuse(text, with: ENOENT)
     }
     let buffered: Int32 = flags & ~Architecture.directFlag
     let arguments: [Int: Int] = place.map { buffered == flags ? [:] : [$0: Int(buffered)] } ?? [:]

@@ -74,6 +74,7 @@ struct SocketCalls: ServerCallHandler {
       let name: String = endpoint.isMulticast ? "IP_MULTICAST" : "SO_BROADCAST"
       return kernel.refuse(name, with: EADDRNOTAVAIL)
     }
+    noteUse(of: file.socket, for: .binding)
     return .failure(host.stack.bind(file.socket, to: endpoint))
   }
 
@@ -84,6 +85,7 @@ struct SocketCalls: ServerCallHandler {
       }
       return executeChange()
     }
+    noteUse(of: file.socket, for: .binding)
     return .failure(host.stack.listen(file.socket, backlog: Int(backlog)))
   }
 
@@ -126,6 +128,7 @@ struct SocketCalls: ServerCallHandler {
       }
       if let refusal = refusal(toReach: endpoint, from: socket) { return refusal }
       guard clock.maySend else { return .postpone }
+      noteUse(of: socket, for: .binding)
       let error: Int32 = file.stack.connect(socket, to: forwarded(endpoint, in: file.stack))
       kernel.scheduler.noteChange()
       guard error == 0, socket.isStream else { return .failure(error) }
@@ -209,6 +212,13 @@ struct SocketCalls: ServerCallHandler {
 extension CallHandler {
   /// Remembers for the findings that a call goes on although a part of it is not simulated.
   func noteNeglect(of name: String) { _ = kernel.refuse(name, with: 0) }
+
+  /// Records the ignored options of a socket that would affect a use of it.
+  func noteUse(of socket: Socket, for use: SocketOption.Use) {
+    for option in socket.options.ignored where option.use == use || option.use == .binding {
+      noteNeglect(of: option.name)
+    }
+  }
 }
 
 extension ServerCallHandler {

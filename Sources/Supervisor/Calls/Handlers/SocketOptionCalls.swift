@@ -43,14 +43,29 @@ struct SocketOptionCalls: ServerCallHandler {
     if error == 0, option.isPrivileged, bytes != option.initial, host.user != 0 {
       return .failure(name == SO_DEBUG && level == SOL_SOCKET ? EACCES : EPERM)
     }
-    if let refusal = option.refusal, error == 0 ? bytes != option.initial : error == ENOENT {
-      noteNeglect(of: refusal)
-    }
+    if let refusal = option.refusal, error == ENOENT { noteNeglect(of: refusal) }
     guard error == 0 else { return .failure(error) }
+    ignore(option, at: SocketOption.Key(level: level, name: stored), setTo: bytes, on: socket)
     let before: Int = socket.changes
     if option.initial != nil { socket.options.store(bytes, level: level, name: stored) }
     if socket.changes != before { kernel.scheduler.noteChange() }
     return .answer(0)
+  }
+
+  /// Libraries try options on sockets that they never use, so one that does nothing here is recorded only later.
+  private func ignore(
+    _ option: SocketOption, at key: SocketOption.Key, setTo value: [UInt8], on socket: Socket
+  ) {
+    socket.options.ignored.removeAll { $0.key == key }
+    if let name = option.refusal, value != option.initial {
+      socket.options.ignored.append((key, name, option.use))
+    } else if key == SocketOption.Key(level: SOL_SOCKET, name: SO_LINGER), socket.isStream,
+      value.integer(Int32.self) != 0, value.integer(Int32.self, at: 4) != 0
+    {
+      socket.options.ignored.append((key, "SO_LINGER", .sending))
+    }
+    guard socket.local.port != 0 else { return }
+    noteUse(of: socket, for: socket.connection?.outgoing.isEmpty == false ? .sending : .binding)
   }
 
   /// What the table cannot say about a value; returns an errno.
@@ -63,7 +78,6 @@ struct SocketOptionCalls: ServerCallHandler {
     case (SOL_SOCKET, SO_LINGER):
       let (isOn, time) = (value.integer(Int32.self) != 0, value.integer(Int32.self, at: 4))
       let former: Int32 = socket.options[level, name]?.integer(Int32.self, at: 4) ?? 0
-      if isOn, time != 0, socket.isStream { noteNeglect(of: "SO_LINGER") }
       value = [UInt8](words: isOn ? [1, time] : [0, former])
     // TCP keeps the two bits of ECN for itself.
     case (Linux.ip, IP_TOS) where socket.isStream: value[0] &= 0xfc
@@ -147,6 +161,9 @@ struct SocketOptionCalls: ServerCallHandler {
   func control(_ number: Int32, request: Int32, value: Pointer<Int32>) -> Treatment {
     if let request = InterfaceCalls.Request(rawValue: request) {
       return InterfaceCalls(call).answer(request, on: number, at: value.cast())
+    }
+    if let name = InterfaceCalls.changes[request], file(number)?.isSocket == true {
+      return InterfaceCalls(call).change(by: request, named: name, at: value.cast())
     }
     if let treatment = OwnerCalls(call).control(number, request: request, value: value) {
       return treatment

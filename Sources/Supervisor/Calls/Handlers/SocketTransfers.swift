@@ -12,6 +12,7 @@ struct SocketTransfers: ServerCallHandler {
   func receive(from file: SocketFile, into transfer: Transfer) -> Treatment {
     guard let buffers = transfer.buffers(in: thread) else { return .failure(EFAULT) }
     let (socket, flags) = (file.socket, transfer.flags)
+    noteUse(of: socket, for: .receiving)
     if let refusal = refusal(ofReceiving: flags, at: socket) { return refusal }
     let room: Int = buffers.reduce(0) { min($0 + min($1.length, 1 << 30), 1 << 30) }
     guard socket.datagrams.isEmpty else {
@@ -144,6 +145,7 @@ struct SocketTransfers: ServerCallHandler {
       if flags & MSG_NOSIGNAL == 0 { kernel.signals.send(SIGPIPE, to: process, thread: thread) }
       return .failure(EPIPE)
     }
+    noteUse(of: file.socket, for: .sending)
     while connection.state == .established {
       guard let (bytes, hasMore) = take(done, connection.room) else { return .failure(EFAULT) }
       connection.write(bytes, wantsMore: hasMore)
@@ -190,6 +192,7 @@ struct SocketTransfers: ServerCallHandler {
 
   /// Records what Linux would do with a datagram, and we do not.
   private func noteNeglects(in transfer: Transfer, from socket: Socket) {
+    noteUse(of: socket, for: .sending)
     if transfer.flags & MSG_MORE != 0 { noteNeglect(of: "UDP_CORK") }
     if socket.peer == nil,
       socket.options.number(Linux.ip, IP_RECVERR) != 0

@@ -5,10 +5,16 @@ extension CallTable {
   static let processes: Section = Section(
     title: "Processes and threads",
     rows: SystemCall.native(
-      "clone clone3 fork vfork", unrestored: nil,
+      "clone3 fork vfork", unrestored: nil,
       note:
         "The supervisor follows the child, which takes time, and the parent gets its virtual ID.")
       + [
+        SystemCall(
+          "clone", [.bits],
+          all: SystemCall.Handling(
+            support: .native, action: .trap(.step) { LeakCheck($0).refuseUntracedChild() }),
+          onlyWith: (argument: 0, bits: LeakCheck.untraced),
+          note: "The same, but `CLONE_UNTRACED` is refused."),
         SystemCall(
           "execve", [.path, .words, .address], probe: "exec_and_exit",
           all: .partial(.immediate) { ProcessCalls($0).exec($0.path(0)) },

@@ -119,60 +119,69 @@ extension CallTable {
           AttributeCalls($0).setMode(of: $0.pathAt(0, flags: $0[3]))
         }, note: modeNote),
     ]
-      + SystemCall.native(
-        "setxattr lsetxattr removexattr lremovexattr",
-        unrestored: attributesOfDeletedFile { $0.path(0) }, note: attributeNote)
-      + SystemCall.native(
-        "fsetxattr fremovexattr", unrestored: attributesOfDeletedFile { $0.location(of: $0[0]) },
-        note: attributeNote)
-      + SystemCall.native(
-        "setxattrat removexattrat", unrestored: attributesOfDeletedFile { $0.pathAt(0) },
-        note: attributeNote)
-      + SystemCall.native("file_setattr", unrestored: .ofNode("inode flags"), note: attributeNote)
-      + SystemCall.native(
-        """
-        fgetxattr getxattrat flistxattr listxattrat
-        file_getattr cachestat ustat sysfs quotactl quotactl_fd statmount listmount
-        """, unrestored: nil, note: "The answer is that of the real file system.")
-      + attributeReads)
+      + otherStatusRows)
 
-  private static let attributeReads: [SystemCall] = [
-    ofProc("getxattr", taking: [.path, .path, .address, .long]) {
-      $0.path(0).decide { _ in .failure(EOPNOTSUPP) }
-    },
-    ofProc("lgetxattr", taking: [.path, .path, .address, .long]) {
-      $0.entry(0).decide { _ in .failure(EOPNOTSUPP) }
-    },
-    ofProc("listxattr", taking: [.path, .address, .long]) { $0.path(0).decide { _ in .answer(0) } },
-    ofProc("llistxattr", taking: [.path, .address, .long]) {
-      $0.entry(0).decide { _ in .answer(0) }
-    },
-  ]
+  private static let otherStatusRows: [SystemCall] = {
+    let missing: [SystemCall] = ["setxattrat", "getxattrat", "listxattrat", "removexattrat"].map {
+      SystemCall($0, [], servers: .missing(with: ENOSYS), note: "Linux 6.1 lacks them too.")
+    }
+    var rows: [SystemCall] = extendedAttributes(prefix: "", first: .path) { $0.path(0) }
+    rows += extendedAttributes(prefix: "l", first: .path) { $0.entry(0) }
+    rows += extendedAttributes(prefix: "f", first: .descriptor) { $0.location(of: $0[0]) }
+    return rows + missing
+      + SystemCall.native(
+        "file_setattr", unrestored: .ofNode("inode flags"), note: "A power loss never undoes it.")
+      + SystemCall.native(
+        "file_getattr cachestat ustat sysfs quotactl quotactl_fd statmount listmount",
+        unrestored: nil, note: "The answer is that of the real file system.")
+  }()
 
-  /// A snapshot compares the extended attributes of all files that have a name.
-  private static func attributesOfDeletedFile(
-    at path: @escaping @Sendable (CallContext) -> Location
-  ) -> UnrestoredState {
-    .ofNode("extended attributes on a deleted file") {
+  /// The four calls for one way to name a file.
+  private static func extendedAttributes(
+    prefix: String, first: ArgumentFormat, at path: @escaping @Sendable (CallContext) -> Location
+  ) -> [SystemCall] {
+    let probe: String = "extended_attributes"
+    let note: String =
+      "A server's disk [keeps and journals them](node-files.md#extended-attributes)."
+    // A snapshot compares the real extended attributes of all files that have a name.
+    let unrestored: UnrestoredState = .ofNode("extended attributes on a deleted file") {
       let path: Location = path($0)
       return path.resolved == nil || path.file?.status.st_nlink == 0
     }
+    return [
+      SystemCall(
+        prefix + "setxattr", [first, .path, .sent, .long, .bits], probe: probe,
+        servers: .partial(.immediate) {
+          ExtendedAttributeCalls($0).set($0[1], of: path($0), to: $0.buffer(2), flags: $0[4])
+        }, unrestored: unrestored, note: note),
+      SystemCall(
+        prefix + "removexattr", [first, .path], probe: probe,
+        servers: .partial(.immediate) { ExtendedAttributeCalls($0).remove($0[1], of: path($0)) },
+        unrestored: unrestored, note: note),
+      SystemCall(
+        prefix + "getxattr", [first, .path, .address, .long], probe: probe,
+        servers: .partial(.immediate) {
+          ExtendedAttributeCalls($0).get($0[1], of: path($0), into: $0.buffer(2))
+        }, note: note),
+      SystemCall(
+        prefix + "listxattr", [first, .address, .long], probe: probe,
+        servers: .partial(.immediate) {
+          ExtendedAttributeCalls($0).list(of: path($0), into: $0.buffer(1))
+        }, note: note),
+    ]
   }
-
-  private static let attributeNote: String =
-    "A power loss never undoes them, and they leave the time of change alone."
 
   private static let statusNote: String =
     "A server sees virtual inode numbers, owners, block counts and times. "
     + "As with `noatime`, a read leaves the time of access alone."
 
   private static let timeNote: String =
-    "Times end in the year 2242. A power loss never undoes them; outside the disk a restart does."
+    "Times end in the year 2242. A power loss can undo them; outside the disk a restart does."
 
   private static let ownerNote: String =
     "The owner is what `stat` shows, and restricts nobody. "
-    + "A power loss never undoes it; outside the disk a restart does."
+    + "A power loss can undo it; outside the disk a restart does."
 
-  private static let modeNote: String = "A power loss never undoes it."
+  private static let modeNote: String = "A power loss can undo it on the disk."
 }
 #endif

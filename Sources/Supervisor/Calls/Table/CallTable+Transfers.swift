@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -83,13 +84,23 @@ extension CallTable {
           servers: .refused(with: ENOSYS),
           note: "Asynchronous I/O would bypass the simulated disk."),
         SystemCall(
-          "io_uring_setup", [.int, .address], all: .refused(with: ENOSYS),
+          "io_uring_setup", [.int, .address], all: ringSetup,
           note: "The supervisor would see neither its I/O nor its waits."),
       ]
       + SystemCall.native(
         """
         io_destroy io_getevents io_pgetevents io_submit io_cancel io_uring_enter io_uring_register
         """, unrestored: nil, note: "They are of no use where their setup call is refused."))
+
+  /// libuv, and so Node, tries rings of these sizes right after it has made an epoll instance, and needs neither.
+  private static let ringSetup: SystemCall.Handling = SystemCall.Handling(
+    support: .refused,
+    action: .trap(.immediate) { call in
+      let entries: UInt32 = call[0]
+      let isTrial: Bool =
+        [64, 256].contains(entries) && call.process.files.all.values.last is EpollFile
+      return isTrial ? .failure(ENOSYS) : call.kernel.refuse(call.name, with: ENOSYS)
+    })
 
   private static func transferWithFlags(isWrite: Bool) -> SystemCall.Handling {
     .partial {

@@ -20,6 +20,8 @@ struct ExtendedAttributes: Equatable {
     }
   }
 
+  var names: [[UInt8]] { values.keys.sorted { $0.lexicographicallyPrecedes($1) } }
+
   /// The call takes a buffer's address and size, and without a buffer tells the size that it needs.
   private static func answer(of call: (Int, Int) -> Int) -> [UInt8] {
     guard case let size = call(0, 0), size > 0 else { return [] }
