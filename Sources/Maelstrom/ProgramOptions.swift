@@ -19,7 +19,7 @@ struct ProgramOptions: SupervisorOptions {
   var switching: Ratio = Self.usualSwitching
   var limits: ProgramLimits = ProgramLimits()
   /// Within what time after its node a program starts; unless zero, the seed also sets the wall clock.
-  var startSpread: Nanoseconds = .zero
+  var startSpread: Nanoseconds = .milliseconds(100)
   /// The text of the line on stderr by which a node becomes leader.
   var leaderLine: String?
 

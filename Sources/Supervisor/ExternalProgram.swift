@@ -42,7 +42,7 @@ package struct ProgramStep: Sendable {
   package var refusedCalls: [String] = []
   /// The marks at which it stands.
   package var failpoints: [FailpointHit] = []
-  /// The function in which it was found spinning.
+  /// The function and the thread in which it reached the spin limit.
   package var spinningPlace: String?
   /// Whether other processes of it were still alive when it ended.
   package var hasSurvivors: Bool = false
@@ -102,7 +102,8 @@ extension ProgramFailure {
     switch self {
     case .notStarted(let call, _): call != "execve"
     case .checksForLeaks: true
-    case .unusableImage, .lostControl, .blocks, .starvesOthers, .exceedsThreads, .exceedsBuffers:
+    case .unusableImage, .lostControl, .blocks, .spins, .starvesOthers, .exceedsThreads,
+      .exceedsBuffers:
       true
     default: false
     }

@@ -19,7 +19,7 @@ final class SupervisedProgram: ExternalProgram {
     _ launch: Launch, seed: UInt64, switching: UInt64, on host: Host? = nil
   ) throws(ProgramFailure) {
     kernel = try SimulatedKernel(launch, seed: seed, switching: switching, on: host)
-    watchdog = Watchdog(group: kernel.table.group, limits: launch.limits)
+    watchdog = Watchdog(group: kernel.table.group, node: launch.node, limits: launch.limits)
     tracer = Tracer(of: kernel, watchdog: watchdog)
     try tracer.adoptFirstProcess()
   }
@@ -27,6 +27,8 @@ final class SupervisedProgram: ExternalProgram {
   deinit { kill() }
 
   var unendedLine: String { kernel.streams.unendedLine }
+
+  private var isComputing: Bool { kernel.table.threads.contains { $0.isRunning } }
 
   func feed(_ line: String) { kernel.streams.feed(line) }
 
@@ -40,7 +42,7 @@ final class SupervisedProgram: ExternalProgram {
     }
     let began: ContinuousClock.Instant = .now
     let wake: Int64? = TimeStampTrap.sharing(runThreads)
-    watchdog.pause(endingStretch: kernel.clock.takeRest())
+    watchdog.pause()
     if kernel.failure == nil,
       kernel.memory.isExceeded(by: kernel.table.processes, at: now, after: .now - began)
     {
@@ -57,6 +59,9 @@ final class SupervisedProgram: ExternalProgram {
       verdict == .spins && tracer.hasStarvedOthers ? .starvesOthers : verdict ?? kernel.failure
     var step: ProgramStep = kernel.streams.takeStep(at: kernel.clock.now, failure: failure)
     if step.failure == nil { step.wake = wake }
+    if verdict != nil, let thread = watchdog.blamedThread {
+      step.spinningPlace = step.spinningPlace.map { "\($0), in \(thread)" } ?? thread
+    }
     kernel.log?.flush(with: step)
     return step
   }
@@ -78,8 +83,7 @@ final class SupervisedProgram: ExternalProgram {
         guard tracer.takeTurn(of: thread) else { return clock.now }
       } else if kernel.streams.flushInput() {
         scheduler.noteChange()
-      } else if deadline == .max || !clock.skip(to: deadline) {
-        clock.noteIdleness()
+      } else if !clock.pause(until: deadline, isComputing: isComputing) {
         return deadline == .max ? nil : deadline
       }
     }

@@ -26,7 +26,7 @@ struct WorkerCommand {
       [UInt8](repeating: 0, count: $0 % 97 + 1)
     }
     defer { withExtendedLifetime(ballast) {} }
-    if files.contains(where: \.runsServers) { Heartbeat.start() }
+    if files.contains(where: \.runsPrograms) { Heartbeat.start() }
     let snapshots: SnapshotWorker? = context.arguments.has(.snapshots) ? SnapshotWorker(files) : nil
     while let line = readLine() {
       guard let question = StableJSON.read(line, as: Question.self),

@@ -2,23 +2,26 @@ import OrreryPlatform
 import Supervisor
 import Terminal
 
-/// The lines on stderr by which a worker tells its parent that a run of real servers gets on in virtual time.
+/// The lines on stderr by which a worker tells its parent how a run of external programs gets on.
 enum Heartbeat {
   private static let prefix: String = "orrery-progress "
   /// Says that the run begins again, and so has all of its time again.
   static let restart: String = "orrery-restart"
   /// Says that a branch has differed from its run.
   static let wrongBranch: String = "orrery-wrong-branch"
+  /// Is followed by the thread that has most of the processor.
+  static let busyPrefix: String = "orrery-busy "
 
   /// Called once by the worker, and by each of its forks.
   static func start() {
     DetachedThread.start(stackSize: 1 << 20) {
-      var time: Int64?
       while true {
         usleep(500_000)
         Brancher.betweenForks {
-          guard let status = RunProgress.feed.take(), status.time != time else { return }
-          time = status.time
+          if let thread = BusyThread.latest {
+            StandardError.writeVerbatim("\(busyPrefix)\(PrintableText(thread.description))\n")
+          }
+          guard let status = RunProgress.feed.take() else { return }
           StandardError.writeVerbatim("\(prefix)\(status.time) \(PrintableText(status.text))\n")
         }
       }

@@ -52,6 +52,11 @@ struct ProcessWorkers: WorkerPool {
     var excess: WorkerLoss?
     /// Whether the oldest question is being asked a second time.
     var isRetrying = false
+    /// What it has last said of that run.
+    var time: Int64?
+    var busyThread: String?
+    /// When it gave its last answer, on the clock of `waited`.
+    var since: TimeInterval = 0
   }
 
   /// The name of each scenario, and whether its nodes are external programs.
@@ -72,6 +77,8 @@ struct ProcessWorkers: WorkerPool {
   private var waited: TimeInterval = 0
   private var isStopping = false
   var noteWrongBranch: () -> Void = {}
+  /// Hears of the run that has been under way for longest when the pool is stopped.
+  var noteUnfinished: (Question) -> Void = { _ in }
 
   /// Creates a pool whose workers know the scenarios of some files.
   init(
@@ -86,6 +93,10 @@ struct ProcessWorkers: WorkerPool {
     self.surroundings = surroundings
     self.interruption = interruption
     setenv("SWIFT_BACKTRACE", Backtrace.setting, 1)
+  }
+
+  private var slowest: Worker? {
+    workers.filter { !$0.questions.isEmpty }.min { $0.since < $1.since }
   }
 
   mutating func start() throws(CommandFailure) -> Int {
@@ -128,6 +139,7 @@ struct ProcessWorkers: WorkerPool {
   }
 
   mutating func stop() {
+    if !isStopping, let question = slowest?.questions.first { noteUnfinished(question) }
     isStopping = true
     pool.signal(SIGKILL)
   }
@@ -181,6 +193,8 @@ struct ProcessWorkers: WorkerPool {
     workers[index].questions.removeFirst()
     // An answer that overtook the end for a limit stands, and the next question is not to blame.
     (workers[index].clock, workers[index].excess, workers[index].isRetrying) = (nil, nil, false)
+    (workers[index].time, workers[index].busyThread) = (nil, nil)
+    workers[index].since = waited
     return .answered(worker: workers[index].number, answer)
   }
 
@@ -189,11 +203,16 @@ struct ProcessWorkers: WorkerPool {
     guard let index = workers.firstIndex(where: { $0.child == child }) else { return }
     if line == Heartbeat.restart { return workers[index].clock = nil }
     if line == Heartbeat.wrongBranch { return noteWrongBranch() }
+    if line.hasPrefix(Heartbeat.busyPrefix) {
+      return workers[index].busyThread = String(line.dropFirst(Heartbeat.busyPrefix.count))
+    }
     if let status = Heartbeat.status(in: line) {
       // Virtual time is bounded, so a run that gets on will end; a limit of the user's choice holds all the same.
-      if limits.runTimeout == nil { workers[index].clock = nil }
-      if index == workers.firstIndex(where: { !$0.questions.isEmpty }) {
-        RunProgress.feed.post(status)
+      if limits.runTimeout == nil, status.time != workers[index].time { workers[index].clock = nil }
+      workers[index].time = status.time
+      if let slowest, slowest.child == child, let seed = slowest.questions.first?.seed {
+        let text: String = "seed \(SeedText.format(seed)), \(status.text)"
+        RunProgress.feed.post(ClusterFeed.Status(time: status.time, text: text))
       }
       return
     }
@@ -222,11 +241,14 @@ struct ProcessWorkers: WorkerPool {
       try replace(worker, asking: worker.questions, isRetrying: !worker.questions.isEmpty)
       return []
     }
+    let reason: String = loss.reason(ofSeed: question.seed, busyIn: worker.busyThread)
     // Whatever else repeats a run would take an undecided one for a run that differs, or for a mended bug.
-    guard interruption == .ignored, case .outcome = question.matter else { throw loss.failure }
+    guard interruption == .ignored, case .outcome = question.matter else {
+      throw WorkerLoss.failure(because: reason)
+    }
     try replace(worker, asking: Array(worker.questions.dropFirst()), isRetrying: false)
     let outcome: Outcome = Outcome(
-      unfinishedIn: scenarios[question.scenario].name, seed: question.seed, because: loss.reason)
+      unfinishedIn: scenarios[question.scenario].name, seed: question.seed, because: reason)
     return [.answered(worker: worker.number, .outcome(outcome))]
   }
 
@@ -234,7 +256,8 @@ struct ProcessWorkers: WorkerPool {
     throws(CommandFailure)
   {
     let child: Int = try spawn()
-    workers.append(Worker(number: worker.number, child: child, isRetrying: isRetrying))
+    workers.append(
+      Worker(number: worker.number, child: child, isRetrying: isRetrying, since: waited))
     for question in questions { ask(question, of: worker.number) }
     if worker.isDismissed { dismiss(worker.number) }
   }

@@ -46,8 +46,17 @@ enum WorkerLoss {
     }
   }
 
+  /// The same with what a run that has frozen was doing.
+  func reason(ofSeed seed: UInt64, busyIn thread: String?) -> String {
+    guard case .outOfTime = self else { return reason }
+    let place: String = thread.map { "was busy in \($0)" } ?? "did not end"
+    return "\(reason); seed \(SeedText.format(seed)) \(place)"
+  }
+
   /// The end of a command that cannot do without the run.
-  var failure: CommandFailure {
+  var failure: CommandFailure { Self.failure(because: reason) }
+
+  static func failure(because reason: String) -> CommandFailure {
     let lines: String = reason.replacing("; ", with: "\n  ")
     return CommandFailure("\(Program.name): no verdict: \(lines)\n", code: .inconclusive)
   }

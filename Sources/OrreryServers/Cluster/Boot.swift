@@ -19,7 +19,6 @@ struct Boot {
 
   private static let latency: Int64 = 200_000
   private static let syncLatency: Int64 = 500_000
-  private static let startSpread: UInt64 = 50_000_000
 
   private let runner: NodeRunner
   private var agenda: [(time: Int64, node: HostedNode, what: Occurrence)] = []
@@ -62,9 +61,8 @@ struct Boot {
 
   private mutating func planStarts() {
     for node in cluster.nodes where node.state == .stopped && isAwaited(node) && mayStart(node) {
-      let draw: Draw = cluster.randomness.draw(.nodeChoice, 1 << 32 | UInt64(node.id.index))
       node.state = .due(at: 0)
-      agenda.append((now + Int64(draw.below(Self.startSpread)), node, .wake))
+      agenda.append((now, node, .wake))
     }
   }
 

@@ -31,6 +31,8 @@ final class HostedNode {
   let host: TapedHost
   let isClient: Bool
   var state: State = .stopped
+  /// When its next program is due, once the delay of that start has been added.
+  var delayedStart: Int64?
   var release: Int = 1
   /// How often its program has started.
   private(set) var lives: UInt64 = 0

@@ -28,6 +28,7 @@ struct NodeRunner {
   func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
     cluster.beginStep(at: now)
     node.faults.sendSignals(at: now)
+    delayStart(of: node, at: now)
     if let time = node.startTime, time <= now { start(node, at: now) }
     cluster.offerStatus(at: now) { $0.text }
     let hostStep: HostStep = node.host.run(at: now, wallClock: wallClock)
@@ -70,7 +71,18 @@ struct NodeRunner {
     verdicts.count(node.lives > 1 ? .recovers : .starts)
   }
 
+  private func delayStart(of node: HostedNode, at now: Int64) {
+    guard let due = node.startTime, due <= now, due != node.delayedStart else { return }
+    // The first test program starts at time zero, from which a script's times count.
+    guard cluster.isBooting || node.lives > 0 || node.id != options.cluster.clients.first else {
+      return
+    }
+    let time: Int64 = now + cluster.startDelay(of: node)
+    (node.state, node.delayedStart) = (.due(at: time), time)
+  }
+
   private func start(_ node: HostedNode, at now: Int64) {
+    node.delayedStart = nil
     node.beginLife(at: now)
     let command: ServerCommand = node.program.expand(
       node.command, with: node.variables + options.controlVariables(of: node, seed: cluster.seed),

@@ -99,7 +99,7 @@ struct ProgramExit {
   /// The limits are those of a whole node, so nothing is known about its program while a command runs there.
   private func blameCommand() -> Bool {
     guard let command = node.commands.all.first(where: \.isRunning) else { return false }
-    let (kind, detail): (String, String) = end.words(under: limits, place: nil)
+    let (kind, detail): (String, String) = end.words(under: limits, place: step.spinningPlace)
     var violation: InvariantViolation = ServerRule.withinLimits.broken(
       "a node with a command \(kind)",
       detail:

@@ -9,19 +9,19 @@ extension ProgramFailure {
   package func words(under limits: ProgramLimits, place: String?) -> (kind: String, detail: String)
   {
     let spin: String = DurationText.format(Nanoseconds(limits.spin))
-    let computing: String =
-      "computed for more than \(spin) without waiting (spin_limit)\(place.map { ", in \($0)" } ?? "")"
+    let limit: String = "(spin_limit)\(place.map { ", in \($0)" } ?? "")"
+    let computing: String = "computed for more than \(spin) without waiting \(limit)"
     return switch self {
     case .notStarted, .notAllowed, .unusableImage: ("could not be started", description)
     case .exited: ("exited", description)
     case .killed: ("died of a signal", description)
-    case .spins: ("spins", computing)
+    case .spins: ("spins", "\(computing); raise the limit unless that is an endless loop")
     case .starvesOthers:
       (
         "spins",
         "\(computing), where Orrery could not preempt it for its timers and other threads"
       )
-    case .blocks: ("blocks outside the simulation", "\(self) for more than \(spin) (spin_limit)")
+    case .blocks: ("blocks outside the simulation", "\(self) for more than \(spin) \(limit)")
     case .floodsOutput:
       (
         "floods its output",

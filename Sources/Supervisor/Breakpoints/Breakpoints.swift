@@ -97,7 +97,7 @@ struct Breakpoints {
     let (hits, stays) = failpoints.enter(function, of: code.table)
     kernel.streams.step.failpoints += hits
     // A loop around a marked function must let time pass.
-    if !hits.isEmpty { kernel.clock.charge(isPolling: false) }
+    if !hits.isEmpty { thread.chargeWithinTurn(by: kernel.clock, isPolling: false) }
     let budget: Int = code.budgets[function.offset] ?? 0
     if budget > 0 { process.code[place].budgets[function.offset] = budget - 1 }
     let stall: Int64? = budget > 0 ? drawStall() : nil

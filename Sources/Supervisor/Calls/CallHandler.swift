@@ -100,10 +100,15 @@ extension CallHandler {
   func pollAgain(
     timeout: @autoclosure () -> Int64?, under mask: Pointer<UInt64> = .null, of file: Int32? = nil
   ) -> Treatment? {
-    if hasExpired(clock.noteEmptyPoll(timeout: timeout(), of: file)) { return nil }
+    if hasExpired(noteEmptyPoll(timeout: timeout(), of: file)) { return nil }
     guard isInterrupted(under: mask) else { return .hold(.change) }
     // Only the real call can put its own signal mask in place.
     return mask.isNull ? .failure(EINTR) : .execute
+  }
+
+  private func noteEmptyPoll(timeout: Int64?, of file: Int32?) -> Int64? {
+    thread.call?.isDozing = timeout == 0
+    return clock.noteEmptyPoll(timeout: timeout, of: file)
   }
 
   /// What becomes of a call that finds nothing to take from its first argument, and must not wait.

@@ -15,6 +15,7 @@ package final class ClusterFeed: Sendable {
   }
 
   private let board: Mutex<(isAsked: Bool, status: Status?)> = Mutex((false, nil))
+  private let taken: Mutex<Status?> = Mutex(nil)
 
   package init() {}
 
@@ -28,11 +29,18 @@ package final class ClusterFeed: Sendable {
   package func post(_ status: Status) { board.withLock { $0 = (false, status) } }
 
   /// The status that has come since the last call, if any; asks for the next.
+  ///
+  /// A busy thread may keep its run from describing itself, so it is added to the last status.
   package func take() -> Status? {
-    board.withLock { board in
+    let news: Status? = board.withLock { board in
       board.isAsked = true
       return board.status.take()
     }
+    if let news { taken.withLock { $0 = news } }
+    guard let thread = BusyThread.latest, thread.isRestless else { return news }
+    let last: Status? = taken.withLock { $0 }
+    let start: String = last.map { "\($0.text); " } ?? ""
+    return Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
   }
 
   /// Keeps every run from taking another step until some work is done.

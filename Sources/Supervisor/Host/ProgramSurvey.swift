@@ -65,8 +65,8 @@ extension ProgramSurvey {
       }
     }
     for thread in kernel.table.threads where scope.covers(command: thread.process.traits.command) {
-      isBusy = isBusy || thread.isRunnable
-      guard !thread.isRunnable, let call = thread.call else { continue }
+      isBusy = isBusy || thread.isRunning
+      guard !thread.isRunning, let call = thread.call else { continue }
       let timeout: String = call.deadline == nil ? " without a timeout" : ""
       waits.append(call.row.name + thread.awaitedConnection + timeout)
       guard let deadline = call.deadline else { continue }

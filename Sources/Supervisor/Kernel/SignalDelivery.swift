@@ -69,7 +69,7 @@ struct SignalDelivery {
 
   /// Charges a process for the processor time since the last look if it can run, and sends what is due.
   func ringProcessorTimers(of process: TracedProcess) {
-    let isRunning: Bool = table.threads.contains { $0.process === process && $0.isRunnable }
+    let isRunning: Bool = table.threads.contains { $0.process === process && $0.isRunning }
     for signal in process.timers.takeProcessorSignals(by: clock, isRunning: isRunning) {
       send(signal, to: process)
     }

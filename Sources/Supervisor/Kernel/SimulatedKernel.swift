@@ -18,6 +18,7 @@ final class SimulatedKernel {
   let files: FileTable = FileTable()
   var streams: Streams
   var memory: MemoryAccount
+  var retries: RetryStreak = RetryStreak()
   /// Why the program has ended, or must.
   var failure: ProgramFailure?
   /// Why it cannot be frozen; see `UnrestoredState`.
@@ -36,7 +37,7 @@ final class SimulatedKernel {
   /// Starts the program, which is then stopped after its exec.
   init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
     (self.host, randomness) = (host, ProgramRandomness(seed: seed))
-    clock = VirtualClock(randomness: randomness, isOfServer: host != nil)
+    clock = VirtualClock(randomness: randomness)
     memory = MemoryAccount(limits: launch.limits)
     streams = try Streams(limits: launch.limits)
     let outputs: [Inode] =

@@ -19,18 +19,21 @@ final class VirtualClock {
     }
   }
 
+  /// How often no thread could run, and how often none was preempted then either.
+  struct Pauses {
+    var all: Int = 0
+    var idle: Int = 0
+  }
+
   /// What the wall clock shows when a run starts: 2026-01-01T00:00:00Z.
   static let epoch: Int64 = 1_767_225_600_000_000_000
   /// What the monotonic clock shows then; some runtimes take zero for "unset".
   private static let uptime: Int64 = 1_000_000_000_000
   private static let callCost: Int64 = 200
-  /// What calls cost on average once a program is busy waiting, so that loops on the clock end soon.
-  private static let busyCost: Int64 = 100_000
-  private static let busyPolls: Int = 2_000
-  private static let busyCalls: Int = 50_000
+  private static let pollsWhileStopped: Int = 50_000
   /// After so many empty polls in a row, the next one waits for input or for `dozingTime`.
   private static let mostEmptyPolls: Int = 20
-  private static let dozingTime: Int64 = 5_000_000
+  static let dozingTime: Int64 = 5_000_000
   /// How far a program may compute ahead of the world, and how far it may sleep ahead of it.
   private static let computingLead: Int64 = 1_000_000
   private static let sleepingLead: Int64 = 200_000
@@ -40,28 +43,22 @@ final class VirtualClock {
 
   private(set) var now: Int64 = 0
   /// Whether calls cost nothing; waits still take their time.
-  var isStopped: Bool = false { didSet { freePolls = isStopped ? Self.busyCalls : 0 } }
+  var isStopped: Bool = false { didSet { freePolls = isStopped ? Self.pollsWhileStopped : 0 } }
   /// A loop that waits for the clock must end even while that is stopped.
   private var freePolls: Int = 0
   private let randomness: ProgramRandomness
-  /// How many busy calls in a row cost just the average; the shorter loops of a Maelstrom node end that way.
-  private let steadyCalls: Int
   private var world: Int64 = 0
   private var wallOffset: Int64 = 0
   private var processorTime: Int64 = 0
-  /// Since the program was last idle or wrote any output.
-  private var calls: Int = 0
-  private var polls: Int = 0
-  private var slowCalls: Int = 0
-  private var busySince: Int64?
+  private(set) var pauses: Pauses = Pauses()
+  /// Counts what shows that the program is not frozen: its pauses, its output and its trapped readings.
+  private(set) var signsOfLife: Int = 0
   /// How many polls in a row have found nothing, without waiting.
   private var emptyPolls: Int = 0
   /// The descriptors that those have tried.
   private var emptyFiles: Set<Int32> = []
 
-  init(randomness: ProgramRandomness, isOfServer: Bool) {
-    (self.randomness, steadyCalls) = (randomness, isOfServer ? 0 : 10_000)
-  }
+  init(randomness: ProgramRandomness) { self.randomness = randomness }
 
   var isFarAhead: Bool { now - world > Self.computingLead }
   var maySend: Bool { now - world <= Self.sendingLead }
@@ -70,33 +67,45 @@ final class VirtualClock {
     (self.world, now, wallOffset) = (world, max(now, world), wallClock - world)
   }
 
-  func charge(isPolling: Bool) {
-    if freePolls > 0 { return freePolls -= isPolling ? 1 : 0 }
-    calls += 1
-    if isPolling { polls += 1 }
-    let cost: Int64 = polls > Self.busyPolls || calls > Self.busyCalls ? slowCost() : Self.callCost
-    now += cost
-    processorTime += cost
+  /// Charges what every call costs; false if the clock is stopped.
+  @discardableResult
+  func charge(isPolling: Bool) -> Bool {
+    if isPolling { signsOfLife += 1 }
+    guard freePolls == 0 else {
+      freePolls -= isPolling ? 1 : 0
+      return false
+    }
+    spend(Self.callCost)
+    return true
+  }
+
+  /// Lets time pass within a turn.
+  func spend(_ time: Int64) {
+    now += time
+    processorTime += time
   }
 
   /// Counts a time slice as processor time.
   func noteComputing(for slice: Int64) { processorTime += slice }
 
   /// With a fixed cost, a loop that waits for a tick between two of its readings could miss every tick.
-  private func slowCost() -> Int64 {
-    slowCalls += 1
-    guard slowCalls > steadyCalls else { return Self.busyCost }
-    return Self.busyCost / 2 + Int64(randomness.draw(.callCost).below(UInt64(Self.busyCost)))
+  func varying(_ cost: Int64) -> Int64 {
+    cost / 2 + Int64(randomness.draw(.callCost).below(UInt64(cost)))
   }
 
-  /// Goes to a deadline at once if it is near, which spares the world an event.
-  func skip(to deadline: Int64) -> Bool {
-    guard deadline - world <= Self.sleepingLead else { return false }
+  /// Notes that no thread can run until a deadline; goes there at once if it is near, which spares the world an event.
+  func pause(until deadline: Int64, isComputing: Bool) -> Bool {
+    pauses.all += 1
+    signsOfLife += 1
+    guard deadline <= world + (isComputing ? Self.computingLead : Self.sleepingLead) else {
+      if !isComputing { pauses.idle += 1 }
+      return false
+    }
     now = max(now, deadline)
     return true
   }
 
-  func noteIdleness() { (calls, polls, slowCalls, busySince) = (0, 0, 0, nil) }
+  func noteOutput() { signsOfLife += 1 }
 
   /// Notes that a poll, read or write has found something to do.
   func noteProgress() { emptyPolls = 0 }
@@ -109,13 +118,6 @@ final class VirtualClock {
     emptyPolls = timeout == 0 ? emptyPolls + 1 : 0
     if let file, emptyFiles.insert(file).inserted { return timeout }
     return emptyPolls > Self.mostEmptyPolls ? Self.dozingTime : timeout
-  }
-
-  /// Whether the program has been idle, has written, or has worked for a second since this was last true.
-  func takeRest() -> Bool {
-    if let busySince, now - busySince < 1_000_000_000 { return false }
-    busySince = now
-    return true
   }
 
   /// Nanoseconds on one of the clocks.

@@ -70,6 +70,9 @@ final class Interrupter: Sendable {
     watch.withLock { $0.due = min($0.used + max($0.used / 2, 8 * Self.interval), limit) }
   }
 
+  /// Takes some processor time of the running thread off its account.
+  func excuse(_ time: Int64) { watch.withLock { $0.start? += time } }
+
   /// Called by the watchdog's thread.
   func look() {
     guard phase.load(ordering: .acquiring) == .running else { return }
@@ -106,7 +109,7 @@ final class Interrupter: Sendable {
   }
 
   /// Only one thread of a process runs, so the clocks of the process are its own.
-  private static func time(of process: pid_t, isTotal: Bool) -> Int64 {
+  static func time(of process: pid_t, isTotal: Bool) -> Int64 {
     var time = timespec()
     clock_gettime(~process << 3 | (isTotal ? 2 : 1), &time)
     return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)

@@ -46,7 +46,9 @@ struct Preemptor {
 
   let kernel: SimulatedKernel
   let reaper: Reaper
-  let limits: ProgramLimits
+  let watchdog: Watchdog
+
+  private var limits: ProgramLimits { watchdog.limits }
 
   /// Whether a thread keeps something else from happening.
   ///
@@ -75,8 +77,8 @@ struct Preemptor {
       thread.preemption.slicedUntil = kernel.clock.now + Self.probation
       return preempt(thread, for: Self.slices.upperBound, saying: "wherever it computed")
     }
-    // A step takes about 10 µs, so looking costs a tenth of the time that the thread has computed.
-    let longestLap: Int = min(max(Int(time / 125_000), 128), 20_000)
+    // A vain search takes about a lap, so it costs a tenth of what the thread has computed, and half at most.
+    let longestLap: Int = min(max(Int(time / max(125_000, 2 * watchdog.stepCost)), 128), 20_000)
     return stepping(thread) { stepper in
       let earlier = thread.preemption.sightings.take()
       guard let sighting = SpinSearch.run(stepper, longestLap: longestLap) else { return .goesOn }
@@ -98,14 +100,18 @@ struct Preemptor {
     let memory: Memory = thread.preemption
     guard
       memory.stops > (memory.spent > 0 ? Self.mostStopsAgain : Self.mostStops)
-        || kernel.clock.now - memory.start > Self.longestTurn, starvesOthers(thread)
+        || kernel.clock.now - memory.start > Self.longestTurn,
+      kernel.host != nil || starvesOthers(thread)
     else { return .goesOn }
     return preempt(thread, for: nextSlice(of: thread), saying: "in a loop of calls")
   }
 
-  private func stepping(_ thread: TracedThread, work: (Stepper) -> Outcome) -> Outcome {
+  /// Single-steps a thread, at no cost to its limits.
+  func stepping(_ thread: TracedThread, work: (Stepper) -> Outcome) -> Outcome {
     var outcome: Outcome = .goesOn
-    let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { outcome = work($0) }
+    let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { stepper in
+      watchdog.excusing(stepper) { outcome = work(stepper) }
+    }
     return unexpected.map(Outcome.reports) ?? outcome
   }
 
@@ -135,6 +141,9 @@ struct Preemptor {
 }
 
 extension TracedThread {
+  /// Whether Linux would call it running: it waits for nothing but the processor.
+  var isRunning: Bool { isRunnable || preemption.deadline != nil }
+
   /// Keeps it from running, as if other work had its processor.
   func stall(until deadline: Int64) { (preemption.deadline, isRunnable) = (deadline, false) }
 }

@@ -6,6 +6,7 @@ import OrreryPlatform
 final class Stepper {
   /// What the thread has reported in place of the end of a step; the tracer has to take it from there.
   private(set) var unexpected: Reaper.Report?
+  private(set) var steps: Int64 = 0
 
   let thread: TracedThread
   private let reaper: Reaper
@@ -52,6 +53,7 @@ final class Stepper {
   /// Executes the next instruction; false if something else has happened.
   func step() -> Bool {
     guard next != nil else { return false }
+    steps += 1
     thread.trace(.step)
     // The death of a first thread is reported only after those of the others.
     guard let report = reaper.nextReport() else { return false }

@@ -13,7 +13,7 @@ struct MachineFiles {
 
   private var clock: VirtualClock { tree.kernel.clock }
   private var threads: [TracedThread] { tree.kernel.table.threads }
-  private var running: Int { threads.count { $0.isRunnable } }
+  private var running: Int { threads.count { $0.isRunning } }
 
   var entries: ProcEntry.Listing {
     [

@@ -13,7 +13,7 @@ extension TaskFiles {
   private static let signalSets: [String] = ["SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"]
 
   private var state: String {
-    thread.map { $0.isRunnable ? "R (running)" : "S (sleeping)" } ?? "Z (zombie)"
+    thread.map { $0.isRunning ? "R (running)" : "S (sleeping)" } ?? "Z (zombie)"
   }
 
   private var parent: pid_t {

@@ -22,7 +22,7 @@ enum TimeStampTrap {
     thread.transferRegisters(.getRegisters)
     let code: [UInt8] = thread.read(3, at: Pointer(thread.registers.instruction)) ?? []
     guard let length = Instruction.lengthOfTimeStampRead(code) else { return false }
-    clock.charge(isPolling: true)
+    thread.chargeWithinTurn(by: clock, isPolling: true)
     thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: length)
     thread.transferRegisters(.setRegisters)
     return true

@@ -20,6 +20,8 @@ final class TracedThread {
     /// Whether it has been held before.
     var hasWaited: Bool = false
     var deadline: Int64?
+    /// Whether it is a poll that waits only because so many before it were empty.
+    var isDozing: Bool = false
     /// Its result, if another thread has decided it.
     var result: Int?
     /// How many bytes a write has moved.
@@ -62,6 +64,7 @@ final class TracedThread {
   /// Whether the `Interrupter` has sent it a signal that it has not reported yet.
   var awaitsInterruption: Bool = false
   var preemption: Preemptor.Memory = Preemptor.Memory()
+  var load: ThreadLoad = ThreadLoad()
   var sequel: Sequel?
   var attempt: LockCalls.Attempt?
   var traits: ThreadTraits = ThreadTraits()

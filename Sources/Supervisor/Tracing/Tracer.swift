@@ -9,6 +9,7 @@ final class Tracer {
   private let reaper: Reaper
   private let watchdog: Watchdog
   private let preemptor: Preemptor
+  private let pacer: Pacer
   /// What the running thread has reported while it was stepped.
   private var earlyReport: Reaper.Report?
   /// New threads whose first stop came before their parent's event.
@@ -20,7 +21,8 @@ final class Tracer {
   init(of kernel: SimulatedKernel, watchdog: Watchdog) {
     (self.kernel, self.watchdog) = (kernel, watchdog)
     (calls, reaper) = (CallTable.of(kernel.host), Reaper(kernel: kernel))
-    preemptor = Preemptor(kernel: kernel, reaper: reaper, limits: watchdog.limits)
+    preemptor = Preemptor(kernel: kernel, reaper: reaper, watchdog: watchdog)
+    pacer = Pacer(kernel: kernel, preemptor: preemptor)
   }
 
   /// Takes over the child that has just called exec.
@@ -66,6 +68,7 @@ final class Tracer {
   /// Holds a thread, or prepares the end of its stop and returns true.
   private func carryOut(_ treatment: Treatment, for thread: TracedThread) -> Bool {
     let treatment: Treatment = kernel.log?.observing(treatment, of: thread) ?? treatment
+    pacer.observe(treatment, of: thread)
     if case .hold(let wait) = treatment {
       thread.hold(until: wait)
       return false
@@ -77,15 +80,19 @@ final class Tracer {
   /// Lets a thread run until it stops where another may be scheduled, is preempted, or ends.
   private func resume(_ thread: TracedThread) {
     let isExiting: Bool = thread.isIn(.exit)
-    publishTime(to: thread)
+    let isAnswered: Bool = thread.call != nil && thread.registers.call < 0 && thread.restart == nil
+    thread.publishTime(of: kernel, isPolling: thread.call.map { calls.isPolling($0.row) } == true)
     kernel.breakpoints?.beginTurn(of: thread)
     if case .change = thread.wait, thread.call?.deadline ?? .max > kernel.clock.now {
       thread.process.lastInput = kernel.clock.reading(of: .monotonic)
     }
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
     watchdog.beginTurn(of: thread.identifier, in: thread.process.identifier)
+    watchdog.follow(kernel.clock)
     watchdog.interrupter.noteProgress()
-    guard goOn(thread, after: preemptor.beginTurn(of: thread)) else { return }
+    var outcome: Preemptor.Outcome = preemptor.beginTurn(of: thread)
+    if isAnswered, case .goesOn = outcome { outcome = pacer.beginTurn(of: thread) }
+    guard goOn(thread, after: outcome) else { return }
     while let report = earlyReport.take() ?? nextReport(whileRunning: thread) {
       guard report.isStop else {
         reaper.bury(report)
@@ -156,23 +163,6 @@ final class Tracer {
     return thread.identifier != thread.process.identifier || !kernel.table.hasSiblings(thread)
   }
 
-  /// Writes the time to where the vDSO reads it, unless the program could hardly tell that it is stale.
-  private func publishTime(to thread: TracedThread) {
-    guard let address = thread.process.clockAddress else { return }
-    let now: Int64 = kernel.clock.reading(of: .monotonic)
-    let offset: Int64 = kernel.clock.reading(of: .wall) - now
-    if let call = thread.call, !call.hasWaited, !calls.isPolling(call.row),
-      kernel.table.processes.count == 1, let last = thread.process.publishedTime,
-      now - last.now < 2_000, offset == last.offset
-    {
-      return
-    }
-    thread.process.publishedTime = (now, offset)
-    let words = ProgramImage.ClockWords(
-      readingsLeft: ProgramImage.fastReadings, monotonic: now, wallOffset: offset)
-    thread.write(words, to: address)
-  }
-
   /// Looks at a trapped call; returns whether the turn goes on.
   private func trap(_ thread: TracedThread) -> Bool {
     thread.transferRegisters(.getRegisters)
@@ -185,7 +175,7 @@ final class Tracer {
     thread.process.sleepsInRow = thread.isIn(.nanosleep) ? thread.process.sleepsInRow + 1 : 0
     kernel.log?.begin(row, of: thread)
     guard calls.isImmediate(row, in: context) else {
-      kernel.clock.charge(isPolling: calls.isPolling(row))
+      pacer.charge(thread, for: row, isPolling: calls.isPolling(row))
       return false
     }
     watchdog.interrupter.noteProgress()
@@ -265,6 +255,7 @@ final class Tracer {
     let child: TracedThread = kernel.table.addChild(
       identifier, of: parent.process, by: CloneRequest(of: parent))
     child.inheritTraits(from: parent, at: kernel.clock.reading(of: .monotonic))
+    if child.process !== parent.process, !kernel.clock.isStopped { parent.load.noteNewProcess() }
     kernel.log?.noteBirth(of: child, to: parent)
     parent.sequel = TracedThread.Sequel(original: nil) { [virtual = child.virtualIdentifier] in
       $0 > 0 ? Int(virtual) : $0

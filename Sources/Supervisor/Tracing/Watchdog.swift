@@ -14,6 +14,13 @@ final class Watchdog: Sendable {
     var sleep: Int64 = 0
   }
 
+  /// The single steps so far, and the processor time that they took of the program.
+  private struct Stepping {
+    var isUnderWay: Bool = false
+    var steps: Int64 = 0
+    var time: Int64 = 0
+  }
+
   /// How many looks a program that spins has left to say where.
   private static let lastLooks: Int = 20
 
@@ -23,7 +30,7 @@ final class Watchdog: Sendable {
     var times: [pid_t: (first: Int64, latest: Int64)] = [:]
   }
 
-  /// An endless loop with a garbage collector does make calls, so a stretch without rest has a limit too.
+  /// An endless loop with a garbage collector does make calls, so a stretch without a sign of life has a limit too.
   private static let spinsPerStretch: Int64 = 3
   private static let interval: Int64 = 12 * Interrupter.interval
   private static let all: Mutex<[Watchdog]> = Mutex([])
@@ -48,13 +55,21 @@ final class Watchdog: Sendable {
   private var group: pid_t { leader.load(ordering: .relaxed) }
   /// The number of the turn in the upper half, and the running thread, or zero, in the lower.
   private let turn: Atomic<Int> = Atomic(0)
-  /// Likewise the number of the stretch, and the process of the running thread.
-  private let process: Atomic<Int> = Atomic(0)
+  /// The process of the running thread.
+  private let process: Atomic<pid_t> = Atomic(0)
+  private let node: String
+  private let signsOfLife: Atomic<Int> = Atomic(0)
+  /// How often the program has been idle: now, and at the last sample.
+  private let idlePauses: Atomic<Int> = Atomic(0)
+  private let sampledPauses: Atomic<Int> = Atomic(-1)
+  private let stepping: Mutex<Stepping> = Mutex(Stepping())
+  private let blamed: Mutex<String?> = Mutex(nil)
   private let stretch: Mutex<Stretch> = Mutex(Stretch(number: 0))
   private let state: Mutex<(suspicion: Suspicion?, verdict: ProgramFailure?)> = Mutex((nil, nil))
   private let looksSinceVerdict: Atomic<Int> = Atomic(0)
 
-  init(group: pid_t, limits: ProgramLimits) {
+  init(group: pid_t, node: String, limits: ProgramLimits) {
+    self.node = node
     leader = Atomic(group)
     (self.limits, interrupter) = (limits, Interrupter(limit: limits.spin))
     _ = Self.thread
@@ -70,18 +85,38 @@ final class Watchdog: Sendable {
   /// Why the program was killed, if it was.
   var verdict: ProgramFailure? { state.withLock { $0.verdict } }
 
+  /// The thread that ran then, and its process.
+  var blamedThread: String? { blamed.withLock { $0 } }
+
+  /// What a single step costs on this machine; the supervisor's share is about that of the program.
+  var stepCost: Int64 { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
+
+  /// Keeps the single steps of some work from counting against the limits; under emulation they are very slow.
+  func excusing(_ stepper: Stepper, work: () -> Void) {
+    let process: pid_t = stepper.thread.process.identifier
+    stepping.withLock { $0.isUnderWay = true }
+    let start: Int64 = Interrupter.time(of: process, isTotal: true)
+    work()
+    let time: Int64 = max(0, Interrupter.time(of: process, isTotal: true) - start)
+    let steps: Int64 = stepper.steps
+    interrupter.excuse(time)
+    stepping.withLock { $0 = Stepping(steps: $0.steps + steps, time: $0.time + time) }
+  }
+
   /// Notes that a thread of a process is resumed.
   func beginTurn(of thread: pid_t, in process: pid_t) {
-    self.process.store(
-      self.process.load(ordering: .relaxed) & ~0xffff_ffff | Int(process), ordering: .relaxed)
+    self.process.store(process, ordering: .relaxed)
     turn.store((turn.load(ordering: .relaxed) >> 32 &+ 1) << 32 | Int(thread), ordering: .relaxed)
   }
 
-  /// Notes that no thread runs; the stretch ends if the program has rested or its time has moved on.
-  func pause(endingStretch: Bool) {
-    beginTurn(of: 0, in: 0)
-    if endingStretch { process.wrappingAdd(1 << 32, ordering: .relaxed) }
+  /// Copies what the watchdog's thread needs to know of a clock.
+  func follow(_ clock: VirtualClock) {
+    signsOfLife.store(clock.signsOfLife, ordering: .relaxed)
+    idlePauses.store(clock.pauses.idle, ordering: .relaxed)
   }
+
+  /// Notes that no thread runs.
+  func pause() { beginTurn(of: 0, in: 0) }
 
   /// Stops watching; call before the process group can cease to exist.
   func dismiss() {
@@ -96,8 +131,27 @@ final class Watchdog: Sendable {
           all.withLock { for watchdog in $0 { watchdog.interrupter.look() } }
         }
       }
-      Brancher.betweenForks { all.withLock { for watchdog in $0 { watchdog.look() } } }
+      Brancher.betweenForks {
+        all.withLock { watchdogs in
+          for watchdog in watchdogs { watchdog.look() }
+          BusyThread.add(sample: watchdogs.compactMap { $0.sample() }.first)
+        }
+      }
     }
+  }
+
+  private func sample() -> BusyThread? {
+    let pauses: Int = idlePauses.load(ordering: .relaxed)
+    let isRestless: Bool = sampledPauses.exchange(pauses, ordering: .relaxed) == pauses
+    let thread: pid_t = pid_t(truncatingIfNeeded: turn.load(ordering: .relaxed))
+    guard thread != 0 else { return nil }
+    return BusyThread(description: "\(describe(thread)) on \(node)", isRestless: isRestless)
+  }
+
+  private func describe(_ thread: pid_t) -> String {
+    let process: pid_t = self.process.load(ordering: .relaxed)
+    let names: [Substring] = [thread, process].map { ProcessFile("comm", of: $0).text.dropLast() }
+    return (thread == process ? "the main thread" : "thread \"\(names[0])\"") + " of \(names[1])"
   }
 
   private func look() {
@@ -109,7 +163,10 @@ final class Watchdog: Sendable {
       if looks > Self.lastLooks { kill(-group, SIGKILL) }
       return
     }
-    let activity = ProcessFile("stat", of: thread).activity
+    var activity = ProcessFile("stat", of: thread).activity
+    let steps: Stepping = stepping.withLock { $0 }
+    guard !steps.isUnderWay else { return }
+    activity.processorTime -= steps.time
     state.withLock { state in
       var suspicion =
         state.suspicion.flatMap { $0.turn == turn ? $0 : nil }
@@ -117,6 +174,7 @@ final class Watchdog: Sendable {
       suspicion.sleep = activity.isAsleep ? suspicion.sleep + Self.interval : 0
       state.suspicion = suspicion
       state.verdict = verdict(on: thread, after: suspicion, processorTime: activity.processorTime)
+      if state.verdict != nil { blamed.withLock { $0 = describe(thread) } }
       if state.verdict == .spins {
         // The supervisor sees this stop, and looks where the thread is.
         RealCall.tkill(Int(thread), Int(SIGSTOP))
@@ -127,11 +185,14 @@ final class Watchdog: Sendable {
   }
 
   private func timeInStretch() -> Int64 {
-    let latest = self.process.load(ordering: .relaxed)
+    let latest: pid_t = self.process.load(ordering: .relaxed)
+    let number: Int = signsOfLife.load(ordering: .relaxed)
+    let excused: Int64 = stepping.withLock { $0.time }
     return stretch.withLock { stretch in
-      if stretch.number != latest >> 32 { stretch = Stretch(number: latest >> 32) }
-      for process in [group, pid_t(truncatingIfNeeded: latest)] where process != 0 {
-        let time = ProcessFile("stat", of: process, isOfProcess: true).activity.processorTime
+      if stretch.number != number { stretch = Stretch(number: number) }
+      for process in [group, latest] where process != 0 {
+        let time =
+          ProcessFile("stat", of: process, isOfProcess: true).activity.processorTime - excused
         stretch.times[process] = (stretch.times[process]?.first ?? time, time)
       }
       return stretch.times.values.map { $0.latest - $0.first }.max() ?? 0

@@ -12,12 +12,15 @@ final class BootTally {
   private var hasWrongBranch: Bool = false
   private var files: [ScenarioFile] = []
   private var counts: [(runs: Int, boots: Set<UInt64>)] = []
+  /// The run that had been under way for longest when the campaign was stopped.
+  private(set) var unfinished: Question?
 
   /// Begins the tally; the workers tell it of wrong branches.
   func makeWorkers(for files: [ScenarioFile]) -> ProcessWorkers {
     (self.files, counts) = (files, files.map { _ in (0, []) })
     var workers: ProcessWorkers = ProcessWorkers(files, interruption: .ignored, usesSnapshots: true)
     workers.noteWrongBranch = { self.hasWrongBranch = true }
+    workers.noteUnfinished = { self.unfinished = $0 }
     return workers
   }
 

@@ -80,12 +80,16 @@ struct CampaignProgress {
     write("\(clock(Date())) stopped: \(reason)\n")
   }
 
-  /// Tells somebody who has waited in vain for real servers how to see their logs, which no worker keeps.
-  func suggestFollowing(_ file: ScenarioFile?) {
-    guard let file, !context.options.isQuiet else { return }
-    let command: String = CommandText.replay(file.reference, seed: 1)
+  /// Tells somebody who has waited in vain for external programs how to see their logs, which no worker keeps.
+  func suggestFollowing(_ run: Question?, among files: [ScenarioFile], hasResults: Bool) {
+    guard let run, files[run.scenario].runsPrograms, !context.options.isQuiet,
+      !hasResults || Interrupt.isRequested
+    else { return }
+    let file: ScenarioFile = files[run.scenario]
+    let command: String = CommandText.replay(file.reference, seed: run.seed)
     write(
-      "no run has ended; this shows the logs of one as they are written:\n  \(command) --follow\n")
+      "seed \(SeedText.format(run.seed)) has not ended; this shows its logs:\n"
+        + "  \(command) \(file.runsServers ? "--follow" : "--log")\n")
   }
 
   private func status(_ result: CampaignResult, now: Date) -> String {

@@ -172,7 +172,7 @@ struct FuzzCommand {
       })
     servers.check(&standing).forEach(announce)
     progress.end(because: reason ?? "all of its runs are made")
-    if standing.result.runs == 0 { progress.suggestFollowing(files.first(where: \.runsServers)) }
+    progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
   }
 
   /// Writes what came of the campaign; people read the summary first, machines last.

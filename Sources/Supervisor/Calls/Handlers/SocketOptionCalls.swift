@@ -126,7 +126,9 @@ struct SocketOptionCalls: ServerCallHandler {
     let peer: Endpoint? = open?.remote ?? socket.peer
     let word: Int32
     switch (level, name) {
-    case (SOL_SOCKET, SO_ERROR): word = socket.takeError()
+    case (SOL_SOCKET, SO_ERROR):
+      word = socket.takeError()
+      if word != 0 { kernel.noteFailure(of: thread) }
     case (SOL_SOCKET, SO_TYPE):
       word = socket.netlink?.type ?? (socket.isStream ? Linux.stream : Linux.datagram)
     case (SOL_SOCKET, SO_DOMAIN): word = socket.family

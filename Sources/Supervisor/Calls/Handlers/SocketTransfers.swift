@@ -6,6 +6,7 @@ import OrreryTCP
 /// Sending and receiving on the sockets of a real server.
 struct SocketTransfers: ServerCallHandler {
   private static let largestDatagram: (ipv4: Int, ipv6: Int) = (65_507, 65_527)
+  private static let namePort: UInt16 = 53
 
   let call: CallContext
 
@@ -71,6 +72,12 @@ struct SocketTransfers: ServerCallHandler {
   ) -> Treatment {
     let datagram: Segment = socket.datagrams[0]
     if transfer.flags & MSG_PEEK == 0 { socket.removeDatagram() }
+    // The fourth byte of a name server's reply ends with its error code.
+    if datagram.source.port == Self.namePort, datagram.payload.count > 3,
+      datagram.payload[3] & 15 != 0
+    {
+      kernel.noteFailure(of: thread)
+    }
     name(
       socket.netlink == nil
         ? datagram.source.socketAddress(in: socket.family) : NetlinkCalls.sender,
@@ -120,7 +127,7 @@ struct SocketTransfers: ServerCallHandler {
       return NetlinkCalls(call).send(transfer, from: file.socket)
     }
     guard clock.maySend else { return .postpone }
-    clock.noteIdleness()
+    clock.noteOutput()
     clock.noteProgress()
     guard file.socket.isStream else { return send(datagram: transfer, through: file) }
     if transfer.flags & MSG_OOB != 0 { return kernel.refuse("MSG_OOB", with: EOPNOTSUPP) }
@@ -149,6 +156,7 @@ struct SocketTransfers: ServerCallHandler {
     while connection.state == .established {
       guard let (bytes, hasMore) = take(done, connection.room) else { return .failure(EFAULT) }
       connection.write(bytes, wantsMore: hasMore)
+      if !bytes.isEmpty { thread.load.noteSend() }
       done += bytes.count
       if connection.isLocal, !bytes.isEmpty { kernel.scheduler.noteChange() }
       file.stack.push(connection)
@@ -187,6 +195,7 @@ struct SocketTransfers: ServerCallHandler {
     if error == 0, file.socket.isShut.writing { error = EPIPE }
     if error == 0 { error = file.stack.send(bytes, from: file.socket, to: recipient, with: header) }
     kernel.scheduler.noteChange()
+    if error == 0, recipient.port != Self.namePort { thread.load.noteSend() }
     return error == 0 ? .answer(bytes.count) : .failure(error)
   }
 

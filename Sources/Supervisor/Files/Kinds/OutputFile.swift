@@ -22,7 +22,6 @@ final class OutputFile: OpenFile {
   /// A write that overfills the pipe is short, or goes on once other threads have had their chance.
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard stream != 0 || call.clock.maySend else { return .postpone }
-    call.clock.noteIdleness()
     call.clock.noteProgress()
     let done: Int = call.thread.call?.progress ?? 0
     guard
@@ -41,12 +40,15 @@ final class OutputFile: OpenFile {
   }
 
   func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
-    call.clock.noteIdleness()
-    return add(bytes, in: call) ? .answer(bytes.count) : .hold(.nothing)
+    add(bytes, in: call) ? .answer(bytes.count) : .hold(.nothing)
   }
 
   /// Adds bytes to the stream; false if that ends the program.
   private func add(_ bytes: [UInt8], in call: CallContext) -> Bool {
+    call.clock.noteOutput()
+    call.thread.load.noteLogging()
+    // Stdout is the network of a Maelstrom node.
+    if stream == 0, call.kernel.host == nil { call.thread.load.noteSend() }
     do throws(ProgramFailure) {
       try call.kernel.streams.add(bytes[...], to: stream, at: call.clock.now)
       return true

@@ -37,7 +37,7 @@ final class SocketFile: SimulatedFile, @unchecked Sendable {
   }
 
   func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
-    call.clock.noteIdleness()
+    call.clock.noteOutput()
     return SocketTransfers(call).send(through: self, flags: MSG_DONTWAIT) { start, limit in
       (Array(bytes[start...].prefix(limit)), start + limit < bytes.count)
     }

@@ -1,0 +1,101 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Makes a busy thread spend the time that it owes, between two of its calls, while other threads go on.
+struct Pacer {
+  /// Go's monitor looks every 10 ms, and preempts a goroutine that it has seen running twice.
+  private static let goroutineSlice: Int64 = 20_000_000
+  private static let mostStepsToGoroutine: Int = 3_000
+  /// By number: whether a call reads or writes.
+  private static let transfers: [Bool] = (0..<512).map { number in
+    CallTable.readingAndWriting.rows.contains { $0.number == number }
+      || ["send", "recv"].contains(where: CallTable.row(of: number).name.hasPrefix)
+  }
+
+  let kernel: SimulatedKernel
+  let preemptor: Preemptor
+
+  /// Charges the call at which a thread has stopped; it is decided once the thread has paid.
+  func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
+    guard kernel.clock.charge(isPolling: isPolling) else { return }
+    let isBatch: Bool = isPolling && !thread.load.probe.isActive && thread.fastReadingsLeft < 0
+    thread.load.noteCall(readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0)
+    thread.load.movesData =
+      Self.transfers.indices.contains(row.number) && Self.transfers[row.number]
+    guard let debt = thread.load.takeDebt() else { return }
+    thread.load.unseenTime += debt
+    stall(thread, for: kernel.clock.varying(debt))
+  }
+
+  /// Takes note of how the call of a thread was decided.
+  func observe(_ treatment: Treatment, of thread: TracedThread) {
+    let hasWaited: Bool = thread.call?.hasWaited == true
+    switch treatment {
+    case .hold:
+      if !hasWaited { thread.load.beginWait(after: kernel.clock.pauses) }
+      return
+    case .answer(let result) where result < 0 && RetryStreak.counts(0 &- result):
+      kernel.noteFailure(of: thread)
+    default: break
+    }
+    guard hasWaited, let call = thread.call else { return }
+    thread.load.endWait(after: kernel.clock.pauses, isAtFutex: call.row.name == "futex")
+    let hasExpired: Bool = call.deadline ?? .max <= kernel.clock.now
+    if call.isDozing {
+      if hasExpired { thread.load.unseenTime += VirtualClock.dozingTime }
+    } else {
+      thread.load.unseenTime = 0
+      if hasExpired, thread.load.hasFailed { kernel.retries.notePause() }
+    }
+  }
+
+  /// Begins the turn of a thread whose call has been answered.
+  func beginTurn(of thread: TracedThread) -> Preemptor.Outcome {
+    guard !thread.load.probe.isActive else {
+      return preemptor.stepping(thread) { stepper in
+        let isLong: Bool = ComputeProbe.run(stepper)
+        thread.load.probe.noteTurn(isLong: isLong)
+        return .goesOn
+      }
+    }
+    guard thread.load.unseenTime >= Self.goroutineSlice else { return .goesOn }
+    thread.load.unseenTime = 0
+    guard thread.isInGoroutine == false, thread.catchesPreemptionSignal else { return .goesOn }
+    return preemptor.stepping(thread, work: stallInGoroutine)
+  }
+
+  /// Go's scheduler and collector make their calls where its monitor sees no goroutine to preempt.
+  private func stallInGoroutine(by stepper: Stepper) -> Preemptor.Outcome {
+    for _ in 0..<Self.mostStepsToGoroutine {
+      guard stepper.step() else { break }
+      guard stepper.thread.isInGoroutine == true else { continue }
+      kernel.log?.notePreemption(of: stepper.thread, saying: "in a busy goroutine")
+      stall(stepper.thread, for: Self.goroutineSlice)
+      return .isPreempted
+    }
+    return .goesOn
+  }
+
+  private func stall(_ thread: TracedThread, for time: Int64) {
+    thread.stall(until: kernel.clock.now + time)
+    kernel.clock.noteComputing(for: time)
+  }
+}
+
+extension TracedThread {
+  /// False on a stack of Go's runtime, and nil if this is no thread of Go; see `preemptGoroutine`.
+  fileprivate var isInGoroutine: Bool? {
+    for case let record? in [read(registers.goroutineSlot), registers.goroutine] {
+      guard let words: [Int] = read(4, at: Pointer(record)), words[0] < words[1] else { continue }
+      if words[3] == -1 { return true }
+      if (1..<4_096).contains(words[3] &- words[0]) { return false }
+    }
+    return nil
+  }
+
+  fileprivate var catchesPreemptionSignal: Bool {
+    ProcessFile("status", of: identifier).signalSets(["SigCgt"])[0] >> (SIGURG - 1) & 1 == 1
+  }
+}
+#endif

@@ -1,0 +1,37 @@
+#if os(Linux)
+import OrreryLinux
+
+extension TracedThread {
+  /// How often its process can still read the clock in the vDSO; negative once a reading has trapped.
+  var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
+
+  /// Charges a stop that is no call, such as `rdtsc`.
+  func chargeWithinTurn(by clock: VirtualClock, isPolling: Bool) {
+    guard clock.charge(isPolling: isPolling) else { return }
+    load.noteCall(readings: isPolling ? 1 : 0)
+    if let debt = load.takeDebt() { clock.spend(clock.varying(debt)) }
+  }
+
+  /// Writes the time to where the vDSO reads it, unless the program could hardly tell that it is stale.
+  func publishTime(of kernel: SimulatedKernel, isPolling: Bool) {
+    guard let address = process.clockAddress else { return }
+    let now: Int64 = kernel.clock.reading(of: .monotonic)
+    let offset: Int64 = kernel.clock.reading(of: .wall) - now
+    if call?.hasWaited == false, !isPolling, kernel.table.processes.count == 1,
+      let last = process.publishedTime, now - last.now < 2_000, offset == last.offset
+    {
+      return
+    }
+    process.publishedTime = (now, offset)
+    var readings: Int64 = ProgramImage.fastReadings
+    if load.probe.isActive {
+      readings = 0
+    } else if load.countsFastReadings, case let left = fastReadingsLeft, left >= 0 {
+      readings = left
+    }
+    write(
+      ProgramImage.ClockWords(readingsLeft: readings, monotonic: now, wallOffset: offset),
+      to: address)
+  }
+}
+#endif
