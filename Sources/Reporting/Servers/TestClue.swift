@@ -1,3 +1,4 @@
+import Exploration
 import OrreryCapture
 
 /// What the assertion of a failed test names, such as `order 7`, and the requests that name it too.

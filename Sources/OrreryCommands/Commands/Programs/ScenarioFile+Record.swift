@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryLinux
 import Reporting
 import Scenarios
 import Simulation
@@ -26,9 +27,14 @@ extension ScenarioFile {
       return ServerEnvironment.record(inheriting: role.inherited ?? (isContainer ? [] : nil)).filter
       { !role.given.contains($0.name) }
     }
+    let machine: RealMachine = .current
     return ProgramRecord(
       revision: KernelRevision.current, fingerprints: files.fingerprints,
-      environment: programs.areServers ? variables + ServerEnvironment.limits : [])
+      environment: programs.areServers ? variables + ServerEnvironment.limits : [],
+      machine: [
+        ("architecture", machine.architecture), ("kernel", machine.kernel),
+        ("features", machine.features.joined(separator: " ")),
+      ])
   }
 
   /// What has changed since a capsule was made, given the run of its seed; nil if that is the recorded run.
