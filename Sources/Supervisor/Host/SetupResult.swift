@@ -32,6 +32,7 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var assertions: [String] = []
   /// What went wrong, as the rest of a sentence about the command.
   package private(set) var complaint: String?
+  private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
 
   /// Sees each step of the command, at a time of its clock, if the command has to run.
@@ -65,6 +66,7 @@ package final class SetupResult: @unchecked Sendable {
     } catch {
       end = error
       complaint = error == .exited(code: 0) ? nil : error.description
+      if let spinningPlace { complaint? += " beyond spin_limit, in \(spinningPlace)" }
     }
   }
 
@@ -80,6 +82,7 @@ package final class SetupResult: @unchecked Sendable {
         _ = assertions.popLast()
       }
       assertions += step.program.assertions
+      spinningPlace = step.program.spinningPlace
       if let end = step.program.failure { throw end }
       step.sync.map(host.finishSyncs)
       next = step.sync == nil ? step.program.wake : now

@@ -164,5 +164,5 @@ void busy(void) {
 
 /// So many calls that are no polls count as busy waiting too.
 void spinning(void) {
-  for (int round = 0; round < 50010; round++) CALL(getppid);
+  for (int round = 0; round < 15000; round++) CALL(getppid);
 }

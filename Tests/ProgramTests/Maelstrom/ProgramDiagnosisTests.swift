@@ -42,7 +42,7 @@ import Testing
     try bench.saveEcho("spins")
     let result = try bench.orrery(
       "run test.json5?system.options.spin_limit=300ms --json -q", allowing: "echo.py spins")
-    #expect(try detail(of: result).contains("in spins"))
+    #expect(result.output.contains("in spins"), "\(result.output)")
   }
 
   @Test

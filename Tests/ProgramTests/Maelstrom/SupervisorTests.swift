@@ -30,22 +30,29 @@ import Testing
   @Test(arguments: [
     ("silent", "did not answer init within 10 s"), ("garbage", "wrote a line that is not JSON"),
     ("stranger", "wrote a message with an unknown dest"), ("exits", "exited"),
-    ("aborts", "died of a signal"), ("spins", "spins"), ("spins_with_calls", "spins"),
+    ("aborts", "died of a signal"),
     ("floods", "floods its output"),
     ("floods_one_line", "floods its output"), ("grows", "uses too much memory"),
   ])
   func `a bad node is a finding with its last words`(mode: String, kind: String) throws {
     let bench = try Workbench.withNodes()
     try bench.saveEcho(mode)
-    let spin = mode.hasPrefix("spins") ? "&system.options.spin_limit=500ms" : ""
-    let limits = "system.options.memory_mib=32&system.options.output_mib=1\(spin)"
+    let limits = "system.options.memory_mib=32&system.options.output_mib=1"
     let result = try bench.orrery("run test.json5?\(limits) --json -q", allowing: "echo.py \(mode)")
     #expect(result.code == 1)
     #expect(try result.value("finding.kind") == "a node \(kind)")
     let detail = try #require(try result.value("finding.detail", as: String.self))
-    // Python is asked for the traceback of a spin.
-    let words = mode == "floods" ? "again]" : mode == "spins" ? "Interrupt]" : "about to act"
-    #expect(detail.hasPrefix("n0 ") && (mode == "spins_with_calls" || detail.contains(words)))
+    let words = mode == "floods" ? "again]" : "about to act"
+    #expect(detail.hasPrefix("n0 ") && detail.contains(words))
+  }
+
+  @Test(arguments: ["spins", "spins_with_calls"])
+  func `the spin limit leaves the run undecided`(mode: String) throws {
+    let bench = try Workbench.withNodes()
+    try bench.saveEcho(mode)
+    let result = try bench.orrery(
+      "run test.json5?system.options.spin_limit=500ms --json -q", allowing: "echo.py \(mode)")
+    #expect(result.code == 2 && result.output.contains("in the main thread of"), "\(result.output)")
   }
 
   @Test func `a wait that is not simulated leaves the run undecided`() throws {

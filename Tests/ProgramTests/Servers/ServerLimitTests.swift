@@ -40,13 +40,13 @@ import Testing
     #expect(result.code == 0, "\(result.output)")
   }
 
-  @Test(arguments: [("alone", 1), ("timer", 0)])
-  func `only a loop that nothing could end is a finding`(company: String, code: Int32)
+  @Test(arguments: [("alone", 2), ("timer", 0)])
+  func `only a loop that nothing could end stops the run`(company: String, code: Int32)
     throws
   {
     let (_, result) = try run("spins \(company)", options: #"spin_limit: "500ms""#)
     #expect(result.code == code, "\(result.output)")
-    #expect(result.output.contains("spin_limit") == (code == 1))
+    #expect(result.output.contains("spin_limit") == (code == 2))
   }
 
   @Test(

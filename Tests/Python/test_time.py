@@ -1,0 +1,116 @@
+"""A busy program sees time pass, finite work stays cheap, and a limit of real time is no finding."""
+import json
+import re
+import subprocess
+
+import pytest
+
+PRELUDE = "import _socket, os, time\nfrom time import monotonic as now\n"
+
+TICKER = """package main
+import ("os"; "time")
+func main() {
+    time.AfterFunc(500*time.Millisecond, func() { os.Exit(1) })
+    done := make(chan bool)
+    go close(done)
+    go func() { for range time.Tick(1) {} }()
+    <-done
+}"""
+
+COLLECTOR = """package main
+import ("os"; "time")
+var garbage []byte
+func main() {
+    go func() {
+        for lap := 0; lap < 200000; lap++ { garbage = make([]byte, 8192) }
+        os.Exit(1)
+    }()
+    time.Sleep(20 * time.Millisecond)
+}"""
+
+
+def python(lab, name, text):
+    lab.write(name, PRELUDE + text)
+    return ["/usr/bin/python3", "-S", name]
+
+
+def scenario(lab, client, server=None, count=1, script=(), **options):
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "phases": {"chaos": "5s", "quiet": "1s"}, "faults": {"script": script},
+        "system": {"protocol": "programs", "roles": {"db": count},
+                   "options": {"programs": {"db": server or {"command": ["/bin/sleep", "999"]}}, **options}},
+        "clients": {"command": python(lab, "c.py", client) if isinstance(client, str) else client}}))
+
+
+def run(lab, code=0):
+    return lab.orrery("run s.json5 --allow-scenario --no-story --follow", code)
+
+
+@pytest.mark.parametrize("extra", ["pass", "os.write(2, b'.')"])
+def test_a_consumer_reaches_its_checkpoint(lab, extra):
+    scenario(lab, f"""
+due = now() + 1
+for record in range(8000):
+    sum(range(1000))
+    {extra}
+    if now() > due: break
+else: raise SystemExit(1)
+""")
+    run(lab)
+
+
+@pytest.mark.parametrize("work", ["for _ in range(50000): now()", "for _ in range(12000): os.pread(file, 1, 0)"])
+def test_finite_work_stays_cheap(lab, work):
+    scenario(lab, f"file, start = os.open(__file__, 0), now()\n{work}\nassert now() - start < 0.01")
+    run(lab)
+
+
+def test_a_busy_thread_does_not_slow_the_others(lab):
+    scenario(lab, """
+if os.fork() == 0:
+    while now(): sum(range(1000))
+time.sleep(1)
+start = now()
+for _ in range(100): os.getppid()
+assert now() - start < 0.001
+""")
+    run(lab)
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "10.0.0.1", "nowhere"])
+def test_retries_without_a_pause_become_slow(lab, host):
+    scenario(lab, f"""
+def hundred():
+    start = now()
+    for _ in range(100):
+        try: _socket.socket().connect((b"{host}", 1))
+        except OSError: os.write(2, b".")
+    return now() - start
+first = hundred()
+assert any(hundred() > first + 0.08 for _ in range(12))
+""")
+    run(lab)
+
+
+@pytest.mark.parametrize("source", [TICKER, COLLECTOR], ids=["ticker", "collector"])
+def test_go_preempts_a_busy_goroutine(lab, source):
+    lab.write("main.go", source)
+    subprocess.run(["go", "build", "main.go"], cwd=lab.folder, check=True)
+    scenario(lab, ["./main"])
+    run(lab)
+
+
+@pytest.mark.parametrize("limit, flags, words", [
+    ("200ms", "", "(spin_limit), in the main thread of python3"),
+    ("1h", "--run-timeout 2s", "seed 0x7 was busy in the main thread of python3 on n2"),
+    ("1h", "--for 2s", "seed 0x7 has not ended")])
+def test_a_limit_of_real_time_leaves_the_run_undecided(lab, limit, flags, words):
+    scenario(lab, "while True: pass", spin_limit=limit)
+    output = lab.orrery(f"fuzz s.json5 --allow-scenario --jobs 1 --seeds 7..7 {flags}", 2)
+    assert words in output and "s.json5@0x7" in output
+
+
+def test_nodes_that_start_together_differ_by_a_millisecond(lab):
+    server = {"command": python(lab, "s.py", "print('born', time.time_ns() // 10**6); time.sleep(99)")}
+    scenario(lab, ["/bin/sleep", "3"], server, 5, [{"at": "1s", "for": "1s", "do": "crash", "node": "db"}])
+    assert len(set(re.findall(r"born (\d+)", run(lab)))) == 10
