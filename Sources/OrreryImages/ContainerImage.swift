@@ -74,25 +74,38 @@ package final class ContainerImage: Sendable {
     word.hasPrefix(commandPrefix) ? String(word.dropFirst(commandPrefix.count)) : nil
   }
 
+  /// A name without the default registry and tag, by which names are compared.
+  package static func shortName(of name: String) -> String {
+    let rest: Substring = ["docker.io/", "localhost/", "library/"].reduce(name[...]) {
+      $0.trimmingPrefix($1)
+    }
+    return String(rest.hasSuffix(":latest") ? rest.dropLast(7) : rest)
+  }
+
   /// Finds an image, and unpacks it if the cache lacks it; paths are relative to a folder.
   ///
-  /// A process and its children keep the first answer, so a tag that moves cannot split a campaign.
+  /// A process and its children keep the first answer, so a tag that moves cannot split a campaign. Only that
+  /// first call needs a policy, and it gives `report` the lines that say where the image came from.
   package static func named(
-    _ reference: String, from folder: String, mayPull: Bool = true,
-    announce: @escaping () -> Void = {}
+    _ reference: String, from folder: String, pulling policy: PullPolicy = .never,
+    report: @escaping (String) -> Void = { _ in }
   ) throws(ImageError) -> ContainerImage {
     let place: String = "\(MachineLinks.resolved(MachinePath.absolute(folder))) \(reference)"
     if let image = known.withLock({ $0[place] }) { return image }
     #if os(Linux)
     guard orrery_can_supervise != 0 else { throw unsupported }
     let variable: String = "ORRERY_IMAGE_\(SHA256(Array(place.utf8)).hex.prefix(16))"
-    let cache: ImageCache = try ImageCache(announce: announce)
-    let image: ContainerImage =
-      if let cached = cache.image(withDigest: UserEnvironment.value(of: variable) ?? reference) {
-        cached
-      } else {
-        try find(reference, from: folder, in: cache, mayPull: mayPull)
-      }
+    let cache: ImageCache = try ImageCache { report("unpacking \(reference)") }
+    let image: ContainerImage
+    if let inherited = UserEnvironment.value(of: variable).flatMap(cache.image(withDigest:)) {
+      image = inherited
+    } else {
+      let found: ImageSearch.Found = try ImageSearch(
+        reference: reference, policy: policy, cache: cache
+      ).run(from: folder)
+      image = found.image
+      report("image \(reference): \(image.digest.dropFirst(7).prefix(12)), \(found.origin)")
+    }
     setenv(variable, image.digest, 0)
     known.withLock { $0[place] = image }
     return image
@@ -100,41 +113,4 @@ package final class ContainerImage: Sendable {
     throw unsupported
     #endif
   }
-
-  /// The names in one of its folders.
-  package func names(in inner: String) -> [String] {
-    #if os(Linux)
-    return RootFolder(folder).names(in: inner)
-    #else
-    return []
-    #endif
-  }
-
-  #if os(Linux)
-  private static func find(
-    _ reference: String, from folder: String, in cache: ImageCache, mayPull: Bool
-  ) throws(ImageError) -> ContainerImage {
-    let head: Substring = reference.prefix { $0 != ":" }
-    let path: String = head.hasPrefix("/") ? String(head) : "\(folder)/\(head)"
-    // A project may well have a folder `redis` beside an image `redis:7`.
-    if head.first.map("./".contains) == true || MachinePath.isFile(path + "/oci-layout")
-      || [".tar", ".gz", ".tgz", ".zst"].contains(where: head.hasSuffix)
-    {
-      let name: String = String(reference.dropFirst(head.count + 1))
-      return try cache.image(at: path, named: name.isEmpty ? nil : name)
-    }
-    guard !reference.hasPrefix("-") else { throw ImageError("it is no name of an image") }
-    var reasons: [String] = []
-    for tool in ["docker", "podman"] + (mayPull ? ["skopeo"] : []) {
-      do throws(ImageError) {
-        guard tool != "skopeo" else { return try cache.image(pulling: reference) }
-        return try cache.image(named: reference, fromEngine: tool)
-      } catch {
-        reasons.append(error.description)
-      }
-    }
-    let advice: String = "pull or build it, or name an archive, as in ./images.tar:\(reference)"
-    throw ImageError((reasons + [advice]).joined(separator: "; "))
-  }
-  #endif
 }

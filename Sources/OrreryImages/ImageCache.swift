@@ -81,33 +81,64 @@ final class ImageCache {
 
   /// An image that docker or podman has; neither is asked to pull it.
   func image(named name: String, fromEngine tool: String) throws(ImageError) -> ContainerImage {
-    let identity: [UInt8] = try MachineTool.output(of: [
-      tool, "image", "inspect", "--format", "{{.Id}}", name,
-    ])
-    return try remembering("\(name) \(identity)") { () throws(ImageError) in
-      try MachineTool.reading([tool, "save", name]) { (archive) throws(ImageError) in
+    let identity: String = try Self.identity(of: name, inEngine: tool)
+    return try remembering("\(tool) \(identity)") { () throws(ImageError) in
+      // Given a name without a tag, an engine would save every tag of it.
+      try MachineTool.reading([tool, "save", identity]) { (archive) throws(ImageError) in
         try image(inArchive: archive, named: nil)
       }
     }
   }
 
-  /// As with an engine, a name that has been pulled once is not looked up again.
-  func image(pulling name: String) throws(ImageError) -> ContainerImage {
-    try remembering("skopeo \(name)") { () throws(ImageError) in
+  private static func identity(of name: String, inEngine tool: String) throws(ImageError) -> String
+  {
+    guard MachinePath.path(ofProgram: tool) != nil else {
+      throw ImageError(absence: "\(tool) is not installed")
+    }
+    let answer: [UInt8]
+    do throws(ImageError) {
+      answer = try MachineTool.output(of: [tool, "image", "inspect", "--format", "{{.Id}}", name])
+    } catch {
+      // The exit code is the same when the daemon cannot be reached.
+      let isAbsent: Bool = error.description.lowercased().contains(
+        /no such (image|object)|image not known/)
+      throw isAbsent ? ImageError(absence: "\(tool) does not have it") : error
+    }
+    let text: String = String(decoding: answer, as: UTF8.self)
+    guard let match = text.firstMatch(of: /(?:sha256:)?[0-9a-f]{64}/) else {
+      throw ImageError("\(tool) image inspect printed no ID")
+    }
+    return String(match.output)
+  }
+
+  /// Without a number of seconds, a name that has been pulled once is not looked up again, as with an engine.
+  func image(pulling name: String, unlessPulledWithin seconds: Int?) throws(ImageError)
+    -> ImageSearch.Found
+  {
+    var origin: String = "from an earlier pull by skopeo"
+    let pulled: ContainerImage = try remembering("skopeo \(name)", for: seconds) {
+      () throws(ImageError) in
       guard MachinePath.path(ofProgram: "skopeo") != nil else {
         throw ImageError("skopeo is not installed")
       }
       let folder: String = try scratch("layout")
       _ = try MachineTool.output(of: ["skopeo", "copy", "docker://" + name, "oci:\(folder):image"])
+      origin = "pulled from its registry by skopeo"
       return try image(in: RootFolder(folder), named: nil)
     }
+    return (pulled, origin)
   }
 
-  private func remembering(_ source: String, work: () throws(ImageError) -> ContainerImage)
+  private func remembering(
+    _ source: String, for seconds: Int? = nil, work: () throws(ImageError) -> ContainerImage
+  )
     throws(ImageError) -> ContainerImage
   {
     let note: String = "\(path)/\(SHA256(Array(source.utf8)).hex).source"
-    if let known = image(withDigest: FileTree.lines(of: note).joined()) { return known }
+    let age: Int = max(0, time(nil) - (FileTree.status(of: note)?.st_mtim.tv_sec ?? 0))
+    if age < seconds ?? .max, let known = image(withDigest: FileTree.lines(of: note).joined()) {
+      return known
+    }
     let made: ContainerImage = try work()
     FileTree.write(made.digest, to: note)
     return made

@@ -60,6 +60,11 @@ struct ImageLayout {
           configuration: config.path, layers: listing.layers?.map(\.path) ?? [], names: nil)
       }
       let fitting: [Blob] = listing.manifests?.filter(\.fits) ?? []
+      if depth == 0, let name {
+        // An image for another platform is not absent.
+        _ = try Self.choose(name, among: listing.manifests?.map(\.names) ?? [])
+        if (try? Self.choose(name, among: fitting.map(\.names))) == nil { break }
+      }
       guard !fitting.isEmpty else { break }
       let place: Int = depth > 0 ? 0 : try Self.choose(name.take(), among: fitting.map(\.names))
       listing = try document(at: fitting[place].path)
@@ -68,20 +73,15 @@ struct ImageLayout {
   }
 
   private static func choose(_ name: String?, among all: [[String]]) throws(ImageError) -> Int {
-    let short = { (name: String) -> String in
-      let rest: Substring = ["docker.io/", "localhost/", "library/"].reduce(name[...]) {
-        $0.trimmingPrefix($1)
-      }
-      return String(rest.hasSuffix(":latest") ? rest.dropLast(7) : rest)
-    }
+    let short: (String) -> String = ContainerImage.shortName
     if name == nil, all.count == 1 { return 0 }
     if let name, let place = all.firstIndex(where: { $0.map(short).contains(short(name)) }) {
       return place
     }
     let known: String = all.compactMap(\.first).prefix(20).joined(separator: ", ")
-    throw ImageError(
-      (name.map { "it has no image \($0)" } ?? "it has \(all.count) images")
-        + (known.isEmpty ? "" : "; write PATH:NAME with one of \(known)"))
+    let advice: String = known.isEmpty ? "" : "; write PATH:NAME with one of \(known)"
+    guard let name else { throw ImageError("it has \(all.count) images\(advice)") }
+    throw ImageError(absence: "it has no image \(name)\(advice)")
   }
 
   /// A part, checked against the digest in its name if that has one.

@@ -4,8 +4,15 @@ import OrreryPlatform
 /// Why an image cannot be had, or a tool has failed, as a clause.
 package struct ImageError: Error, Sendable, CustomStringConvertible {
   package let description: String
+  /// Whether a source lacks the image, as opposed to failing to supply it.
+  package private(set) var isAbsence: Bool = false
 
   package init(_ description: String) { self.description = description }
+
+  init(absence description: String) {
+    self.description = description
+    isAbsence = true
+  }
 
   /// Takes the reason from `errno`.
   init(failureTo action: String) {

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryDrivers
+package import OrreryImages
 import ProtocolKit
 package import Scenarios
 import Simulation
@@ -69,6 +70,12 @@ extension Scenario {
   func requireFixedBoots(at options: StrictValue) throws(ScenarioError) {
     guard variations.contains(where: { $0.path == "system.options.runs_per_boot" }) else { return }
     throw options.failure("runs_per_boot cannot vary", hint: "remove it from varies")
+  }
+
+  /// One for each role with an image.
+  package var pullPolicies: [(image: String, policy: PullPolicy)] {
+    let programs: [ServerProgram] = (try? ServerOptions(of: self))?.programs ?? []
+    return programs.compactMap(\.image).map { ($0.reference, $0.pullPolicy) }
   }
 
   /// Whether its real servers are preempted between their system calls.

@@ -23,7 +23,7 @@ struct ComposeImport {
     let all: [ComposeService] = try ordered(servicesOf: project)
     let sources: [Source] = try sources(of: all, in: words.filter { !ComposeProject.isFile($0) })
     let prepared: [String] = zip(all, sources).filter {
-      $1.image.map(TestTemplate.all)?.isEmpty == false
+      AntithesisFiles(of: $1.image, mounting: $0.placements).hasTestCommands
     }.map(\.0.name)
     let test: String? = try test(among: all, withTemplates: prepared)
     var services: [ComposeService] = all
@@ -33,7 +33,8 @@ struct ComposeImport {
       if isTest, all[place].replicas > 1 {
         services[place].set("count", .integer(all[place].replicas))
       }
-      if isTest, prepared.contains(all[place].name) {
+      services[place].hasTemplates = prepared.contains(all[place].name)
+      if isTest, services[place].hasTemplates {
         services[place].set("templates", .flag(true))
       }
     }
@@ -96,12 +97,13 @@ struct ComposeImport {
       var (found, reasons): (Source?, [String]) = (nil, [])
       for reference in references + [service.image] where found == nil {
         do throws(ImageError) {
-          let image: ContainerImage = try .named(reference, from: folder, mayPull: false) {
-            context.hint("unpacking \(PrintableText(reference))")
+          let image: ContainerImage = try .named(reference, from: folder) {
+            context.hint("\(PrintableText($0))")
           }
           found = (reference, image)
         } catch {
           reasons += TextLayout.wrap("\(PrintableText("\(reference): \(error)"))", width: 78)
+          if !error.isAbsence { break }
         }
       }
       guard found != nil || archives.isEmpty else {
@@ -121,7 +123,9 @@ struct ComposeImport {
     let leaves: [String] = all.count > 1 ? all.map(\.name).filter { !needed.contains($0) } : []
     guard let named = context.arguments[.exitCodeFrom] else {
       let likely: [String] = leaves.filter(prepared.contains)
-      return likely.count == 1 ? likely[0] : leaves.first(where: ["test", "tests", "sut"].contains)
+      let usual: String? = leaves.first(where: ["test", "tests", "sut"].contains)
+      // Several services with templates all stay roles, since clients share one image and one command.
+      return likely.count == 1 && (prepared.count == 1 || usual != nil) ? likely[0] : usual
     }
     guard !leaves.contains(named) else { return named }
     throw CommandFailure(
@@ -132,7 +136,9 @@ struct ComposeImport {
   }
 
   private func tell(_ scenario: ComposeScenario, at path: String, lacksImages: Bool) {
-    let test: String = scenario.test.map { "\(PrintableText($0.name)) as the test" } ?? "no test"
+    let test: String =
+      scenario.test.map { "\(PrintableText($0.name)) as the test" }
+      ?? (scenario.runsTemplatesOfRoles ? "their templates as the test" : "no test")
     context.print(
       "wrote \(path): \(TextLayout.counted(scenario.servers.count, noun: "role")), and \(test)")
     if !scenario.omissions.isEmpty { context.print("\nNot carried over:") }
@@ -145,7 +151,7 @@ struct ComposeImport {
     }
     var steps: [String] =
       lacksImages ? ["docker compose pull --ignore-buildable; docker compose build"] : []
-    if scenario.test == nil {
+    if scenario.test == nil, !scenario.runsTemplatesOfRoles {
       steps.append("put your test into clients, or convert again with --exit-code-from")
     }
     steps.append(

@@ -9,6 +9,19 @@ struct ComposeScenario {
   let servers: [ComposeService]
   let test: ComposeService?
 
+  var runsTemplatesOfRoles: Bool { test == nil && servers.contains(where: \.hasTemplates) }
+
+  /// Faults spare jobs, and the services that only hold test templates for the others.
+  private var victims: [ComposeService] {
+    let lasting: [ComposeService] = servers.filter { !$0.isJob }
+    let needed: [String] = servers.flatMap(\.dependencies).map(\.name)
+    let tested: [ComposeService] = lasting.filter { service in
+      !service.hasTemplates || needed.contains(service.name)
+        || ["ports", "expose"].contains { service.resolved[[$0]] != nil }
+    }
+    return tested.isEmpty || !runsTemplatesOfRoles ? lasting : tested
+  }
+
   /// A line for each service of which something is not carried over, and for the project.
   var omissions: [String] {
     let all: [ComposeService] = servers + [test].compactMap(\.self)
@@ -18,6 +31,11 @@ struct ComposeScenario {
     let absent: [String] = (project.written[["services"]]?.children ?? []).map(\.step)
       .filter { !all.map(\.name).contains($0) }
     lines += absent.map { "\($0): the whole service, which has no replica or another profile" }
+    if let test, !test.hasTemplates {
+      lines += servers.filter(\.hasTemplates).map {
+        "\($0.name): its test templates, since \(test.name) is the test"
+      }
+    }
     if project.resolved[["networks"]]?.children.count ?? 0 > 1 {
       lines.append("networks: their isolation, since all nodes share one")
     }
@@ -28,12 +46,13 @@ struct ComposeScenario {
     let name: String = String(
       project.name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" })
     let patience: Nanoseconds = servers.map(\.patience).reduce(.seconds(120), max)
+    let delay: Nanoseconds = servers.compactMap(\.restartDelay).max() ?? .zero
     let notes: [String] = omissions.flatMap { TextLayout.wrap($0, width: 94) }.map {
       "//   \($0)\n"
     }
-    let jobless: [JSON5Value] = servers.filter { !$0.isJob }.map { .text($0.role) }
+    let roles: [JSON5Value] = self.victims.map { .text($0.role) }
     let victims: String =
-      jobless.count == servers.count ? "" : ", victims: \(JSON5Writer.line(.list(jobless)))"
+      roles.count == servers.count ? "" : ", victims: \(JSON5Writer.line(.list(roles)))"
     return (notes.isEmpty ? "" : "// Not carried over from Compose:\n" + notes.joined()) + """
       {
         orrery: 1,
@@ -47,7 +66,7 @@ struct ComposeScenario {
             // ${NAME} is read at each run from these files, or from your shell if `inherit` names it.
             variables: \(JSON5Writer.line(.list(project.variableFiles.map(JSON5Value.text)))),
             // The time for all services to start, and to recover after the faults.
-            ready_within: \(JSON5Writer.line(.duration(min(patience, .seconds(600))))),
+            ready_within: \(JSON5Writer.line(.duration(min(patience, .seconds(600)) + delay))),
             // Switch threads between system calls too, and spare idle Go programs their shortest sleeps.
             preemption: true, timer_slack: true,
             // A campaign boots once for so many runs, which begin at a snapshot.
@@ -67,6 +86,12 @@ struct ComposeScenario {
   }
 
   private var clients: String {
+    guard !runsTemplatesOfRoles else {
+      return """
+        // The test commands run in the containers that have them; this client only waits.
+          clients: { templates: true, command: ["sleep", "999999"] }
+        """
+    }
     guard let test else {
       return """
         // Put your test here, or mark one for pytest; published ports answer on its localhost.

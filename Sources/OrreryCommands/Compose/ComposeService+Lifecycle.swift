@@ -50,11 +50,33 @@ extension ComposeService {
         ] + (duration(at: ["healthcheck", "timeout"]).map { [("timeout", .duration($0))] } ?? [])))
   }
 
+  var restartDelay: Nanoseconds? { duration(at: ["deploy", "restart_policy", "delay"]) }
+
+  /// As in Compose, `deploy.restart_policy` replaces `restart`.
+  mutating func convertRestarts() {
+    let short: [String] = (resolved[["restart"]]?.scalar ?? "").split(separator: ":").map(
+      String.init)
+    var condition: String = short.first ?? "no"
+    var attempts: String? = short.dropFirst().first
+    if let policy = resolved[["deploy", "restart_policy"]] {
+      condition = policy[["condition"]]?.scalar ?? "any"
+      attempts = policy[["max_attempts"]]?.scalar
+    }
+    guard !["no", "none", "false"].contains(condition) else { return }
+    set("restart", .flag(true))
+    if condition == "on-failure" { set("restart_after_success", .flag(false)) }
+    var fields: [(String, JSON5Value)] = []
+    if let restartDelay { fields.append(("delay", .duration(restartDelay))) }
+    if let most = attempts.flatMap({ Int($0) }), most > 0 {
+      fields.append(("max_attempts", .integer(min(most, 1_000_000))))
+    }
+    if let window = duration(at: ["deploy", "restart_policy", "window"]), window > .zero {
+      fields.append(("window", .duration(window)))
+    }
+    set("restart_policy", fields.isEmpty ? nil : .object(of: fields))
+  }
+
   mutating func convertRunning() {
-    let policy: String = resolved[["restart"]]?.scalar ?? "no"
-    set("restart", ["no", "false", ""].contains(policy) ? nil : .flag(true))
-    if policy.hasPrefix("on-failure") { set("restart_after_success", .flag(false)) }
-    if policy.contains(":") { omissions.append("the limit on restarts") }
     set("stop_grace", duration(at: ["stop_grace_period"]).map(JSON5Value.duration))
     var published: [String] = []
     for (_, port) in resolved[["ports"]]?.children ?? [] {

@@ -1,8 +1,18 @@
+import Supervisor
 import Text
 
 /// Volumes become the disk, and bind mounts, secrets and configs become copies.
 extension ComposeService {
   private var mounts: [JSON5Value] { resolved[["volumes"]]?.children.map(\.value) ?? [] }
+
+  /// What is copied into its nodes, with absolute sources.
+  var placements: [NodeLayout.Placement] {
+    var converted: ComposeService = self
+    converted.convertMounts(among: [])
+    return (converted.keys[["files"]]?.children ?? []).map {
+      NodeLayout.Placement(path: $0.step, source: project.absolute($0.value.scalar ?? ""))
+    }
+  }
 
   mutating func convertMounts(among all: [ComposeService]) {
     var (disk, files): ([String], JSON5Value) = ([], .object(of: []))

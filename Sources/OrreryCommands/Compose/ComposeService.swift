@@ -8,7 +8,7 @@ struct ComposeService {
   private static let understood: [Substring] = """
     image build pull_policy profiles command entrypoint environment env_file user working_dir volumes secrets configs
     scale depends_on healthcheck restart stop_signal stop_grace_period ports expose hostname container_name networks
-    links deploy privileged
+    links deploy privileged pull_refresh_after
     """.split(whereSeparator: \.isWhitespace)
 
   let name: String
@@ -20,6 +20,7 @@ struct ComposeService {
   /// What is not carried over, and what keeps the project from being converted.
   var omissions: [String] = []
   var refusals: [String] = []
+  var hasTemplates: Bool = false
 
   init(_ name: String, of project: ComposeProject) {
     (self.name, self.project) = (name, project)
@@ -65,6 +66,7 @@ struct ComposeService {
 
   mutating func convert(from reference: String, among all: [ComposeService], isTest: Bool) {
     set("image", .text(reference))
+    if reference == image { set("pull_policy", pullPolicy.map(JSON5Value.text)) }
     for key in ["entrypoint", "command"] {
       set(key, words(of: key).map { .list($0.map(JSON5Value.text)) })
     }
@@ -78,8 +80,12 @@ struct ComposeService {
       omissions += ["healthcheck", "restart", "stop_grace_period", "ports"].filter {
         resolved[[$0]] != nil
       }
+      if resolved[["deploy", "restart_policy"]] != nil {
+        omissions.append("deploy.restart_policy")
+      }
     } else {
       convertReadiness(among: all)
+      convertRestarts()
       convertRunning()
     }
     if let text = resolved[["stop_signal"]]?.scalar {
@@ -89,6 +95,23 @@ struct ComposeService {
     set("inherit", all: ComposeVariables.names(in: JSON5Writer.line(keys)).sorted())
     compareEnvironment()
     listTheRest()
+  }
+
+  /// What any service builds is pulled only if the project demands a fresh pull of it.
+  private var pullPolicy: String? {
+    var own: String? = resolved[["pull_policy"]]?.scalar.flatMap { $0.isEmpty ? nil : $0 }
+    if own == "refresh", let age = resolved[["pull_refresh_after"]]?.scalar { own = "every_" + age }
+    let policy: PullPolicy? = PullPolicy(named: own ?? "missing")
+    guard policy == .missing || resolved[["image"]] == nil else { return own }
+    // The service that builds it may have no replica, or another profile.
+    let isBuilt: Bool = (project.written[["services"]]?.children ?? []).contains { name, keys in
+      let built: String =
+        (project.resolved[["services", name]] ?? keys)[["image"]]?.scalar
+        ?? "\(project.name)-\(name)"
+      return keys[["build"]] != nil
+        && ContainerImage.shortName(of: built) == ContainerImage.shortName(of: image)
+    }
+    return isBuilt ? "build" : own
   }
 
   /// Lists the variables to which a run would give other values than Compose does, as in an included project.
@@ -126,7 +149,9 @@ struct ComposeService {
     omissions += stated(resolved).filter {
       !Self.understood.contains($0[...]) && !$0.hasPrefix("x-")
     }
-    omissions += stated(resolved[["deploy"]]).filter { $0 != "replicas" }.map { "deploy.\($0)" }
+    omissions += stated(resolved[["deploy"]]).filter {
+      !["replicas", "restart_policy"].contains($0)
+    }.map { "deploy.\($0)" }
     for (_, network) in resolved[["networks"]]?.children ?? [] {
       omissions += stated(network).filter { $0 != "aliases" }
     }

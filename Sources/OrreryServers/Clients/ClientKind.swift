@@ -30,8 +30,7 @@ enum ClientKind: Sendable {
     switch self {
     case .drivers(let workload):
       workload.workload == .jobs ? [("ORRERY_JOBS", NodePaths.assertions)] : []
-    case .testPrograms: []
-    case .templates: [("ANTITHESIS_OUTPUT_DIR", "/orrery/out")]
+    case .testPrograms, .templates: []
     }
   }
 

@@ -19,6 +19,8 @@ struct Boot {
 
   private static let latency: Int64 = 200_000
   private static let syncLatency: Int64 = 500_000
+  /// The least time between the launches of two containers.
+  private static let launchTime: UInt64 = 250_000_000
 
   private let runner: NodeRunner
   private var agenda: [(time: Int64, node: HostedNode, what: Occurrence)] = []
@@ -61,6 +63,7 @@ struct Boot {
 
   private mutating func planStarts() {
     for node in cluster.nodes where node.state == .stopped && isAwaited(node) && mayStart(node) {
+      node.earlyStart = earlyStart(of: node)
       node.state = .due(at: 0)
       agenda.append((now, node, .wake))
     }
@@ -76,9 +79,32 @@ struct Boot {
       ? options.cluster.servers : node.program.after.flatMap(options.cluster.nodes(of:))
     return earlier.allSatisfy { cluster[$0].isUp }
       && node.program.afterStart.flatMap(options.cluster.nodes(of:)).allSatisfy { id in
-        // Starts take no virtual time, so without a head start a dependent would lose races that it wins in Docker.
-        cluster[id].isUp || cluster[id].firstStart.map { now >= $0 + Readiness.settling } == true
+        cluster[id].isUp || endOfHeadStart(of: cluster[id]).map { now >= $0 } == true
       }
+  }
+
+  /// When the roles that have a node in their `after_start` start, even if it is not ready.
+  ///
+  /// Compose waits only for the launch of its container. Computing takes almost no virtual time, so some boots
+  /// wait much longer, as for a dependent that is slow to load.
+  private func endOfHeadStart(of node: HostedNode) -> Int64? {
+    guard let start = node.firstStart else { return nil }
+    guard cluster.randomness.draw(.nodeChoice, 3 << 32).below(4) > 0 else {
+      return start + Readiness.settling
+    }
+    let draw: Draw = cluster.randomness.draw(.nodeChoice, 3 << 32 | UInt64(node.id.index), 1)
+    let least: UInt64 = Self.launchTime << draw.below(3)
+    return start + Int64(least + draw.purpose(1).below(least))
+  }
+
+  private func earlyStart(of node: HostedNode) -> String? {
+    let late: String? = node.program.afterStart.first { role in
+      options.cluster.nodes(of: role).contains { !cluster[$0].isUp }
+    }
+    return late.map {
+      "in this seed it started before \($0) was ready, which after_start and a plain depends_on allow; "
+        + "if it needs \($0), let it retry, or use after (in Compose, condition: service_healthy)"
+    }
   }
 
   private func happen(_ what: Occurrence, to node: HostedNode) {
@@ -99,7 +125,7 @@ struct Boot {
       agenda.append((now + Self.syncLatency, node, .synced(number)))
     }
     let isWatched: Bool = !node.isUp && options.programs.contains { !$0.afterStart.isEmpty }
-    if isWatched, let end = node.firstStart.map({ $0 + Readiness.settling }), end > now {
+    if isWatched, let end = endOfHeadStart(of: node), end > now {
       agenda.append((end, node, .wake))
     }
     if let wake = activity.wake { agenda.append((wake, node, .wake)) }

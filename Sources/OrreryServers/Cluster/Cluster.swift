@@ -146,6 +146,7 @@ final class Cluster {
   func end(with effects: inout Effects<Frame>) {
     for node in nodes { verdicts.judgeUnendedAssertion(of: node) }
     guard verdicts.failure == nil else { return }
+    doubtUnjudgedChecks()
     ending = .clientsDone
     effects.endRun()
   }

@@ -34,7 +34,7 @@ final class CommandQueue {
 
   /// Starts the commands that wait, if the node is up; false if none has started.
   func start(at now: Int64) -> Bool {
-    guard node.client?.acceptsCommands ?? (node.state == .ready) else { return false }
+    guard node.acceptsCommands else { return false }
     var hasStarted: Bool = false
     while let next = all.first(where: { $0.start == nil }) {
       do throws(ProgramFailure) {

@@ -56,12 +56,21 @@ final class HostedNode {
   /// What its program has written of an assertion without ending the line.
   var unendedAssertion: String?
   var isDoneJob: Bool = false
+  /// Whether it has ever listened for other nodes or passed a health check; known only without a stated readiness.
+  var hasServed: Bool = false
+  /// Whether it has ever sent anything to another node.
+  var hasSent: Bool = false
+  var restartAttempts: RestartAttempts = RestartAttempts()
+  /// That it was started before a role in its `after_start` was ready, as clauses.
+  var earlyStart: String?
   /// What faults have done to it that the world has not heard of yet.
   var strikes: [HostStrike] = []
   /// Sentences about how its processes have ended, which the story has not told yet.
   var endings: [String] = []
   /// Nil for a server; the run's `ClientGroup` owns it.
   weak var client: (any Client)?
+  /// What may run test commands on a server; the clients own it.
+  weak var composer: TestComposer?
   private(set) lazy var health: Health = Health(of: self)
   private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
@@ -90,6 +99,10 @@ final class HostedNode {
 
   /// Whether nothing more is expected of its start: it is ready, or a job that is done.
   var isUp: Bool { state == .ready || state == .finished && isDoneJob }
+
+  var hasProgram: Bool { state == .ready || state.isStarting }
+
+  var acceptsCommands: Bool { client?.acceptsCommands ?? (state == .ready) }
 
   var failsAtEachStart: Bool { lastExit?.failedStarts ?? 0 > 0 }
 
@@ -129,6 +142,7 @@ final class HostedNode {
   /// Kills its program, which is not to blame for a line that this cuts off.
   func stop(as state: State) {
     host.stop()
+    restartAttempts = RestartAttempts()
     faults.forgetProgram()
     self.state = state
     unendedAssertion = nil

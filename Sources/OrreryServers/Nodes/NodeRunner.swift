@@ -45,7 +45,7 @@ struct NodeRunner {
     verdicts.judge(assertions: assertions, of: node)
     desk.attend(to: node, having: activity.lines, isBooting: cluster.isBooting)
     verdicts.count(.withinLimits)
-    if !node.isClient { follow(step, ofServer: node) }
+    if !node.isClient { follow(hostStep, ofServer: node) }
     node.faults.noteRunningCommand(at: now)
     node.commands.follow(step)
     if let end = step.failure,
@@ -55,15 +55,18 @@ struct NodeRunner {
     }
     var wake: Int64? = step.wake
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
-    for case let time? in [node.startTime, nextCheck, nextLook, node.client?.follow(step, at: now)]
-    {
+    let test: Int64? =
+      node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
+    for case let time? in [node.startTime, nextCheck, nextLook, test] {
       wake = min(time, wake ?? .max)
     }
     activity.wake = node.faults.strike(at: now, wake: wake)
     return activity
   }
 
-  private func follow(_ step: ProgramStep, ofServer node: HostedNode) {
+  private func follow(_ hostStep: HostStep, ofServer node: HostedNode) {
+    let step: ProgramStep = hostStep.program
+    node.noteSignsOfServer(in: hostStep)
     if !node.program.restarts { verdicts.count(.keepsRunning) }
     guard node.state.isStarting, step.failure == nil, node.health.isReady else { return }
     node.becomeReady()

@@ -1,5 +1,7 @@
 import Determinism
 import ProtocolKit
+import Scenarios
+import Simulation
 import Supervisor
 
 /// The end of a node's program, and what it means: the effect of a fault, a violation, a restart, or a result.
@@ -33,7 +35,7 @@ struct ProgramExit {
     let mistakes: Mistakes = node.mistakes(under: cluster.options)
     if isSuccess, step.hasSurvivors { return [mistakes.daemon] }
     if let cause = mistakes.cause(of: end) { return [cause] }
-    if isSuccess, node.program.image != nil {
+    if isSuccess, node.program.image != nil, !node.program.readiness.isServer {
       return ["a job that is meant to end needs ready: { exit: true }"]
     }
     return isSuccess && cluster.isBooting ? ["a program must stay in the foreground"] : []
@@ -60,23 +62,28 @@ struct ProgramExit {
     return true
   }
 
-  func failBoot() {
-    verdicts.fail(.starts, "\(kind) before any fault", at: node, detail: detail, hints: hints)
+  func failBoot(adding more: [String] = []) {
+    verdicts.fail(
+      .starts, "\(kind) before any fault", at: node, detail: detail, hints: hints + more)
   }
 
   func restart() { node.restart(after: end, at: time + Self.restartDelay, cause: hints.first) }
 
   private func judgeServer() {
     let restarts: Bool = isSuccess ? node.program.restartsAfterSuccess : node.program.restarts
+    let attempt: Int64? =
+      restarts ? node.restartAttempts.next(after: time, under: node.program.restartPolicy) : nil
+    let limit: [String] = restarts ? ["it had used up the max_attempts of its restart_policy"] : []
     if isSuccess, isOfJob {
-      node.state = .finished
-      node.isDoneJob = true
-    } else if cluster.isBooting, !restarts {
-      failBoot()
+      finishJob()
+    } else if cluster.isBooting, attempt == nil {
+      failBoot(adding: limit)
     } else if let damage = node.damage {
       node.state = .finished
       verdicts.waiveRecovery(by: "\(node.id) \(end) after \(damage)")
-    } else if restarts || node.diskErrorCount > node.errorsAtStart {
+    } else if let attempt {
+      node.restart(after: end, at: attempt, cause: hints.first)
+    } else if node.diskErrorCount > node.errorsAtStart {
       restart()
     } else {
       let quota: String =
@@ -84,16 +91,35 @@ struct ProgramExit {
       let isRecovery: Bool = node.lives > 1 && node.state != .ready
       verdicts.fail(
         isRecovery ? .recovers : .keepsRunning, isRecovery ? "\(kind) at its restart" : kind,
-        at: node, detail: detail + quota, hints: hints + node.faults.hints(at: time))
+        at: node, detail: detail + quota, hints: hints + limit + node.faults.hints(at: time))
     }
   }
 
   /// A container that ends before it has ever served is taken for a job, as in Compose.
   private var isOfJob: Bool {
-    let program: ServerProgram = node.program
-    return program.readiness.isExit
-      || program.readiness.likelyPorts != nil && cluster.isBooting && node.health.opensPort != true
-        && program.published.isEmpty && !step.hasSurvivors && !program.restartsAfterSuccess
+    let readiness: Readiness = node.program.readiness
+    guard node.mayBeJob, !step.hasSurvivors else { return readiness.isExit }
+    guard readiness.hasCheck else {
+      return cluster.isBooting ? node.health.opensPort != true : !node.hasServed
+    }
+    // A migration often has the image of a server, and with it a health check that nothing awaits.
+    let role: String = cluster.options.cluster.roles[node.role].name
+    return !node.hasServed && !cluster.options.programs.contains { $0.after.contains(role) }
+  }
+
+  private func finishJob() {
+    node.state = .finished
+    node.isDoneJob = true
+    let scenario: Scenario = cluster.options.control.scenario
+    let hasFaults: Bool =
+      !scenario.profile.entries.isEmpty || !scenario.script.entries.isEmpty
+      || cluster.heal.isSteered
+    guard !cluster.isBooting, node.hasSent, hasFaults else { return }
+    verdicts.leaveUndecided(
+      .keepsRunning,
+      because:
+        "\(node.id) exited with code 0, as a finished job does, or a worker that has lost its connection; "
+        + "give its role ready: { exit: true } if it is a job, or else ready: { exit: false }")
   }
 
   /// The limits are those of a whole node, so nothing is known about its program while a command runs there.

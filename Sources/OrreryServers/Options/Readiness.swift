@@ -14,6 +14,8 @@ struct Readiness: Hashable, Sendable {
   private(set) var timeout: Nanoseconds = .seconds(30)
   /// Whether the program is a job, such as a migration, which is ready when it has exited with 0.
   private(set) var isExit: Bool = false
+  /// Whether `exit: false` says that it is no job.
+  private(set) var isServer: Bool = false
   private(set) var usesImageCheck: Bool = true
   /// What an image says, if the role says nothing: its health check, or else the ports that it may open.
   var imageCheck: [String]?
@@ -30,7 +32,9 @@ struct Readiness: Hashable, Sendable {
     command = try section.optional("command")?.command()
     interval = max(try section.optional("every")?.duration() ?? interval, .milliseconds(100))
     timeout = max(try section.optional("timeout")?.duration() ?? timeout, .milliseconds(100))
-    isExit = try section.optional("exit")?.boolean() ?? false
+    let exits: Bool? = try section.optional("exit")?.boolean()
+    isExit = exits == true
+    isServer = exits == false
     usesImageCheck = try section.optional("healthcheck")?.boolean() ?? true
   }
 }

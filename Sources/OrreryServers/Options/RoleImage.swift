@@ -6,6 +6,7 @@ import Text
 /// The image of a role, and what the role says in place of the image's own settings.
 struct RoleImage: Hashable, Sendable {
   let reference: String
+  let pullPolicy: PullPolicy
   let hasEntrypoint: Bool
   /// The first words of its commands.
   let head: [String]
@@ -16,11 +17,14 @@ struct RoleImage: Hashable, Sendable {
   /// Nil without the key `image`.
   init?(in section: inout StrictObject, layout: inout NodeLayout) throws(ScenarioError) {
     let reference: String? = try section.optional("image")?.text()
-    let values: [StrictValue?] = ["entrypoint", "workdir"].map { section.optional($0) }
+    let values: [StrictValue?] = ["entrypoint", "workdir", "pull_policy"].map {
+      section.optional($0)
+    }
     let entrypoint: [String]? = try values[0]?.words()
     (layout.image, layout.directory) = (reference, try values[1]?.text())
+    pullPolicy = try values[2]?.pullPolicy() ?? .missing
     guard let reference else {
-      if let stray = values[0] ?? values[1] {
+      if let stray = values.compactMap(\.self).first {
         throw stray.failure("\(stray.label) needs an image", hint: "add image, or remove it")
       }
       return nil
@@ -32,6 +36,18 @@ struct RoleImage: Hashable, Sendable {
   /// As in Docker, another entrypoint also drops the image's command.
   func completing(_ words: [String]) -> [String] {
     hasEntrypoint ? words : entrypoint + (words.isEmpty ? command : words)
+  }
+}
+
+extension StrictValue {
+  fileprivate func pullPolicy() throws(ScenarioError) -> PullPolicy {
+    let name: String = try text()
+    guard let policy = PullPolicy(named: name) else {
+      throw failure(
+        "unknown pull_policy \"\(name)\"",
+        hint: "use missing, never, build, always, daily, weekly or every_12h")
+    }
+    return policy
   }
 }
 

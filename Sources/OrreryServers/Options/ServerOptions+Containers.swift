@@ -40,7 +40,9 @@ extension ServerOptions {
             "cannot read the variables in \(path)", hint: "it is sought in \(plan.folder)")
         }
         secrets += variables.secrets
-        return pairs.map { "\($0.name)=\($0.text)" }
+        return pairs.filter { !ServerProgram.assertionVariables.contains($0.name) }.map {
+          "\($0.name)=\($0.text)"
+        }
       }
       for path in variableFiles ?? [] { _ = try read(path) }
       if variableFiles != nil, program.image != nil { programs[index].variables = variables }

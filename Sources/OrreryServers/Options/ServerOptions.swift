@@ -25,6 +25,8 @@ struct ServerOptions: Sendable {
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
   private(set) var patience: Nanoseconds = .seconds(30)
   private(set) var clients: ClientKind = .testPrograms
+  /// Whether `clients.templates` is given; if not, test templates that go unrun leave a run undecided.
+  private(set) var mentionsTemplates: Bool = false
   /// What judges the history that a test program writes.
   private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
   /// The nodes over which the clients are spread.
@@ -145,15 +147,12 @@ struct ServerOptions: Sendable {
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     servers = cluster.nodes(of: try role?.choice(of: "role", among: used) ?? used[0])
+    if let value = section.optional("templates") {
+      try read(templates: value, hasWorkload: name != nil, hasRunner: runner != nil)
+    }
     guard let name else {
       _ = try section.required("count")
       try control.read(&section)
-      if let value = section.optional("templates"), try value.boolean(), runner == nil {
-        guard programs.last?.image != nil else {
-          throw value.failure("test templates need an image")
-        }
-        clients = .templates
-      }
       if let value = section.optional("checker") { try read(checker: value) }
       return
     }
@@ -164,6 +163,21 @@ struct ServerOptions: Sendable {
     options.heal = chaos
     end = max(end, LocalTime(nanoseconds: (chaos + options.probingTime).count))
     clients = .drivers(options)
+  }
+
+  private mutating func read(templates value: StrictValue, hasWorkload: Bool, hasRunner: Bool)
+    throws(ScenarioError)
+  {
+    mentionsTemplates = true
+    guard try value.boolean(), !hasRunner else { return }
+    guard !hasWorkload else {
+      throw value.failure(
+        "test templates take the place of the drivers", hint: "remove the workload")
+    }
+    guard programs.contains(where: { $0.image != nil }) else {
+      throw value.failure("test templates need an image")
+    }
+    clients = .templates
   }
 
   private mutating func read(checker value: StrictValue) throws(ScenarioError) {
@@ -224,6 +238,7 @@ struct ServerOptions: Sendable {
       ("ORRERY_INDEX", "\((own.nodes.firstIndex(of: node) ?? 0) + 1)"),
       ("ORRERY_ADDRESS", Endpoint.text(of: Endpoint.address(ofNode: node.denseIndex))),
       ("ORRERY_FOLDER", NodePaths.scenario), ("ANTITHESIS_SDK_LOCAL_OUTPUT", NodePaths.assertions),
+      ("ANTITHESIS_OUTPUT_DIR", NodePaths.output),
     ]
     pairs += cluster.roles.map { role in
       let suffix: String = role.name.uppercased().replacing("-", with: "_")

@@ -17,6 +17,11 @@ struct ServerProgram: Hashable, Sendable {
     let port: UInt16
   }
 
+  /// A project's own values for these are ignored, since they would send its assertions past Orrery.
+  static let assertionVariables: [String] = [
+    "ANTITHESIS_OUTPUT_DIR", "ANTITHESIS_SDK_LOCAL_OUTPUT",
+  ]
+
   var command: [String] = []
   /// What starts in its place after a rolling upgrade.
   var upgrade: [String]?
@@ -36,6 +41,7 @@ struct ServerProgram: Hashable, Sendable {
   var afterStart: [String] = []
   var restarts: Bool = false
   var restartsAfterSuccess: Bool = false
+  var restartPolicy: RestartPolicy = RestartPolicy()
   /// What its main process gets at a graceful stop.
   var stopSignal: StopSignal?
   /// How long it then has, whatever the fault says.
@@ -75,6 +81,7 @@ struct ServerProgram: Hashable, Sendable {
       user = try section.optional("user")?.userName() ?? user
     }
     environment = try section.optional("env")?.variables(isForImage: image != nil) ?? []
+    environment.removeAll { Self.assertionVariables.contains($0.name) }
     environmentFiles = try section.optional("env_file")?.words() ?? []
     if image == nil, !environmentFiles.isEmpty {
       throw try section.required("env_file").failure(
@@ -104,7 +111,9 @@ struct ServerProgram: Hashable, Sendable {
     readiness = try section.optional("ready")?.object(Readiness.init) ?? readiness
     after = try section.optional("after")?.roles(among: roles) ?? []
     afterStart = try section.optional("after_start")?.roles(among: roles) ?? []
-    restarts = try section.optional("restart")?.boolean() ?? false
+    let policy: RestartPolicy? = try section.optional("restart_policy")?.object(RestartPolicy.init)
+    restartPolicy = policy ?? restartPolicy
+    restarts = try section.optional("restart")?.boolean() ?? (policy != nil)
     restartsAfterSuccess = try section.optional("restart_after_success")?.boolean() ?? restarts
     grace = try section.optional("stop_grace")?.duration()
     leaderLine = try section.optional("leader")?.text()

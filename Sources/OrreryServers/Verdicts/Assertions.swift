@@ -15,7 +15,7 @@ struct Assertions: Sendable {
   /// The first violation of each message; the run goes on, so that a known one hides no other.
   private var violations: [Caveats.Claim] = []
   /// Why some assertion may have gone unjudged.
-  private var doubt: String?
+  var doubt: String?
 
   var claims: [Caveats.Claim] {
     let others: [Caveats.Claim] = known.map { Caveats.Claim($0, kind: $1) }

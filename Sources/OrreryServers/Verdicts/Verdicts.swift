@@ -51,7 +51,8 @@ final class Verdicts {
       isAboutEnd
       ? node.log.reason(ofStart: node.state != .ready || rule == .starts) : node.log.ending
     let error: String? = node.isClient && rule != .withinLimits ? nodes.errorOfServer : nil
-    let others: [String] = nodes.addressMistakes + [error].compactMap(\.self)
+    let race: String? = rule == .starts ? node.earlyStart : nil
+    let others: [String] = nodes.addressMistakes + [race, error].compactMap(\.self)
     let clauses: String = ([detail] + hints + others + (quotesLog ? [log] : [])).joined(
       separator: "; ")
     failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(clauses)")
@@ -109,6 +110,8 @@ final class Verdicts {
   func leaveUndecided(_ rule: ServerRule, because reason: String) {
     claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
   }
+
+  func doubtAssertions(because reason: String) { assertions.doubt = assertions.doubt ?? reason }
 
   func waiveRecovery(by cause: String) { waiver = waiver ?? cause }
 

@@ -61,7 +61,7 @@ final class Host: ServerHost {
     (self.sandbox, annex) = (sandbox, sandbox.directories.directory(of: name + ".host"))
     for folder in ["out", "aside"] { mkdir("\(annex)/\(folder)", 0o755) }
     FileTree.write("", to: "\(annex)/out/assertions.jsonl")
-    if container != nil { symlink("assertions.jsonl", "\(annex)/out/sdk.jsonl") }
+    symlink("assertions.jsonl", "\(annex)/out/sdk.jsonl")
     let own: UInt64 = Randomness(seed: seed).draw(.nodeChoice, UInt64(place)).bits
     (middlebox, nameView) = (
       Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan.zone)

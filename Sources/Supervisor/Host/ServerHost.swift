@@ -10,6 +10,8 @@ package enum NodePaths {
   package static let directory: String = "/node"
   /// The folder of the scenario, read-only.
   package static let scenario: String = "/scenario"
+  /// The folder for what a program reports; its `sdk.jsonl` is a link to `assertions`.
+  package static let output: String = "/orrery/out"
   /// Where assertions go, one JSON object on each line.
   package static let assertions: String = "/orrery/out/assertions.jsonl"
   /// Where a test program may write a history.

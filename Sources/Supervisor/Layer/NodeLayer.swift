@@ -37,7 +37,8 @@ final class NodeLayer {
     for name in ["files", "root", "work"] { FileTree.makeFolder("\(space.outside)/\(name)") }
   }
 
-  private var files: String { space.outside + "/files" }
+  /// Where its changes lie for this process.
+  var files: String { space.outside + "/files" }
 
   /// Whether a write may have failed for want of room.
   var isFull: Bool {

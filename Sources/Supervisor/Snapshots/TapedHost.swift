@@ -27,6 +27,7 @@ package struct TapedHost {
   package var unresolvedMarks: [BreakpointPlan.Mark] { call { $0.unresolvedMarks } }
   package var diskErrors: (full: Int, failed: Int) { call { $0.diskErrors } }
   package var hasArmedFault: Bool { call { $0.hasArmedFault } }
+  package var antithesisFiles: AntithesisFiles { call { $0.antithesisFiles } }
   package var ports: PortSurvey { call { $0.ports } }
   package var survey: ProgramSurvey { call { $0.survey } }
   package var processes: [ProcessSummary] { call { $0.processes } }

@@ -79,7 +79,8 @@ import Testing
     try write(server: "python3 look.py", role: role)
     try run(with: "GOGC=50 EDITOR=ed SWIFT_BACKTRACE=enable=no")
     let own = [
-      "ANTITHESIS_SDK_LOCAL_OUTPUT", "HOME", "JAVA_TOOL_OPTIONS", "LANG", "PATH", "PWD",
+      "ANTITHESIS_OUTPUT_DIR", "ANTITHESIS_SDK_LOCAL_OUTPUT", "HOME", "JAVA_TOOL_OPTIONS", "LANG",
+      "PATH", "PWD",
       "PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED", "TMPDIR", "TZ", "USER",
     ]
     let seen = try #require(try bench.logged("names", by: "n1").first).split(separator: " ")

@@ -2,6 +2,8 @@ import Exploration
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
+import OrreryServers
+import Scenarios
 import Simulation
 import Supervisor
 import Synchronization
@@ -68,20 +70,28 @@ enum ProgramPermission {
       try requireProgram(
         isOwn ? "\(folder)/\(word.trimmingPrefix("./"))".replacing("//", with: "/") : word)
     }
-    guard let obstacle = HostPlan.obstacle else { return try requireImages(images, from: folder) }
+    guard let obstacle = HostPlan.obstacle else {
+      return try requireImages(images, of: file, from: folder)
+    }
     let lines: [String] = TextLayout.wrap("real servers cannot run here: \(obstacle)", width: 72)
     throw CommandFailure(
       "\(Program.name): \(lines.joined(separator: "\n  "))\n", code: .inconclusive)
   }
 
-  private static func requireImages(_ references: [String], from folder: String)
+  private static func requireImages(
+    _ references: [String], of file: ScenarioFile, from folder: String
+  )
     throws(CommandFailure)
   {
+    guard !references.isEmpty else { return }
+    let policies: [(image: String, policy: PullPolicy)] = file.scenario.pullPolicies
     for reference in references {
+      let policy: PullPolicy =
+        policies.filter { $0.image == reference }.map(\.policy).min() ?? .never
       let name: PrintableText = PrintableText(reference)
       do throws(ImageError) {
-        _ = try ContainerImage.named(reference, from: folder) {
-          StandardError.write("unpacking \(name)\n")
+        _ = try ContainerImage.named(reference, from: folder, pulling: policy) {
+          StandardError.write("\(PrintableText($0))\n")
         }
       } catch {
         throw CommandFailure(
