@@ -24,7 +24,7 @@ Classifier: Framework :: Pytest
 Classifier: Typing :: Typed
 Requires-Python: >=3.8
 Provides-Extra: pytest
-Requires-Dist: pytest>=7; extra == "pytest"
+Requires-Dist: pytest>=6.2; extra == "pytest"
 Description-Content-Type: text/markdown
 
 """

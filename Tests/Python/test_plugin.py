@@ -151,7 +151,7 @@ def test_skips(): pytest.skip()
 
 def test_unmarked(cluster): pass
 """)
-    assert "= 5 failed, 1 skipped, 1 xfailed, 1 error" in output, output
+    assert "= 6 failed, 1 xfailed, 1 error" in output, output
     for text in "undecided, which is no pass", "no scenario absent.json5", "exited with code 65", "mark it with":
         assert text in output, output
     assert "NEVER HIT: restarts" in output and 'unknown key "nonsense"' in output, output
@@ -193,3 +193,38 @@ def test_shared(pytestconfig):
     assert Options(pytestconfig).shared() == {shlex.split(shared)}
 """, *shlex.split(given))
     assert "= 1 passed" in output, output
+
+
+def test_a_module_that_skips_only_on_its_node_fails_with_the_reason(run, monkeypatch):
+    monkeypatch.setenv("SHOP_URL", "db")
+    output = run("""
+if "SHOP_URL" not in os.environ:
+    pytest.skip("there is no shop", allow_module_level=True)
+
+@pytest.mark.xfail
+@pytest.mark.orrery("shop.json5", runs=1)
+def test_needs_a_variable(): pass
+""")
+    assert "= 1 failed" in output and '("there is no shop")' in output and "clients.inherit" in output, output
+
+
+def test_warnings_may_be_errors_and_timeouts_stay_outside(run):
+    output = run("""
+@pytest.mark.timeout(600)
+@pytest.mark.orrery("shop.json5", runs=1)
+def test_passes(cluster, request):
+    assert cluster.logs("db") == ["serving"] and not request.node.get_closest_marker("timeout")
+""", "-W", "error", "-o", "markers=timeout")
+    assert "= 1 passed" in output, output
+
+
+@pytest.mark.parametrize("code, records, words", [
+    (3, '{"kind": "finding", "seed": "0x7", "signature": "F-1"}\n{"kind": "story", "text": "a tale"}\n',
+     "a tale\n\nreplay  pytest test_shop.py::test_a --orrery-seed 0x7"),
+    (70, "", "repeat  pytest test_shop.py::test_a --orrery-runs=10 --orrery-seed-from=1"),
+], ids=["unreplayable", "crashed"])
+def test_the_seeds_are_named_however_orrery_ends(run, lab, monkeypatch, code, records, words):
+    lab.write("ends", f"#!/bin/sh\nprintf '{records}'; exit {code}")
+    monkeypatch.setenv("ORRERY_PROGRAM", str(lab.folder / "ends"))
+    output = run('@pytest.mark.orrery("shop.json5")\ndef test_a(): pass')
+    assert "= 1 failed" in output and words in output, output

@@ -1,4 +1,7 @@
-"""Orrery for Python: the `cluster` of a test, a pytest plugin, and the loop of a driver."""
+"""Orrery for Python: the `cluster` of a test, a pytest plugin, and the loop of a driver.
+
+PYTEST_DONT_REWRITE: a node imports this package before pytest starts, which would otherwise warn.
+"""
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:

@@ -1,6 +1,7 @@
 """Has the `orrery` program run one marked test, and passes on its verdict."""
 from __future__ import annotations
 
+import contextlib
 import importlib.metadata
 import json
 import os
@@ -11,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import zlib
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -40,6 +42,15 @@ def program() -> str:
     raise NoVerdict("there is no program orrery; install the wheel, or set ORRERY_PROGRAM")
 
 
+def elements(reports: list[Path], *tags: str) -> list[ElementTree.Element]:
+    found = []
+    for report in reports:
+        # A fault may have cut a node's report short, which must not cost the seed.
+        with contextlib.suppress(ElementTree.ParseError):
+            found += [element for element in ElementTree.parse(report).iter() if element.tag in tags]
+    return found
+
+
 class Output:
     """What `orrery --runner` has printed. Only the exit code and the fields of records decide; text is only shown."""
 
@@ -57,10 +68,16 @@ class Output:
         return self.first("run").get("finding") or self.first("finding")
 
     @property
+    def doubts(self) -> list[str]:
+        properties = self.first("run").get("properties", [])
+        own = [each["detail"] for each in properties if each["standing"] == "unknown" and each["kind"] != "sometimes"]
+        return own or list(self.first("summary").get("gaps", []))
+
+    @property
     def text(self) -> str:
-        story = self.first("story") if self.code == 1 else {}
-        record = story or self.first("summary") or self.first("run")
-        return f"{self.warnings}\n{record.get('text', '')}".strip()
+        story, verdict = self.first("story"), self.first("summary") or self.first("run")
+        records = [story] if story and self.code == 1 else [verdict, story]
+        return "\n".join([self.warnings, *(record.get("text", "") for record in records)]).strip()
 
 
 class Campaign:
@@ -72,20 +89,38 @@ class Campaign:
         # Tests may share a scenario and a seed, so each keeps its runs in a folder of its own.
         self.home = Path(".orrery", "pytest", name)
         file, _, settings = os.fspath(scenario).partition("?")
-        places = [item.path.parent / file, self.config.rootpath / file]
+        # pytest 6 has only the older name.
+        source = Path(getattr(item, "path", None) or getattr(item, "fspath"))
+        places = [source.parent / file, self.config.rootpath / file]
         path = next((place for place in places if place.is_file()), None)
         if path is None:
-            raise NoVerdict(f"there is no scenario {file} beside {item.path.name} or in {self.config.rootpath}")
+            raise NoVerdict(f"there is no scenario {file} beside {source.name} or in {self.config.rootpath}")
         options = Options(self.config).shared()
         command = [sys.executable, "-m", "orrery_sim._node", str(self.folder), node_id.partition("::")[2],
-                   str(item.path), f"--rootdir={self.config.rootpath}", *options]
+                   str(source), f"--rootdir={self.config.rootpath}", *options]
         command += ["-c", str(self.config.inipath)] if self.config.inipath else []
         runner = "clients.runner=" + json.dumps(command).replace("&", r"\u0026")
         self.overrides = "?" + "&".join(filter(None, [settings, runner]))
         self.reference = f"{path}{self.overrides}"
-        self.replay = shlex.join(["pytest", self.config.cwd_relative_nodeid(node_id), *options, "--orrery-seed"])
+        self.pytest = shlex.join(["pytest", self.config.cwd_relative_nodeid(node_id), *options])
+        self.replay = f"{self.pytest} --orrery-seed"
+        # Drawn here, so that the seeds are known however Orrery ends.
+        self.seed_from = self.config.option.orrery_seed_from or os.urandom(8).hex()
 
     def run(self) -> None:
+        try:
+            self.simulate()
+        except pytest.fail.Exception as error:
+            # That is how pytest-timeout ends a test.
+            hint = "The limit covers all runs of the test, in real time; @pytest.mark.timeout(0) lifts it."
+            raise NoVerdict(f"undecided, which is no pass: {error}\n{hint}\n\n{self.repetition()}") from None
+
+    def repetition(self) -> str:
+        if seed := self.config.option.orrery_seed:
+            return f"replay  {self.replay} {seed}"
+        return f"repeat  {self.pytest} --orrery-runs={self.runs} --orrery-seed-from={shlex.quote(self.seed_from)}"
+
+    def simulate(self) -> None:
         seed, is_worker = self.config.option.orrery_seed, hasattr(self.config, "workerinput")
         shutil.rmtree(self.folder / self.home / ".orrery/runs", ignore_errors=True)
         (self.folder / self.home).mkdir(parents=True, exist_ok=True)
@@ -95,12 +130,12 @@ class Campaign:
             junit = Path(scratch, "junit")
             search = ["fuzz", f"--runs={self.runs}", "--max-failures=1", f"--junit={junit}"]
             search += ["--jobs=1"] if is_worker else []
-            search += [f"--seed-from={text}" for text in [self.config.option.orrery_seed_from] if text]
+            search += [f"--seed-from={self.seed_from}"]
             words = ["run", f"--seed={seed}", "--keep"] if seed else search
             output = self.orrery(*words, "--no-diagram", f"--runner={self.replay}")
             reports = self.kept_reports(seed) if seed else list(filter(Path.exists, [junit]))
-            if output.code in (0, 2):
-                self.require_run(reports, has_passed=output.code == 0)
+            if output.code == 0:
+                self.require_run(reports)
         self.judge(output, seed)
 
     def judge(self, output: Output, seed: str | None) -> None:
@@ -109,18 +144,22 @@ class Campaign:
         finding = output.finding
         if output.code == 0:
             return self.item.add_report_section("call", "orrery", text)
+        if finding:
+            text = self.describe(seed or finding["seed"], text, None if seed else finding["signature"])
+        else:
+            text += f"\n\n{self.repetition()}"
         if output.code == 130:
-            raise KeyboardInterrupt
-        if output.code != 1 or not finding:
-            heading = "undecided, which is no pass" if output.code == 2 else f"orrery exited with code {output.code}"
+            raise KeyboardInterrupt(self.repetition())
+        if output.code == 2:
+            heading = "\n".join(["undecided, which is no pass", *output.doubts]).replace(self.overrides, "")
             raise NoVerdict(f"{heading}\n\n{text}")
+        if output.code != 1 or not finding:
+            raise NoVerdict(f"orrery exited with code {output.code}\n\n{text}")
         if finding["property"] == "cluster-starts":
             raise NoVerdict(f"the cluster did not start\n\n{text}")
-        if seed:
-            raise Finding(self.describe(seed, text, signature=None))
-        if self.config.option.usepdb:
+        if self.config.option.usepdb and not seed:
             self.debug(finding["seed"])
-        raise Finding(self.describe(finding["seed"], text, finding["signature"]))
+        raise Finding(text)
 
     def orrery(self, verb: str, *options: str, captures: bool = True) -> Output:
         # The scenario's `python3` is that of the virtual environment, whether or not that is activated.
@@ -156,18 +195,18 @@ class Campaign:
     def kept_reports(self, seed: str) -> list[Path]:
         return sorted((self.folder / self.kept(seed)).glob("*/pytest.xml"))
 
-    def require_run(self, reports: list[Path], has_passed: bool) -> None:
+    def require_run(self, reports: list[Path]) -> None:
         """The node's pytest also exits with 0 for a test that did not come to its end."""
-        cases = [case for report in reports for case in ElementTree.parse(report).iter("testcase")
-                 if case.get("name", "").partition("[")[0] == self.item.name.partition("[")[0]]
+        # A reported name has asterisks in place of secrets.
+        cases = [case for case in elements(reports, "testcase")
+                 if fnmatchcase(self.item.name.partition("[")[0], case.get("name", "").partition("[")[0])]
         if any(case.find("skipped") is not None for case in cases):
-            pytest.skip("the test skipped or xfailed itself in every run")
-        if has_passed and not cases:
-            raise NoVerdict("the test's process exited before the test had ended")
+            raise NoVerdict(f"the test was skipped on its node; see clients.inherit\n\n{self.repetition()}")
+        if not cases:
+            raise NoVerdict(f"the test's process exited before the test had ended\n\n{self.repetition()}")
 
     def describe(self, seed: str, story: str, signature: str | None) -> str:
-        failures = [element for report in self.kept_reports(seed) for element in ElementTree.parse(report).iter()
-                    if element.tag in ("failure", "error")]
+        failures = elements(self.kept_reports(seed), "failure", "error")
         assertions = ["{}\n\n{}".format(each.get("message", "").partition("\n")[0], each.text) for each in failures]
         steps = [f"replay  {self.replay} {seed}", f"logs    {self.kept(seed)}/"]
         steps += [f"more    orrery -C {self.home} logs {signature} --allow-scenario"] if signature else []

@@ -17,14 +17,26 @@ import pytest  # noqa: E402
 class OneTest:
     def __init__(self, name: str) -> None:
         self.name = name
+        self.is_skipped = False
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_configure(self, config: pytest.Config) -> None:
+        # pytest-timeout's limits are meant in real time, which the outer pytest measures.
+        if hasattr(config.option, "timeout_method"):
+            config.option.timeout, config.option.session_timeout = 0, float("inf")
+
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        self.is_skipped |= report.skipped
 
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
         items[:] = [item for item in items if item.nodeid.partition("::")[2] == self.name]
+        if not items and self.is_skipped:
+            return
         if not items:
             raise pytest.UsageError(f"there is no test {self.name} on the node; give its parameters stable IDs")
-        # The outer pytest applies this mark to the whole campaign.
+        # The outer pytest applies these marks to the whole campaign.
         for node in items[0].listchain():
-            node.own_markers[:] = [mark for mark in node.own_markers if mark.name != "xfail"]
+            node.own_markers[:] = [mark for mark in node.own_markers if mark.name not in ("xfail", "timeout")]
 
     def pytest_runtest_logstart(self) -> None:
         sys.breakpointhook = pdb.set_trace = _console.set_trace
@@ -41,7 +53,7 @@ def main(folder: str, name: str, *arguments: str) -> int:
     os.chdir(folder)
     # As with `python -m pytest`, if that was what found the project's modules.
     sys.path.append(folder)
-    own = ["-qs", "-o", "addopts=", "-o", "cache_dir=/tmp/.pytest_cache", "--junitxml=/node/pytest.xml"]
+    own = ["-qs", "-rfEs", "-o", "addopts=", "-o", "cache_dir=/tmp/.pytest_cache", "--junitxml=/node/pytest.xml"]
     return int(pytest.main([*arguments, *own], [OneTest(name)]))
 
 

@@ -8,7 +8,8 @@ import pytest
 
 from .cluster import Cluster
 
-NODE_ID = pytest.StashKey[str]()
+# An attribute of an item, since pytest 6 has no stash.
+NODE_ID = "_orrery_node_id"
 
 
 def seed(text: str) -> str:
@@ -38,7 +39,7 @@ def is_simulated(item: pytest.Item) -> bool:
 
 def pytest_itemcollected(item: pytest.Item) -> None:
     # pytest-xdist may append a group later.
-    item.stash[NODE_ID] = item.nodeid
+    setattr(item, NODE_ID, item.nodeid)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -51,7 +52,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     # Fixtures belong to the node, where the servers are.
     vars(item).update(
         setup=lambda: None, teardown=lambda: None,
-        runtest=lambda: Campaign(item, item.stash.get(NODE_ID, item.nodeid), *arguments, **keywords).run())
+        runtest=lambda: Campaign(item, getattr(item, NODE_ID, item.nodeid), *arguments, **keywords).run())
 
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
