@@ -39,7 +39,7 @@ package final class CapturedFlow {
   package func write(_ bytes: [UInt8], byServer: Bool) {
     guard !bytes.isEmpty, let moment = capture?.stamp(keeping: bytes.count) else { return }
     let side: Int = byServer ? 1 : 0
-    streams[side].bytes += capture?.secrets.masking(bytes) ?? bytes
+    streams[side].bytes += bytes
     // A header and a body that are written one after the other are one message of an unknown protocol.
     if let last = streams[side].writes.last?.moment, last.serial + 1 == moment.serial,
       (last.event, last.time) == (moment.event, moment.time)
@@ -84,13 +84,17 @@ package final class CapturedFlow {
   }
 
   private func messages(of side: Int, in wire: WireProtocol?) -> [CapturedMessage] {
-    let stream: Stream = streams[side]
+    let secrets: Secrets = capture?.secrets ?? Secrets()
+    var stream: Stream = streams[side]
+    // A secret may span writes, and a decoder may cut it; but a short word may be part of the framing.
+    stream.bytes = secrets.withoutWords.masking(stream.bytes)
     var (writes, reads) = (stream.writes[...], stream.reads[...])
     return stream.split(by: wire?.decoder(ofRequests: side == 0)).map { range, decoded in
       writes = writes.drop { $0.end <= range.lowerBound }
       reads = reads.drop { $0.end <= range.lowerBound }
       let message: CapturedMessage = CapturedMessage(
-        decoded, bytes: stream.bytes[range], of: key, isRequest: side == 0,
+        Decoded(secrets.masking(decoded.text), as: decoded.role), bytes: stream.bytes[range],
+        of: key, isRequest: side == 0,
         times: (
           writes[writes.startIndex].moment, reads.first { $0.end >= range.upperBound }?.moment
         ))

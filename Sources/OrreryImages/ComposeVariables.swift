@@ -20,15 +20,12 @@ package struct ComposeVariables: Hashable, Sendable {
 
   /// The values that are long, or whose names suggest a secret.
   package var secrets: [String] {
-    values.filter { name, value in
-      let isMarked: Bool = (UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]).contains {
-        name.uppercased().utf8.contains($0.utf8)
-      }
-      return value.utf8.count >= (isMarked ? 4 : 12) && !["true", "false"].contains(value)
-    }.values.flatMap { value in
-      // Logs are masked line by line.
-      [value] + value.split(whereSeparator: \.isNewline).filter { $0.count >= 12 }.map(String.init)
-    }.sorted()
+    values.flatMap { SecretValues.of($1, named: $0, includingLong: true) }.sorted()
+  }
+
+  /// The same without those that are merely long, such as search paths.
+  package var namedSecrets: [String] {
+    values.flatMap { SecretValues.of($1, named: $0, includingLong: false) }.sorted()
   }
 
   /// The first variable without a value that a text requires, as by `${NAME:?}`.

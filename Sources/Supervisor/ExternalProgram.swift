@@ -48,6 +48,10 @@ package struct ProgramStep: Sendable {
   package var hasSurvivors: Bool = false
   /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.
   package var commandEvents: [(command: Int, event: CommandEvent)] = []
+  var unmaskedLines: [String: String] = [:]
+
+  /// One of its log lines as the program wrote it, for parsing; whatever is shown of that must be masked again.
+  package func unmasked(_ line: String) -> String { unmaskedLines[line] ?? line }
   /// The lines on stdout of the commands that reply there.
   package var commandOutput: [(command: Int, line: String)] = []
 }

@@ -1,4 +1,5 @@
 import CSupervisor
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
@@ -19,6 +20,8 @@ package struct Launch: Sendable {
   /// The name of its node in the call log.
   package var node: String = ""
   package var instruments: Instruments = Instruments()
+  /// What its call log must not show.
+  var secrets: Secrets = Secrets()
   var isSetup: Bool = false
   /// Where the program lies in its image, if it has one.
   var path: String?

@@ -32,7 +32,7 @@ import Testing
   ])
   func `a failed test is known by its name`(log: String, name: String) {
     let noise = "ERROR no route\nERROR: refused (10.0.0.1:80)\nFAILED to connect\n"
-    #expect(output(noise + log).failedTests == [name])
+    #expect(output(noise + log).failedTests.map(\.name) == [name])
   }
 
   @Test(arguments: [

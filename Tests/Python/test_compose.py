@@ -64,7 +64,7 @@ def test_a_project_runs_and_keeps_its_secrets(project, source):
         "the sharing of /www (each node has its own); ", "")
     run = """'compose.json5?faults={script:[{at:"1s",for:"3s",do:"graceful-stop",node:"n1"}]}@1' --allow-scenario"""
     output = project.orrery(f"replay {run} --log", 1)
-    for text in "hello **************", "404 Not Found", "SIGWINCH", "grace period of 1.5 s", "n3: migrate":
+    for text in "***** **************", "404 Not Found", "SIGWINCH", "grace period of 1.5 s", "n3: migrate":
         assert text in output, output
     output += project.orrery(f"logs {run}") + project.orrery(f"shrink {run} --for 2s")
     assert "of-mine" not in output + (project.folder / "compose.json5").read_text()
@@ -85,7 +85,7 @@ def test_what_reaches_the_host_is_refused(project, line, reason):
 def test_overrides_jobs_and_required_variables(project):
     project.write("compose.yaml", "services: { seed: { image: app, command: ls, restart: on-failure } }")
     project.write("compose.override.yaml", """services: { test: { image: app, volumes: [".:/app"], environment: [KEY],
-        command: [sh, -c, 'echo "$$KEY"; exit ${CODE:?}'] } }""")
+        command: [sh, -c, 'echo "$$KEY"; echo >/app/made; exit ${CODE:?}'] } }""")
     project.write(".env", 'KEY="first line of a key\\nsecond line of a key"')
     project.orrery("new cluster compose.yaml images", CODE="3")
     run = "run compose.json5?faults={} --allow-scenario"
@@ -93,4 +93,4 @@ def test_overrides_jobs_and_required_variables(project):
     output = project.orrery(run, 1, CODE="3")
     assert "n2 exited with code 3" in output and "of a key" not in output
     [kept] = project.folder.glob(".orrery/runs/*/n2.root/app")
-    assert (kept / "compose.yaml").exists() and not (kept / ".env").exists()
+    assert [path.name for path in kept.iterdir()] == ["made"]

@@ -49,8 +49,20 @@ extension ComposeService {
     for (key, folder) in [("secrets", "/run/secrets/"), ("configs", "/")] {
       add(key, below: folder, to: &files)
     }
+    set("secret_files", all: relocatedSecrets)
     set("disk", all: disk)
     set("files", files.children.isEmpty ? nil : files)
+  }
+
+  /// The files of the secrets that a run could not tell by their place.
+  private var relocatedSecrets: [String] {
+    (resolved[["secrets"]]?.children ?? []).compactMap { (_, use) -> String? in
+      guard let target = use[["target"]]?.scalar, target.hasPrefix("/"),
+        !target.hasPrefix("/run/secrets/"),
+        let path = project.resolved[["secrets", use[["source"]]?.scalar ?? "", "file"]]?.scalar
+      else { return nil }
+      return project.relative(path)
+    }
   }
 
   private mutating func noteSharing(

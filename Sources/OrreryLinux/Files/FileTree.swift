@@ -71,8 +71,11 @@ extension FileTree {
       && entries(of: source).allSatisfy { copy("\(source)/\($0)", to: "\(target)/\($0)", as: $1) }
   }
 
-  /// Copies one entry, given its status; a directory stays empty.
-  package static func copy(_ source: String, to target: String, as status: stat) -> Bool {
+  /// Copies one entry, given its status; a directory stays empty, and a filter must keep the length of its bytes.
+  package static func copy(
+    _ source: String, to target: String, as status: stat,
+    through filter: ([UInt8]) -> [UInt8] = { $0 }
+  ) -> Bool {
     var plain: stat = status
     plain.st_mode &= 0o777
     if status.isDirectory { return makeFolder(target, like: plain) }
@@ -86,7 +89,7 @@ extension FileTree {
     else { return false }
     return fchmod(output.number, plain.st_mode) == 0
       && ftruncate(output.number, status.st_size) == 0
-      && input.extents(in: 0..<status.st_size).allSatisfy { output.put($1, at: $0) }
+      && input.extents(in: 0..<status.st_size).allSatisfy { output.put(filter($1), at: $0) }
   }
 
   /// The lines of a text file that are not empty, as far as its first MiB goes.

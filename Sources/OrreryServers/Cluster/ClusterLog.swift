@@ -50,7 +50,10 @@ final class ClusterLog {
     }
     if node.client?.isAskedForTraceback != true {
       add(output: step.program.checksum, of: node, at: now)
-      for line in lines { add(line, of: node, at: now) }
+      for line in lines {
+        add(line, of: node, at: now)
+        match(step.program.unmasked(line), of: node)
+      }
     }
     for hit in step.program.failpoints { add(mark: hit.mark, of: node, kind: hit.kind) }
   }
@@ -62,6 +65,10 @@ final class ClusterLog {
       details.add(line: text, of: node.id.denseIndex, isError: Severity(of: text) >= .error)
     }
     noteShape(of: line)
+  }
+
+  /// Looks for the texts that the node's role awaits.
+  private func match(_ line: String, of node: HostedNode) {
     let program: ServerProgram = node.program
     node.health.read(line)
     if program.leaderLine.map(line.has) == true { leaders[node.role] = node.id }

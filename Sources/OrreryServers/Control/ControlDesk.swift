@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -105,7 +106,7 @@ final class ControlDesk {
       throw HTTPResponse(.contentTooLarge, text: reason)
     }
     let line: String = try verdicts.operations.add(request.body, of: node)
-    log.recording?.operations += line.utf8
+    log.recording?.operations += options.plan.secrets.masking(line).utf8
     return HTTPResponse(json: "{}")
   }
 

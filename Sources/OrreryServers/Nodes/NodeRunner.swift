@@ -43,7 +43,7 @@ struct NodeRunner {
     var assertions: [String] = step.assertions
     activity.reports = clients.takeReports(from: &assertions)
     verdicts.judge(assertions: assertions, of: node)
-    desk.attend(to: node, having: activity.lines, isBooting: cluster.isBooting)
+    desk.attend(to: node, having: activity.lines.map(step.unmasked), isBooting: cluster.isBooting)
     verdicts.count(.withinLimits)
     if !node.isClient { follow(hostStep, ofServer: node) }
     node.faults.noteRunningCommand(at: now)

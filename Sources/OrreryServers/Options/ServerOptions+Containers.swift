@@ -54,18 +54,26 @@ extension ServerOptions {
       for path in program.environmentFiles { programs[index].fileEnvironment += try read(path) }
       secrets += variables.secrets
     }
-    plan.secrets = Secrets(secrets.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } })
-    for index in programs.indices { programs[index].expectLogs(masking: plan.secrets) }
+    plan.secrets = try Secrets(secrets + otherSecrets(at: place))
   }
-}
 
-extension ServerProgram {
-  /// A password may be a word such as `postgres`, which the awaited lines have too.
-  fileprivate mutating func expectLogs(masking secrets: Secrets) {
-    (readiness.line, leaderLine) = (
-      readiness.line.map(secrets.masking), leaderLine.map(secrets.masking)
-    )
-    marks = marks.map { Pair(name: $0.name, text: secrets.masking($0.text)) }
+  /// Those of secret files, of inherited variables, and of a `.env` that programs may load by themselves.
+  private func otherSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
+    var beside: ComposeVariables = ComposeVariables()
+    _ = beside.read("\(plan.folder)/.env")
+    var found: [String] = beside.namedSecrets
+    found += ComposeVariables(inheriting: programs.flatMap { $0.inherited ?? [] }).namedSecrets
+    for path in programs.flatMap(\.secretFiles) {
+      let values: [String]? = SecretValues.of(
+        fileAt: path.hasPrefix("/") ? path : "\(plan.folder)/\(path)")
+      // A node that lacks one of its files says so itself.
+      guard values != nil || programs.contains(where: { $0.sources.contains(path) }) else {
+        throw place.failure(
+          "cannot read the secrets in \(path)", hint: "it is sought in \(plan.folder)")
+      }
+      found += values ?? []
+    }
+    return found
   }
 }
 

@@ -58,6 +58,8 @@ struct ServerProgram: Hashable, Sendable {
   /// The paths of `env_file`, and what those set.
   var environmentFiles: [String] = []
   var fileEnvironment: [String] = []
+  /// The user's files whose contents no output may show.
+  var secretFiles: [String] = []
   /// What its commands and `env` refer to, if they are written as in Compose.
   var variables: ComposeVariables?
 
@@ -92,6 +94,7 @@ struct ServerProgram: Hashable, Sendable {
     }
     try section.optional("disk")?.addFolders(to: &layout)
     files = try section.optional("files")?.files(placingIn: &layout) ?? []
+    secretFiles = try (section.optional("secret_files")?.words() ?? []) + layout.secretSources
     stopSignal = try section.optional("stop_signal")?.choice(of: "signal")
     (marks, functionMarks) = try section.optional("marks")?.marks() ?? ([], [])
     layout.hostname = try section.optional("hostname")?.hostName()
@@ -100,7 +103,7 @@ struct ServerProgram: Hashable, Sendable {
       ?? []
     guard let own, image != nil else { return }
     (image, command, user, layout) = (nil, own, "orrery", NodeLayout())
-    (environment, environmentFiles, inherited) = ([], [], nil)
+    (environment, environmentFiles, inherited, secretFiles) = ([], [], nil, [])
   }
 
   init(ofServer section: inout StrictObject, after roles: [String]) throws(ScenarioError) {

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
 
@@ -16,6 +17,9 @@ struct Assertions: Sendable {
   private var violations: [Caveats.Claim] = []
   /// Why some assertion may have gone unjudged.
   var doubt: String?
+  private let secrets: Secrets
+
+  init(hiding secrets: Secrets = Secrets()) { self.secrets = secrets }
 
   var claims: [Caveats.Claim] {
     let others: [Caveats.Claim] = known.map { Caveats.Claim($0, kind: $1) }
@@ -27,7 +31,7 @@ struct Assertions: Sendable {
   mutating func add(_ text: String, of node: NodeID, at now: Instant) -> [String] {
     let line: AssertionLine = AssertionLine(text)
     var (marks, isRead): ([String], Bool) = ([], !line.hasDebris)
-    for entry in line.entries {
+    for entry in line.entries.map(masking) {
       if entry.isViolated {
         add(violated: entry, named: entry.name ?? Self.property, of: node, at: now)
         continue
@@ -39,7 +43,8 @@ struct Assertions: Sendable {
       if add(entry, named: name) { marks.append(name) }
     }
     if !isRead, doubt == nil {
-      let start: String = String(decoding: text.utf8.dropLast(), as: UTF8.self).clipped(to: 200)
+      let start: String = String(decoding: secrets.masking(text).utf8.dropLast(), as: UTF8.self)
+        .clipped(to: 200)
       doubt = "\(node) wrote an assertion that is cut off or cannot be read: [\(start)]"
     }
     return marks
@@ -47,7 +52,7 @@ struct Assertions: Sendable {
 
   /// Takes in the beginning of a line, if it shows that an assertion is violated, and which.
   mutating func look(atUnended text: String, of node: NodeID, at now: Instant) {
-    for entry in AssertionLine(text).entries where entry.isViolated {
+    for entry in AssertionLine(text).entries.map(masking) where entry.isViolated {
       if let name = entry.name { add(violated: entry, named: name, of: node, at: now) }
     }
   }
@@ -62,6 +67,18 @@ struct Assertions: Sendable {
       return doubt = doubt ?? "more than \(Self.mostViolated) different ones are violated"
     }
     violations.append(Caveats.Claim(entry.violation(named: name, by: node), at: now))
+  }
+
+  private func masking(_ entry: AssertionLine.Entry) -> AssertionLine.Entry {
+    guard !secrets.isEmpty else { return entry }
+    var members: [(key: String, value: JSON)] = entry.fields.members ?? []
+    // Details are only shown, and their keys and numbers may be secrets too.
+    for (place, member) in members.enumerated()
+    where member.key == "details" && member.value.members?.isEmpty == false {
+      members[place].value = .text(member.value.line)
+    }
+    let fields: JSON = JSON.object(members).masking(secrets, except: ["assert_type"])
+    return AssertionLine.Entry(fields: fields, isWhole: entry.isWhole)
   }
 
   /// Whether it reaches a mark.

@@ -1,7 +1,9 @@
 import Checking
 import Determinism
 import Histories
+import OrreryCapture
 import ProtocolKit
+import Supervisor
 
 extension Verdicts {
   /// Lets `clients.checker` judge a history that test programs have written or recorded.
@@ -11,13 +13,15 @@ extension Verdicts {
     do {
       assessment = try checker(HistoryReader.read(bytes))
     } catch {
-      return leaveUndecided(.history, because: "\(name) cannot be judged: \(error)")
+      return leaveUndecided(
+        .history, because: "\(name) cannot be judged: \(options.plan.secrets.masking("\(error)"))")
     }
     count(.history)
     if case .unknown(let advice) = assessment.outcome { leaveUndecided(.history, because: advice) }
     guard assessment.outcome == .invalid else { return }
     let anomaly: Anomaly? = assessment.anomalies.first
-    let text: String = anomaly?.text ?? "no order of its operations is valid"
+    let text: String =
+      anomaly.map { options.plan.secrets.masking($0.text) } ?? "no order of its operations is valid"
     record(
       ServerRule.history.broken(
         anomaly?.name ?? "the history is invalid", detail: "in \(name), \(text)"))

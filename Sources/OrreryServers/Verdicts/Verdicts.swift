@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -23,13 +24,14 @@ final class Verdicts {
   var now: Instant = .start + Nanoseconds(1)
   private let log: ClusterLog
   private let options: ServerOptions
-  private var assertions: Assertions = Assertions()
+  private var assertions: Assertions
   /// The doubts, and the violations that do not end the run.
   private var claims: [Caveats.Claim] = []
 
   init(_ options: ServerOptions, log: ClusterLog) {
     self.log = log
     self.options = options
+    assertions = Assertions(hiding: options.plan.secrets)
     refusals = Refusals(accepting: options.acceptedRefusals)
   }
 
@@ -55,7 +57,7 @@ final class Verdicts {
     let others: [String] = nodes.addressMistakes + [race, error].compactMap(\.self)
     let clauses: String = ([detail] + hints + others + (quotesLog ? [log] : [])).joined(
       separator: "; ")
-    failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(clauses)")
+    failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(masking(clauses))")
     hasNamedAddresses = true
     failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
   }
@@ -66,6 +68,9 @@ final class Verdicts {
       kind: "\(role(of: node)) \(kind)", detail: "\(node.id) \(detail)")
     claims.append(Caveats.Claim(rule.rule.slug, kind: violation))
   }
+
+  /// A hint may quote a command, in which variables have been replaced.
+  private func masking(_ text: String) -> String { options.plan.secrets.withoutWords.masking(text) }
 
   private func role(of node: HostedNode) -> String {
     options.cluster.roles[node.role].name
@@ -108,7 +113,7 @@ final class Verdicts {
   func withdrawEvidence(of rule: ServerRule) { counts[rule] = 0 }
 
   func leaveUndecided(_ rule: ServerRule, because reason: String) {
-    claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
+    claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(masking(reason))))
   }
 
   func doubtAssertions(because reason: String) { assertions.doubt = assertions.doubt ?? reason }

@@ -47,6 +47,7 @@ public enum CampaignReport {
     let digest: String
     let virtual_ns: UInt64
     let unknown: Int
+    let tests_run: Int?
     let findings: [Entry]
     let goals: [String: Int]
     let missed_goals: [String]
@@ -83,7 +84,7 @@ public enum CampaignReport {
       events = result.events
       digest = Digest(resuming: result.digestSum).description
       virtual_ns = UInt64(max(0, result.virtualTime.count))
-      unknown = result.unknown.count
+      (unknown, tests_run) = (result.unknown.count, result.testsRun)
       findings = result.groups.map { group in
         Entry(
           signature: group.example.signature, property: group.example.property,

@@ -4,7 +4,9 @@ import Terminal
 extension JUnitReport {
   /// A suite with a case for each test that the test programs of a scenario have reported; none without any.
   static func tests(of judged: CampaignResult.Judged, in review: CampaignReview) -> [JUnitSuite] {
-    guard let tests = judged.tally?.tests else { return [] }
+    guard let tests = judged.tally?.tests?.filter({ !$0.name.isEmpty }), !tests.isEmpty else {
+      return []
+    }
     let groups: [CampaignResult.Group] = review.result.groups.filter {
       $0.scenario == judged.scenario && $0.example.property == "test-passes"
     }

@@ -9,6 +9,8 @@ import OrreryTCP
 extension Host {
   private static let largestReport: Int = 16 << 20
 
+  var secrets: Secrets { plan.secrets }
+
   /// Call whenever the node has a new stack or disk.
   func attachCapture() {
     capture?.secrets = plan.secrets
@@ -22,18 +24,30 @@ extension Host {
   }
 
   var writtenXML: [[UInt8]] {
-    disk.entries.filter { path, status in
-      path.hasSuffix(".xml") && status.isRegular && status.st_size <= Self.largestReport
-        && disk[status]?.inodeChange != nil
+    let onDisk: [String] = disk.entries.filter { path, status in
+      path.hasSuffix(".xml") && status.isRegular && disk[status]?.inodeChange != nil
+    }.map { path, _ in disk.real(path) }
+    let originals: OriginalFiles = self.originals
+    let inLayer: [String] = (files.layer?.contents ?? []).filter {
+      $0.path.hasSuffix(".xml") && !originals.isUnchanged($0.path, at: $0.real)
+    }.map(\.real)
+    return (onDisk + inLayer).compactMap { (real: String) -> [UInt8]? in
+      guard let size = FileTree.status(of: real)?.st_size, size <= Self.largestReport else {
+        return nil
+      }
+      return Descriptor.open(real, flags: O_RDONLY)?.bytes(at: 0, count: size)
     }
-    .compactMap { Descriptor.open(disk.real($0), flags: O_RDONLY)?.bytes(at: 0, count: $1.st_size) }
   }
 }
 
 extension ProgramStep {
+  /// Masks the log; replies and assertions are masked once they have been parsed.
   mutating func mask(_ secrets: Secrets) {
-    errors = errors.map { ($0.time, secrets.masking($0.text)) }
-    assertions = assertions.map(secrets.masking)
+    for line in output + commandOutput.map(\.line) { unmaskedLines[secrets.masking(line)] = line }
+    for (place, line) in errors.enumerated() {
+      errors[place].text = secrets.masking(line.text)
+      if errors[place].text != line.text { unmaskedLines[errors[place].text] = line.text }
+    }
     for case (let place, (_, .wrote(let line))) in commandEvents.enumerated() {
       commandEvents[place].event = .wrote(secrets.masking(line))
     }

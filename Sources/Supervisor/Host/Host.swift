@@ -35,6 +35,7 @@ final class Host: ServerHost {
   let failpoints: Failpoints
   private(set) var disk: NodeDisk
   let files: NodeFiles
+  private(set) var installedCopies: [(source: String, name: String)] = []
   /// The first file in its layer that it has synced, or else the first that it has written.
   var strayData: StrayData?
   private var hasMetDiskFault: Bool = false
@@ -111,7 +112,8 @@ final class Host: ServerHost {
   }
 
   func install(_ copies: [(source: String, name: String)]) -> Bool {
-    replaceFiles {
+    installedCopies = copies
+    return replaceFiles {
       copies.allSatisfy { FileTree.copy($0, to: "\(directory)/\($1)") }
         && files.place(from: plan.folder, beside: directory)
     }
@@ -142,10 +144,6 @@ final class Host: ServerHost {
     return isCopied
   }
 
-  func export(to path: String) -> Bool {
-    FileTree.copy(disk.root, to: path) && files.export(to: path + ".root")
-  }
-
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
     guard AllowedCommands.all.contains(command.written) else { throw .notAllowed }
     try launch(command, seed: seed)
@@ -168,7 +166,7 @@ final class Host: ServerHost {
     var launch = Launch(
       command: words, directory: container?.directory ?? NodePaths.directory, limits: plan.limits)
     (launch.node, launch.isSetup) = (name, command.isSetup)
-    launch.instruments = instruments
+    (launch.instruments, launch.secrets) = (instruments, plan.secrets)
     let own: [String] =
       container?.environment(named: hostname) ?? [
         "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",

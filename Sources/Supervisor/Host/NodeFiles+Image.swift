@@ -6,7 +6,7 @@ import OrreryPlatform
 /// The mounts of a container, as copies.
 extension NodeFiles {
   /// They change from one command to the next, and may be large.
-  private static let leftOut: [String] = [".orrery", ".git"]
+  static let leftOut: [String] = [".orrery", ".git"]
 
   /// Fills volumes from the image and bind mounts from a folder; an inner mount covers an outer one.
   func mount(in container: Container, from folder: String) -> Bool {
@@ -56,16 +56,6 @@ extension NodeFiles {
       || FileTree.names(in: source).allSatisfy {
         leftOut.contains($0) || copy("\(source)/\($0)", to: "\(target)/\($0)", without: leftOut)
       }
-  }
-
-  /// Kept runs are uploaded by CI, and a project often mounts its whole folder.
-  static func removeSecrets(from root: String) {
-    for (path, status) in FileTree.entries(of: root) where status.isRegular {
-      let name: Substring = path.split(separator: "/").last ?? ""
-      if path.hasPrefix("run/secrets/") || ComposeVariables.isFile(named: name) {
-        unlink("\(root)/\(path)")
-      }
-    }
   }
 
   /// Makes whiteouts, since a bind mount hides what the image has in its folder.

@@ -78,17 +78,5 @@ final class NodeFiles {
     layout.disk.allSatisfy { FileTree.copy(other.volumes + $0, to: volumes + $0) }
       && other.layer.map { (try? ownLayer())?.copy($0) ?? false } ?? true
   }
-
-  /// Copies the disk's folders and the files of the layer into a directory, which is made only if there are any.
-  func export(to root: String) -> Bool {
-    defer { if container != nil { Self.removeSecrets(from: root) } }
-    let written: [(path: String, real: String)] = (layer?.contents ?? []).filter {
-      !NodeSettings.paths.contains($0.path) && access($0.real, R_OK) == 0
-    }
-    return (layout.disk.map { (path: $0, real: volumes + $0) } + written).allSatisfy { path, real in
-      for above in [""] + FileTree.ancestors(of: path) { FileTree.makeFolder(root + above) }
-      return FileTree.copy(real, to: root + path)
-    }
-  }
 }
 #endif

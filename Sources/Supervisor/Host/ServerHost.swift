@@ -14,6 +14,8 @@ package enum NodePaths {
   package static let output: String = "/orrery/out"
   /// Where assertions go, one JSON object on each line.
   package static let assertions: String = "/orrery/out/assertions.jsonl"
+  /// Where Compose puts a service's secrets.
+  package static let secrets: String = "/run/secrets"
   /// Where a test program may write a history.
   package static let history: String = "/orrery/out/history"
 }
@@ -83,6 +85,7 @@ package struct HostStep: Sendable {
 package protocol ServerHost: NetworkFaultTarget {
   var name: String { get }
   var image: ContainerImage? { get }
+  var secrets: Secrets { get }
   /// The real path of its directory.
   var directory: String { get }
   /// Why its disk faults have proved less than they seem to, as the rest of a sentence about it.
@@ -91,7 +94,7 @@ package protocol ServerHost: NetworkFaultTarget {
   var uncopiedPath: String? { get }
   /// What a test program has written to `NodePaths.history`.
   var history: [UInt8]? { get }
-  /// The XML files that its programs have written to its disk, such as JUnit reports.
+  /// The XML files that its programs have written to its disk or its layer, such as JUnit reports.
   var writtenXML: [[UInt8]] { get }
   /// Is given its traffic and its writes, if a story or a page needs them.
   var capture: RunCapture? { get set }
@@ -106,7 +109,7 @@ package protocol ServerHost: NetworkFaultTarget {
   func install(_ files: [(source: String, name: String)]) -> Bool
   /// Replaces its files by copies of those of another host with the same layout.
   func install(filesOf other: any ServerHost) -> Bool
-  /// Copies its directory to a path, and its other files to that path with `.root` after it.
+  /// Copies what it has changed in its directory to a path, and what elsewhere to that path with `.root` after it.
   func export(to path: String) -> Bool
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the program; the kernel closes its connections.

@@ -45,6 +45,8 @@ package final class ServerRecording: @unchecked Sendable {
     capture = capturing ? PacketCapture() : nil
   }
 
+  private var secrets: Secrets { hosts.first?.secrets ?? Secrets() }
+
   /// Takes in a log line; one of a setup command has no time.
   package func add(_ text: String, of place: Int, at time: Int64?) {
     let line: Line = Line(node: hosts[place].name, time: time, text: text)
@@ -64,7 +66,7 @@ package final class ServerRecording: @unchecked Sendable {
   }
 
   package func add(refusal name: String, to place: Int, at time: Int64) {
-    refusals.append((place, time, name))
+    refusals.append((place, time, secrets.masking(name)))
   }
 
   /// A line for the first time that each node met each refusal.
@@ -73,7 +75,12 @@ package final class ServerRecording: @unchecked Sendable {
       .joined()
   }
 
-  package func add(_ segment: Segment, at time: Int64) { capture?.add(segment, at: time) }
+  package func add(_ segment: Segment, at time: Int64) {
+    guard capture != nil else { return }
+    var masked: Segment = segment
+    masked.payload = secrets.withoutWords.masking(segment.payload)
+    capture?.add(masked, at: time)
+  }
 
   /// All that the nodes sent to each other, as a pcap file.
   package var traffic: [UInt8] { capture?.bytes ?? [] }
@@ -89,8 +96,10 @@ package final class ServerRecording: @unchecked Sendable {
   }
 
   /// The history that its test program has written.
-  package func history(of place: Int) -> [UInt8]? { hosts[place].history }
+  package func history(of place: Int) -> [UInt8]? {
+    hosts[place].history.map { secrets.masking($0) }
+  }
 
-  /// Copies its directory as the run has left it; false if that fails.
+  /// Copies the files that it has changed; false if that fails.
   package func copyFiles(of place: Int, to path: String) -> Bool { hosts[place].export(to: path) }
 }

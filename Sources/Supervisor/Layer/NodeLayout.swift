@@ -47,6 +47,12 @@ package struct NodeLayout: Hashable, Sendable {
 
   package init() {}
 
+  /// The user's files that it finds where Compose puts secrets.
+  package var secretSources: [String] {
+    let folders: [String] = [NodePaths.secrets, "/var" + NodePaths.secrets]
+    return placements.filter { folders.contains(where: $0.path.isPath) }.map(\.source)
+  }
+
   /// An absolute path as the node's kernel spells it: the machine's links to the folders above it are resolved.
   package static func spelling(of path: String) -> String {
     let parts: [Substring] = path.split(separator: "/").filter { $0 != "." }

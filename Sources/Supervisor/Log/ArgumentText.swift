@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
@@ -199,9 +200,10 @@ struct ArgumentText {
 }
 
 extension Launch {
-  /// Puts `$TMPDIR` in place of the directory of a Maelstrom node, whose name differs from run to run.
+  /// Puts `$TMPDIR` in place of the directory of a Maelstrom node, whose name differs from run to run,
+  /// and masks the secrets of a server.
   func steadying(_ bytes: [UInt8]) -> [UInt8] {
-    server == nil ? bytes.replacing(directory.utf8, with: "$TMPDIR".utf8) : bytes
+    server == nil ? bytes.replacing(directory.utf8, with: "$TMPDIR".utf8) : secrets.masking(bytes)
   }
 }
 #endif

@@ -137,6 +137,11 @@ struct CampaignText {
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
     rows.write(RoleFaultReport(result))
     labelled("clients", sentences: ClientSummary(result).sentences)
+    if let count = result.testsRun {
+      labelled(
+        "tests",
+        text: "\(TextLayout.counted(count, noun: "test")) ran, summed over the decided runs")
+    }
     labelled("untested", sentences: result.shieldedData + review.unexplored)
     // A violation ends its run early, and often the campaign, which explains such gaps.
     let isExplained = !result.groups.isEmpty

@@ -99,21 +99,24 @@ final class Driver: Client {
   }
 
   private func read(_ line: String, of process: DriverProcess, into lines: inout [String]) {
+    let secrets: Secrets = cluster.options.plan.secrets
     switch process.link.read(line) {
-    case .logLine: lines.append(cluster.options.plan.secrets.masking(line))
+    case .logLine: lines.append(secrets.masking(line))
     case .stray(let detail):
-      cluster.verdicts.fail(.driverWorks, "answered no request", at: node, detail: detail)
+      cluster.verdicts.fail(
+        .driverWorks, "answered no request", at: node, detail: secrets.masking(detail))
     case .misfit(let misfit):
       let kind: String = "found no value in the response to \(misfit.operation)"
-      cluster.verdicts.fail(.driverWorks, kind, at: node, detail: misfit.detail)
-    case .reply(let body) where !process.isStarting: process.reply = process.reply ?? body
+      cluster.verdicts.fail(.driverWorks, kind, at: node, detail: secrets.masking(misfit.detail))
+    case .reply(let body) where !process.isStarting:
+      process.reply = process.reply ?? body.masking(secrets, except: ["type"])
     case .reply(let body) where body["type"]?.string == "init_ok":
       process.becomeIdle()
       guard node.state.isStarting else { return }
       node.becomeReady()
       cluster.verdicts.refusals.noteSuccess(of: node.id)
     case .reply:
-      lines.append(cluster.options.plan.secrets.masking(line))
+      lines.append(secrets.masking(line))
       guard process.command == nil else { return dismiss(process) }
       hasRefusedInit = true
       process.lateness = nil

@@ -45,7 +45,7 @@ final class HangWatch {
     guard effects.now >= suspect.end else { return false }
     self.suspect = nil
     let span: String = DurationText.format(deadline - options.heal)
-    let place: String = Traceback(output.lines).words.map { "; it is in \($0)" } ?? ""
+    let place: String = Traceback(output.maskedLines).words.map { "; it is in \($0)" } ?? ""
     ServiceJudge(pool: pool, caller: worker, now: effects.now).judge(
       hangOf: suspect.process, waitingAs: suspect.survey, until: "\(span) after the heal\(place)")
     return true

@@ -3,6 +3,7 @@ import Histories
 import OrreryDrivers
 import ProtocolKit
 import Simulation
+import Supervisor
 
 /// The workload `jobs`: it records the workers' reports, and waits for the last jobs.
 ///
@@ -59,7 +60,8 @@ final class JobTracker {
         unfinished[job] = nil
         finished[job] = true
       }
-      record(event, of: node, key: key, input: input, with: &effects)
+      let shown: Value = JSON.scalar(input).masking(cluster.options.plan.secrets).value
+      record(event, of: node, key: key, input: shown, with: &effects)
     }
   }
 

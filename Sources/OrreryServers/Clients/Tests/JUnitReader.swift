@@ -10,9 +10,13 @@ struct JUnitReader {
   ]
 
   private var rest: ArraySlice<UInt8>
+  private let secrets: Secrets
   private(set) var tests: [TestResult] = []
+  /// Whether the file is a report, with or without tests.
+  private(set) var isReport: Bool = false
 
-  init(_ bytes: [UInt8]) {
+  init(_ bytes: [UInt8], hiding secrets: Secrets = Secrets()) {
+    self.secrets = secrets
     rest = bytes[...]
     var open: TestResult?
     while tests.count < Self.mostTests, take(through: "<") != nil {
@@ -22,6 +26,7 @@ struct JUnitReader {
       }
       guard let (name, attributes, isEmpty) = tag() else { return }
       let value = { (key: String) -> String in attributes.first { $0.key == key }?.value ?? "" }
+      if ["testsuites", "testsuite", "testcase"].contains(name) { isReport = true }
       if name == "testcase" {
         // GoogleTest and CTest mark a disabled test in this way alone.
         let hasRun: Bool = !["notrun", "disabled"].contains(value("status"))
@@ -57,7 +62,8 @@ struct JUnitReader {
       rest = rest[(end + 1)...]
       guard sign != UInt8(ascii: ">") else { return (name ?? "", attributes, isEmpty) }
       guard let value = take(through: String(Unicode.Scalar(sign))) else { return nil }
-      attributes.append((words.last ?? "", Self.unescaped(value.prefix(1_000))))
+      let (key, text): (String, String) = (words.last ?? "", Self.unescaped(value.prefix(8_000)))
+      attributes.append((key, key == "status" ? text : String(secrets.masking(text).prefix(1_000))))
     }
     return nil
   }

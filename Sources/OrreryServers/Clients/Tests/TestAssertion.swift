@@ -1,3 +1,4 @@
+import OrreryCapture
 import OrreryDrivers
 
 /// Why a test failed and where, from the part of its runner's output that is about it.
@@ -12,17 +13,17 @@ struct TestAssertion {
 
   var text: String { message + (place.map { " (\($0))" } ?? "") }
 
-  init?(of test: String, in lines: [String]) {
+  init?(of test: String, in lines: [String], hiding secrets: Secrets = Secrets()) {
     let name: String = Self.shortName(of: test)
     for start in lines.indices
     where Self.isHeading(lines[start]) && Self.names(name, in: lines[start]) {
       let section: [String] = [lines[start]] + lines[(start + 1)...].prefix { !Self.isHeading($0) }
       guard let message = Self.message(in: section.dropFirst().map(\.trimmed), below: lines[start])
       else { continue }
-      let places: [String] = section.compactMap(Self.place)
+      let places: [String] = section.compactMap(Self.place).map { secrets.masking($0) }
       // Python lists the innermost frame last, and the others first.
       place = places.last?.has(".py:") == true ? places.last : places.first
-      self.message = message.clipped(to: 300)
+      self.message = secrets.masking(message).clipped(to: 300)
       return
     }
     return nil

@@ -20,12 +20,12 @@ extension TestClient {
   var isAskedForTraceback: Bool { deadline.hasAskedForTraceback }
 
   func programDidStart() {
-    deadline.output = TestOutput()
+    deadline.output = TestOutput(hiding: cluster.options.plan.secrets)
     node.host.capture?.note(.ready, of: node.id.denseIndex)
   }
 
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
-    for line in lines { deadline.output.add(line) }
+    for line in lines { deadline.output.add(step.unmasked(line)) }
   }
 
   /// A test may fail long after it has lost a process.

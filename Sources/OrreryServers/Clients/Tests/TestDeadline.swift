@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import OrreryTCP
 import ProtocolKit
 import Simulation
@@ -90,7 +91,7 @@ final class TestDeadline {
     case .watching(let watch):
       let survey: ProgramSurvey = node.host.survey
       stage = .askedForTraceback(watch, survey)
-      node.log.add(survey.unendedLine)
+      node.log.add(options.plan.secrets.masking(survey.unendedLine))
       output.forgetLines()
       node.unendedAssertion = nil
       effects.note("\(node.id) has run out of time, and is asked for a traceback")
@@ -109,11 +110,11 @@ final class TestDeadline {
     if let kill = node.faults.killInLastLife {
       return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
     }
-    let traceback: Traceback = Traceback(output.lines)
+    let traceback: Traceback = Traceback(output.maskedLines)
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
     let head: String = "had not ended \(overtime) after the quiet phase"
     let place: String = (traceback.words.map { "it is in \($0); " } ?? "") + survey.words
-    let failed: [String] = output.failedTests.map { "failed the test \($0)" }
+    let failed: [String] = output.failedTests.map { "failed the test \($0.name)" }
     if let sign = watch.signOfLife(until: survey, given: traceback) {
       let reason: String =
         "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(place); "

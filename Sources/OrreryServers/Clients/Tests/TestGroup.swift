@@ -4,11 +4,15 @@ import Text
 
 /// The test clients of a run, which ends with the last of them, whether or not the servers have recovered.
 final class TestGroup: ClientGroup {
+  private static let mostUnnamed: Int = 100_000
+
   let cluster: Cluster
   let finalRule: ServerRule = .testPasses
   let absentRules: [ServerRule] = [.servesAgain, .driverWorks]
   /// What the test programs that have ended say about their tests.
   var results: [TestResult] = []
+  /// Nil unless one of them has told.
+  var count: TestCount?
   private var tests: [any TestClient] = []
 
   init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
@@ -21,7 +25,15 @@ final class TestGroup: ClientGroup {
 
   var members: [any Client] { tests }
 
-  func addFigures(to caveats: inout Caveats) { caveats.tests = results }
+  func addFigures(to caveats: inout Caveats) {
+    caveats.tests = results
+    guard let count else { return }
+    caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
+    // A campaign adds up results and no metrics, so a test that was only counted gets one without a name.
+    let unnamed: Int = count.ran - results.count { $0.status != .skipped }
+    caveats.tests += repeatElement(
+      TestResult("", status: .passed), count: min(max(0, unnamed), Self.mostUnnamed))
+  }
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {
     guard tests.allSatisfy({ $0.isDone || $0.node.isGone }) else { return }

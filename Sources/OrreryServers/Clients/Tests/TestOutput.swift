@@ -1,7 +1,10 @@
 import Determinism
+import OrreryCapture
 import OrreryDrivers
 
-/// What the log of a test program says about its failure, in words that are the same for every seed.
+/// What the log of a test program says about its tests, in words that are the same for every seed.
+///
+/// It takes the lines as they were written, and masks secrets in all that it returns.
 struct TestOutput {
   /// The tests beyond so many share one finding.
   private static let mostNamed: Int = 100
@@ -13,10 +16,21 @@ struct TestOutput {
   private var titles: SortedMap<String, Bool> = SortedMap()
   /// Whether the lines follow Cargo's `failures:`.
   private var isInList: Bool = false
-  private(set) var lines: [String] = []
+  private var lines: [String] = []
+  private var counter: TestCounter = TestCounter()
+  private let secrets: Secrets
+
+  init(hiding secrets: Secrets = Secrets()) { self.secrets = secrets }
+
+  var maskedLines: [String] { lines.map { secrets.masking($0) } }
+  var count: TestCount? { counter.count }
+  var skipReason: String? { counter.skipReason.map { secrets.masking($0) } }
+  var emptyExitCode: Int32 { counter.emptyExitCode }
 
   mutating func add(_ text: String) {
-    let line: String = text.clipped(to: 1_000).withoutColors
+    // Parsing and clipping could cut a secret into parts that nothing recognises; only words must wait.
+    let line: String = secrets.withoutWords.masking(text.withoutColors).clipped(to: 1_000)
+    counter.add(text.clipped(to: 1_000).withoutColors.trimmed)
     if lines.count == 2 * Self.keptLines { lines.removeFirst(Self.keptLines) }
     lines.append(line)
     let isListed: Bool = isInList && line.hasPrefix("    ") && !line.trimmed.contains(" ")
@@ -31,8 +45,12 @@ struct TestOutput {
   /// Makes room for a traceback.
   mutating func forgetLines() { lines = [] }
 
+  var failedTests: [(name: String, assertion: TestAssertion?)] {
+    failedNames.map { (secrets.masking($0), TestAssertion(of: $0, in: lines, hiding: secrets)) }
+  }
+
   /// In alphabetical order, since tests may run in parallel.
-  var failedTests: [String] {
+  private var failedNames: [String] {
     let all: [String] = Array((names.isEmpty ? titles : names).keys)
     let rest: ArraySlice<String> = all.dropFirst(Self.mostNamed)
     guard rest.count > 1, let next = rest.first else { return all }
@@ -42,7 +60,9 @@ struct TestOutput {
 
   /// The words of its last error without the values in them, and where it was raised; nil if it logged none.
   var lastError: String? {
-    let tail: [String] = lines.suffix(100).filter { !$0.trimmed.isEmpty }
+    let tail: [String] = lines.suffix(100).filter { !$0.trimmed.isEmpty }.map {
+      secrets.masking($0)
+    }
     let headline: Int? = tail.suffix(60).indices.last { Self.isHeadline(at: $0, in: tail) }
     guard let place = headline ?? tail.indices.last(where: { tail[$0].shape != nil }) else {
       return nil

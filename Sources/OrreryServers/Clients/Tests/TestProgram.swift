@@ -1,4 +1,5 @@
 import OrreryCapture
+import OrreryDrivers
 import ProtocolKit
 import Supervisor
 
@@ -23,14 +24,25 @@ final class TestProgram: TestClient {
     node.state = .finished
     isDone = true
     verdicts.count(.testPasses)
-    var reported: [TestResult] = node.host.writtenXML.flatMap { JUnitReader($0).tests }
-    for place in reported.indices {
-      reported[place].message = options.plan.secrets.masking(reported[place].message)
-    }
+    let reports: [JUnitReader] = node.host.writtenXML
+      .map { JUnitReader($0, hiding: options.plan.secrets) }.filter(\.isReport)
+    let reported: [TestResult] = reports.flatMap(\.tests)
+    let skipped: [TestResult] = reported.filter { $0.status == .skipped }
+    let inReports: TestCount = TestCount(
+      ran: reported.count - skipped.count, skipped: skipped.count)
+    let output: TestOutput = deadline.output
+    let count: TestCount? = TestCount.fuller(of: [output.count, reports.isEmpty ? nil : inReports])
     group.results += reported
-    // The history is judged all the same, so that a known failure of a test hides no anomaly.
-    if !exit.isSuccess { fail(at: exit, hasReport: !reported.isEmpty) }
-    defer { if !exit.isSuccess { group.judgeRecordedHistory() } }
+    if let count { group.count = (group.count ?? TestCount()) + count }
+    if let count, count.ran == 0,
+      exit.isSuccess
+        || exit.end == .exited(code: output.emptyExitCode) && output.failedTests.isEmpty
+    {
+      let reason: String? = output.skipReason ?? skipped.map(\.message).first { !$0.isEmpty }
+      verdicts.leaveUndecided(.testPasses, because: doubt(skipped: count.skipped, reason: reason))
+    } else if !exit.isSuccess {
+      return fail(at: exit, hasReport: !reported.isEmpty)
+    }
     guard options.checker != nil else { return }
     guard let bytes = node.host.history else {
       return verdicts.operations.silentNode = verdicts.operations.silentNode ?? node.id
@@ -38,13 +50,23 @@ final class TestProgram: TestClient {
     verdicts.judge(history: bytes, named: "the history of \(node.id)", under: options)
   }
 
+  private func doubt(skipped: Int, reason: String?) -> String {
+    let quote: String = reason.map { " (\"\($0.clipped(to: 200))\")" } ?? ""
+    guard skipped > 0 || reason != nil else {
+      return "\(node.id) ran 0 tests; check the paths and filters in its command"
+    }
+    return "\(node.id) ran 0 tests, and skipped \(skipped > 0 ? String(skipped) : "all")\(quote); "
+      + "name the variables that they need in clients.inherit or clients.env, "
+      + "and the ports that they seek on localhost in a role's publish"
+  }
+
   /// Each test that has failed is a finding of its own, so that a known one hides no other.
   private func fail(at exit: ProgramExit, hasReport: Bool) {
     guard verdicts.failure == nil else { return }
-    let tests: [String] = deadline.output.failedTests
-    let assertions: [TestAssertion?] = tests.map {
-      TestAssertion(of: $0, in: deadline.output.lines)
-    }
+    let failed: [(name: String, assertion: TestAssertion?)] = deadline.output.failedTests
+    let (tests, assertions): ([String], [TestAssertion?]) = (
+      failed.map(\.name), failed.map(\.assertion)
+    )
     var kinds: [String] = tests.map { "failed the test \($0)" }
     var details: [String] = zip(kinds, assertions).map { $0 + ($1.map { ": \($0.text)" } ?? "") }
     for (test, assertion) in zip(tests, assertions) where !hasReport {

@@ -1,0 +1,114 @@
+/// Matches one secret, as it is or escaped for a URL, a string literal, XML, SQL or a shell.
+///
+/// Encoders disagree on which characters they escape, so each character may have any of its spellings.
+struct SecretPattern: Sendable {
+  private static let asciiSpellings: [[[UInt8]]] = (UInt8(0)..<128).map {
+    spellings(of: Unicode.Scalar($0))
+  }
+  private static let named: [Unicode.Scalar: [String]] = [
+    " ": ["+"], "\n": ["\\n"], "\r": ["\\r"], "\t": ["\\t"], "<": ["&lt;"], ">": ["&gt;"],
+    "&": ["&amp;", "&amp;amp;"], "\"": ["&quot;", "\\&quot;", "\"\""],
+    "'": ["&apos;", "\\&apos;", "&#039;", "''", #"'\''"#, #"'"'"'"#],
+  ]
+
+  /// Whether it is a short word or number, which matches only outside of longer names.
+  let isWord: Bool
+  /// The letters and digits with which it begins; they rule out most places at once.
+  private let head: [UInt8]
+  /// The spellings of each further character.
+  private let rest: [[[UInt8]]]
+
+  init(_ text: String) {
+    let bytes: [UInt8] = Array(text.utf8)
+    isWord = bytes.count <= 8 && (bytes.allSatisfy(\.isLowercase) || bytes.allSatisfy(\.isDigit))
+    head = Array(bytes.prefix(while: \.isAlphanumeric))
+    rest = text.unicodeScalars.dropFirst(head.count).map {
+      $0.isASCII ? Self.asciiSpellings[Int($0.value)] : Self.spellings(of: $0)
+    }
+  }
+
+  var firstBytes: [UInt8] { head.isEmpty ? Set(rest[0].map { $0[0] }).sorted() : [head[0]] }
+
+  /// The end of the longest match that begins at a place.
+  func end(ofMatchAt start: Int, in bytes: [UInt8]) -> Int? {
+    guard bytes.has(head, at: start) else { return nil }
+    var ends: [Int] = [start + head.count]
+    if isWord, Self.isInName(start..<ends[0], of: bytes) { return nil }
+    for spellings in rest {
+      var next: [Int] = []
+      for end in ends {
+        for spelling in spellings where bytes.has(spelling, at: end) {
+          if !next.contains(end + spelling.count) { next.append(end + spelling.count) }
+        }
+      }
+      guard !next.isEmpty else { return nil }
+      ends = next
+    }
+    return ends.max()
+  }
+
+  private static func isInName(_ range: Range<Int>, of bytes: [UInt8]) -> Bool {
+    if bytes[range.upperBound...].first?.isOfName == true { return true }
+    let before: [UInt8] = bytes[..<range.lowerBound].suffix(8).reversed()
+    guard before.first?.isOfName == true else { return false }
+    // The end of an escape, a colour or an option is no part of a name: `\n`, `%3A`, `\x00`, `-p`.
+    let marks: [(text: String, distance: Int)] = [("\\", 1), ("- ", 1), ("%", 2), ("x\\", 2)]
+    let followsColour: Bool = before[0] == UInt8(ascii: "m") && before.contains(0x1b)
+    return !followsColour && !marks.contains { before.has(Array($0.text.utf8), at: $0.distance) }
+  }
+
+  private static func spellings(of scalar: Unicode.Scalar) -> [[UInt8]] {
+    let plain: String = String(scalar)
+    guard !plain.utf8.allSatisfy(\.isAlphanumeric) else { return [Array(plain.utf8)] }
+    let (bytes, units): ([Int], [Int]) = (plain.utf8.map { Int($0) }, plain.utf16.map { Int($0) })
+    var all: [String] = [plain, "\\\(plain)", "\\\\\\\(plain)", "&#\(scalar.value);"]
+    all += named[scalar] ?? []
+    for isUpper in [false, true] {
+      func hex(_ numbers: [Int], after prefix: String, width: Int = 2) -> String {
+        numbers.map { (number: Int) -> String in
+          let digits: String = String(number, radix: 16, uppercase: isUpper)
+          return prefix + String(repeating: "0", count: max(0, width - digits.count)) + digits
+        }.joined()
+      }
+      all += ["%", "%25", "\\x"].map { hex(bytes, after: $0) }
+      all += [hex(units, after: "\\x"), hex(units, after: "\\u", width: 4)]
+      all.append(hex([Int(scalar.value)], after: "&#x") + ";")
+    }
+    // A literal within a literal.
+    all += all.map { text in text.map { $0 == "\\" ? "\\\\" : String($0) }.joined() }
+    return Set(all).sorted().map { Array($0.utf8) }
+  }
+
+  /// The Base64 digits that a secret alone decides, for each of its three alignments in a longer text.
+  static func base64Forms(of bytes: [UInt8]) -> [String] {
+    guard bytes.count >= 6 else { return [] }
+    let digits: [UInt8] = Array(
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+    let padded: [Int] = bytes.map { Int($0) } + [0]
+    return [0, 2, 4].map { (first: Int) -> String in
+      var text: [UInt8] = []
+      for bit in stride(from: first, through: 8 * bytes.count - 6, by: 6) {
+        let (place, offset): (Int, Int) = (bit / 8, bit % 8)
+        let pair: Int = padded[place] * 256 + padded[place + 1]
+        text.append(digits[(pair >> (10 - offset)) & 63])
+      }
+      return String(decoding: text, as: UTF8.self)
+    }
+  }
+}
+
+extension [UInt8] {
+  fileprivate func has(_ part: [UInt8], at start: Int) -> Bool {
+    guard start + part.count <= count else { return false }
+    var same: Int = 0
+    while same < part.count, self[start + same] == part[same] { same += 1 }
+    return same == part.count
+  }
+}
+
+extension UInt8 {
+  fileprivate var isDigit: Bool { self >= 48 && self <= 57 }
+  fileprivate var isLowercase: Bool { self >= 97 && self <= 122 }
+  fileprivate var isAlphanumeric: Bool { isDigit || (self | 32).isLowercase }
+  fileprivate var isOfName: Bool { isAlphanumeric || self == UInt8(ascii: "_") }
+}

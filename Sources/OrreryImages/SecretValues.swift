@@ -1,0 +1,75 @@
+import OrreryLinux
+import OrreryPlatform
+
+/// Decides which parts of variables and files are secrets.
+package enum SecretValues {
+  private static let shortest: Int = 4
+  /// From so many bytes on, a value needs no telling name.
+  private static let long: Int = 12
+  private static let mostBytes: Int = 64 << 10
+  private static let marks: [String] = UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]
+
+  /// The value if its name suggests a secret, or if it is long and that counts; and the password of a URL.
+  static func of(_ value: String, named name: String, includingLong: Bool) -> [String] {
+    let isMarked: Bool = marks.contains { name.uppercased().utf8.contains($0.utf8) }
+    var found: [String] = passwords(inURL: value)
+    if isMarked || includingLong && value.utf8.count >= long {
+      // Logs are masked line by line.
+      found.append(value)
+      found += value.split(whereSeparator: \.isNewline).filter { $0.count >= long }.map(String.init)
+    }
+    return found.filter { $0.utf8.count >= shortest && !["true", "false"].contains($0) }
+  }
+
+  /// The text of a file, its long lines, and the values of its settings; of a folder, those of its files.
+  ///
+  /// Nil if it cannot be read.
+  package static func of(fileAt path: String) -> [String]? {
+    guard access(path, R_OK) == 0 else { return nil }
+    let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+    return ([path] + names.map { "\(path)/\($0)" }).flatMap { (file: String) -> [String] in
+      guard MachinePath.isFile(file), let data = FileManager.default.contents(atPath: file),
+        !data.contains(0)
+      else { return [] }
+      return of(text: String(decoding: data.prefix(mostBytes), as: UTF8.self))
+    }
+  }
+
+  private static func of(text: String) -> [String] {
+    let lines: [String] = text.split(whereSeparator: \.isNewline).map { trimmed($0, of: " \t") }
+    var found: [String] = []
+    for line in lines {
+      found += of(line, named: lines.count == 1 ? "SECRET" : "", includingLong: true)
+      for setting in [line[...]] + line.split(whereSeparator: ",{".contains) {
+        guard let sign = setting.firstIndex(where: "=:".contains) else { continue }
+        let value: String = trimmed(setting[sign...].dropFirst(), of: " \t\"',}")
+        found += of(
+          value.replacing("\\n", with: "\n"), named: String(setting[..<sign]), includingLong: true)
+      }
+    }
+    return found
+  }
+
+  /// As it is written, and without its percent escapes.
+  private static func passwords(inURL text: String) -> [String] {
+    guard let scheme = text.firstRange(of: "://"),
+      let end = text[scheme.upperBound...].lastIndex(of: "@"),
+      let colon = text[scheme.upperBound..<end].firstIndex(of: ":")
+    else { return [] }
+    let written: Substring = text[colon..<end].dropFirst()
+    let parts: [Substring] = written.split(separator: "%", omittingEmptySubsequences: false)
+    var bytes: [UInt8] = Array(parts[0].utf8)
+    for part in parts.dropFirst() {
+      guard let byte = UInt8(part.prefix(2), radix: 16) else { return [String(written)] }
+      bytes.append(byte)
+      bytes += part.dropFirst(2).utf8
+    }
+    return [String(written), String(decoding: bytes, as: UTF8.self)]
+  }
+
+  private static func trimmed(_ text: Substring, of characters: String) -> String {
+    var rest: Substring = text.drop { characters.contains($0) }
+    while let last = rest.last, characters.contains(last) { rest.removeLast() }
+    return String(rest)
+  }
+}

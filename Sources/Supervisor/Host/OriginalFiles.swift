@@ -1,0 +1,65 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// The files that a node was given, which tell what it has changed.
+final class OriginalFiles {
+  /// A smaller file may equal another by chance.
+  private static let leastCopy: Int = 16
+
+  /// Paths on the node, each with the real path that it began as; an image has the empty path.
+  private let sources: [(path: String, real: String)]
+  /// The real paths of the user's files, by size.
+  private lazy var bySize: [Int: [String]] = sources.reduce(into: [:]) { index, source in
+    if !source.path.isEmpty { Self.add(source.real, to: &index) }
+  }
+
+  init(_ sources: [(path: String, real: String)]) {
+    self.sources = sources.map { ($0.path, MachineLinks.resolved(MachinePath.absolute($0.real))) }
+  }
+
+  /// Whether an entry of the node, whose real path is given too, is still what was put there.
+  func isUnchanged(_ path: String, at real: String) -> Bool {
+    guard let status = FileTree.status(of: real) else { return false }
+    return sources.contains { source in
+      guard source.path.isEmpty || path.isPath(within: source.path) else { return false }
+      let original: String = source.real + path.dropFirst(source.path.count)
+      guard let old = FileTree.status(of: original), old.st_mode & S_IFMT == status.st_mode & S_IFMT
+      else { return false }
+      guard status.isRegular else { return FileTree.link(at: original) == FileTree.link(at: real) }
+      // Credentials may be renewed during a run, and the copy then differs without the node's doing.
+      let isRenewed: Bool =
+        (old.st_ctim.tv_sec, old.st_ctim.tv_nsec) > (status.st_ctim.tv_sec, status.st_ctim.tv_nsec)
+      return isRenewed && !source.path.isEmpty || Self.isEqual(real, to: original)
+    }
+  }
+
+  /// Whether a file equals one of the user's, which the node has then moved or copied.
+  func isCopy(_ real: String, size: Int) -> Bool {
+    size >= Self.leastCopy && bySize[size]?.contains { Self.isEqual(real, to: $0) } == true
+  }
+
+  private static func add(_ real: String, to index: inout [Int: [String]]) {
+    guard let status = FileTree.status(of: real) else { return }
+    if status.isRegular { index[status.st_size, default: []].append(real) }
+    guard status.isDirectory else { return }
+    for name in FileTree.names(in: real) where !NodeFiles.leftOut.contains(name) {
+      add("\(real)/\(name)", to: &index)
+    }
+  }
+
+  private static func isEqual(_ path: String, to other: String) -> Bool {
+    guard let left = Descriptor.open(path, flags: O_RDONLY),
+      let right = Descriptor.open(other, flags: O_RDONLY),
+      left.status.st_size == right.status.st_size
+    else { return false }
+    let chunk: Int = 1 << 16
+    for offset in stride(from: 0, to: left.status.st_size, by: chunk) {
+      let ours: [UInt8] = left.bytes(at: offset, count: chunk)
+      let theirs: [UInt8] = right.bytes(at: offset, count: chunk)
+      guard ours.count == theirs.count, memcmp(ours, theirs, ours.count) == 0 else { return false }
+    }
+    return true
+  }
+}
+#endif
