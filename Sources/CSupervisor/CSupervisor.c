@@ -39,9 +39,8 @@ static const char *prepare(const struct plan *plan) {
   return sigprocmask(SIG_SETMASK, &none, 0) ? "sigprocmask" : 0;
 }
 
-int orrery_niceness(void) { return getpriority(PRIO_PROCESS, 0); }
-
 #if defined(__linux__) && defined(__x86_64__) && !defined(ORRERY_WITHOUT_SUPERVISION)
+#include <cpuid.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -57,6 +56,10 @@ int orrery_niceness(void) { return getpriority(PRIO_PROCESS, 0); }
 const int orrery_can_supervise = 1;
 
 const void *orrery_vdso(void) { return (const void *)getauxval(AT_SYSINFO_EHDR); }
+
+void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *words) {
+  __cpuid_count(leaf, subleaf, words[0], words[1], words[2], words[3]);
+}
 
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f) {
   long result = syscall(number, a, b, c, d, e, f);
@@ -140,6 +143,8 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
 const int orrery_can_supervise = 0;
 
 const void *orrery_vdso(void) { return 0; }
+
+void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *words) {}
 
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f) { return -ENOSYS; }
 

@@ -8,7 +8,7 @@ import time
 from probing import AT_FDCWD, NUMBERS, attempt, call, libc, probe, report, room
 
 NUMBERS.update(write=1, setuid=105, setfsuid=122, setfsgid=123, capget=125, capset=126, utime=132, utimes=235,
-               futimesat=261, fchmodat=268, fchmodat2=452, fchownat=260)
+               futimesat=261, fchmodat=268, fchownat=260)
 
 
 def on_disk_and_off(work):
@@ -96,8 +96,7 @@ def times_follow_changes():
                 moved(os.link, file, other), moved(os.rename, other, other + "2"), moved(os.unlink, other + "2"),
                 moved(os.mkdir, other), moved(os.mkdir, other), moved(os.rmdir, other),
                 moved(socket.socket(socket.AF_UNIX).bind, other), moved(os.utime, file),
-                moved(call, "fchmodat", AT_FDCWD, file.encode(), 0o600),
-                moved(call, "fchmodat2", AT_FDCWD, file.encode(), 0o640, 0)]
+                moved(call, "fchmodat", AT_FDCWD, file.encode(), 0o600)]
 
     return on_disk_and_off(work)
 

@@ -1,6 +1,7 @@
 """Probes of descriptors, polling, processes and the machine, for a Maelstrom node."""
 import ctypes
 import fcntl
+import mmap
 import os
 import resource
 import select
@@ -194,6 +195,15 @@ def scheduling_by_identifier():
         return seen + [call("sched_setattr", own, attributes, 0), resource.getrlimit(resource.RLIMIT_NOFILE)]
 
     return in_child(work)
+
+
+@probe
+def advice_and_fences():
+    pages, membarrier = mmap.mmap(-1, 2 << 20, mmap.MAP_PRIVATE), 324
+    pages[0] = 7
+    pages.resize(8 << 20)
+    seen = [pages[0], attempt(pages.madvise, 99), pages.madvise(mmap.MADV_DONTNEED), pages[0]]
+    return seen + [call(membarrier, 0, 0, 0) & 24] + [call(membarrier, command, 0, 0) for command in (16, 8, 1 << 20)]
 
 
 @probe

@@ -24,8 +24,8 @@ const char *_Nullable orrery_node_limit(int place, unsigned long *_Nonnull usual
 /// Where this process has its vDSO; null if it has none.
 const void *_Nullable orrery_vdso(void);
 
-/// The niceness of this process, which its children inherit and cannot lower.
-int orrery_niceness(void);
+/// Writes eax, ebx, ecx and edx of the real `cpuid`; nothing where programs cannot be supervised.
+void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *_Nonnull words);
 
 /// Forks this process while no thread is between the two other calls; the child dies with the calling thread.
 int orrery_fork(void);

@@ -12,6 +12,11 @@ package enum Linux {
   /// `ITIMER_REAL`.
   package static let realTimer: Int32 = 0
 
+  /// `MAP_FIXED_NOREPLACE` and `MAP_DROPPABLE`.
+  package static let (mapsIfFree, droppable): (Int32, Int32) = (0x10_0000, 8)
+  /// `MREMAP_MAYMOVE` and `MREMAP_FIXED`.
+  package static let (mayMove, movesToAddress): (Int, Int) = (1, 2)
+
   /// `O_PATH`.
   package static let pathOnly: Int32 = 0x20_0000
   /// `__O_TMPFILE`.

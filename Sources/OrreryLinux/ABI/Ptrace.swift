@@ -1,6 +1,7 @@
 #if os(Linux)
 /// The requests of `ptrace`.
 package enum TraceRequest: Int {
+  case peekText = 1
   case pokeText = 4
   case resume = 7
   case step = 9

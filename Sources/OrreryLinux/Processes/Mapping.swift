@@ -5,13 +5,13 @@ package import OrreryPlatform
 package struct Mapping {
   package var addresses: Range<Int>
   /// Such as `rw-p`.
-  package let permissions: String
+  package var permissions: String
   /// Where it begins in its file.
   package let offset: Int
   package let device: String
   package let inode: ino_t
   /// Empty for anonymous memory.
-  package let path: String
+  package var path: String
 
   package var isAccessible: Bool { !permissions.hasPrefix("---") }
   package var isWritable: Bool { permissions.contains("w") }

@@ -74,6 +74,12 @@ package struct ProcessFile {
   /// The kernel's `PF_` flags of the thread, if this is `stat`.
   var taskFlags: UInt64 { fieldsAfterName.dropFirst(6).first.flatMap { UInt64($0) } ?? 0 }
 
+  /// Some fields after the name, counted from 1 as in proc(5), if this is `stat`.
+  package func numbers(_ places: [Int]) -> [Int] {
+    let fields: [Substring] = fieldsAfterName
+    return places.compactMap { fields.indices.contains($0 - 3) ? Int(fields[$0 - 3]) : nil }
+  }
+
   private var fieldsAfterName: [Substring] {
     (text.split(separator: ")").last ?? "").split(separator: " ")
   }

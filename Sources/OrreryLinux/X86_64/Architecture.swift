@@ -12,6 +12,19 @@ package enum Architecture {
   package static let auditIdentifier: UInt32 = 0xc000_003e
   /// `O_DIRECT`.
   package static let directFlag: Int32 = 0x4000
+  /// `MAP_32BIT`.
+  package static let lowMappingFlag: Int32 = 0x40
+  /// The bytes of `syscall`.
+  package static let callInstruction: Int = 0x050f
+
+  /// What a process can map, with four levels of page tables.
+  package static let userAddresses: Range<Int> = 0x1_0000..<0x7fff_ffff_f000
+  /// Linux maps downwards from here if randomisation is off.
+  package static let mappingBase: Int = 0x7fff_f7ff_f000
+  /// With randomisation, mappings may lie 256 GiB below the first, and a program as far above the second.
+  package static let (largeMappingBase, programBase): (Int, Int) = (
+    0x7f80_0000_0000, 0x5600_0000_0000
+  )
 
   /// The features of x86-64-v3, with AES; no source of randomness is among them.
   private static let flags: String = """

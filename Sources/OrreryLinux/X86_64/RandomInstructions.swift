@@ -1,29 +1,16 @@
 #if os(Linux)
-package import OrreryPlatform
-import Synchronization
-
-/// Seeds `rdrand` and `rdseed`, which no processor can trap, and which not all can hide from `cpuid`.
+/// Seeds `rdrand` and `rdseed`, which no processor can trap.
 ///
 /// When a file's code is mapped, each of them becomes `ud1` with the same operand, which compilers do not emit.
 /// The supervisor answers the SIGILL.
 package enum RandomInstructions {
   private static let original: UInt8 = 0xc7
   package static let replacement: UInt8 = 0xb9
-  private static let known: Mutex<[FileIdentity: [Int]]> = Mutex([:])
 
-  /// The offsets of their opcodes in a file.
-  package static func sites(in file: Descriptor) -> [Int] {
-    let identity = FileIdentity(file.status)
-    if let sites = known.withLock({ $0[identity] }) { return sites }
-    let sites: [Int]? = CodeFile.reading(file) { file in
-      let found: [Int] = file.code.flatMap { code in
-        file.occurrences(of: [0x0f, original], in: code).map { $0 + 1 }
-          .filter { isSite($0, in: file, within: code) }
-      }
-      return found.isEmpty || file.checksItself ? [] : found
-    }
-    known.withLock { $0[identity] = sites ?? [] }
-    return sites ?? []
+  static func patches(in file: CodeFile, within code: Range<Int>) -> [CodePatch] {
+    file.occurrences(of: [0x0f, original], in: code).map { $0 + 1 }
+      .filter { isSite($0, in: file, within: code) }
+      .map { CodePatch(offset: $0, original: original, replacement: replacement) }
   }
 
   /// The bytes of the opcode also occur inside other instructions and in tables, so the code is decoded up to them.

@@ -8,6 +8,7 @@ package enum RealCall: Int {
   case map = 9
   case unmap = 11
   case signalAction = 13
+  case remap = 25
   /// `mincore`.
   case residentPages = 27
   case advise = 28
@@ -39,7 +40,6 @@ package enum RealCall: Int {
   case queueSignal = 129
   case signalStack = 131
   case getPriority = 140
-  case setPriority = 141
   /// `mlock`.
   case lockMemory = 149
   case control = 157
@@ -62,6 +62,8 @@ package enum RealCall: Int {
   case epollWait = 232
   case controlEpoll = 233
   case tgkill = 234
+  /// `waitid`.
+  case awaitChild = 247
   case setRobustList = 273
   case getRobustList = 274
   case tee = 276

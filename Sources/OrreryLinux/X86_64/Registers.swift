@@ -79,6 +79,19 @@ package struct Registers: BitwiseCopyable {
     instruction = instruction - 2
   }
 
+  /// Chooses the call that the next `syscall` instruction makes.
+  package mutating func select(_ next: RealCall) { (result, call) = (next.rawValue, -1) }
+
+  package mutating func jump(by distance: Int) { instruction += distance }
+
+  /// Does what `cpuid` would on a processor.
+  package mutating func identify(_ processor: VirtualProcessor) {
+    let answer: VirtualProcessor.Answer = processor.answer(
+      leaf: UInt32(truncatingIfNeeded: result), subleaf: UInt32(truncatingIfNeeded: rcx))
+    (result, rbx, rcx, rdx) = (Int(answer.eax), Int(answer.ebx), Int(answer.ecx), Int(answer.edx))
+    instruction += 2
+  }
+
   /// Goes back before `int3`.
   package mutating func repeatBreakpoint() { instruction = breakpointAddress }
 

@@ -59,12 +59,23 @@ enum CallFilter {
     case .trap: [instruction(.finish, trace)]
     case .answer(let code): [instruction(.finish, fail | UInt32(code))]
     case .trapIf(let conditions):
-      conditions.flatMap {
-        [
-          load(argument: $0.argument), instruction(.ifAnyBit, $0.bits, elseSkipping: 1),
-          instruction(.finish, trace),
-        ]
-      } + [instruction(.finish, allow)]
+      conditions.flatMap { test($0) + [instruction(.finish, trace)] } + [
+        instruction(.finish, allow)
+      ]
+    }
+  }
+
+  /// Skips the instruction that follows unless a condition holds.
+  private static func test(_ condition: SystemCall.Condition) -> [UInt] {
+    switch condition {
+    case .anyBit(let argument, let bits):
+      [load(argument: argument), instruction(.ifAnyBit, bits, elseSkipping: 1)]
+    case .atLeast(let argument, let value):
+      [
+        instruction(.load, arguments + 8 * UInt32(argument) + 4),
+        instruction(.ifAnyBit, .max, skipping: 2),
+        load(argument: argument), instruction(.ifAtLeast, value, elseSkipping: 1),
+      ]
     }
   }
 

@@ -68,7 +68,7 @@ final class CallTable: Sendable {
   func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
     if case .allow = handling(of: row).action { return true }
     return !row.conditions.isEmpty
-      && row.conditions.allSatisfy { thread.registers[$0.argument] & Int($0.bits) == 0 }
+      && !row.conditions.contains { $0.holds(in: thread.registers) }
   }
 
   /// Whether the call of a thread is decided as soon as it is trapped.

@@ -8,10 +8,10 @@ struct SandboxDenial: Sendable {
   private static let all: [(calls: String, denial: SandboxDenial)] = [
     (
       """
-      mount umount2 pivot_root open_tree open_tree_attr move_mount fsopen fsconfig fsmount fspick mount_setattr
+      mount umount2 pivot_root open_tree move_mount fsopen fsconfig fsmount fspick mount_setattr
       setns unshare syslog acct swapon swapoff reboot vhangup iopl ioperm init_module finit_module delete_module
       kexec_load kexec_file_load bpf quotactl quotactl_fd fanotify_init fanotify_mark open_by_handle_at
-      perf_event_open userfaultfd file_setattr ioctl
+      perf_event_open userfaultfd ioctl
       """, SandboxDenial(needing: .administer)
     ),
     // These succeed, but `uname` does not follow them.
@@ -21,7 +21,7 @@ struct SandboxDenial: Sendable {
     ("setrlimit prlimit64", SandboxDenial(needing: .raiseLimits)),
     ("mlock mlock2 mlockall", SandboxDenial(needing: .lockMemory, failingWith: [EPERM, ENOMEM])),
     (
-      "setpriority sched_setscheduler sched_setparam sched_setattr ioprio_set",
+      "sched_setscheduler sched_setparam sched_setattr ioprio_set",
       SandboxDenial(needing: .raisePriority)
     ),
     // Every thread has a tracer already, and the real kernel knows no virtual ID.

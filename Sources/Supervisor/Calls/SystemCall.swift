@@ -65,10 +65,18 @@ final class SystemCall: Sendable {
     }
   }
 
-  /// An argument has one of some bits.
-  struct Condition: Equatable {
-    let argument: Int
-    let bits: UInt32
+  /// What the seccomp filter can ask about an argument.
+  enum Condition: Equatable {
+    case anyBit(argument: Int, bits: UInt32)
+    /// Of all 64 bits, without a sign.
+    case atLeast(argument: Int, value: UInt32)
+
+    func holds(in registers: Registers) -> Bool {
+      switch self {
+      case .anyBit(let argument, let bits): registers[argument] & Int(bits) != 0
+      case .atLeast(let argument, let value): UInt(bitPattern: registers[argument]) >= UInt(value)
+      }
+    }
   }
 
   let number: Int
@@ -90,7 +98,8 @@ final class SystemCall: Sendable {
   init(
     _ name: String, _ arguments: [ArgumentFormat], probe: String? = nil, all: Handling = .native,
     nodes: Handling? = nil, servers: Handling? = nil,
-    onlyWith conditions: (argument: Int, bits: UInt32)..., number: Int? = nil,
+    onlyWith conditions: (argument: Int, bits: UInt32)..., or other: Condition? = nil,
+    number: Int? = nil,
     unrestored: UnrestoredState? = nil,
     note: String = ""
   ) {
@@ -100,7 +109,9 @@ final class SystemCall: Sendable {
     (self.number, self.name, self.arguments) = (number, name, arguments)
     forNodes = nodes ?? all
     forServers = SandboxDenial.watching(servers ?? all, of: name)
-    self.conditions = conditions.map { Condition(argument: $0.argument, bits: $0.bits) }
+    self.conditions =
+      conditions.map { Condition.anyBit(argument: $0.argument, bits: $0.bits) }
+      + [other].compactMap(\.self)
     self.unrestored = unrestored
     (self.probe, self.note) = (probe, note)
   }

@@ -61,7 +61,7 @@ package enum ServerEnvironment {
     }
   }
 
-  /// The limits that this process cannot raise to a node's usual ones, and its niceness if it has any.
+  /// The limits that this process cannot raise to a node's usual ones.
   package static var limits: [(name: String, text: String)] {
     var (found, place): ([(name: String, text: String)], Int32) = ([], 0)
     var (usual, granted): (UInt, UInt) = (0, 0)
@@ -69,8 +69,7 @@ package enum ServerEnvironment {
       if granted < usual { found.append((String(cString: name), "\(granted)")) }
       place += 1
     }
-    let niceness: Int32 = orrery_niceness()
-    return niceness == 0 ? found : found + [("niceness", "\(niceness)")]
+    return found
   }
 
   /// Adds what gives all usual environments one size, so that no variable moves a program's stack.

@@ -5,6 +5,7 @@ import Determinism
 final class ProgramRandomness {
   enum Purpose: UInt64, CaseIterable {
     case schedule, randomBytes, processIdentifier, callCost, preemption, hardware, breakpoint
+    case layout
   }
 
   private var randomness: Randomness

@@ -11,7 +11,7 @@ struct KernelSettings {
   private static let ofKernel: String = """
     cap_last_cap 40\ncore_pattern core\ncore_uses_pid 0\ndomainname (none)\nmsgmax 8192\nmsgmnb 16384
     msgmni 32000\nngroups_max 65536\nnuma_balancing 0\nosrelease \(release)\nostype Linux\noverflowgid 65534
-    overflowuid 65534\nperf_event_paranoid 3\npid_max 9999999\nrandomize_va_space 0
+    overflowuid 65534\nperf_event_paranoid 3\npid_max 9999999\nrandomize_va_space 2
     sem 32000\t1024000000\t500\t32000\nshmall 18446744073692774399\nshmmax 18446744073692774399\nshmmni 4096
     threads-max 65536\nversion #1 SMP
     """

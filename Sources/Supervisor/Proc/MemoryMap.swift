@@ -59,7 +59,10 @@ struct MemoryMap {
   /// Like neighbours are joined: whether the real kernel does that depends on its version, and on earlier forks.
   private static func mappings(of process: TracedProcess) -> [Mapping] {
     ProcessFile("maps", of: process.identifier).mappings(onlyShared: false).reduce(into: []) {
-      all, next in
+      all, real in
+      var next: Mapping = real
+      // The size of these pages depends on the version too, so they count as part of what `AddressLayout` reserves.
+      if next.path.hasPrefix("[vvar") { (next.path, next.permissions) = ("", "---p") }
       guard let last = all.last, last.addresses.upperBound == next.addresses.lowerBound,
         next.inode == 0, !next.isShared,
         last.path == next.path, last.permissions == next.permissions

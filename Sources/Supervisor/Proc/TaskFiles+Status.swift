@@ -6,9 +6,9 @@ import OrreryPlatform
 extension TaskFiles {
   /// The fields of `stat`, counted from 1 as in proc(5), that the program has decided.
   ///
-  /// They are its priority, the addresses of its parts, its signal sets, its policy and its exit code.
+  /// They are the addresses of its parts, its signal sets, its policy and its exit code.
   private static let passedFields: [ClosedRange<Int>] = [
-    18...19, 25...28, 31...34, 38...38, 40...41, 45...52,
+    25...28, 31...34, 38...38, 40...41, 45...52,
   ]
   private static let signalSets: [String] = ["SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"]
 
@@ -38,6 +38,8 @@ extension TaskFiles {
       39: thread.map(tree.machine.processor) ?? 0,
     ]
     for (place, value) in made { fields[place] = String(value) }
+    let niceness: Int = thread?.traits.niceness ?? 0
+    (fields[18], fields[19]) = (String(20 + niceness), String(niceness))
     fields[3] = String(state.prefix(1))
     return Array("\(identifier) (".utf8) + name
       + Array(") \(fields[3...].joined(separator: " "))\n".utf8)

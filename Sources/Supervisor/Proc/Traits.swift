@@ -9,6 +9,7 @@ struct ThreadTraits {
   var processorTime: Int64 = 0
   /// A bit for each processor that it may run on, if the node has that.
   var affinity: UInt64 = .max
+  var niceness: Int = 0
   /// What was written to its `comm`, which holds until the real name changes.
   var name: (given: [UInt8], real: [UInt8])?
 }
@@ -25,6 +26,7 @@ struct ProcessTraits {
   var command: Int?
   /// What its `stat` last told of its memory.
   var memory: MemoryMap.Totals?
+  var largeMappings: LargeMappings?
   /// Why it cannot be frozen; see `UnrestoredState`.
   var snapshotObstacle: String?
 }

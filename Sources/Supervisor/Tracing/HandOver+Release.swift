@@ -18,6 +18,11 @@ extension HandOver {
       process.files.close { process.files[$0]?.hasOwnState == false }
       table.thread(named: process.identifier)?.write(words, to: process.clockAddress ?? .null)
     }
+    for thread in table.oneThreadOfEachProcess {
+      let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(
+        onlyShared: false)
+      CodePatch.write(\.original, in: mappings, of: thread)
+    }
     for thread in table.threads { rewind(thread, with: Reaper(kernel: kernel)) }
     // The others find the stop of their process pending when they are let go.
     RealCall.tkill(Int(node.identifier), Int(SIGSTOP))

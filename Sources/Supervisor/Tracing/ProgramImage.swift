@@ -1,11 +1,12 @@
 #if os(Linux)
 import CSupervisor
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
 /// What is changed in a process right after exec, before its first instruction.
 ///
-/// The random bytes of the auxiliary vector are seeded, and the vDSO is patched so that it reads no real
+/// Its addresses and the random bytes on its stack are seeded, and the vDSO is patched so that it reads no real
 /// clock. Most trapped calls would be `clock_gettime`, so that one reads the virtual time from three words
 /// on the stack, which the supervisor writes before it resumes the process: the readings that are left
 /// before one traps, the monotonic time, and the offset of the wall clock.
@@ -19,10 +20,6 @@ struct ProgramImage {
 
   /// Each reading takes 5 ns, so all of them together take less than one trapped call.
   static let fastReadings: Int64 = 32
-
-  private enum AuxiliaryKey: Int {
-    case ignored = 1, random = 25, vdso = 33
-  }
 
   /// The offsets of the functions in the vDSO, which is the same in every process, and of its section
   /// headers, which nothing reads and which make room for the code.
@@ -50,33 +47,32 @@ struct ProgramImage {
   let isOfServer: Bool
 
   /// Makes the changes; returns the address of the three words, or nil if the vDSO had to be hidden.
-  func prepare(randomBytes: [UInt8]) -> Pointer<ClockWords>? {
-    thread.transferRegisters(.getRegisters)
-    let start = thread.registers.stack
-    var words: [Int] = []
-    let readOne = {
-      words.append(thread.read(Pointer(start + 8 * words.count)) ?? 0)
+  func prepare(by randomness: ProgramRandomness, isInExec: Bool) -> Pointer<ClockWords>? {
+    let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
+    CodePatch.write(\.replacement, in: mappings, of: thread)
+    guard let inject = ExecInjector(thread, isInExec: isInExec) else { return nil }
+    defer { inject.finish() }
+    guard var stack = InitialStack(of: thread), let random = stack.values[.random] else {
+      return nil
     }
-    // The number of arguments; arguments and environment, each ended by zero; then pairs up to a zero key.
-    readOne()
-    while words.dropFirst().count(where: { $0 == 0 }) < 2 { readOne() }
-    var vdso: Int?
-    repeat {
-      readOne()
-      readOne()
-      let key = AuxiliaryKey(rawValue: words[words.count - 2])
-      if key == .random { thread.write(all: randomBytes, to: Pointer(words[words.count - 1])) }
-      if key == .vdso { vdso = words.count - 2 }
-    } while words[words.count - 2] != 0
-    // Moving all of this down frees 32 bytes above it, and keeps the stack aligned.
-    let address = start - 32 + 8 * words.count
-    let isPatched = vdso.map { patch(vdsoAt: words[$0 + 1], clockAt: address) } ?? false
-    if let vdso, !isPatched { words[vdso] = AuxiliaryKey.ignored.rawValue }
-    // The kernel maps 128 KiB of stack below the arguments, so this fails only if the process was just killed.
-    guard thread.write(all: words, to: Pointer(start - 32)) else { return nil }
-    thread.registers.stack -= 32
-    thread.transferRegisters(.setRegisters)
-    return isPatched ? Pointer(address) : nil
+    thread.write(all: randomness.bytes(count: 16), to: Pointer(random))
+    var addresses: AddressLayout = AddressLayout(
+      of: mappings, stack: stack, draw: randomness.draw(.layout), by: inject)
+    addresses.moveProgram(notingIn: &stack)
+    addresses.reserveTop()
+    thread.process.traits.largeMappings = addresses.largeMappings
+    // The random bytes lie right above the kernel's vector, whose length must leave no trace.
+    let (old, clock): (Int, Int) = (inject.registers.stack, (random - 32) & ~15)
+    thread.write(all: [UInt8](repeating: 0, count: random - old), to: Pointer(old))
+    if let vdso = stack.values[.vdso], !patch(vdsoAt: vdso, clockAt: clock) {
+      stack.values[.vdso] = nil
+    }
+    let words: [Int] = stack.lists + stack.vector
+    inject.registers.stack = (clock - addresses.stackGap - 8 * words.count) & ~15
+    addresses.growStack(to: inject.registers.stack)
+    thread.write(all: words, to: Pointer(inject.registers.stack))
+    addresses.publish(stack)
+    return stack.values[.vdso] == nil ? nil : Pointer(clock)
   }
 
   private func patch(vdsoAt base: Int, clockAt address: Int) -> Bool {

@@ -160,12 +160,16 @@ final class TracedThread {
   }
 
   /// Whether a stop at a call is at its beginning.
-  var isEnteringCall: Bool {
+  var isEnteringCall: Bool { kindOfStop == 1 }
+  var isLeavingCall: Bool { kindOfStop == 2 }
+
+  /// `PTRACE_SYSCALL_INFO_…`.
+  private var kindOfStop: UInt8 {
     var kind: UInt8 = 0
     withUnsafeMutablePointer(to: &kind) {
       _ = trace(.getCallInfo, address: 1, data: Int(bitPattern: $0))
     }
-    return kind == 1
+    return kind
   }
 
   /// The number that comes with an event, such as the ID of a new thread.

@@ -200,7 +200,7 @@ final class Tracer {
       thread.awaitsInterruption = false
       return goOn(thread, after: preemptor.inspect(thread, after: watchdog.interrupter.usedTime))
     case SIGSEGV where TimeStampTrap.emulate(in: thread, by: kernel.clock),
-      SIGILL where RandomInstructions.emulate(in: thread, by: kernel.randomness):
+      SIGILL where CodePatch.emulate(in: thread, by: kernel):
       return goOn(afterStopOf: thread)
     case SIGTRAP:
       if let outcome = kernel.breakpoints?.hit(by: thread, reaper: reaper) {
@@ -274,15 +274,14 @@ final class Tracer {
     kernel.log?.finish(thread, result: 0)
     let heir: TracedThread = kernel.table.replaceThreads(of: thread.process)
     heir.keepTraits(of: thread)
-    prepareImage(of: heir)
+    prepareImage(of: heir, isInExec: true)
     reaper.release(thread.process)
   }
 
-  private func prepareImage(of thread: TracedThread) {
-    RandomInstructions.replace(inProgramOf: thread)
-    kernel.breakpoints?.loadProgram(of: thread)
+  private func prepareImage(of thread: TracedThread, isInExec: Bool = false) {
     thread.process.clockAddress = ProgramImage(thread: thread, isOfServer: kernel.host != nil)
-      .prepare(randomBytes: kernel.randomness.bytes(count: 16))
+      .prepare(by: kernel.randomness, isInExec: isInExec)
+    kernel.breakpoints?.loadProgram(of: thread)
   }
 }
 #endif

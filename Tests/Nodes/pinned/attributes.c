@@ -14,8 +14,7 @@ void attributes(void) {
   SEE(chmod, "alias", 0600), see_status("owned");
   SEE(fchmod, file, 0640), see_status("owned");
   SEE(fchmodat, AT_FDCWD, "owned", 0660), see_status("owned");
-  // Only its cost is noted: the error is ENOSYS before Linux 6.6.
-  TRY(fchmodat2, AT_FDCWD, "absent", 0600, 0);
+  SEE(fchmodat2, AT_FDCWD, "absent", 0600, 0);
   SEE(chown, "alias", 70, 71), see_status("owned");
   SEE(lchown, "alias", 72, -1), see_status("alias");
   SEE(fchown, file, -1, 1000), see_status("owned");

@@ -143,6 +143,10 @@ void machine(void) {
     TRY(prlimit64, named, 7, 0, out);
   }
   SEE(sched_getscheduler, own + 999);
+  // The seed alone decides these addresses.
+  SEE(mremap, CALL(mmap, 0, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 4096, 4 << 20, MREMAP_MAYMOVE);
+  long large = SEE(mmap, 0, 4 << 20, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  SEE(madvise, large, 4096, /* MADV_GUARD_INSTALL */ 102), SEE(membarrier, 512, 0, 0);
 }
 
 /// Waits without sleeping, which the supervisor speeds up.

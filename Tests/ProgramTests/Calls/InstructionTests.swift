@@ -32,15 +32,18 @@
       #expect(lines.count > 1_000 && wrong.isEmpty, "\(wrong.prefix(10))")
     }
 
-    @Test func `every rdrand and rdseed of the C++ library is found, and nothing else`() throws {
-      let (path, lines) = try disassemble("libstdc++.so.6", keeping: #"grep -P '\trd(rand|seed)'"#)
+    @Test(arguments: ["libstdc++.so.6", "ld-linux-x86-64.so.2"])
+    func `every rdrand, rdseed and cpuid of a library is found, and nothing else`(name: String)
+      throws
+    {
+      let (path, lines) = try disassemble(name, keeping: #"grep -P '\t(rdrand|rdseed|cpuid)'"#)
       let file = try #require(Descriptor.open(path, flags: O_RDONLY))
       // The library is linked with its offsets as addresses.
       let expected = lines.map { line in
         (Int(line[0].filter(\.isHexDigit), radix: 16) ?? 0) + line[1].split(separator: " ").count
-          - 2
+          - (line[2].hasPrefix("cpuid") ? 1 : 2)
       }
-      #expect(RandomInstructions.sites(in: file) == expected)
+      #expect(!expected.isEmpty && CodePatch.all(in: file).map(\.offset).sorted() == expected)
     }
   }
 #endif

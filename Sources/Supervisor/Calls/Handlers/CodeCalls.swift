@@ -6,24 +6,25 @@ import OrreryPlatform
 struct CodeCalls: CallHandler {
   let call: CallContext
 
-  /// `mmap` with `PROT_EXEC` or `MAP_SHARED`.
-  func map(_ number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
+  /// An `mmap` that is large, or has `PROT_EXEC` or `MAP_SHARED`.
+  func map(
+    _ number: Int32, from offset: Int, near hint: Int, count: Int, protection: Int32, flags: Int32
+  )
     -> Treatment
   {
-    guard flags & MAP_SHARED == 0 else {
-      guard kernel.host != nil else { return .execute }
-      return MappingCalls(call)
-        .map(number, from: offset, count: count, protection: protection, flags: flags)
+    guard flags & Linux.droppable == 0 else { return .failure(EINVAL) }
+    let placed: Treatment = PlacementCalls(call).map(near: hint, count: count, flags: flags)
+    if flags & MAP_SHARED != 0, kernel.host != nil {
+      MappingCalls(call).noteMapping(
+        of: number, from: offset, count: count, protection: protection, flags: flags)
     }
-    guard flags & MAP_ANONYMOUS == 0, let file = try? process.copy(of: number),
-      file.status.isRegular,
-      kernel.breakpoints != nil || !RandomInstructions.sites(in: file).isEmpty
-    else { return .execute }
-    return .rewrite { address in
-      guard address > 0 else { return address }
-      RandomInstructions.replace(in: file, at: offset..<offset + count, to: address, of: thread)
+    guard protection & PROT_EXEC != 0, flags & (MAP_SHARED | MAP_ANONYMOUS) == 0,
+      let file = try? process.copy(of: number), file.status.isRegular,
+      kernel.breakpoints != nil || !CodePatch.all(in: file).isEmpty
+    else { return placed }
+    return placed.onSuccess { address in
+      CodePatch.write(\.replacement, in: file, at: offset..<offset + count, to: address, of: thread)
       kernel.breakpoints?.load(file, from: offset, at: address..<address + count, in: thread)
-      return address
     }
   }
 }

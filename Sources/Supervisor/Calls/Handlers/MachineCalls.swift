@@ -7,6 +7,10 @@ struct MachineCalls: CallHandler {
   /// `PR_GET_NAME`.
   static let getName: Int32 = 16
   private static let maskSize: Int = MemoryLayout<UInt64>.size
+  /// The commands of `membarrier` in Linux 6.1.
+  private static let fences: UInt32 = 0x1ff
+  /// `MFD_NOEXEC_SEAL` and `MFD_EXEC`.
+  private static let newerFileFlags: UInt32 = 0x18
 
   let call: CallContext
 
@@ -67,8 +71,20 @@ struct MachineCalls: CallHandler {
     return answer(0, writing: facts, to: info)
   }
 
-  func createMemoryFile() -> Treatment {
-    .rewrite { result in
+  /// `membarrier`, whose command zero asks for the others.
+  func fence(_ command: UInt32) -> Treatment {
+    guard command == 0 else { return command > Self.fences ? .failure(EINVAL) : .execute }
+    return .rewrite { $0 < 0 ? $0 : $0 & Int(Self.fences) }
+  }
+
+  /// Whether an option of `prctl` is newer than Linux 6.1, as is `PR_GET_AUXV`, or optional, as is `PR_SET_VMA`.
+  static func lacks(option: Int32) -> Bool {
+    (65..<128).contains(option) || option == 0x4155_5856 || option == 0x5356_4d41
+  }
+
+  func createMemoryFile(flags: UInt32) -> Treatment {
+    guard flags & Self.newerFileFlags == 0 else { return .failure(EINVAL) }
+    return .rewrite { result in
       if result >= 0 { kernel.memory.addFile(Int32(result), of: process) }
       return result
     }

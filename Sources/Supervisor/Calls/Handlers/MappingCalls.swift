@@ -10,16 +10,14 @@ struct MappingCalls: ServerCallHandler {
   let call: CallContext
 
   /// `mmap` with `MAP_SHARED`.
-  func map(_ number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
-    -> Treatment
+  func noteMapping(of number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
   {
     guard flags & MAP_ANONYMOUS == 0, let file = file(number) as? DiskFile,
       file.copy.flags & O_ACCMODE == O_RDWR,
       let range = Self.range(from: offset, count: count)
-    else { return .execute }
+    else { return }
     host.disk.hasSharedMappings = true
     if protection & PROT_WRITE != 0 { host.disk.watch(file.data, range: range, through: file.copy) }
-    return .execute
   }
 
   /// `mprotect` with `PROT_WRITE`.
@@ -35,13 +33,12 @@ struct MappingCalls: ServerCallHandler {
   }
 
   /// `mremap`, which may reach further into the file.
-  func resize(at address: Int, to count: Int) -> Treatment {
+  func noteResize(at address: Int, to count: Int) {
     guard !host.disk.mapped.isEmpty, let first = Self.range(from: address, count: 1),
       let part = holders.mappedParts(of: thread, at: first).first, part.isWritable,
       let range = Self.range(from: part.range.lowerBound, count: count)
-    else { return .execute }
+    else { return }
     host.disk.watch(part.file, range: range, through: part.handle)
-    return .execute
   }
 
   /// `msync` with `MS_SYNC`; the real call reports a wrong argument.

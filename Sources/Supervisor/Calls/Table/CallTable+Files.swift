@@ -71,7 +71,7 @@ extension CallTable {
       ),
       SystemCall(
         "memfd_create", [.path, .bits], probe: "special_files",
-        servers: .simulated(.immediate) { MachineCalls($0).createMemoryFile() },
+        servers: .simulated(.immediate) { MachineCalls($0).createMemoryFile(flags: $0[1]) },
         note: "A server's file counts against `memory_mib`."),
     ]
       + SystemCall.native(

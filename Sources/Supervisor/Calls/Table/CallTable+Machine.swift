@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryLinux
 import OrreryPlatform
 
 extension CallTable {
@@ -8,11 +9,15 @@ extension CallTable {
       SystemCall(
         "mmap", [.address, .long, .bits, .bits, .descriptor, .long], probe: "shared_mapping",
         all: .partial(.immediate) {
-          CodeCalls($0).map($0[4], from: $0[5], count: $0[1], protection: $0[2], flags: $0[3])
+          CodeCalls($0).map(
+            $0[4], from: $0[5], near: $0[0], count: $0[1], protection: $0[2], flags: $0[3])
         },
-        onlyWith: (argument: 2, bits: UInt32(PROT_EXEC)), (argument: 3, bits: UInt32(MAP_SHARED)),
+        onlyWith: (argument: 2, bits: UInt32(PROT_EXEC)),
+        (argument: 3, bits: UInt32(MAP_SHARED | Linux.droppable)),
+        or: .atLeast(argument: 1, value: UInt32(LargeMappings.leastSize - Machine.pageSize + 1)),
         note:
-          "In code, `rdrand` is replaced. [A power loss can undo](programs.md#the-disk) a store into a shared mapping."
+          "The seed decides [addresses](node-machine.md#addresses). In code, `rdrand` and `cpuid` are replaced. "
+          + "[A power loss can undo](programs.md#the-disk) a store into a shared mapping."
       ),
       SystemCall(
         "mprotect", [.address, .long, .bits], probe: "shared_mapping",
@@ -24,15 +29,27 @@ extension CallTable {
         onlyWith: (argument: 2, bits: UInt32(PROT_WRITE)), note: "Only `PROT_WRITE` is trapped."),
       SystemCall(
         "mremap", [.address, .long, .long, .bits], probe: "shared_mapping",
-        servers: .simulated(.immediate) { MappingCalls($0).resize(at: $0[0], to: $0[2]) }),
+        all: .simulated(.immediate) {
+          PlacementCalls($0).resize(at: $0[0], from: $0[1], to: $0[2], flags: $0[3])
+        }),
+      SystemCall(
+        "madvise", [.address, .long, .int], probe: "advice_and_fences",
+        all: .partial(.immediate) { _ in .failure(EINVAL) }, onlyWith: (argument: 2, bits: ~31),
+        note: "It is native, but guard regions and poisoned pages fail with `EINVAL`."),
+      SystemCall(
+        "membarrier", [.int, .bits, .int], probe: "advice_and_fences",
+        all: .simulated(.immediate) { MachineCalls($0).fence($0[0]) }),
+      SystemCall(
+        "pkey_alloc", [.bits, .bits], all: .missing(with: ENOSPC),
+        note: "The processor has no protection keys."),
       SystemCall("userfaultfd", [], note: "The wait of a thread that faults is not simulated."),
     ]
       + SystemCall.native(
-        "brk munmap madvise mlock munlock munlockall membarrier pkey_alloc pkey_free shmat shmdt shmctl",
+        "brk munmap mlock munlock munlockall pkey_free shmat shmdt shmctl",
         unrestored: nil)
       + SystemCall.native("mlock2 mlockall", unrestored: .ofProcess("locks on future pages"))
       + SystemCall.native(
-        "remap_file_pages mseal map_shadow_stack", unrestored: .ofProcess("a special mapping"))
+        "remap_file_pages", unrestored: .ofProcess("a special mapping"))
       + SystemCall.native(
         "shmget semget msgget",
         unrestored: .ofNode("a new System V object in a branch") { $0.kernel.isRestored },
@@ -100,8 +117,8 @@ extension CallTable {
     ]
       + SystemCall.native(
         """
-        mount umount2 pivot_root chroot open_tree open_tree_attr move_mount fsopen fsconfig fsmount
-        fspick mount_setattr setns listns sethostname setdomainname
+        mount umount2 pivot_root chroot open_tree move_mount fsopen fsconfig fsmount
+        fspick mount_setattr setns sethostname setdomainname
         """, unrestored: .ofNode("other mounts or namespaces"),
         note: "The supervisor does not follow a program into other mounts or namespaces.")
       + SystemCall.native(
@@ -115,7 +132,18 @@ extension CallTable {
         uselib _sysctl create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg
         afs_syscall tuxcall security vserver lookup_dcookie epoll_ctl_old epoll_wait_old uretprobe
         uprobe
-        """, unrestored: nil, note: "They are obsolete, reserved, or for the kernel's own use."))
+        """, unrestored: nil, note: "They are obsolete, reserved, or for the kernel's own use.")
+      + newerCalls)
+
+  private static let newerCalls: [SystemCall] = """
+    cachestat fchmodat2 map_shadow_stack futex_wake futex_wait futex_requeue statmount listmount
+    lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal setxattrat getxattrat listxattrat
+    removexattrat open_tree_attr file_getattr file_setattr listns rseq_slice_yield
+    """.split(whereSeparator: \.isWhitespace).map {
+      SystemCall(
+        String($0), [], all: .missing(with: ENOSYS),
+        note: "They fail with `ENOSYS`, as in Linux 6.1.")
+    }
 
   private static let processorNote: String =
     "A node has one processor, and a server as many as `processors` says. Threads run one at a time."

@@ -71,10 +71,12 @@ extension CallTable {
           note: "As in Linux 6.1, there is no pidfd for a thread. `PIDFD_GET_INFO` tells real IDs."),
         SystemCall(
           "getpriority", [.int, .identifier], probe: "scheduling_by_identifier",
-          all: translating(1), note: priorityNote),
+          all: .partial(.immediate) { PriorityCalls($0).read(kind: $0[0], of: $0[1]) },
+          note: nicenessNote),
         SystemCall(
           "setpriority", [.int, .identifier, .int], probe: "scheduling_by_identifier",
-          all: translating(1), note: priorityNote),
+          all: .partial(.immediate) { PriorityCalls($0).set(kind: $0[0], of: $0[1], to: $0[2]) },
+          note: nicenessNote),
         SystemCall(
           "sched_getparam", [.identifier, .address], probe: "scheduling_by_identifier",
           all: translating(0), note: priorityNote),
@@ -92,12 +94,14 @@ extension CallTable {
         ),
         SystemCall(
           "sched_getattr", [.identifier, .address, .int, .bits], probe: "scheduling_by_identifier",
-          all: translating(0),
-          note: priorityNote),
+          all: .partial(.immediate) {
+            PriorityCalls($0).readAttributes(of: $0.slot(0), into: $0[1])
+          },
+          note: nicenessNote),
         SystemCall(
           "sched_setattr", [.identifier, .address, .bits], probe: "scheduling_by_identifier",
-          all: translating(0), unrestored: .ofProcess("a scheduling policy", namedBy: 0),
-          note: priorityNote),
+          all: .partial(.immediate) { PriorityCalls($0).setAttributes(of: $0[0], to: $0[1]) },
+          unrestored: .ofProcess("a scheduling policy", namedBy: 0), note: nicenessNote),
         SystemCall(
           "prlimit64", [.identifier, .int, .address, .address], probe: "scheduling_by_identifier",
           all: translating(0),
@@ -118,12 +122,11 @@ extension CallTable {
       + SystemCall.native(
         """
         exit_group arch_prctl modify_ldt get_thread_area getrlimit setrlimit sched_get_priority_max
-        sched_get_priority_min rseq_slice_yield landlock_create_ruleset landlock_add_rule
-        lsm_get_self_attr lsm_list_modules
+        sched_get_priority_min landlock_create_ruleset landlock_add_rule
         """, unrestored: nil)
       // `personality(-1)` only asks.
       + SystemCall.native(
-        "personality set_thread_area seccomp landlock_restrict_self lsm_set_self_attr",
+        "personality set_thread_area seccomp landlock_restrict_self",
         unrestored: .ofProcess("a sandbox or personality of its own") { $0[0] as Int32 != -1 }))
 
   private static let waitNote: String =
@@ -131,6 +134,9 @@ extension CallTable {
 
   private static let groupNote: String =
     "The first process leads a session, and may still call these. Every process ends with its node."
+
+  private static let nicenessNote: String =
+    "Niceness starts at 0, and plays no part in the schedule. Only a server's root can lower it."
 
   private static let priorityNote: String =
     "It takes a virtual ID, and is otherwise native. Priorities play no part in the schedule."

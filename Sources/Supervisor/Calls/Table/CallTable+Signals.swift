@@ -55,9 +55,6 @@ extension CallTable {
         "futex_waitv", with: ENOSYS,
         note: "The supervisor would not see its waits.")
       + SystemCall.native(
-        "futex_wait futex_wake futex_requeue", unrestored: nil,
-        note: "They do not meet the waiters of `futex`, and the wait is not simulated.")
-      + SystemCall.native(
         """
         rt_sigaction rt_sigprocmask rt_sigreturn rt_sigpending sigaltstack restart_syscall
         set_robust_list get_robust_list

@@ -113,26 +113,16 @@ extension CallTable {
         "fchmodat", [.descriptor, .path, .mode], probe: "times_follow_changes",
         servers: .partial(.immediate) { AttributeCalls($0).setMode(of: $0.pathAt(0)) },
         note: modeNote),
-      SystemCall(
-        "fchmodat2", [.descriptor, .path, .mode, .bits], probe: "times_follow_changes",
-        servers: .partial(.immediate) {
-          AttributeCalls($0).setMode(of: $0.pathAt(0, flags: $0[3]))
-        }, note: modeNote),
     ]
       + otherStatusRows)
 
   private static let otherStatusRows: [SystemCall] = {
-    let missing: [SystemCall] = ["setxattrat", "getxattrat", "listxattrat", "removexattrat"].map {
-      SystemCall($0, [], servers: .missing(with: ENOSYS), note: "Linux 6.1 lacks them too.")
-    }
     var rows: [SystemCall] = extendedAttributes(prefix: "", first: .path) { $0.path(0) }
     rows += extendedAttributes(prefix: "l", first: .path) { $0.entry(0) }
     rows += extendedAttributes(prefix: "f", first: .descriptor) { $0.location(of: $0[0]) }
-    return rows + missing
+    return rows
       + SystemCall.native(
-        "file_setattr", unrestored: .ofNode("inode flags"), note: "A power loss never undoes it.")
-      + SystemCall.native(
-        "file_getattr cachestat ustat sysfs quotactl quotactl_fd statmount listmount",
+        "ustat sysfs quotactl quotactl_fd",
         unrestored: nil, note: "The answer is that of the real file system.")
   }()
 

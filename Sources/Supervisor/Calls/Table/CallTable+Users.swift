@@ -75,10 +75,11 @@ extension CallTable {
           switch $0[0] as Int32 {
           case MachineCalls.getName: MachineCalls($0).control($0[0], argument: $0[1])
           case ConsoleCalls.option: ConsoleCalls($0).serve($0[1], buffer: $0[2], length: $0[3])
+          case let option where MachineCalls.lacks(option: option): Treatment.failure(EINVAL)
           default: UserCalls($0).control($0[0], value: $0[1])
           }
         },
-        onlyWith: (argument: 0, bits: 1 | 2 | 8 | 32 | UInt32(MachineCalls.getName)),
+        onlyWith: (argument: 0, bits: 1 | 2 | 8 | 32 | 64 | UInt32(MachineCalls.getName)),
         // `PR_SET_SECCOMP`, `PR_SET_TIMERSLACK` and `PR_SET_NO_NEW_PRIVS`; restored threads inherit those of the first.
         unrestored: .ofProcess("a setting for one of its threads") {
           [22, 29, 38].contains($0[0] as Int32) && $0.kernel.table.hasSiblings($0.thread)

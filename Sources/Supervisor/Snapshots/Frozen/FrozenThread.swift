@@ -14,7 +14,6 @@ struct FrozenThread {
   private let registers: Registers
   private let mask: UInt64
   private let name: [UInt8]
-  private let niceness: Int
   private let supervisor: pid_t = getpid()
   private var vectors: [UInt8] = Array(repeating: 0, count: Registers.vectorSet.size)
   private var pending: [(signal: SignalInfo, isShared: Bool)] = []
@@ -31,7 +30,6 @@ struct FrozenThread {
       thread, thread.registers, thread.signalMask, thread.realName
     )
     isFirst = thread.identifier == thread.process.identifier
-    niceness = 20 - RealCall.getPriority(0, Int(thread.identifier))
     vectors = Self.transfer(vectors, by: .getRegisterSet, of: thread)
     for isShared in isFirst ? [false, true] : [false] {
       var place: Int = 0
@@ -69,7 +67,6 @@ struct FrozenThread {
     }
     if robustList.head != 0 { try inject(.setRobustList, robustList.head, robustList.size) }
     if name != firstName { try inject(.control, Self.setName, inject.lend(name + [0])) }
-    RealCall.setPriority(0, Int(thread.identifier), niceness)
     // A thread may send itself any `siginfo`.
     for (var info, isShared) in pending {
       if info.code <= 0, info.sender == supervisor { info.sender = getpid() }

@@ -1,0 +1,62 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Makes a process execute system calls of ours between its exec and its first instruction.
+///
+/// Unlike the `Injector` of snapshots, it works during a run: the process may be interrupted or killed meanwhile.
+final class ExecInjector {
+  /// A call stops at its entry, at the filter and at its exit; the rest is for SIGSTOP.
+  private static let mostStops: Int = 8
+
+  let thread: TracedThread
+  /// Those with which the program will start.
+  var registers: Registers
+  private let mask: UInt64
+  private let firstCode: Int
+
+  /// Blocks all signals, and puts a `syscall` instruction at the entry point; nil if the process is dead.
+  init?(_ thread: TracedThread, isInExec: Bool) {
+    guard !isInExec || Self.finishCall(of: thread) else { return nil }
+    thread.transferRegisters(.getRegisters)
+    var code: Int = 0
+    withUnsafeMutablePointer(to: &code) {
+      _ = thread.trace(.peekText, address: thread.registers.instruction, data: Int(bitPattern: $0))
+    }
+    (self.thread, registers, mask, firstCode) = (thread, thread.registers, thread.signalMask, code)
+    thread.signalMask = .max
+    thread.trace(.pokeText, address: registers.instruction, data: Architecture.callInstruction)
+  }
+
+  /// The result, or a negated errno.
+  @discardableResult
+  func callAsFunction(_ call: RealCall, _ arguments: Int...) -> Int {
+    thread.registers = registers
+    for (place, value) in arguments.enumerated() { thread.registers[place] = value }
+    thread.registers.select(call)
+    thread.transferRegisters(.setRegisters)
+    guard Self.finishCall(of: thread) else { return -Int(ESRCH) }
+    thread.transferRegisters(.getRegisters)
+    return thread.registers.result
+  }
+
+  func finish() {
+    thread.trace(.pokeText, address: registers.instruction, data: firstCode)
+    (thread.registers, thread.signalMask) = (registers, mask)
+    thread.transferRegisters(.setRegisters)
+  }
+
+  /// Waits only for stops, so that a death is left for the tracer to reap.
+  private static func finishCall(of thread: TracedThread) -> Bool {
+    let options: Int = Int(WSTOPPED | Linux.allChildren)
+    for _ in 0..<mostStops {
+      guard thread.trace(.resumeToCall) == 0 else { return false }
+      while RealCall.awaitChild(Int(Linux.oneChild), Int(thread.identifier), 0, options) == -Int(
+        EINTR)
+      {}
+      if thread.isLeavingCall { return true }
+    }
+    return false
+  }
+}
+#endif

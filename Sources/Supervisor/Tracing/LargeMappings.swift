@@ -1,0 +1,37 @@
+#if os(Linux)
+import OrreryLinux
+
+/// Where a process gets its mappings of a huge page or more, which some kernels and file systems would align.
+///
+/// They go downwards from a seeded address, far below the small ones. `munmap` is not trapped and `maps` is slow to
+/// read, so each is first tried right below the last.
+struct LargeMappings {
+  static let leastSize: Int = 2 << 20
+  /// Beyond this distance from the top, freed addresses are used again.
+  private static let reach: Int = 64 << 30
+
+  private let top: Int
+  /// Where the latest begins; nil if the room below it was taken.
+  var last: Int?
+
+  init(top: Int) {
+    (self.top, last) = (top, top)
+  }
+
+  /// An address that is probably free.
+  func guess(for size: Int) -> Int? {
+    last.flatMap { top - $0 + size <= Self.reach ? $0 - size : nil }
+  }
+
+  /// The highest address with enough room, given the ascending ranges that are taken.
+  func search(for size: Int, among taken: [Range<Int>]) -> Int? {
+    var end: Int = top
+    for range in taken.reversed() where range.lowerBound < end {
+      if end - range.upperBound >= size { break }
+      end = range.lowerBound
+    }
+    // A process whose `maps` cannot be read is left to the kernel.
+    return !taken.isEmpty && Architecture.userAddresses.contains(end - size) ? end - size : nil
+  }
+}
+#endif
