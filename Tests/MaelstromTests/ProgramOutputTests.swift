@@ -72,27 +72,33 @@ import Testing
       + #""hit": true, "condition": \#(condition)}}"#
   }
 
-  @Test(arguments: oddDetails.indices)
-  func `details that are no JSON change no verdict`(place: Int) throws {
+  private func claims(after lines: String...) -> [Caveats.Claim] {
     var assertions = Assertions()
+    for line in lines { _ = assertions.add(line + "\n", of: NodeID(0), at: .start) }
+    return assertions.claims
+  }
+
+  private func isViolated(_ claim: Caveats.Claim) -> Bool {
+    if case .violated = claim.kind { true } else { false }
+  }
+
+  @Test(arguments: oddDetails.indices)
+  func `details that are no JSON change no verdict`(place: Int) {
     let details = Self.oddDetails[place]
-    _ = try assertions.add(line(details: details, condition: true) + "\n", of: NodeID(0))
-    _ = try assertions.add(#"{"an event": \#(details)}"# + "\n", of: NodeID(0))
-    #expect(assertions.claims == [Caveats.Claim("m", kind: .held(1))])
-    let violation = #expect(throws: InvariantViolation.self) {
-      try assertions.add(line(details: details, condition: false) + "\n", of: NodeID(0))
-    }
-    #expect(violation?.property == "m")
+    let held = line(details: details, condition: true)
+    #expect(
+      claims(after: held, #"{"an event": \#(details)}"#) == [Caveats.Claim("m", kind: .held(1))])
+    let later = claims(after: held, line(details: details, condition: false), held)
+    #expect(later.map(\.name) == ["m"] && later.allSatisfy(isViolated))
   }
 
   @Test func `no beginning of a false assertion passes, and none hides the next`() {
     let whole = line(details: "{}", condition: false)
     for count in 1..<whole.count {
-      var assertions = Assertions()
       let start = String(whole.prefix(count))
-      let isViolated = (try? assertions.add(start + "\n", of: NodeID(0))) == nil
-      #expect(isViolated || assertions.claims.map(\.name) == ["assertions"], "\(start)")
-      #expect((try? assertions.add(start + whole + "\n", of: NodeID(0))) == nil, "\(start)")
+      let cut = claims(after: start)
+      #expect(cut.contains(where: isViolated) || cut.map(\.name) == ["assertions"], "\(start)")
+      #expect(claims(after: start + whole).count(where: isViolated) > 0, "\(start)")
     }
   }
 }
