@@ -36,7 +36,7 @@ DENIED = {
     "mknod": "os.mknod, 'null', stat.S_IFCHR, os.makedev(1, 3)",
     "mount": "libc.mount, b'none', b'/tmp', b'ext4', 0, None",
     "setrlimit": "libc.setrlimit, resource.RLIMIT_NOFILE, struct.pack('2q', 9999, 9999)",
-    "setpriority": "os.setpriority, os.PRIO_PROCESS, 0, -20",
+    "sched_setscheduler": "os.sched_setscheduler, 0, os.SCHED_FIFO, os.sched_param(1)",
     "writing to /proc/sys/vm/swappiness": "open, '/proc/sys/vm/swappiness', 'w'",
     "writing to /sys/fs/cgroup": "os.mkdir, '/sys/fs/cgroup/a'",
     "ioctl SIOCSIFMTU": "fcntl.ioctl, socket.socket(), 0x8922, struct.pack('16si20x', b'eth0', 1400)",

@@ -20,7 +20,7 @@ package struct VirtualProcessor {
   /// `xsave` stores the real registers, so its sizes and offsets must be the real ones.
   private static let savedState: [Answer] = (0..<32).map { real(0xd, subleaf: $0) }
 
-  /// The type is 1 for data, 2 for instructions, and 3 for both. A line has 64 bytes.
+  /// The type is 1 for data, 2 for instructions, and 3 for both; a line has 64 bytes.
   private static let caches: [(level: UInt32, type: UInt32, ways: UInt32, sets: UInt32)] = [
     (1, 1, 8, 64), (1, 2, 8, 64), (2, 3, 8, 512), (3, 3, 16, 16_384),
   ]

@@ -6,7 +6,7 @@ import OrreryPlatform
 struct PlacementCalls: CallHandler {
   let call: CallContext
 
-  /// `mmap`. A large mapping reserves no swap space, so the real machine's memory does not limit it.
+  /// `mmap`; a large mapping reserves no swap space, so the real machine's memory does not limit it.
   func map(near hint: Int, count: Int, flags: Int32) -> Treatment {
     guard let size = Self.largeSize(count), flags & MAP_HUGETLB == 0 else { return .execute }
     let flags: Int32 = flags | MAP_NORESERVE

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The niceness of threads. It is virtual, since the real one is Orrery's and cannot be lowered to zero.
+/// The niceness of threads, which is virtual, since the real one is Orrery's and cannot be lowered to zero.
 struct PriorityCalls: CallHandler {
   /// `PRIO_PROCESS`, `PRIO_PGRP` and `PRIO_USER`.
   private static let (ofThread, ofGroup, ofUser): (Int32, Int32, Int32) = (0, 1, 2)

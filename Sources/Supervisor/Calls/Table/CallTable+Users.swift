@@ -1,4 +1,6 @@
 #if os(Linux)
+import OrreryPlatform
+
 extension CallTable {
   static let users: Section = Section(
     title: "Users",
