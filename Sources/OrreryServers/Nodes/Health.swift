@@ -77,8 +77,7 @@ final class Health {
     -> Int64?
   {
     if opensPort == false, listensOnLikelyPort { opensPort = true }
-    guard node.state.isStarting || node.state == .ready, step.failure == nil, !hasPassed
-    else { return nil }
+    guard node.hasProgram, step.failure == nil, !hasPassed else { return nil }
     if readiness.likelyPorts != nil, case .starting(let since) = node.state {
       return settle(since: since, at: now, patience: patience)
     }

@@ -61,7 +61,7 @@ final class Reassessment {
   func begin() -> Bool {
     since = nil
     duration = .zero
-    guard node.state == .ready || node.state.isStarting, !readiness.isExit else { return false }
+    guard node.hasProgram, !readiness.isExit else { return false }
     if node.diskErrorCount > settledErrors { disturb() }
     settledErrors = node.diskErrorCount
     node.health.forgetPass()
@@ -72,7 +72,7 @@ final class Reassessment {
 
   /// Called after each step; returns when to look again.
   func follow(at now: Int64, patience: Nanoseconds) -> Int64? {
-    guard node.state == .ready || node.state.isStarting else {
+    guard node.hasProgram else {
       reset()
       return nil
     }

@@ -50,7 +50,7 @@ final class Driver: Client {
 
   /// The oldest process that has exceeded the timeout in some phase, and has not answered since.
   func overdue(_ lateness: DriverProcess.Lateness) -> DriverProcess? {
-    guard node.state == .ready || node.state.isStarting || isAskedForTraceback else { return nil }
+    guard node.hasProgram || isAskedForTraceback else { return nil }
     return processes.first { $0.lateness == lateness }
   }
 

@@ -81,6 +81,8 @@ final class TestComposer {
       last = one(of: commands(of: [.eventually, .finally]))
       phase = .draining
     case .draining where active.all.isEmpty:
+      let limit: Int64 = cluster.programTime(cluster.options.heal + cluster.options.patience)
+      guard last == nil || cluster.areServersReady || now >= limit else { return now + Self.poll }
       last.map(active.add)
       phase = .checking
     case .draining: return drain(at: now)
