@@ -37,6 +37,7 @@ def python(lab, name, text):
 def scenario(lab, client, server=None, count=1, script=(), **options):
     lab.write("s.json5", json.dumps({
         "orrery": 1, "name": "s", "phases": {"chaos": "5s", "quiet": "1s"}, "faults": {"script": script},
+        "network": {"delay": {"kind": "exponential", "shortest": "100us", "mean": "200us"}},
         "system": {"protocol": "programs", "roles": {"db": count},
                    "options": {"programs": {"db": server or {"command": ["/bin/sleep", "999"]}}, **options}},
         "clients": {"command": python(lab, "c.py", client) if isinstance(client, str) else client}}))

@@ -24,9 +24,12 @@ struct RetryStreak {
     failures = now > end ? 1 : failures + 1
     let cost: Int64 = min(
       max(0, failures - Self.freeFailures) * Self.growth, ThreadLoad.highestCost)
-    end = now + 2 * cost + Self.longestGap
+    end = now + Self.longestGap
     return cost
   }
+
+  /// Time that the loop is charged is no gap between its failures.
+  mutating func extend(by time: Int64) { end += time }
 
   /// Many tasks of one thread that each pause between their attempts are no such loop.
   mutating func notePause() { failures = max(0, failures - 20) }

@@ -43,7 +43,9 @@ struct Pacer {
     thread.load.endWait(after: kernel.clock.pauses, isAtFutex: call.row.name == "futex")
     let hasExpired: Bool = call.deadline ?? .max <= kernel.clock.now
     if call.isDozing {
-      if hasExpired { thread.load.unseenTime += VirtualClock.dozingTime }
+      guard hasExpired else { return }
+      thread.load.unseenTime += VirtualClock.dozingTime
+      if thread.load.hasFailed { kernel.retries.extend(by: VirtualClock.dozingTime) }
     } else {
       thread.load.unseenTime = 0
       if hasExpired, thread.load.hasFailed { kernel.retries.notePause() }
@@ -80,6 +82,7 @@ struct Pacer {
   private func stall(_ thread: TracedThread, for time: Int64) {
     thread.stall(until: kernel.clock.now + time)
     kernel.clock.noteComputing(for: time)
+    if thread.load.hasFailed { kernel.retries.extend(by: time) }
   }
 }
 
