@@ -70,8 +70,8 @@ os._exit(7)"""), 1)
 def test_the_leak_check_is_off_or_leaves_the_run_undecided(lab, sanitizer):
     subprocess.run(["clang", f"-fsanitize={sanitizer}", "-xc", "-", "-o", lab.folder / "t"], input=b"int main() {}",
                    check=True)
-    run(lab, ["/usr/bin/env", "-i", "ASAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=max_leaks=1", "/scenario/t"], 0)
-    assert "n2 detect_leaks" in kept(lab, "refused.txt")
+    text = run(lab, ["/usr/bin/env", "-i", "ASAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=max_leaks=1", "/scenario/t"], 0)
+    assert "LeakSanitizer turned off" in text, text
     assert "LeakSanitizer's leak check" in run(lab, ["/usr/bin/env", "LSAN_OPTIONS=detect_leaks=1", "/scenario/t"], 2)
 
 

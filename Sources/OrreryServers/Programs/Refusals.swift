@@ -63,6 +63,12 @@ struct Refusals {
     }
   }
 
+  /// What even a run that passes must say: on how many nodes a sanitizer did not look for leaks.
+  var metrics: [Metric] {
+    guard let count = meetings[ProgramStep.leakCheck]?.count, count > 0 else { return [] }
+    return [Metric("LeakSanitizer turned off", hits: count, of: count)]
+  }
+
   /// One sentence about those that could matter, given when the cluster was up and whether it has served.
   ///
   /// `hasServed` is nil for test programs, of which only the time is known that they have run.
@@ -78,13 +84,8 @@ struct Refusals {
         if !isExcusable || !hasGotOn { named.add(name, to: meeting.node) }
       }
     }
-    let isUnchecked: Bool =
-      meetings[ProgramStep.leakCheck] != nil && !ProgramStep.leakCheck.matches(accepted)
-    let notes: [String] =
-      isUnchecked ? ["LeakSanitizer cannot run under ptrace, so Orrery set detect_leaks=0"] : []
-    return notes
-      + named.remarks(
-        ending: "\(RefusedCalls.doubt) (accept_refusals takes a name off this list)")
+    return named.remarks(
+      ending: "\(RefusedCalls.doubt) (accept_refusals takes a name off this list)")
   }
 }
 

@@ -79,6 +79,7 @@ struct ServerRules: Invariants {
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
     caveats.nodeDigests = cluster.log.nodeDigests
     clients.addFigures(to: &caveats)
+    caveats.metrics += session.verdicts.refusals.metrics
     return caveats
   }
 

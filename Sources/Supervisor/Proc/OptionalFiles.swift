@@ -3,7 +3,7 @@
 enum OptionalFiles {
   /// The names in each folder, with `N` for a number.
   private static let names: [String: String] = [
-    "/proc": "bc config.gz device-tree pressure sysinfo version_signature vz xen",
+    "/proc": "bc config.gz device-tree efi iSeries pressure sysinfo version_signature vz xen",
     "/proc/N": "attr ctty",
     "/proc/N/task/N": "attr ctty",
     "/proc/sys/kernel": "rtsig-max unprivileged_userns_clone yama",
