@@ -89,7 +89,7 @@ struct Boot {
   /// wait much longer, as for a dependent that is slow to load.
   private func endOfHeadStart(of node: HostedNode) -> Int64? {
     guard let start = node.firstStart else { return nil }
-    guard cluster.randomness.draw(.nodeChoice, 3 << 32).below(4) > 0 else {
+    guard cluster.randomness.draw(.nodeChoice, 3 << 32).below(4) < 3 else {
       return start + Readiness.settling
     }
     let draw: Draw = cluster.randomness.draw(.nodeChoice, 3 << 32 | UInt64(node.id.index), 1)
