@@ -112,7 +112,7 @@ class Campaign:
             self.simulate()
         except pytest.fail.Exception as error:
             # That is how pytest-timeout ends a test.
-            hint = "The limit covers all runs of the test, in real time; @pytest.mark.timeout(0) lifts it."
+            hint = "The limit covers all runs, in real time; @pytest.mark.timeout(0) lifts it."
             raise NoVerdict(f"undecided, which is no pass: {error}\n{hint}\n\n{self.repetition()}") from None
 
     def repetition(self) -> str:

@@ -53,7 +53,10 @@ def main(folder: str, name: str, *arguments: str) -> int:
     os.chdir(folder)
     # As with `python -m pytest`, if that was what found the project's modules.
     sys.path.append(folder)
-    own = ["-qs", "-rfEs", "-o", "addopts=", "-o", "cache_dir=/tmp/.pytest_cache", "--junitxml=/node/pytest.xml"]
+    own = ["-qs", "-rfEs", "-o", "addopts=", "--junitxml=/node/pytest.xml"]
+    # Without its plugin the key is unknown, and the warning about that may be an error.
+    if not any(word.endswith("no:cacheprovider") for word in arguments):
+        own += ["-o", "cache_dir=/tmp/.pytest_cache"]
     return int(pytest.main([*arguments, *own], [OneTest(name)]))
 
 
