@@ -89,7 +89,7 @@ struct ComposeScenario {
     guard !runsTemplatesOfRoles else {
       return """
         // The test commands run in the containers that have them; this client only waits.
-          clients: { templates: true, command: ["sleep", "999999"] }
+          clients: { templates: true, command: ["/bin/sleep", "999999"] }
         """
     }
     guard let test else {

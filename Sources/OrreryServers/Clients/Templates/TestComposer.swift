@@ -19,6 +19,8 @@ final class TestComposer {
   private let cluster: Cluster
   private let active: ActiveCommands
   private var phase: Phase = .awaitingSetup
+  /// The commands of all templates, and of the chosen one.
+  private var found: [TestCommand] = []
   private var template: [TestCommand] = []
   /// Either one singleton driver, which runs once, or all parallel and serial drivers.
   private var drivers: [TestCommand] = []
@@ -96,7 +98,7 @@ final class TestComposer {
 
   /// Folders with the same name on several nodes are one template.
   private func chooseTemplate(for client: HostedNode) {
-    let found: [TestCommand] = TestCommand.all(in: cluster)
+    found = TestCommand.all(in: cluster)
     // The permission for an image covers its commands, and nothing covers those of other nodes.
     let all: [TestCommand] = found.filter { $0.node.program.image != nil }
     if let stray = found.first(where: { $0.node.program.image == nil }) {
@@ -160,9 +162,12 @@ final class TestComposer {
   }
 
   private func doubtUnrunCommands() {
+    let known: [String] = found.map(\.path)
     let covered: [String] = active.ended + template.filter(\.isAvailable).map(\.path)
     if let stray = template.first(where: { !covered.contains($0.path) }) {
       doubt("\(stray.path) did not run, since the container of \(stray.node.id) had ended")
+    } else if let late = TestCommand.all(in: cluster).first(where: { !known.contains($0.path) }) {
+      doubt("\(late.path) did not run, since it appeared on \(late.node.id) after setup_complete")
     } else if active.ended.allSatisfy(template.filter { $0.kind == .first }.map(\.path).contains) {
       doubt("no test command ran to its end")
     }
