@@ -2,6 +2,9 @@
 ///
 /// Encoders disagree on which characters they escape, so each character may have any of its spellings.
 struct SecretPattern: Sendable {
+  /// Test runners shorten long values; so many characters beside their `...` count as part of a secret.
+  private static let shortestPart: Int = 6
+  private static let ellipsis: [UInt8] = Array("...".utf8)
   private static let asciiSpellings: [[[UInt8]]] = (UInt8(0)..<128).map {
     spellings(of: Unicode.Scalar($0))
   }
@@ -13,35 +16,55 @@ struct SecretPattern: Sendable {
 
   /// Whether it is a short word or number, which matches only outside of longer names.
   let isWord: Bool
-  /// The letters and digits with which it begins; they rule out most places at once.
+  /// Its first few letters and digits, which rule out most places at once.
   private let head: [UInt8]
-  /// The spellings of each further character.
-  private let rest: [[[UInt8]]]
+  /// The spellings of each character.
+  private let characters: [[[UInt8]]]
 
   init(_ text: String) {
     let bytes: [UInt8] = Array(text.utf8)
     isWord = bytes.count <= 8 && (bytes.allSatisfy(\.isLowercase) || bytes.allSatisfy(\.isDigit))
-    head = Array(bytes.prefix(while: \.isAlphanumeric))
-    rest = text.unicodeScalars.dropFirst(head.count).map {
+    head = Array(bytes.prefix(Self.shortestPart).prefix(while: \.isAlphanumeric))
+    characters = text.unicodeScalars.map {
       $0.isASCII ? Self.asciiSpellings[Int($0.value)] : Self.spellings(of: $0)
     }
   }
 
-  var firstBytes: [UInt8] { head.isEmpty ? Set(rest[0].map { $0[0] }).sorted() : [head[0]] }
+  var firstBytes: [UInt8] { Set(characters[0].map { $0[0] }).sorted() }
+
+  static func isEllipsis(at place: Int, in bytes: [UInt8]) -> Bool {
+    bytes.has(ellipsis, at: place)
+  }
 
   /// The end of the longest match that begins at a place.
   func end(ofMatchAt start: Int, in bytes: [UInt8]) -> Int? {
-    guard bytes.has(head, at: start) else { return nil }
-    var ends: [Int] = [start + head.count]
-    if isWord, Self.isInName(start..<ends[0], of: bytes) { return nil }
-    for spellings in rest {
+    guard bytes.has(head, at: start), let end = match(characters[...], at: start, in: bytes) else {
+      return nil
+    }
+    return isWord && Self.isInName(start..<end, of: bytes) ? nil : end
+  }
+
+  /// The same for a secret whose beginning has been cut off.
+  func end(ofTailAt start: Int, in bytes: [UInt8]) -> Int? {
+    guard !isWord else { return nil }
+    return characters.indices.dropLast(Self.shortestPart - 1).compactMap {
+      match(characters[$0...], at: start, in: bytes)
+    }.max()
+  }
+
+  private func match(_ wanted: ArraySlice<[[UInt8]]>, at start: Int, in bytes: [UInt8]) -> Int? {
+    var (ends, cut): ([Int], Int?) = ([start], nil)
+    for (matched, spellings) in wanted.enumerated() {
+      if matched >= Self.shortestPart {
+        cut = ends.first { Self.isEllipsis(at: $0, in: bytes) } ?? cut
+      }
       var next: [Int] = []
       for end in ends {
         for spelling in spellings where bytes.has(spelling, at: end) {
           if !next.contains(end + spelling.count) { next.append(end + spelling.count) }
         }
       }
-      guard !next.isEmpty else { return nil }
+      guard !next.isEmpty else { return cut }
       ends = next
     }
     return ends.max()

@@ -58,7 +58,7 @@ import Testing
     "\"main\" #1\n\tat java.lang.Object.wait(Native Method)\n\tat a.T.test_b(T.java:3)",
   ])
   func `a traceback names the test that waits`(log: String) {
-    #expect(Traceback(output(log).lines).function?.lowercased().hasSuffix("test_b") == true)
+    #expect(Traceback(output(log).maskedLines).function?.lowercased().hasSuffix("test_b") == true)
   }
 
   private static let oddDetails: [String] = [

@@ -17,6 +17,7 @@ import Testing
     let secrets = Secrets(["open sesame"])
     #expect(secrets.masking("QWxhZGRpbjpvcGVuIHNlc2FtZQ==") == "QWxhZGRpbjp**************Q==")
     #expect(secrets.masking("'open se...sesame' open...") == "'*******...******' open...")
+    #expect(secrets.masking("open%20s...n+sesame") == "********...********")
   }
 
   @Test func `a short word is masked only where it stands alone`() {

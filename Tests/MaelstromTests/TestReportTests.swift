@@ -27,6 +27,7 @@ struct TestReportTests {
   }
 
   @Test(arguments: [
+    ("a.py::test_a", "___ test_a ___|E   assert 1 == 2|E     |E     - 2", "assert 1 == 2"),
     (
       "t.py::test_a",
       "___ test_ab ___|E   assert 0|___ test_a ___|E   KeyError|x|E   assert 2 == 1|E    + where|"

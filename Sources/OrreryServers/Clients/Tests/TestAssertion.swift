@@ -50,7 +50,9 @@ struct TestAssertion {
     if heading.hasPrefix("thread '") { return lines.first }
     if heading.hasPrefix("FAILED ") { return heading.after(" - ") }
     // Of chained exceptions pytest and unittest print the one that ended the test last.
-    let isMarked = { (place: Int) -> Bool in place >= 0 && lines[place].hasPrefix("E  ") }
+    let isMarked = { (place: Int) -> Bool in
+      place >= 0 && (lines[place] == "E" || lines[place].hasPrefix("E  "))
+    }
     if let place = lines.indices.last(where: { isMarked($0) && !isMarked($0 - 1) }) {
       return String(lines[place].dropFirst()).trimmed
     }
