@@ -78,6 +78,11 @@ extension Scenario {
     return programs.compactMap(\.image).map { ($0.reference, $0.pullPolicy) }
   }
 
+  /// The user's files whose contents no output may show.
+  package var secretFiles: [String] {
+    (try? ServerOptions(of: self))?.programs.flatMap(\.secretFiles) ?? []
+  }
+
   /// Whether its real servers are preempted between their system calls.
   package var preemptsServers: Bool {
     (try? ServerOptions(of: self))?.plan.breakpoints.preempts == true

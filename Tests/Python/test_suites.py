@@ -54,6 +54,8 @@ def test_no_output_has_a_secret(lab):
     files = [path for top in ("out", ".orrery") for path in (lab.folder / top).rglob("*") if path.is_file()]
     assert {"report.xml", "n2.history", "pcap", "page"} <= {path.name for path in files}
     assert [path for path in files if b"Zq7w" in path.read_bytes()] == []
+    results = (lab.folder / "out/results").read_text()
+    assert '"suite":' in results and '"token":' not in results
     assert "cannot read the secrets in typo" in lab.run(shell(":", secret_files=["typo"]), code=65)
 
 

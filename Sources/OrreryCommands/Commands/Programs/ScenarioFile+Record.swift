@@ -1,6 +1,8 @@
 import Determinism
 import Exploration
+import OrreryImages
 import OrreryLinux
+import OrreryServers
 import Reporting
 import Scenarios
 import Simulation
@@ -19,8 +21,13 @@ extension ScenarioFile {
       (scenario.system.options?.value[["programs"]]?.children.map(\.value) ?? []) + [
         scenario.clients.value
       ]
+    // A checksum would give away a short password.
+    let secret: [String] = programs.areServers ? scenario.secretFiles : []
+    let copied: [String] = inputs.flatMap(\.files).filter {
+      !secret.contains($0) && !ComposeVariables.isFile(named: $0.split(separator: "/").last ?? "")
+    }
     let files = ProgramFiles(
-      commands: programs.commands, files: inputs.flatMap(\.files), serversIn: programs.folder)
+      commands: programs.commands, files: copied, serversIn: programs.folder)
     let variables: [(name: String, text: String)] = zip(inputs, sections).flatMap { role, section in
       // A container inherits nothing unasked.
       let isContainer: Bool = section[["image"]] != nil && section[["runner"]] == nil

@@ -16,7 +16,7 @@ struct TestOutput {
   private var titles: SortedMap<String, Bool> = SortedMap()
   /// Whether the lines follow Cargo's `failures:`.
   private var isInList: Bool = false
-  private(set) var lines: [String] = []
+  private var lines: [String] = []
   private var counter: TestCounter = TestCounter()
   private let secrets: Secrets
 
