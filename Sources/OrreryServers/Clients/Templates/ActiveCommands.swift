@@ -7,8 +7,8 @@ import Supervisor
 final class ActiveCommands {
   private struct Entry {
     let command: TestCommand
-    /// Its number on the host, with the life of its node and the last kill there when it started.
-    var start: (number: Int, life: UInt64, kill: String?)?
+    /// Its number on the host, and the life of its node in which it started.
+    var start: (number: Int, life: UInt64)?
     var isCancelled: Bool = false
   }
 
@@ -40,12 +40,7 @@ final class ActiveCommands {
       let place: Int? = entries.firstIndex {
         $0.command.node === node && $0.start?.number == number
       }
-      guard let entry = place.map({ entries.remove(at: $0) }) else { continue }
-      if end != .exited(code: 0), entry.start?.kill != node.faults.killInLastLife {
-        noteInterruption(of: entry.command)
-      } else {
-        judge(end, of: entry.command)
-      }
+      if let place { judge(end, of: entries.remove(at: place).command) }
     }
   }
 
@@ -64,7 +59,7 @@ final class ActiveCommands {
     do throws(ProgramFailure) {
       let number: Int = try node.host.execute(
         node.program.command(ofImage: [path], with: node.variables))
-      entry.start = (number, node.lives, node.faults.killInLastLife)
+      entry.start = (number, node.lives)
       entries.append(entry)
     } catch {
       judge(error, of: entry.command)
