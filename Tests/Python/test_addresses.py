@@ -14,7 +14,7 @@ sys.exit(f"loader {loader} object {id(object()):x}")
 def test_a_shift_of_the_native_layout_moves_no_object(lab):
     lab.write("node.py", PROGRAM)
     lab.write("s.json5", json.dumps({
-        "orrery": 1, "name": "s", "summary": "A node prints addresses.", "phases": {"chaos": "1s", "quiet": "1s"},
+        "orrery": 1, "name": "s", "summary": "A node prints addresses.", "phases": {"chaos": "1s", "quiet": "6s"},
         "clients": {"workload": "echo", "count": 1, "rate": 1},
         "system": {"protocol": "maelstrom", "roles": {"server": 1},
                    "options": {"command": ["/usr/bin/python3", "-S", "node.py"]}}}))
