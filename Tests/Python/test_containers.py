@@ -108,7 +108,7 @@ def test_templates_that_an_entrypoint_links_run_or_are_doubted(lab):
 
 def test_a_command_that_a_fault_cuts_off_is_no_finding(lab):
     lab.image()
-    mounted(lab, "a", singleton_driver_a="/bin/sleep 4; exit 3", eventually_a=":")
+    mounted(lab, "a", singleton_driver_a="httpd; sleep 4; exit 3", eventually_a=":")
     lab.run(sh(SETUP, templates=True), sh("sleep 999", files={f"{FOLDER}/main": "a"}),
             faults={"script": [{"at": "2s", "for": "1s", "node": "db", "do": "crash"}]})
 

@@ -76,7 +76,8 @@ final class Health {
   func follow(_ step: ProgramStep, lines: inout [String], at now: Int64, patience: Nanoseconds)
     -> Int64?
   {
-    if opensPort == false, listensOnLikelyPort { opensPort = true }
+    // The port of a test command would not come back after a restart.
+    if opensPort == false, !node.hasRunTestCommand, listensOnLikelyPort { opensPort = true }
     guard node.hasProgram, step.failure == nil, !hasPassed else { return nil }
     if readiness.likelyPorts != nil, case .starting(let since) = node.state {
       return settle(since: since, at: now, patience: patience)

@@ -60,6 +60,7 @@ final class HostedNode {
   var hasServed: Bool = false
   /// Whether it has ever sent anything to another node.
   var hasSent: Bool = false
+  var hasRunTestCommand: Bool = false
   var restartAttempts: RestartAttempts = RestartAttempts()
   /// That it was started before a role in its `after_start` was ready, as clauses.
   var earlyStart: String?

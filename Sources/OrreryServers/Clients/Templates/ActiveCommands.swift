@@ -60,6 +60,7 @@ final class ActiveCommands {
       let number: Int = try node.host.execute(
         node.program.command(ofImage: [path], with: node.variables))
       entry.start = (number, node.lives)
+      node.hasRunTestCommand = true
       entries.append(entry)
     } catch {
       judge(error, of: entry.command)
