@@ -1,7 +1,7 @@
 /// Matches one secret, as it is or escaped for a URL, a string literal, XML, SQL or a shell.
 ///
 /// Encoders disagree on which characters they escape, so each character may have any of its spellings.
-struct SecretPattern: Sendable {
+struct SecretPattern: Hashable, Sendable {
   /// Test runners shorten long values; so many characters beside their `...` count as part of a secret.
   private static let shortestPart: Int = 6
   private static let ellipsis: [UInt8] = Array("...".utf8)

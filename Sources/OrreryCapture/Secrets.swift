@@ -1,6 +1,5 @@
 /// The values from a user's `.env` files, secret files and shell that no output may show.
 package struct Secrets: Hashable, Sendable {
-  private let values: [[UInt8]]
   private let plain: [SecretPattern]
   /// With the Base64 forms, indexed by the first byte of a match.
   private var patterns: [[SecretPattern]] = []
@@ -8,7 +7,7 @@ package struct Secrets: Hashable, Sendable {
 
   package init(_ texts: [String] = []) {
     let distinct: [String] = Set(texts).sorted().filter { !$0.isEmpty }
-    values = distinct.map { Array($0.utf8) }
+    let values: [[UInt8]] = distinct.map { Array($0.utf8) }
     plain = distinct.map(SecretPattern.init)
     guard !isEmpty else { return }
     patterns = Array(repeating: [], count: 256)
@@ -17,13 +16,7 @@ package struct Secrets: Hashable, Sendable {
     }
   }
 
-  package static func == (left: Secrets, right: Secrets) -> Bool {
-    left.values == right.values && left.masksWords == right.masksWords
-  }
-
-  package func hash(into hasher: inout Hasher) { hasher.combine(values) }
-
-  package var isEmpty: Bool { values.isEmpty }
+  package var isEmpty: Bool { plain.isEmpty }
 
   /// Without secrets such as `test` or `1234`, which also occur in Orrery's own sentences and in data formats.
   package var withoutWords: Secrets {

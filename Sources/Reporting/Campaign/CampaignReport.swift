@@ -84,7 +84,7 @@ public enum CampaignReport {
       events = result.events
       digest = Digest(resuming: result.digestSum).description
       virtual_ns = UInt64(max(0, result.virtualTime.count))
-      (unknown, tests_run) = (result.unknown.count, result.testsRun)
+      (unknown, tests_run) = (result.unknown.count, review.testsRun)
       findings = result.groups.map { group in
         Entry(
           signature: group.example.signature, property: group.example.property,

@@ -137,7 +137,7 @@ struct CampaignText {
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
     rows.write(RoleFaultReport(result))
     labelled("clients", sentences: ClientSummary(result).sentences)
-    if let count = result.testsRun {
+    if let count = review.testsRun {
       labelled(
         "tests",
         text: "\(TextLayout.counted(count, noun: "test")) ran, summed over the decided runs")

@@ -1,9 +1,9 @@
-package import Exploration
+import Exploration
 
-extension CampaignResult {
+extension CampaignReview {
   /// How many tests the test programs ran in all decided runs; nil if none has told.
   package var testsRun: Int? {
-    let tests: [TestTally] = judged.flatMap { $0.tally?.tests ?? [] }
+    let tests: [TestTally] = result.judged.flatMap { $0.tally?.tests ?? [] }
     guard !tests.isEmpty else { return nil }
     return Int(
       clamping: tests.flatMap { [$0.passed, $0.failed] }.reduce(Int128(0)) { $0 + Int128($1) })
