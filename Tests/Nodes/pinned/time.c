@@ -144,7 +144,8 @@ void machine(void) {
   }
   SEE(sched_getscheduler, own + 999);
   // The seed alone decides these addresses.
-  SEE(mremap, CALL(mmap, 0, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 4096, 4 << 20, MREMAP_MAYMOVE);
+  long small = CALL(mmap, 0, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  SEE(mremap, small, 4096, 4 << 20, MREMAP_MAYMOVE);
   long large = SEE(mmap, 0, 4 << 20, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   SEE(madvise, large, 4096, /* MADV_GUARD_INSTALL */ 102), SEE(membarrier, 512, 0, 0);
 }
