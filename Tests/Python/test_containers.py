@@ -130,7 +130,7 @@ def test_the_seed_decides_the_race_at_start_up(lab):
     convert(lab, db=service("sleep 4; exec httpd -f -h /etc"), test=service(":"),
             web=service("wget -qO- db/group; sleep 999", depends_on={"db": {"condition": "service_started"}}))
     assert "started before db was ready" in lab.orrery(RUN, 1)
-    lab.orrery(RUN.replace("--seed 1", "--seed 24"))
+    lab.orrery(RUN.replace("--seed 1", "--seed 80"))
 
 
 @pytest.mark.parametrize("server, settings, code", [
