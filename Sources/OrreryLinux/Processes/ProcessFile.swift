@@ -12,6 +12,10 @@ package struct ProcessFile {
     descriptor = number < 0 ? nil : Descriptor(owning: number)
   }
 
+  init(ofMachine name: String) {
+    descriptor = Descriptor.open("/proc/\(name)", flags: O_RDONLY)
+  }
+
   /// Its first page.
   package var text: String {
     guard let descriptor else { return "" }

@@ -1,11 +1,9 @@
-import OrreryPlatform
-
 /// The machine that Orrery runs on, as far as a supervised program can tell it from another.
 package struct RealMachine: Equatable, Sendable {
   package static var current: RealMachine { found }
 
   private static let found: RealMachine = RealMachine(
-    kernel: text(of: "/proc/sys/kernel/osrelease"), cpuinfo: text(of: "/proc/cpuinfo"))
+    kernel: text(of: "sys/kernel/osrelease"), cpuinfo: text(of: "cpuinfo"))
 
   /// x86-64-v3 and AES, as Linux names them. Without AES Go's maps have another order, and without FMA libm rounds
   /// differently.
@@ -48,13 +46,12 @@ package struct RealMachine: Equatable, Sendable {
     #endif
   }
 
-  /// The start of a file, which for `cpuinfo` covers the first processor.
-  private static func text(of path: String) -> String {
-    let file: Int32 = open(path, O_RDONLY | O_CLOEXEC)
-    guard file >= 0 else { return "" }
-    defer { close(file) }
-    var bytes: [UInt8] = Array(repeating: 0, count: 8 << 10)
-    let count: Int = bytes.withUnsafeMutableBytes { read(file, $0.baseAddress, $0.count) }
-    return String(decoding: bytes.prefix(max(0, count)), as: UTF8.self)
+  /// The first page of a file in `/proc`, which for `cpuinfo` covers the first processor.
+  private static func text(of name: String) -> String {
+    #if os(Linux)
+    ProcessFile(ofMachine: name).text
+    #else
+    ""
+    #endif
   }
 }

@@ -28,7 +28,7 @@ import Testing
     return try #require(log.firstMatch(of: /addresses (.*)/)).1.split(separator: " ")
   }
 
-  @Test(arguments: ["-O2 -fPIE -pie", "-O2 -fPIE -static-pie", "-O0 -static"])
+  @Test(arguments: ["-O2 -fPIE -pie", "-O2 -fPIE -static-pie -fuse-ld=bfd", "-O0 -static"])
   func `only the addresses vary, and only with the seed`(flags: String) throws {
     let bench = try bench(flags: flags)
     let (first, other) = (try addresses(in: bench, seed: 1), try addresses(in: bench, seed: 2))
@@ -50,5 +50,6 @@ import Testing
     #expect(machine.kernel == "6.1.0-9" && machine.processor == "Old CPU")
     #expect(machine.missingFeatures == ["aes", "avx2", "fma"])
     #expect(machine.features.first == "abm" && !machine.features.contains("rtm"))
+    #expect(RealMachine.current.kernel.contains(".") && !RealMachine.current.processor.isEmpty)
   }
 }
