@@ -88,7 +88,7 @@ import Testing
   @Test func `a miss on another machine is stale, unless other seeds speak for a fix`() throws {
     let capsule = try orrery("shrink s.json5@1 --jobs 1 --for 1ms").output
     #expect(capsule.contains("failure_rate: { failed: 3, runs: 3 }"), "\(capsule)")
-    let foreign = capsule.replacing(/kernel: "[^"]*"/, with: #"kernel: "2.6""#)
+    let foreign = capsule.replacing(/kernel: ".*?"/, with: #"kernel: "2.6""#)
     try bench.write(foreign, to: "traces/s.capsule")
     try expectReplay("STILL FAILING", code: 1, changes: nil)
     let missed = try orrery("replay traces", with: ["GOGC": "60"])

@@ -37,9 +37,8 @@ struct Judgement {
   private let nodeDigests: [NodeDigest]
 
   init(
-    of world: Simulator, violation: InvariantViolation?,
-    judges: ScenarioJudges, contract: FaultContract?,
-    scenario: String, seed: UInt64, isWhole: Bool = true
+    of world: Simulator, violation: InvariantViolation?, judges: ScenarioJudges,
+    contract: FaultContract?, scenario: String, seed: UInt64, isWhole: Bool = true
   ) {
     let obstacle: InvariantViolation? = violation?.isBeyondSimulation == true ? violation : nil
     let (violation, isWhole) = obstacle == nil ? (violation, isWhole) : (nil, false)
@@ -68,8 +67,7 @@ struct Judgement {
     judgeAnomalies(caveats, judges: judges, wasCutShort: wasCutShort)
     judgeOutage(atMost: judges.maxOutage, besides: judges.waitingFunctions)
     if judges.progress {
-      judgeProgress(
-        wasCutShort: violation != nil || !isWhole, besides: judges.waitingFunctions)
+      judgeProgress(wasCutShort: violation != nil || !isWhole, besides: judges.waitingFunctions)
     }
     judgeForbidden(judges.forbidden)
     list(caveats.claims.filter { $0.instant == nil }, besides: violation)
