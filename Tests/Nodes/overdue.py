@@ -50,4 +50,9 @@ if mode == "exclusive" and is_stand_in:
 for number, line in enumerate(sys.stdin):
     request = json.loads(line)["body"]
     reply = {"type": request["type"] + "_ok", "id": request["msg_id"], "in_reply_to": request["msg_id"]}
-    print(json.dumps({"body": reply | (perform(number) if number else {})}), flush=True)
+    # The driver that starts after a verdict has no flaw.
+    if number == 0:
+        has_flaw = is_stand_in or request["msg_id"] == 1
+    elif has_flaw:
+        reply |= perform(number)
+    print(json.dumps({"body": reply}), flush=True)

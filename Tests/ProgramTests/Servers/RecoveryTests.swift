@@ -90,7 +90,7 @@ import Testing
   }
 
   @Test func `a campaign counts the drivers that were killed`() throws {
-    let script = #"{ at: "100ms", for: "500ms", do: "crash", node: "n1" }"#
+    let script = #"{ at: "100ms", for: "500ms", do: "partition", group: ["n1"] }"#
     let result = try run(
       "lin-kv", driver: "hangs", script: script, clients: "count: 1, rate: 20",
       as: "fuzz s.json5 --max-failures 2 --runs 2 --jobs 1")
