@@ -47,11 +47,11 @@ def run(lab, code=0):
     return lab.orrery("run s.json5 --allow-scenario --no-story --follow", code)
 
 
-@pytest.mark.parametrize("extra", ["pass", "os.write(2, b'.')"])
-def test_a_consumer_reaches_its_checkpoint(lab, extra):
+@pytest.mark.parametrize("extra, most", [("pass", 8000), ("os.write(2, b'.')", 8000), ("sum(range(9000))", 4000)])
+def test_a_consumer_reaches_its_checkpoint(lab, extra, most):
     scenario(lab, f"""
 due = now() + 1
-for record in range(8000):
+for record in range({most}):
     sum(range(1000))
     {extra}
     if now() > due: break

@@ -53,8 +53,10 @@ struct ThreadLoad {
     let least: Int64 = polls > Self.freePolls ? Self.pollCost : 0
     guard readings > Self.freeReadings else { return least }
     probe.note(readings: count)
-    guard probe.isComputing else { return least }
-    return max(least, count * min(100 * (readings - Self.freeReadings), Self.highestReadingCost))
+    let cost: Int64 = count * min(100 * (readings - Self.freeReadings), Self.highestReadingCost)
+    // The weight may take a batch of readings beyond the most that a call costs.
+    debt += max(0, probe.weight - 1) * cost
+    return probe.weight == 0 ? least : max(least, cost)
   }
 
   mutating func noteNewProcess() { for _ in 0..<Self.callsPerProcess { noteCall() } }

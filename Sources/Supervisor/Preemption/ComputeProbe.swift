@@ -5,10 +5,12 @@
 /// charged much for a reading.
 struct ComputeProbe {
   private static let leastInstructions: Int = 10_000
+  private static let heavyInstructions: Int = 200_000
   /// A lap may have several readings and log lines close together.
   private static let turns: Int = 8
 
-  private(set) var isComputing: Bool = false
+  /// What the last probe counted, up to its limit.
+  private var instructions: Int = 0
   private var turnsLeft: Int = 0
   private var readings: Int64 = 0
   /// Steps are slow, so probes become ever rarer.
@@ -17,19 +19,25 @@ struct ComputeProbe {
   /// Each reading must trap while this holds.
   var isActive: Bool { turnsLeft > 0 }
 
+  /// The factor of a reading's cost; zero unless the thread computes between its readings.
+  var weight: Int64 {
+    instructions < Self.leastInstructions ? 0 : instructions < Self.heavyInstructions ? 1 : 6
+  }
+
   mutating func note(readings count: Int64) {
     readings += count
     if readings > due { (turnsLeft, due) = (Self.turns, 4 * readings + 1_000) }
   }
 
-  /// Whether a thread gets far without a system call.
-  static func run(_ stepper: Stepper) -> Bool {
-    (0..<leastInstructions).allSatisfy { _ in stepper.step() }
+  /// Counts how far a thread gets without a system call; only one that is known to compute is followed for long.
+  func run(_ stepper: Stepper) -> Int {
+    let limit: Int = weight == 0 ? Self.leastInstructions : Self.heavyInstructions
+    return (0..<limit).first { _ in !stepper.step() } ?? limit
   }
 
-  mutating func noteTurn(isLong: Bool) {
-    turnsLeft = isLong ? 0 : turnsLeft - 1
-    if turnsLeft == 0 { isComputing = isLong }
+  mutating func noteTurn(of count: Int) {
+    turnsLeft = count >= Self.leastInstructions ? 0 : turnsLeft - 1
+    if turnsLeft == 0 { instructions = count }
   }
 }
 #endif

@@ -56,8 +56,8 @@ struct Pacer {
   func beginTurn(of thread: TracedThread) -> Preemptor.Outcome {
     guard !thread.load.probe.isActive else {
       return preemptor.stepping(thread) { stepper in
-        let isLong: Bool = ComputeProbe.run(stepper)
-        thread.load.probe.noteTurn(isLong: isLong)
+        let count: Int = thread.load.probe.run(stepper)
+        thread.load.probe.noteTurn(of: count)
         return .goesOn
       }
     }
