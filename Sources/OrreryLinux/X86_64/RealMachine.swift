@@ -5,8 +5,9 @@ package struct RealMachine: Equatable, Sendable {
   private static let found: RealMachine = RealMachine(
     kernel: text(of: "sys/kernel/osrelease"), cpuinfo: text(of: "cpuinfo"))
 
-  /// x86-64-v3 and AES, as Linux names them. Without AES Go's maps have another order, and without FMA libm rounds
-  /// differently.
+  /// x86-64-v3 and AES, as Linux names them.
+  ///
+  /// Without AES Go's maps have another order, and without FMA libm rounds differently.
   private static let usualFeatures: [String] = [
     "abm", "aes", "avx", "avx2", "bmi1", "bmi2", "f16c", "fma", "movbe", "pclmulqdq", "popcnt",
     "sse4_1", "sse4_2", "ssse3", "xsave",
