@@ -23,8 +23,10 @@ package final class DataFile {
   var creation: Int = 0
   var attributeChange: Int = 0
   /// The last change of its inode, for which `fsync` waits, and the last one that `fdatasync` waits for too.
-  package var inodeChange: DiskStamp?
+  var inodeChange: DiskStamp?
   var layoutChange: DiskStamp?
+  /// Whether its node has written to it or resized it.
+  package private(set) var isWritten: Bool = false
   /// How many of its real links are ours, to undo a removal.
   package var linksAside: Int = 0
   /// False once it has lost its last name and been closed.
@@ -60,6 +62,7 @@ package final class DataFile {
   func recordWrite(to range: Range<Int>, over old: Saved, at stamp: DiskStamp) -> Int {
     handle = old.handle
     inodeChange = stamp
+    isWritten = true
     defer { noteWritten(range) }
     return record(.write, of: range, replacing: old.extents, at: stamp)
   }
@@ -70,6 +73,7 @@ package final class DataFile {
   {
     handle = old.handle
     inodeChange = stamp
+    isWritten = true
     layoutChange = stamp
     let cost: Int = record(.resize(to: new), of: 0..<0, replacing: old.extents, at: stamp)
     if new < size {

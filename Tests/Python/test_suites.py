@@ -24,6 +24,11 @@ def test_a_run_passes_only_if_a_test_has_run(lab, script, code, words):
     assert words in lab.run(shell(script), code=code, verb="run --no-story")
 
 
+def test_touching_an_old_report_runs_no_test(lab):
+    lab.image({"data/stale.xml": '<testcase name="old"/>'}, Volumes={"/data": {}})
+    assert "ran 0 tests" in lab.run(shell("touch /data/stale.xml; echo 2 skipped in 0.01s"), code=2, verb="run")
+
+
 def test_a_campaign_adds_up_its_tests(lab):
     lab.image()
     output = lab.run(shell("echo 3 passed in 0.01s"), verb="fuzz --runs 2 --jobs 1 --junit j.xml --runner again")

@@ -47,10 +47,11 @@ def run(lab, code=0):
     return lab.orrery("run s.json5 --allow-scenario --no-story --follow", code)
 
 
-@pytest.mark.parametrize("extra, most", [("pass", 8000), ("os.write(2, b'.')", 8000), ("sum(range(9000))", 4000)])
+@pytest.mark.parametrize("extra, most", [
+    ("pass", 8000), ("os.write(2, b'.')", 8000), ("sum(range(9000)); os.pread(file, 1, 0)", 5000)])
 def test_a_consumer_reaches_its_checkpoint(lab, extra, most):
     scenario(lab, f"""
-due = now() + 1
+due, file = now() + 1, os.open(__file__, 0)
 for record in range({most}):
     sum(range(1000))
     {extra}
@@ -63,6 +64,28 @@ else: raise SystemExit(1)
 @pytest.mark.parametrize("work", ["for _ in range(50000): now()", "for _ in range(12000): os.pread(file, 1, 0)"])
 def test_finite_work_stays_cheap(lab, work):
     scenario(lab, f"file, start = os.open(__file__, 0), now()\n{work}\nassert now() - start < 0.01")
+    run(lab)
+
+
+def test_many_broken_connections_are_no_retry_loop(lab):
+    scenario(lab, """
+server, ends = _socket.socket(), []
+server.bind((b"127.0.0.1", 7000))
+server.listen()
+for _ in range(800):
+    client = _socket.socket()
+    client.connect((b"127.0.0.1", 7000))
+    ends.append(server._accept()[0])
+    os.write(ends[-1], b"unread")
+    time.sleep(0.001)
+    client.close()
+time.sleep(1)
+start, resets = now(), 0
+for end in ends:
+    try: os.read(end, 1)
+    except ConnectionResetError: resets += 1
+assert resets == 800 and now() - start < 0.01
+""")
     run(lab)
 
 

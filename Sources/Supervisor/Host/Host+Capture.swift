@@ -25,7 +25,7 @@ extension Host {
 
   var writtenXML: [[UInt8]] {
     let onDisk: [String] = disk.entries.filter { path, status in
-      path.hasSuffix(".xml") && status.isRegular && disk[status]?.inodeChange != nil
+      path.hasSuffix(".xml") && status.isRegular && disk[status]?.isWritten == true
     }.map { path, _ in disk.real(path) }
     let originals: OriginalFiles = self.originals
     let inLayer: [String] = (files.layer?.contents ?? []).filter {

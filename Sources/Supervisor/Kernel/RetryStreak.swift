@@ -7,7 +7,7 @@ import OrreryPlatform
 struct RetryStreak {
   /// The errors of an outage; others, such as `EAGAIN` and `ENOENT`, are part of ordinary work.
   private static let errors: [Int32] = [
-    ECONNREFUSED, ECONNRESET, ENETUNREACH, EHOSTUNREACH, EADDRINUSE, EPIPE, ENOSPC, EIO, EMFILE,
+    ECONNREFUSED, ENETUNREACH, EHOSTUNREACH, EADDRINUSE, ENOSPC, EIO, EMFILE,
   ]
   private static let freeFailures: Int64 = 500
   /// By how much each further failure costs more than the last.

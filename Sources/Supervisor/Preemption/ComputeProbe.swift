@@ -19,10 +19,8 @@ struct ComputeProbe {
   /// Each reading must trap while this holds.
   var isActive: Bool { turnsLeft > 0 }
 
-  /// The factor of a reading's cost; zero unless the thread computes between its readings.
-  var weight: Int64 {
-    instructions < Self.leastInstructions ? 0 : instructions < Self.heavyInstructions ? 1 : 6
-  }
+  var isComputing: Bool { instructions >= Self.leastInstructions }
+  var isHeavy: Bool { instructions >= Self.heavyInstructions }
 
   mutating func note(readings count: Int64) {
     readings += count
@@ -31,7 +29,7 @@ struct ComputeProbe {
 
   /// Counts how far a thread gets without a system call; only one that is known to compute is followed for long.
   func run(_ stepper: Stepper) -> Int {
-    let limit: Int = weight == 0 ? Self.leastInstructions : Self.heavyInstructions
+    let limit: Int = isComputing ? Self.heavyInstructions : Self.leastInstructions
     return (0..<limit).first { _ in !stepper.step() } ?? limit
   }
 

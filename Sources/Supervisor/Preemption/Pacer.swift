@@ -20,9 +20,10 @@ struct Pacer {
   func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
     guard kernel.clock.charge(isPolling: isPolling) else { return }
     let isBatch: Bool = isPolling && !thread.load.probe.isActive && thread.fastReadingsLeft < 0
-    thread.load.noteCall(readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0)
-    thread.load.movesData =
-      Self.transfers.indices.contains(row.number) && Self.transfers[row.number]
+    let isTransfer: Bool = Self.transfers.indices.contains(row.number) && Self.transfers[row.number]
+    thread.load.noteCall(
+      readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)
+    if isTransfer { kernel.clock.noteOutput() }
     guard let debt = thread.load.takeDebt() else { return }
     thread.load.unseenTime += debt
     stall(thread, for: kernel.clock.varying(debt))
@@ -33,14 +34,19 @@ struct Pacer {
     let hasWaited: Bool = thread.call?.hasWaited == true
     switch treatment {
     case .hold:
-      if !hasWaited { thread.load.beginWait(after: kernel.clock.pauses) }
+      if !hasWaited { thread.load.beginWait(after: kernel.clock.pauses, at: kernel.clock.now) }
       return
+    case .answer(-Int(ECONNRESET)), .answer(-Int(EPIPE)):
+      // A retry gets the same descriptor again, unlike a server whose many clients have died.
+      if thread.load.brokenConnection == thread.registers[0] { kernel.noteFailure(of: thread) }
+      thread.load.brokenConnection = thread.registers[0]
     case .answer(let result) where result < 0 && RetryStreak.counts(0 &- result):
       kernel.noteFailure(of: thread)
     default: break
     }
     guard hasWaited, let call = thread.call else { return }
-    thread.load.endWait(after: kernel.clock.pauses, isAtFutex: call.row.name == "futex")
+    thread.load.endWait(
+      after: kernel.clock.pauses, at: kernel.clock.now, isAtFutex: call.row.name == "futex")
     let hasExpired: Bool = call.deadline ?? .max <= kernel.clock.now
     if call.isDozing {
       guard hasExpired else { return }
