@@ -8,17 +8,27 @@ package enum SecretValues {
   private static let long: Int = 12
   private static let mostBytes: Int = 64 << 10
   private static let marks: [String] = UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]
+  /// A name that ends in one of these words, such as `TOKEN_TTL`, is that of a setting about a secret.
+  private static let settingWords: [Substring] = [
+    "MAX", "MIN", "TTL", "TIMEOUT", "EXPIRE", "EXPIRES", "EXPIRY", "SECONDS", "MINUTES", "LIMIT",
+    "COUNT", "SIZE", "LENGTH", "PORT", "MODE", "TYPE", "METHOD", "ALGORITHM", "ENABLED",
+  ]
 
-  /// The value if its name suggests a secret, or if it is long and that counts; and the password of a URL.
+  /// The value if its name suggests a secret, or if it is long and that counts; and the passwords in it.
   static func of(_ value: String, named name: String, includingLong: Bool) -> [String] {
-    let isMarked: Bool = marks.contains { name.uppercased().utf8.contains($0.utf8) }
-    var found: [String] = passwords(inURL: value)
-    if isMarked || includingLong && value.utf8.count >= long {
+    var found: [String] = passwords(inConnectionString: value)
+    if isMarked(name) || includingLong && value.utf8.count >= long {
       // Logs are masked line by line.
       found.append(value)
       found += value.split(whereSeparator: \.isNewline).filter { $0.count >= long }.map(String.init)
     }
     return found.filter { $0.utf8.count >= shortest && !["true", "false"].contains($0) }
+  }
+
+  private static func isMarked(_ name: String) -> Bool {
+    let words: [Substring] = name.uppercased().split(separator: "_")
+    let isSetting: Bool = words.last.map(settingWords.contains) == true || words.first == "MAX"
+    return !isSetting && marks.contains { name.uppercased().utf8.contains($0.utf8) }
   }
 
   /// The text of a file, its long lines, and the values of its settings; of a folder, those of its files.
@@ -50,13 +60,28 @@ package enum SecretValues {
     return found
   }
 
+  /// The password or token of each URL, and the values of parameters such as `password=`.
+  private static func passwords(inConnectionString text: String) -> [String] {
+    var found: [Substring] = []
+    for url in text.split(separator: "://", omittingEmptySubsequences: false).dropFirst() {
+      guard let end = url.lastIndex(of: "@") else { continue }
+      if let colon = url[..<end].firstIndex(of: ":") {
+        found.append(url[colon..<end].dropFirst())
+      } else if url[..<end].count >= long, !url[..<end].contains("/") {
+        found.append(url[..<end])
+      }
+    }
+    for parameter in text.split(whereSeparator: "?&; ".contains) {
+      guard let sign = parameter.firstIndex(of: "="), isMarked(String(parameter[..<sign])) else {
+        continue
+      }
+      found.append(parameter[sign...].dropFirst())
+    }
+    return found.flatMap(spellings)
+  }
+
   /// As it is written, and without its percent escapes.
-  private static func passwords(inURL text: String) -> [String] {
-    guard let scheme = text.firstRange(of: "://"),
-      let end = text[scheme.upperBound...].lastIndex(of: "@"),
-      let colon = text[scheme.upperBound..<end].firstIndex(of: ":")
-    else { return [] }
-    let written: Substring = text[colon..<end].dropFirst()
+  private static func spellings(of written: Substring) -> [String] {
     let parts: [Substring] = written.split(separator: "%", omittingEmptySubsequences: false)
     var bytes: [UInt8] = Array(parts[0].utf8)
     for part in parts.dropFirst() {

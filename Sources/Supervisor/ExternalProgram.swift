@@ -48,10 +48,16 @@ package struct ProgramStep: Sendable {
   package var hasSurvivors: Bool = false
   /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.
   package var commandEvents: [(command: Int, event: CommandEvent)] = []
-  var unmaskedLines: [String: String] = [:]
+  var unmaskedLines: [String: [String]] = [:]
 
   /// One of its log lines as the program wrote it, for parsing; whatever is shown of that must be masked again.
-  package func unmasked(_ line: String) -> String { unmaskedLines[line] ?? line }
+  package func unmasked(_ line: String) -> String { unmaskedLines[line]?.last ?? line }
+
+  /// Lines that differ only in a secret come back in their order.
+  package func unmasked(_ lines: [String]) -> [String] {
+    var left: [String: ArraySlice<String>] = unmaskedLines.mapValues { $0[...] }
+    return lines.map { left[$0]?.popFirst() ?? $0 }
+  }
   /// The lines on stdout of the commands that reply there.
   package var commandOutput: [(command: Int, line: String)] = []
 }

@@ -17,6 +17,7 @@ def shell(script, **keys):
     ("echo no tests ran in 0.01s; exit 5", 2, "n2 ran 0 tests;"),
     ("echo no tests ran in 0.01s; exit 4", 1, "exited with code 4"),
     ("""echo '<testcase name="a"><skipped message="no db"/></testcase>' >/r.xml""", 2, 'skipped 1 ("no db")'),
+    ("echo '1/1 Test #1: db .......***Skipped   0.00 sec'", 2, "n2 ran 0 tests, and skipped 1;"),
     ("echo 3 passed, 1 skipped in 0.01s", 0, "tests that ran: 3 of 4"),
 ])
 def test_a_run_passes_only_if_a_test_has_run(lab, script, code, words):
@@ -34,6 +35,14 @@ def test_a_campaign_adds_up_its_tests(lab):
     output = lab.run(shell("echo 3 passed in 0.01s"), verb="fuzz --runs 2 --jobs 1 --junit j.xml --runner again")
     assert '"tests_run":6' in output and "6 tests ran" in output
     assert 'name=""' not in (lab.folder / "j.xml").read_text()
+
+
+def test_connection_strings_have_secrets_and_settings_have_none(lab):
+    lab.image()
+    lab.write(".env", "A=jdbc:postgresql://db/a?user=u&password=Zq7w1\nB=Host=db;Password=Zq7w2\nTOKEN_TTL=3600\n"
+              "C=https://Zq7w3-long-token@db\nD=amqp://u:Zq7w4@a,amqp://u:Zq7w5@b\n")
+    output = lab.run(shell("echo 3600 Zq7w1 Zq7w2 Zq7w3-long-token Zq7w4 Zq7w5"))
+    assert "3600 ***** *****" in output and "Zq7w" not in output
 
 
 def test_no_output_has_a_secret(lab):

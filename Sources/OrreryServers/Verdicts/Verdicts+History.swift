@@ -28,7 +28,8 @@ extension Verdicts {
     var known: [String?] = [anomaly?.name]
     for other in assessment.anomalies where !known.contains(other.name) {
       known.append(other.name)
-      record(ServerRule.history.broken(other.name, detail: "in \(name), \(other.text)"))
+      let detail: String = options.plan.secrets.masking(other.text)
+      record(ServerRule.history.broken(other.name, detail: "in \(name), \(detail)"))
     }
   }
 }

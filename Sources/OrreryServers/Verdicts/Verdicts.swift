@@ -27,6 +27,8 @@ final class Verdicts {
   private var assertions: Assertions
   /// The doubts, and the violations that do not end the run.
   private var claims: [Caveats.Claim] = []
+  /// The kinds of those that are about a test, which a template may run again and again.
+  private var failedTests: [String] = []
 
   init(_ options: ServerOptions, log: ClusterLog) {
     self.log = log
@@ -60,6 +62,17 @@ final class Verdicts {
     failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(masking(clauses))")
     hasNamedAddresses = true
     failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
+  }
+
+  /// Lets the run go on after a test has just failed, so that this hides no other test.
+  func goOnAfterFailedTest() {
+    guard let failed = failure, failed.property == ServerRule.testPasses.rule.slug,
+      !failed.isBeyondSimulation
+    else { return }
+    failure = nil
+    guard !failedTests.contains(failed.kind) else { return }
+    failedTests.append(failed.kind)
+    claims.append(Caveats.Claim(failed, at: now))
   }
 
   /// Records a violation that comes second to the thrown one, and to what the history shows.
@@ -123,7 +136,9 @@ final class Verdicts {
   /// What limits the verdict so far.
   var caveats: Caveats {
     var caveats: Caveats = Caveats()
-    caveats.claims = assertions.claims + claims
+    caveats.claims = (assertions.claims + claims).sorted {
+      ($0.instant ?? .start) < ($1.instant ?? .start)
+    }
     if let waiver {
       let reason: String = "\(waiver); a server may refuse damaged files, so this is no finding"
       caveats.claims.append(Caveats.Claim(ServerRule.recovers.rule.slug, kind: .undecided(reason)))

@@ -43,10 +43,14 @@ extension Host {
 extension ProgramStep {
   /// Masks the log; replies and assertions are masked once they have been parsed.
   mutating func mask(_ secrets: Secrets) {
-    for line in output + commandOutput.map(\.line) { unmaskedLines[secrets.masking(line)] = line }
+    for line in output + commandOutput.map(\.line) {
+      unmaskedLines[secrets.masking(line), default: []].append(line)
+    }
     for (place, line) in errors.enumerated() {
       errors[place].text = secrets.masking(line.text)
-      if errors[place].text != line.text { unmaskedLines[errors[place].text] = line.text }
+      if errors[place].text != line.text {
+        unmaskedLines[errors[place].text, default: []].append(line.text)
+      }
     }
     for case (let place, (_, .wrote(let line))) in commandEvents.enumerated() {
       commandEvents[place].event = .wrote(secrets.masking(line))

@@ -63,6 +63,26 @@ import Testing
     #expect(result.code == 0 && result.output.contains("in 2 runs"), "\(result.output)")
   }
 
+  @Test(arguments: [
+    ("", "refute early", "refute early; echo 3 skipped in 0.01s", 2),
+    ("count: 2,", "exit 3", "test $(hostname) = n2 && exit 3; sleep 1; exit 4", 1),
+    (#"checker: "register","#, "exit 3", "cat /scenario/bad >$ORRERY_HISTORY; exit 3", 1),
+    (
+      "", "echo FAILED t.py::a[admin]; exit 1",
+      "printf 'FAILED t.py::a[%s]\\n' admin guest; exit 1", 1
+    ),
+  ])
+  func `a known finding hides no doubt, other client, history or masked name`(
+    keys: String, known: String, script: String, code: Int32
+  ) throws {
+    try bench.edit("s.json5", "clients: {", "clients: { \(keys)")
+    try bench.write("A_PASSWORD=admin\nB_PASSWORD=guest\n", to: ".env")
+    try bench.write(
+      "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 7}\n", to: "bad")
+    let result = try compare(script, with: known, flags: "--no-story")
+    #expect(result.code == code && result.output.contains("1 known"), "\(result.output)")
+  }
+
   @Test func `a known crash in every run is no pass`() throws {
     try bench.edit("s.json5", #""100""#, #""1""#)
     let result = try compare("sleep 3; exit 3", with: "sleep 3", flags: "--no-story")

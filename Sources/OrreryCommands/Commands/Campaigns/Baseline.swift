@@ -50,17 +50,23 @@ struct Baseline {
   /// What a campaign with only known findings has not judged, so that it cannot say that nothing is new.
   func gaps(in result: CampaignResult) -> [String] {
     guard !result.groups.isEmpty, !result.groups.contains(where: isNew) else { return [] }
-    let unknown: (count: Int, reason: String) = result.unknown
-    let runs: String = TextLayout.counted(unknown.count, noun: "run")
     // These end a run of real servers before its workload or its test has a verdict.
-    let fatal: [String] = ["server-keeps-running", "server-recovers", "driver-works"]
+    let fatal: [String] = [
+      "server-keeps-running", "server-recovers", "driver-works", "node-within-limits",
+    ]
     let unfinished: [CampaignResult.Judged] = result.judged.filter { judged in
       let cut: [CampaignResult.Group] = result.groups.filter {
         $0.scenario == judged.scenario && fatal.contains($0.example.property)
       }
       return cut.map(\.count).reduce(0, +) >= judged.tally?.runs ?? .max
     }
-    return (unknown.count > 0 ? ["a new finding may hide in \(runs) without a verdict"] : [])
+    // A run with a finding leaves one of these undecided only for a reason of its own.
+    let rules: [String] = fatal + ["test-passes", "serves-again", "history", "assertions"]
+    let doubts: [Int] = result.judged.flatMap { $0.tally?.properties ?? [] }
+      .filter { rules.contains($0.name) }.map(\.unknown)
+    let undecided: Int = doubts.reduce(result.unknown.count, max)
+    let runs: String = TextLayout.counted(undecided, noun: "undecided run")
+    return (undecided > 0 ? ["a new finding may hide in \(runs)"] : [])
       + unfinished.map {
         "known findings cut short every run of \($0.scenario)"
       }

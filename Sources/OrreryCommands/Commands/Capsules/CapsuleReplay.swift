@@ -155,19 +155,27 @@ struct CapsuleReplay {
       failure: (file, outcome))
   }
 
-  /// A program that hangs breaks no property either, so some run must have shown that they hold.
+  /// A program that hangs breaks no property either, so its own seed and most others must have shown that they hold.
   private static func mended(
     _ path: String, capsule: Capsule, after outcomes: [Outcome], in file: ScenarioFile,
     despite changes: ProgramChanges?
   ) -> Result {
-    guard !file.runsPrograms || outcomes.contains(where: { $0.verdict == .valid })
-    else {
-      let reason = outcomes[0].properties.first(where: \.isInconclusive)?.detail ?? ""
-      return Result(path: path, state: .stale, detail: "no run could be judged: \(reason)")
+    let undecided: [Outcome] = file.runsPrograms ? outcomes.filter { $0.verdict != .valid } : []
+    if let first = undecided.first,
+      first.seed == capsule.seed || undecided.count > outcomes.count / 4
+    {
+      let reason: String = first.properties.first(where: \.isInconclusive)?.detail ?? ""
+      let which: String =
+        undecided.count == outcomes.count
+        ? "no run could"
+        : first.seed == capsule.seed
+          ? "its own seed could not" : "\(undecided.count) runs could not"
+      return Result(path: path, state: .stale, detail: "\(which) be judged: \(reason)")
     }
+    let others: Int = outcomes.count - undecided.count - 1
     let rate: String? = capsule.failureRate.map { " (\($0.failed) of \($0.runs) failed before)" }
     let held: String =
-      "\(capsule.property) holds, with \(outcomes.count - 1) other seeds as well\(rate ?? "")"
+      "\(capsule.property) holds, with \(others) other seeds as well\(rate ?? "")"
     guard let doubt = changes.flatMap({ Self.doubt(about: capsule, after: $0) }) else {
       return Result(path: path, state: .fixed, detail: held)
     }

@@ -109,7 +109,9 @@ final class Driver: Client {
       let kind: String = "found no value in the response to \(misfit.operation)"
       cluster.verdicts.fail(.driverWorks, kind, at: node, detail: secrets.masking(misfit.detail))
     case .reply(let body) where !process.isStarting:
-      process.reply = process.reply ?? body.masking(secrets, except: ["type"])
+      // A value is judged, and may contain a short word or number by chance.
+      let hidden: Secrets = body["type"]?.string == "error" ? secrets : secrets.withoutWords
+      process.reply = process.reply ?? body.masking(hidden, except: ["type"])
     case .reply(let body) where body["type"]?.string == "init_ok":
       process.becomeIdle()
       guard node.state.isStarting else { return }

@@ -84,11 +84,12 @@ final class ActiveCommands {
   private func judge(_ end: ProgramFailure, of command: TestCommand) {
     verdicts.count(.testPasses)
     if !ended.contains(command.path) { ended.append(command.path) }
-    guard end != .exited(code: 0) else { return }
+    guard end != .exited(code: 0), verdicts.failure == nil else { return }
     verdicts.fail(
       command.kind == .first ? .starts : .testPasses, "failed the command \(command.path)",
       at: command.node, detail: "ran \(command.path), which \(end)",
       hints: interruptedDriver.map { ["\($0.path) had been cut off on \($0.node.id)"] } ?? [],
       cause: end)
+    verdicts.goOnAfterFailedTest()
   }
 }

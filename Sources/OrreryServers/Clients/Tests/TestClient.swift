@@ -25,7 +25,7 @@ extension TestClient {
   }
 
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
-    for line in lines { deadline.output.add(step.unmasked(line)) }
+    for line in step.unmasked(lines) { deadline.output.add(line) }
   }
 
   /// A test may fail long after it has lost a process.

@@ -13,7 +13,7 @@ struct TestCounter {
   /// The exit code by which the last runner says that it has found no test.
   private(set) var emptyExitCode: Int32 = 0
   private var summaries: TestCount?
-  /// From the lines about single tests of runners that may print no summary: `pytest -qq` and Gradle.
+  /// From the lines about single tests of runners that may print no summary: `pytest -qq`, Gradle and CTest.
   private var singles: TestCount?
   private var hasEmptyPackage: Bool = false
   /// Go and Gradle by default say only that a package has passed.
@@ -50,6 +50,7 @@ struct TestCounter {
     read(unittest: line, as: summary)
     read(go: line)
     read(gradle: line, as: summary)
+    read(ctest: line)
     read(tap: line)
     read(javaScript: line, as: summary)
     previous = line
@@ -124,6 +125,13 @@ struct TestCounter {
       let total: Int = summary.number(before: ["test", "tests"])
       add(summary: TestCount(ran: max(0, total - skipped), skipped: skipped))
     }
+  }
+
+  private mutating func read(ctest line: String) {
+    guard line.hasSuffix(" sec"), line.after(" Test ")?.trimmed.hasPrefix("#") == true else {
+      return
+    }
+    add(single: Self.one(skipped: line.has("***Skipped") || line.has("***Not Run")))
   }
 
   private mutating func read(tap line: String) {

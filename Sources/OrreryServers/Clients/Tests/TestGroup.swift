@@ -24,6 +24,7 @@ final class TestGroup: ClientGroup {
   private var verdicts: Verdicts { cluster.verdicts }
 
   var members: [any Client] { tests }
+  var isDone: Bool { tests.allSatisfy { $0.isDone || $0.node.isGone } }
 
   func addFigures(to caveats: inout Caveats) {
     caveats.tests = results
@@ -36,7 +37,7 @@ final class TestGroup: ClientGroup {
   }
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {
-    guard tests.allSatisfy({ $0.isDone || $0.node.isGone }) else { return }
+    guard isDone else { return }
     if verdicts.failure == nil { judgeRecordedHistory() }
     if let heal = test.deadline.healTime(at: effects.now),
       effects.now - max(heal, cluster.endOfStops) >= options.patience

@@ -12,6 +12,8 @@ struct TestOutput {
   private static let keptLines: Int = 2_000
 
   private var names: SortedMap<String, Bool> = SortedMap()
+  /// The names behind each masked one; tests that differ only in a secret are numbered, to stay distinct.
+  private var spellings: SortedMap<String, [String]> = SortedMap()
   /// The titles of pytest's reports, which stand in for the names if its summary is turned off.
   private var titles: SortedMap<String, Bool> = SortedMap()
   /// Whether the lines follow Cargo's `failures:`.
@@ -36,7 +38,13 @@ struct TestOutput {
     let isListed: Bool = isInList && line.hasPrefix("    ") && !line.trimmed.contains(" ")
     isInList = isListed || line == "failures:"
     if let name = isListed ? line.trimmed : FailedTest.name(in: line.trimmed), !name.isEmpty {
-      names[name.clipped(to: 200)] = true
+      let masked: String = secrets.masking(name.clipped(to: 200))
+      let raw: String = text.withoutColors.trimmed
+      let plain: String = masked.contains("*") ? FailedTest.name(in: raw) ?? name : masked
+      let alike: [String] = spellings[masked] ?? []
+      guard !alike.contains(plain) else { return }
+      spellings[masked] = alike + [plain]
+      names[name.clipped(to: 200) + (alike.isEmpty ? "" : " (\(alike.count + 1))")] = true
     } else if line.hasPrefix("___"), let title = line.after("_ ")?.before(" _"), title.has("test") {
       titles[title.clipped(to: 200)] = true
     }

@@ -41,9 +41,15 @@ final class TestProgram: TestClient {
       let reason: String? = output.skipReason ?? skipped.map(\.message).first { !$0.isEmpty }
       verdicts.leaveUndecided(.testPasses, because: doubt(skipped: count.skipped, reason: reason))
     } else if !exit.isSuccess {
-      return fail(at: exit, hasReport: !reported.isEmpty)
+      fail(at: exit, hasReport: !reported.isEmpty)
     }
+    judgeHistory()
+  }
+
+  /// Also after a failed test, so that a known failure hides no anomaly.
+  private func judgeHistory() {
     guard options.checker != nil else { return }
+    if verdicts.failure != nil, group.isDone { group.judgeRecordedHistory() }
     guard let bytes = node.host.history else {
       return verdicts.operations.silentNode = verdicts.operations.silentNode ?? node.id
     }
@@ -88,5 +94,6 @@ final class TestProgram: TestClient {
     for (kind, detail) in zip(kinds, details).dropFirst() {
       verdicts.alsoFail(.testPasses, kind, at: node, detail: detail)
     }
+    if !group.isDone { verdicts.goOnAfterFailedTest() }
   }
 }
