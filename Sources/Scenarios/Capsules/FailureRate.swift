@@ -15,7 +15,12 @@ package struct FailureRate: Hashable, Sendable {
 
   init(section: inout StrictObject) throws(ScenarioError) {
     let runs: Int = try section.required("runs").integer(in: 1...1_000_000)
-    self.init(failed: try section.required("failed").integer(in: 0...runs), runs: runs)
+    let value: StrictValue = try section.required("failed")
+    let failed: Int = try value.integer(in: 0...1_000_000)
+    guard failed <= runs else {
+      throw value.failure("failed must not exceed runs", hint: "write \(runs) or less")
+    }
+    self.init(failed: failed, runs: runs)
   }
 
   var section: JSON5Value { .object(of: [("failed", .integer(failed)), ("runs", .integer(runs))]) }
