@@ -145,6 +145,7 @@ def extended_attributes():
     seen += [call("listxattr", b"marked", room(), 1), attempt(os.setxattr, file, "user.b", bytes(65537))]
     for function, *rest in ((os.setxattr, b"1"), (os.getxattr,), (os.removexattr,)):
         seen.append(attempt(lambda: function("marked.l", "user.b", *rest, follow_symlinks=False)))
+    seen.append([name for name in os.listxattr("marked.l", follow_symlinks=False) if name.startswith("user.")])
     return seen
 
 
