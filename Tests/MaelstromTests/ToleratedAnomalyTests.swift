@@ -1,8 +1,8 @@
 import Checking
-import Exploration
 import Histories
 import Testing
 
+@testable import Exploration
 @testable import OrreryDrivers
 
 /// Each kind of anomaly in an invalid history is a finding, so a judge must list none that it allows.
