@@ -7,7 +7,7 @@ import Text
 ///
 /// Its kinds, rates and lengths are part of what a seed means.
 struct FaultPreset {
-  private typealias Members = [(key: String, value: JSON5Value)]
+  typealias Members = [(key: String, value: JSON5Value)]
 
   static let key: String = "preset"
 
@@ -15,41 +15,37 @@ struct FaultPreset {
   let chaos: Nanoseconds
   /// `system.options` of real servers; nil for any other system.
   let options: JSON5Value?
+  /// Whether the scenario says what its system `assumes`.
+  let hasContract: Bool
 
   /// Reads the key, from a section that has been expanded.
   static func isNamed(in section: inout StrictObject) throws(ScenarioError) -> Bool {
-    try section.optional(key)?.choice(of: key, among: ["production"]) != nil
+    try section.optional(key)?.choice(of: key, among: ["production", AdversarialPreset.name]) != nil
   }
 
   /// A document with a preset needs no phases.
   static func completing(_ document: JSON5Value) -> JSON5Value {
-    let phases: JSON5Value = document[["phases"]] ?? .object(of: [])
-    guard document[["faults", key]] != nil, case .object = phases.kind else { return document }
-    let usual: Members = [("chaos", .text("60s")), ("quiet", .text("10s"))]
-    let lacking: Members = usual.filter { phases[[$0.key]] == nil }
-    guard !lacking.isEmpty else { return document }
-    return document.setting(
-      "phases", to: lacking.reduce(phases) { $0.setting($1.key, to: $1.value) })
+    guard let faults = document[["faults"]], faults[[key]] != nil else { return document }
+    guard !AdversarialPreset.isNamed(in: faults) else {
+      return AdversarialPreset.completing(document)
+    }
+    return document.filling("phases", with: [("chaos", .text("60s")), ("quiet", .text("10s"))])
   }
 
   /// The section `faults` as if the preset were written out; `false` in place of a kind switches that off.
   func expanding(_ written: JSON5Value) -> JSON5Value {
-    var section: JSON5Value = written
     let isSmall: Bool = cluster.groups.contains { group in
       group.count <= 2 && group.nodes.contains(where: cluster.servers.contains)
     }
-    let usual: Members = [("swarm", .flag(true))] + (isSmall ? [("max_down", .integer(1))] : [])
-    for (key, value) in usual where written[[key]] == nil {
-      section = section.setting(key, to: value)
-    }
-    for (kind, members) in kinds(choosingVictims: written[["victims"]] == nil) {
-      let own: JSON5Value = written[[kind.rawValue]] ?? .object(of: [])
-      guard case .object = own.kind else { continue }
-      let merged: JSON5Value = members.filter { own[[$0.key]] == nil }
-        .reduce(own) { $0.setting($1.key, to: $1.value) }
-      section = section.setting(kind.rawValue, to: merged)
-    }
-    return section.removing(
+    let (usual, all): (Members, [(FaultKind, Members)]) =
+      AdversarialPreset.isNamed(in: written)
+      ? (
+        AdversarialPreset.keys(beside: written, hasContract: hasContract),
+        AdversarialPreset.sections(within: chaos)
+      ) : ([("swarm", .flag(true))], kinds(choosingVictims: written[["victims"]] == nil))
+    let section: JSON5Value = written.filled(
+      with: usual + (isSmall ? [("max_down", .integer(1))] : []))
+    return all.reduce(section) { $0.filling($1.0.rawValue, with: $1.1) }.removing(
       FaultKind.allCases.map(\.rawValue).filter { written[[$0]]?.kind == .boolean(false) })
   }
 
@@ -107,17 +103,39 @@ struct FaultPreset {
   }
 }
 
+extension JSON5Value {
+  /// The object with those of some members that it lacks.
+  func filled(with usual: FaultPreset.Members) -> JSON5Value {
+    usual.filter { self[[$0.key]] == nil }.reduce(self) { $0.setting($1.key, to: $1.value) }
+  }
+
+  /// Fills the object under a key; any other value stays, for its reader to refuse.
+  func filling(_ key: String, with usual: FaultPreset.Members) -> JSON5Value {
+    let own: JSON5Value = self[[key]] ?? .object(of: [])
+    guard case .object = own.kind, usual.contains(where: { own[[$0.key]] == nil }) else {
+      return self
+    }
+    return setting(key, to: own.filled(with: usual))
+  }
+}
+
 extension Scenario.System {
   /// The section `faults` with its preset written out, if it has one.
   func faults(
     in file: inout StrictObject, of source: SourceText, for cluster: ClusterShape,
     in world: Scenario.World
-  ) -> StrictValue? {
+  ) throws(ScenarioError) -> StrictValue? {
     guard let faults = file.optional("faults") else { return nil }
     guard faults.value[[FaultPreset.key]] != nil else { return faults }
+    if AdversarialPreset.isNamed(in: faults.value), !isOfServers {
+      throw (faults.values(of: FaultPreset.key).first ?? faults).failure(
+        "the preset \(AdversarialPreset.name) is for real servers",
+        hint: #"use preset: "production" with nemesis: "adaptive""#)
+    }
     let preset: FaultPreset = FaultPreset(
       cluster: cluster, chaos: world.chaos,
-      options: isOfServers ? options?.value ?? .object(of: []) : nil)
+      options: isOfServers ? options?.value ?? .object(of: []) : nil,
+      hasContract: file.optional("assumes") != nil)
     return StrictValue(preset.expanding(faults.value), label: faults.label, in: source)
   }
 }

@@ -204,14 +204,15 @@ extension Scenario {
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }
-    let faults = system.faults(in: &file, of: source, for: nodes, in: world)
+    let faults = try system.faults(in: &file, of: source, for: nodes, in: world)
     let disk = system.faultyDisk(in: world)
     var planned =
       try faults?.object { (section) throws(ScenarioError) in
         try FaultSection.decode(
           &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract)
       } ?? FaultSection()
-    planned.profile.contract = contract
+    (planned.profile.contract, planned.profile.hasHosts) = (contract, system.isOfServers)
+    planned.profile.adversarialKinds = AdversarialPreset.kinds(of: planned.profile, in: document)
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)
     interventions = try InterventionSection.decode(&file, in: nodes, disk: disk)
     let check = file.optional("check")

@@ -38,6 +38,8 @@ struct PendingEvent: Sendable {
     case clockSync
     /// The world takes the orders of a test; that is no event by itself.
     case orders
+    /// A `FaultPlacer` looks at the time; that is no event either.
+    case placerWakes
   }
 
   /// The event that caused this one.
@@ -111,6 +113,7 @@ extension PendingEvent.Kind {
     case .faultEnds(let number): (3, UInt64(plan.name(ofEntry: number)))
     case .heal: (4, 0)
     case .orders: (100, instant.nanosecondsSinceStart)
+    case .placerWakes: (101, instant.nanosecondsSinceStart)
     case .pauseEnds: (5, instant.nanosecondsSinceStart)
     case .serviceEnds(let number): (6, number)
     case .clockSync: (7, instant.nanosecondsSinceStart)

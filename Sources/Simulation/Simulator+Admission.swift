@@ -43,7 +43,7 @@ extension Simulator {
     case .aimedCrash: if hasHealed || !process.isUp { return nil }
     // It may have been ended by hand.
     case .faultEnds(let number): if !activeFaults.contains(number) { return nil }
-    case .journalFailed, .heal, .pauseEnds, .clockSync, .orders: break
+    case .journalFailed, .heal, .pauseEnds, .clockSync, .orders, .placerWakes: break
     }
     return .ofWorld(event)
   }

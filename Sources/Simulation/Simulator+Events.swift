@@ -13,6 +13,7 @@ extension Simulator {
   mutating func happenAsPlanned(_ event: PendingEvent) throws(InvariantViolation) {
     switch event.kind {
     case .orders: break
+    case .placerWakes: askPlacer()
     case .start: try start(event)
     case .journalFailed(let failure):
       try failJournal(failure, event: event)

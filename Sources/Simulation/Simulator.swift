@@ -79,6 +79,7 @@ public struct Simulator: Sendable {
   /// Whether there is a nemesis, and anything left for it to do; checked for every message.
   var isWatched: Bool = false
   var nemesis: Nemesis?
+  var placer: (any FaultPlacer)?
   var standingFaults: [StandingFault] = []
   /// The operating systems, if the nodes run real servers.
   let hosts: (any Hosts)?

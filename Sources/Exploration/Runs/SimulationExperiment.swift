@@ -48,6 +48,7 @@ public struct SimulationExperiment: Sendable {
   public var owedEvidence: [String] {
     let kinds = FaultKind.allCases.filter { kind in
       profile.entries.contains { $0.parameters.kind == kind }
+        && profile.adversarialKinds?.contains(kind) != true
         || script.entries.contains { $0.fault.kind == kind }
     }
     // Clocks that run fast or slow must move timers.
@@ -58,12 +59,21 @@ public struct SimulationExperiment: Sendable {
     let ofKinds: [String] = kinds.map {
       profile.isPreset && $0 == .powerLoss ? FaultEvidence.Effect.powerLosses.name : $0.evidence
     }
-    let owed = ofKinds + world.links.owedEvidence + drifts + domains
+    let owed = ofKinds + adversarialEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence + drifts + domains
     guard deployment.programs?.areServers == false else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
     let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
     return owed.filter { $0 != ordered.name }
       .map { $0 == cut.name ? FaultEvidence.Effect.linksCut.name : $0 }
+  }
+
+  /// The preset cannot know which of its kinds can hit, so it owes only restarts and partitions, or else all.
+  private var adversarialEvidence: [String] {
+    let kinds: [FaultKind] = profile.adversarialKinds ?? []
+    let restarts: Bool = kinds.contains(.crash) || kinds.contains(.powerLoss)
+    let cuts: Bool = kinds.contains(.cut) && world.cluster.serverCount > 1
+    let owed: [FaultEvidence.Effect] = (restarts ? [.restarts] : []) + (cuts ? [.messagesCut] : [])
+    return owed.isEmpty ? kinds.map(\.evidence) : owed.map(\.name)
   }
 
   /// The world of a seed before its first event.
@@ -84,7 +94,7 @@ public struct SimulationExperiment: Sendable {
 
   /// The same with the entries that a test has asked for in between, which keep their places.
   private func additions(seed: UInt64) -> FaultPlan {
-    guard profile.nemesis == .adaptive else { return FaultPlan() }
+    guard profile.placesFaults else { return FaultPlan() }
     if let pinned, pinned.seed == seed { return pinned.additions }
     var world: Simulator = watchedWorld(seed: seed, recording: .none)
     let first: Int = world.plan.entries.count
@@ -137,7 +147,7 @@ public struct SimulationExperiment: Sendable {
   ) -> RunRecord {
     // A changed run keeps the faults of the unchanged one, so that the two can be compared.
     let isWatched: Bool =
-      profile.nemesis == .adaptive && omissions == Omissions() && interventions.isEmpty
+      profile.placesFaults && omissions == Omissions() && interventions.isEmpty
     var world: Simulator =
       isWatched
       ? watchedWorld(seed: seed, recording: recording)

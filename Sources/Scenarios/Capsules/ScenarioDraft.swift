@@ -64,13 +64,13 @@ extension Scenario {
     if checks.focus != nil, let check = fixed[["check"]] {
       fixed = fixed.setting("check", to: check.removing(["focus"]))
     }
-    guard placed != nil || varied.profile.nemesis != .adaptive else { return ScenarioDraft(fixed) }
+    guard placed != nil || !varied.profile.placesFaults else { return ScenarioDraft(fixed) }
     let drawn = varied.profile.plan(
       for: varied.cluster, within: varied.world.chaos, by: Randomness(seed: seed))
     var faults: [(String, JSON5Value)] = []
     // A swarm draws how bad the network is as well.
     if varied.profile.isSwarm { faults.append(("swarm", JSON5Value(made: .boolean(true)))) }
-    if varied.profile.nemesis != .random {
+    if varied.profile.nemesis != .random || varied.profile.placesFaults {
       faults.append((FaultSection.nemesisKey, .text(NemesisMode.scripted.rawValue)))
     }
     let script =

@@ -56,6 +56,10 @@ public struct FaultProfile: Hashable, Sendable {
 
   /// Whether a preset has chosen the kinds.
   package var isPreset: Bool = false
+  /// Whether the nodes run real servers.
+  package var hasHosts: Bool = false
+  /// The kinds that only the nemesis of the preset `adversarial` places; nil without that nemesis.
+  package var adversarialKinds: [FaultKind]?
 
   /// Creates the profile of a world without faults.
   public init() {}
@@ -71,6 +75,8 @@ public struct FaultProfile: Hashable, Sendable {
   ) -> FaultPlan {
     var sampler = FaultSampler(profile: self, cluster: cluster, span: span, randomness: randomness)
     let last: [FaultPlan.Entry] = finalRestart(of: cluster, within: span, by: randomness)
-    return FaultPlan(sampler.plan().entries + last + script.entries)
+    var drawn: [FaultPlan.Entry] = sampler.plan().entries
+    drawn.removeAll { isWaiting($0, in: cluster) }
+    return FaultPlan(drawn + last + script.entries)
   }
 }

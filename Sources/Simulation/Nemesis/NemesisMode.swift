@@ -20,7 +20,8 @@ extension FaultKind {
 extension FaultProfile {
   /// Whether an adaptive nemesis takes an entry over.
   package func isAdaptive(_ entry: Entry, in cluster: ClusterShape) -> Bool {
-    nemesis == .adaptive && FaultKind.adaptive.contains(entry.parameters.kind)
+    if let adversarialKinds { return adversarialKinds.contains(entry.parameters.kind) }
+    return nemesis == .adaptive && FaultKind.adaptive.contains(entry.parameters.kind)
       && isPlaceable(entry, in: cluster)
   }
 

@@ -19,6 +19,9 @@ extension Simulator {
   package mutating func startNemesis(of profile: FaultProfile) {
     precondition(eventCount == 0 && configuration.hasTotalOrder && interventions.isEmpty)
     isWatched = true
+    if profile.adversarialKinds != nil || profile.awaitsUnsyncedData {
+      return startPlacer(of: profile)
+    }
     nemesis = Nemesis(
       profile: profile, cluster: configuration.cluster, plan: plan, healsAt: configuration.healsAt,
       randomness: randomness)
@@ -39,6 +42,7 @@ extension Simulator {
   /// Shows what a handler has asked for and logged.
   @inline(never)
   mutating func show(_ requests: Requests, of node: NodeID) {
+    guard placer == nil else { return askPlacer() }
     for request in requests.timers {
       if let delay = request.delay { nemesis?.noticeTimer(delay, at: node) }
     }
@@ -66,6 +70,37 @@ extension Simulator {
     plan.entries += move.standing + move.passing
     for number in first..<plan.entries.count {
       schedule(.faultBegins(number), for: NodeID(0), at: now + Move.delay, cause: .genesis)
+    }
+  }
+
+  private mutating func startPlacer(of profile: FaultProfile) {
+    let (cluster, chaos): (ClusterShape, Nanoseconds) = (configuration.cluster, configuration.chaos)
+    var sampler: FaultSampler = FaultSampler(
+      profile: profile, cluster: cluster, span: chaos, randomness: randomness)
+    let scope: PlacerScope = PlacerScope(
+      profile: profile, cluster: cluster, healsAt: configuration.healsAt,
+      span: configuration.chaosEndsWithTest ? WorldConfiguration.usualTestLength : chaos,
+      waiting: sampler.plan().entries.filter { profile.isWaiting($0, in: cluster) },
+      draw: randomness.draw(.faultPlan, Nemesis.key))
+    placer = (hosts as? any PlacingHosts)?.makePlacer(for: scope)
+  }
+
+  @inline(never)
+  mutating func askPlacer() {
+    guard isWatched, let placement = placer?.place(at: now, in: plan) else { return }
+    for fault in standingFaults where placement.ended.contains(fault.number) {
+      cutShort(fault, at: now + Move.delay)
+    }
+    standingFaults.removeAll { placement.ended.contains($0.number) }
+    for entry in placement.entries {
+      precondition(now < entry.begins && entry.begins < configuration.healsAt)
+      let number: Int = plan.entries.count
+      standingFaults.append(StandingFault(number: number))
+      plan.entries.append(entry)
+      schedule(.faultBegins(number), for: NodeID(0), at: entry.begins, cause: .genesis)
+    }
+    if let wake = placement.wake, wake < configuration.healsAt {
+      schedule(.placerWakes, for: NodeID(0), at: max(wake, now + Move.delay))
     }
   }
 

@@ -39,6 +39,8 @@ extension Simulator {
     switch event.kind {
     case .faultBegins, .aimedCrash, .aimedRestart, .pauseEnds, .heal:
       guard event.cause >= steering?.staleBefore ?? .genesis else { return }
+    // The run of a script has no such instant, so the test must not learn of it.
+    case .placerWakes: return askPlacer()
     case .start, .deliver, .timer, .journalSynced, .journalFailed, .fileSync, .faultEnds,
       .serviceEnds, .clockSync, .orders:
       break

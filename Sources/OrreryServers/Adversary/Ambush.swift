@@ -1,0 +1,35 @@
+import Determinism
+import ProtocolKit
+
+/// Catches a server in maintenance, such as a checkpoint or a log rotation, which does not wait for a combination.
+struct Ambush {
+  /// One in so many rare disk states is taken, and fewer of a kind that has been hit.
+  private let odds: UInt64
+  private var left: Int
+  /// The server that has begun something rare, and how many more of its disk steps may pass.
+  private var target: (server: NodeID, steps: Int)?
+  /// The next one needs an acknowledged write after the last.
+  private var acknowledgements: Int = 0
+
+  init(by dice: Dice) {
+    (odds, left) = (dice.pick(4, 8, 16), dice.pick(0, 4, 8, 12))
+  }
+
+  /// Takes in a sighting at a server that is ready; true if that is to restart now.
+  mutating func springs(at sighting: Sighting, of lookout: Lookout, by dice: Dice) -> Bool {
+    guard left > 0, lookout.acknowledgements > acknowledgements,
+      case .disk(let state) = sighting.kind
+    else { return false }
+    if target?.server != sighting.server, state.isRare,
+      dice.next().below(odds * (1 + state.strikes)) == 0
+    {
+      lookout.diskStates.noteStrike(at: state)
+      target = (sighting.server, dice.pick(0, 0, 1, 2, 3, 5, 8))
+    }
+    guard let (server, steps) = target, server == sighting.server else { return false }
+    target = steps > 0 ? (server, steps - 1) : nil
+    guard steps == 0 else { return false }
+    (left, acknowledgements) = (left - 1, lookout.acknowledgements)
+    return true
+  }
+}
