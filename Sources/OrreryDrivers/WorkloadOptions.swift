@@ -34,6 +34,11 @@ package struct WorkloadOptions: ValidatedConfiguration {
     var isTransactional: Bool { self == .listAppend || self == .readWriteRegister }
   }
 
+  /// Whether drivers keep their `rate`, or have it only around faults and recoveries.
+  package enum Pacing: String, CaseIterable {
+    case steady, bursts
+  }
+
   /// For how long final operations may begin.
   package static let finalTime: Nanoseconds = .seconds(10)
 
@@ -43,6 +48,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
   /// So many operations begin in each span `per`, on average.
   var rate: Int = 5
   var per: Nanoseconds = .seconds(1)
+  package var pacing: Pacing = .steady
   package var timeout: Nanoseconds
   package var recovery: Nanoseconds = .seconds(10)
   var availability: Ratio?

@@ -33,6 +33,10 @@ final class Cluster {
   /// When a node last ran.
   private var latest: Int64 = 0
   private var head: TapeHead?
+  /// Nil unless the drivers send their operations in bursts.
+  var pacer: Pacer?
+  /// Nil unless a nemesis watches the run.
+  var lookout: Lookout?
 
   init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
     self.context = context

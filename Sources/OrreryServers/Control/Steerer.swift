@@ -69,7 +69,10 @@ final class Steerer {
   }
 
   /// Whether the world has something to do or to answer.
-  var needsWorld: Bool { hasNewCall || !waiters.isEmpty && heal.isInEffect && readiness != nil }
+  var needsWorld: Bool {
+    hasNewCall || !waiters.isEmpty && heal.isInEffect && readiness != nil
+      || cluster.pacer?.unalerted.isEmpty == false
+  }
 
   /// Whether the world should ask for orders now; a new request counts only once.
   ///
@@ -97,6 +100,11 @@ final class Steerer {
     if state.hasHealed, !heal.isInEffect { orders += cluster.reassessServers().map { .alert($0) } }
     if heal.update(isInEffect: state.hasHealed) {
       orders += options.cluster.clients.map { .alert($0) }
+    }
+    if state.isChaosOver { cluster.lookout = nil }
+    if let pacer = cluster.pacer {
+      orders += pacer.follow(activeFaults: state.active, hasHealed: state.hasHealed)
+        .map { .alert($0) }
     }
     waiters.removeAll { !$0.call.isAwaited }
     for place in injections.indices {

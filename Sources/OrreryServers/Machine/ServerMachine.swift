@@ -56,6 +56,7 @@ struct ServerMachine: StateMachine {
 
   mutating func receive(_ frame: Frame, from sender: NodeID, _ effects: inout Effects<Frame>) {
     node.client?.observe([frame.segment], hasWritten: false)
+    cluster.lookout?.see(frame.segment, from: sender, at: node)
     node.host.receive(frame.segment, at: cluster.programTime(effects.now))
     run(with: &effects)
   }
@@ -89,13 +90,24 @@ struct ServerMachine: StateMachine {
       let now: Int64 = cluster.programTime(effects.now)
       session.network.prepare(node)
       node.reassessment.isSyncing = !syncs.isEmpty
+      let wasReady: Bool = node.state == .ready
       let activity: NodeRunner.Activity = session.runner.run(
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
+      if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
       carryOut(activity, at: now, with: &effects)
       guard node.client?.act(with: &effects) == true else { break }
     }
     if verdicts.failure != nil { effects.setTimer(Timer.failure, after: .zero) }
+  }
+
+  /// Shows a step of a server to the nemesis, and to what paces the clients.
+  private func show(_ activity: NodeRunner.Activity, hasRecovered: Bool) {
+    guard cluster.lookout != nil || cluster.pacer != nil else { return }
+    let isElected: Bool =
+      node.program.leaderLine.map { text in activity.lines.contains { $0.has(text) } } ?? false
+    cluster.lookout?.see(activity, ofServer: node, isElected: isElected)
+    if hasRecovered || isElected { cluster.pacer?.noteChange() }
   }
 
   /// A structured log line begins with its level and message, and loses its time and caller.

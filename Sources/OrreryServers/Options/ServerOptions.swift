@@ -161,6 +161,7 @@ struct ServerOptions: Sendable {
     try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)
     if let http { options.http = try HTTPMapping(http, for: options) }
     options.heal = chaos
+    options.pacing = try section.optional("pacing")?.choice(of: "pacing") ?? .steady
     end = max(end, LocalTime(nanoseconds: (chaos + options.probingTime).count))
     clients = .drivers(options)
   }

@@ -159,7 +159,8 @@ final class Driver: Client {
         restart(with: &effects)
       }
       pool.approachEnd(as: worker, with: &effects)
-    case .alert, .wakeUp, .failure: break
+    case .alert: worker.joinBurst(with: &effects)
+    case .wakeUp, .failure: break
     }
   }
 

@@ -26,6 +26,9 @@ final class DriverPool: ClientGroup {
     self.workload = workload
     generator = workload.makeWorkload(nodeCount: cluster.options.servers.count, forDrivers: true)
     jobs = workload.workload == .jobs ? JobTracker(of: workload, in: cluster) : nil
+    if workload.pacing == .bursts {
+      cluster.pacer = Pacer(seed: cluster.seed, chaos: cluster.options.chaos)
+    }
     all = cluster.nodes.filter(\.isClient).map { Driver(on: $0, in: self) }
   }
 

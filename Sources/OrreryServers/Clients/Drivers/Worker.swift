@@ -74,11 +74,19 @@ final class Worker {
   func planOperation(with effects: inout Effects<Frame>) {
     guard finalStart == nil else { return planFinal(with: &effects) }
     guard let interval = pool.workload.interval else { return }
-    let mean: Nanoseconds = interval * Int64(options.cluster.clients.count)
+    let usual: Nanoseconds = interval * Int64(options.cluster.clients.count)
+    let paced: Nanoseconds = cluster.pacer?.gap(of: node.id, atFullRate: usual) ?? usual
+    let isOwed: Bool = paced > usual && cluster.heal.hasHappened && pool.needsEvidence(from: self)
+    let mean: Nanoseconds = isOwed ? min(paced, usual * 8) : paced
     let due: LocalTime = workload.hasFinalPhase ? options.heal : options.end
     let longest: Nanoseconds = max(.zero, due - effects.now) + Self.longestGap
     let gap: Nanoseconds = min(effects.choose().between(.zero, mean * 2), longest)
     effects.setTimer(NodeTimer.operation, after: gap)
+  }
+
+  func joinBurst(with effects: inout Effects<Frame>) {
+    guard open == nil, finalStart == nil, cluster.pacer?.isLate(node.id) == true else { return }
+    planOperation(with: &effects)
   }
 
   private func planFinal(with effects: inout Effects<Frame>) {
@@ -107,6 +115,7 @@ final class Worker {
       Invocation(
         process: process, function: request.function, key: request.key, input: request.input))
     progress.observeInvocation()
+    cluster.lookout?.seeInvocation(at: node.id)
     open = (operation, request, cluster.heal.hasHappened)
   }
 
@@ -221,6 +230,9 @@ final class Worker {
     }
     effects.cancelTimer(NodeTimer.timeout)
     effects.complete(operation, as: completion)
+    if case .ok = completion, !request.isReadOnly {
+      cluster.lookout?.seeAcknowledgement(at: node.id)
+    }
     if workload.hasFinalPhase, cluster.heal.hasHappened,
       finalStart == nil, effects.now < options.end + options.patience
     {
