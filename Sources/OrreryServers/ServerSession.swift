@@ -1,4 +1,5 @@
 import Determinism
+import Exploration
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -76,6 +77,7 @@ extension ServerSession: Hosts, LoggingHosts {
     guard let node = booted(id) else { return HostLoss(items: [], isTorn: false) }
     stopPrograms(of: id)
     let (items, isTorn) = node.host.losePower(seed: seed, tears: tears)
+    if !items.isEmpty { cluster.reach.count(ReachTally.Measure.unsyncedLosses.rawValue) }
     return HostLoss(items: items, isTorn: isTorn)
   }
 

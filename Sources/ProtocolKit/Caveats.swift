@@ -90,6 +90,17 @@ public struct Caveats: Hashable, Sendable {
   /// What each node of real servers has written and sent.
   package var nodeDigests: [NodeDigest] = []
 
+  /// How often a run of real servers has reached something; zero if it was only expected.
+  package struct Reached: Hashable, Sendable {
+    package let name: String
+    package let count: Int
+
+    package init(_ name: String, count: Int) { (self.name, self.count) = (name, count) }
+  }
+
+  /// Nil for any other system.
+  package var reach: [Reached]?
+
   /// Creates the caveats of rules that were enforced throughout.
   public init() {}
 
@@ -167,6 +178,7 @@ public struct Caveats: Hashable, Sendable {
     both.claims += right.claims
     both.tests += right.tests
     both.nodeDigests += right.nodeDigests
+    both.reach = left.reach ?? right.reach
     both.clients = left.clients ?? right.clients
     both.watchesLosses = left.watchesLosses || right.watchesLosses
     return both

@@ -32,6 +32,8 @@ public struct Campaign<Pool: WorkerPool> {
   private var isStopping = false
   /// That of each scenario, or none if no boots are shared.
   private var runsPerBoot: [UInt64] = []
+  /// The boots with which each scenario begins, or none at all.
+  private var firstBoots: [[UInt64]] = []
 
   /// Creates a campaign of at most `runLimit` runs, each of the named scenarios in turn.
   ///
@@ -60,9 +62,12 @@ public struct Campaign<Pool: WorkerPool> {
   }
 
   /// Gives the runs that have one boot to one worker; call before the first run.
-  package mutating func shareBoots(of experiments: [Experiment]) {
-    guard experiments.contains(where: { $0.runsPerBoot > 1 }) else { return }
-    runsPerBoot = experiments.map(\.runsPerBoot)
+  package mutating func shareBoots(
+    of experiments: [Experiment], beginningWith boots: [[UInt64]] = []
+  ) {
+    let sizes: [UInt64] = experiments.map(\.runsPerBoot)
+    runsPerBoot = sizes.contains { $0 > 1 } ? sizes : []
+    firstBoots = boots
     returned = returned.compactMap { run(at: $0.ordinal) }
   }
 
@@ -132,7 +137,8 @@ public struct Campaign<Pool: WorkerPool> {
     let turn = turns[Int(place)]
     let share = UInt64(shares[turn.scenario])
     let size: UInt64 = runsPerBoot.isEmpty ? 1 : runsPerBoot[turn.scenario]
-    return seeds.seed(round * share + turn.number, runsPerBoot: size).map {
+    let chosen: [UInt64] = firstBoots.isEmpty ? [] : firstBoots[turn.scenario]
+    return seeds.seed(round * share + turn.number, runsPerBoot: size, chosen: chosen).map {
       CampaignRun(ordinal: ordinal, scenario: turn.scenario, seed: $0)
     }
   }

@@ -7,6 +7,8 @@ extension CampaignResult {
     public let tally: PropertyTally
   }
 
+  func place(of scenario: String) -> Int? { judged.firstIndex { $0.scenario == scenario } }
+
   /// How many runs come from results of the first release, which recorded no standings.
   public var untalliedRuns: Int { runs - judged.reduce(0) { $0 + ($1.tally?.runs ?? 0) } }
 

@@ -39,6 +39,8 @@ public struct CampaignResult: Codable, Sendable {
     package let reach: FaultReach?
     /// The finding that its runs must come upon, if any.
     let expected: ExpectedFinding?
+    /// Nil without external programs, and in results that an earlier version wrote.
+    package fileprivate(set) var reached: ReachTally?
   }
 
   /// What runs that ended early did not have to go through.
@@ -114,7 +116,9 @@ public struct CampaignResult: Codable, Sendable {
     judged = experiments.reduce(into: []) { judged, experiment in
       guard !judged.contains(where: { $0.scenario == experiment.name }) else { return }
       judged.append(
-        Judged(scenario: experiment.name, reach: experiment.reach, expected: experiment.expected))
+        Judged(
+          scenario: experiment.name, reach: experiment.reach, expected: experiment.expected,
+          reached: experiment.makeReachTally?()))
     }
     namesScenarios = experiments.count > 1
   }
@@ -179,6 +183,7 @@ public struct CampaignResult: Codable, Sendable {
     count(outcome.faults)
     note(outcome.properties.filter { $0.kind != .sometimes }.map(\.name), of: outcome.scenario)
     updateTally(of: outcome.scenario) { $0.add(outcome, ordinal: ordinal) }
+    if let place = place(of: outcome.scenario) { judged[place].reached?.add(outcome) }
     Self.settle(&owedGoals, by: outcome.marks, of: outcome.scenario)
     Self.settle(&owedEvidence, by: outcome.faults, of: outcome.scenario)
     if outcome.verdict == .unknown { countUnknown(outcome, ordinal: ordinal) }
@@ -228,7 +233,7 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   private mutating func note(_ properties: [String], of scenario: String) {
-    guard let place = judged.firstIndex(where: { $0.scenario == scenario }) else { return }
+    guard let place = place(of: scenario) else { return }
     for name in properties where !judged[place].properties.contains(name) {
       judged[place].properties.append(name)
       judged[place].properties.sort()
@@ -236,7 +241,7 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   private mutating func updateTally(of scenario: String, by update: (inout ScenarioTally) -> Void) {
-    guard let place = judged.firstIndex(where: { $0.scenario == scenario }) else { return }
+    guard let place = place(of: scenario) else { return }
     var tally = judged[place].tally.take() ?? ScenarioTally()
     update(&tally)
     judged[place].tally = tally
@@ -281,6 +286,8 @@ extension CampaignResult {
     for judged in part.judged {
       note(judged.properties, of: judged.scenario)
       if let tally = judged.tally { updateTally(of: judged.scenario) { $0.merge(tally) } }
+      guard let place = place(of: judged.scenario) else { continue }
+      self.judged[place].reached = judged.reached?.merged(with: self.judged[place].reached)
     }
     for group in part.unsortedGroups { _ = add(group) }
     unknownRuns += part.unknownRuns

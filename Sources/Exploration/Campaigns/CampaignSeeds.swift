@@ -29,9 +29,13 @@ public enum CampaignSeeds: Hashable, Sendable {
   }
 
   /// The nth seed of a scenario whose consecutive seeds share a boot: only the boots are drawn.
-  package func seed(_ ordinal: UInt64, runsPerBoot: UInt64) -> UInt64? {
+  ///
+  /// The `chosen` boots take the place of the first drawn ones.
+  package func seed(_ ordinal: UInt64, runsPerBoot: UInt64, chosen: [UInt64] = []) -> UInt64? {
     guard case .drawn = self else { return seed(ordinal) }
-    return seed(ordinal / runsPerBoot).map { ($0 - $0 % runsPerBoot) &+ ordinal % runsPerBoot }
+    let number: UInt64 = ordinal / runsPerBoot
+    let boot: UInt64? = number < UInt64(chosen.count) ? chosen[Int(number)] : seed(number)
+    return boot.map { ($0 - $0 % runsPerBoot) &+ ordinal % runsPerBoot }
   }
 
   /// The nth seed, counted from zero, or nil if there are not so many.

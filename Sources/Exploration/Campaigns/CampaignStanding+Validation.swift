@@ -23,12 +23,14 @@ extension CampaignStanding {
     let isCount = { (count: Int) in count >= 0 && count <= result.runs }
     let isSighting = { (count: Int) in count > 0 && count <= result.runs }
     let tallies = result.judged.compactMap(\.tally)
+    let reached: [Int] = result.judged.flatMap { $0.reached?.counts ?? [] }.map(\.count)
     let checks: [(name: String, holds: Bool)] = [
       ("findings", result.groups.allSatisfy { isSighting($0.count) }),
       ("undecided runs", isCount(result.unknown.count)),
       ("runs that reach a goal", result.goals.map(\.runs).allSatisfy(isCount)),
       ("faults", result.faults.allSatisfy { $0.count >= 0 }),
       ("faults by role", tallies.flatMap { $0.faultsByRole ?? [] }.allSatisfy { $0.count > 0 }),
+      ("what was reached", (reached.min() ?? 0) >= 0),
       ("runs that stopped early", result.stoppedEarly.runs <= result.runs),
       ("virtual time", result.virtualTime >= .zero && result.stoppedEarly.saved >= .zero),
       ("behaviours", result.behaviours.isPossible(after: result.runs)),

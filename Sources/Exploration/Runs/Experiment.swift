@@ -29,6 +29,8 @@ public struct Experiment: Sendable {
   package var reach: FaultReach = FaultReach()
   /// The finding that a campaign must come upon, if any.
   package var expected: ExpectedFinding?
+  /// Lists what a campaign of its external programs can reach, which reads every variant.
+  package var makeReachTally: (@Sendable () -> ReachTally)?
 
   private let runWorld: @Sendable (UInt64, RecordingLevel, Omissions) -> RunRecord
   private let runFutures: @Sendable (UInt64, Turn) -> [RunRecord]

@@ -35,6 +35,7 @@ struct Judgement {
   let remarks: [String]
   private let clients: (troubles: ClientTroubles?, tests: [TestResult])
   private let nodeDigests: [NodeDigest]
+  private let reach: [Caveats.Reached]?
 
   init(
     of world: Simulator, violation: InvariantViolation?, judges: ScenarioJudges,
@@ -50,7 +51,7 @@ struct Judgement {
     let judges = judges.waiving(by: caveats.historyWaiver)
     (metrics, remarks) = (caveats.metrics, caveats.remarks)
     clients = (caveats.clients, caveats.tests)
-    nodeDigests = caveats.nodeDigests
+    (nodeDigests, reach) = (caveats.nodeDigests, caveats.reach)
     explainsAll = judges.focus != nil || world.deployment.programs != nil
     judgeRules(violation, caveats: caveats)
     let wasCutShort = violation != nil || world.isAtLimit || !isWhole
@@ -103,7 +104,8 @@ struct Judgement {
       answers: answers, outageCircumstances: outageCircumstances,
       furtherFindings: findings.count > 1 ? findings.dropFirst().map(\.finding) : nil,
       clients: clients.troubles, tests: clients.tests.isEmpty ? nil : clients.tests,
-      nodeDigests: nodeDigests.isEmpty ? nil : nodeDigests)
+      nodeDigests: nodeDigests.isEmpty ? nil : nodeDigests,
+      reach: reach?.map { Outcome.NamedCount(name: $0.name, count: $0.count) })
   }
 
   mutating func violate(

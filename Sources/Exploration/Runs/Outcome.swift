@@ -133,6 +133,10 @@ public struct Outcome: Codable, Hashable, Sendable {
   var tests: [TestResult]?
   /// What each node of real servers has written and sent; nil for any other system.
   var nodeDigests: [NodeDigest]?
+  /// What real servers have reached, likewise.
+  ///
+  /// Reruns are not compared by it: a scripted one has no nemesis.
+  var reach: [NamedCount]?
 
   /// Takes the finding back: what is violated becomes undecided, for a reason.
   mutating func withdrawFinding(because reason: String) {

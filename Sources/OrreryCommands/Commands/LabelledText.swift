@@ -46,6 +46,11 @@ struct LabelledText {
     write("exempt", sentences: TextLayout.first(12, of: roles.exemptionLines))
   }
 
+  func write(_ reach: ReachReport) {
+    write("reached", lines: TextLayout.wrap(items: reach.totals, width: width))
+    write("per CPU-min", lines: TextLayout.wrap(items: reach.rates, width: width))
+  }
+
   /// Writes the answers, without the commands that a finding below them has.
   func write(_ summary: DataSummary, without known: [String] = []) {
     let isWhole: Bool = context.wantsEveryProperty

@@ -105,6 +105,7 @@ final class Cluster {
     }
     randomness = Randomness(seed: seed)
     for node in nodes { node.host.endBoot(drawingFrom: options.runsPerBoot > 1 ? seed : nil) }
+    log.endBoot(of: nodes)
     log.recording?.lead = duration
     log.recording?.details?.endBoot(after: duration)
   }

@@ -1,4 +1,5 @@
 import Determinism
+import Exploration
 import OrreryCapture
 import OrreryTCP
 import ProtocolKit
@@ -16,6 +17,10 @@ final class ClusterLog {
   private(set) var nodeDigests: [NodeDigest]
   /// The node of each role that logged its `leader` line last.
   private(set) var leaders: SortedMap<Int, NodeID> = SortedMap()
+  /// How often each of those had started by then.
+  private var livesOfLeaders: SortedMap<Int, UInt64> = SortedMap()
+  let reach: Reach = Reach()
+  private var isBooting: Bool = true
   private var marks: [String] = []
   /// What a nemesis has not been shown yet; nil unless one has asked.
   private var shapes: [UInt64]?
@@ -71,8 +76,22 @@ final class ClusterLog {
   private func match(_ line: String, of node: HostedNode) {
     let program: ServerProgram = node.program
     node.health.read(line)
-    if program.leaderLine.map(line.has) == true { leaders[node.role] = node.id }
+    if program.leaderLine.map(line.has) == true { note(leader: node) }
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
+  }
+
+  /// Some servers repeat their line for as long as they lead, which is no change.
+  private func note(leader node: HostedNode) {
+    let isNew: Bool = leaders[node.role] != node.id || livesOfLeaders[node.role] != node.lives
+    if isNew, !isBooting { reach.count(ReachTally.Measure.leaderChanges.rawValue) }
+    leaders[node.role] = node.id
+    livesOfLeaders[node.role] = node.lives
+  }
+
+  func endBoot(of nodes: [HostedNode]) {
+    isBooting = false
+    guard nodes.contains(where: { $0.program.leaderLine != nil }) else { return }
+    reach.expect(ReachTally.Measure.leaderChanges.rawValue)
   }
 
   private func add(_ checksum: UInt64, to stream: Stream, of node: HostedNode, at now: Int64) {

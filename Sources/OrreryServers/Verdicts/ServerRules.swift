@@ -78,6 +78,7 @@ struct ServerRules: Invariants {
       (session.verdicts.hasNamedAddresses ? [] : cluster.nodes.addressMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
     caveats.nodeDigests = cluster.log.nodeDigests
+    caveats.reach = cluster.reach.all
     clients.addFigures(to: &caveats)
     caveats.metrics += session.verdicts.refusals.metrics
     return caveats

@@ -56,6 +56,8 @@ public enum CampaignReport {
     let faults_by_role: [String: [String: Int]]
     let exempt_roles: [RoleFaultReport.Exemption]
     let gaps: [String]
+    let reached: [String: Int]?
+    let untested: [ReachReport.Untested]?
     let properties: [CampaignReview.Property]
     let untallied_runs: Int
     let losses: [CampaignReview.Loss]
@@ -75,6 +77,8 @@ public enum CampaignReport {
       let roles = RoleFaultReport(result)
       (faults_by_role, exempt_roles) = (roles.counts, roles.exemptions)
       gaps = review.gaps
+      let reach: ReachReport = ReachReport(review)
+      (reached, untested) = (reach.counts, reach.untested)
       properties = review.properties
       untallied_runs = result.untalliedRuns
       losses = review.losses

@@ -26,6 +26,10 @@ public struct CampaignReview {
   package var skipsRaces: Bool = false
   /// A sentence for each scenario whose runs shared few boots.
   package var bootShortages: [String] = []
+  /// How many runs of each scenario draw all values of its `varies`.
+  package var runsForValues: [String: UInt64] = [:]
+  /// The CPU time of the runs, if all are of real servers and this process has made them.
+  package var processorMilliseconds: Int?
 
   /// Creates the review of a whole campaign without a baseline.
   public init(_ result: CampaignResult, besides checks: [SideCheck] = []) {
@@ -45,12 +49,13 @@ public struct CampaignReview {
       + overdueFindings
   }
 
-  /// What a campaign without findings has not looked for.
+  /// What a campaign has not looked for.
   package var unexplored: [String] {
-    guard result.groups.isEmpty else { return [] }
+    let untested: [String] = ReachReport(self).sentences
+    guard result.groups.isEmpty else { return untested }
     let races: String =
       "races between system calls were not explored; set system.options.preemption to true"
-    return (skipsRaces ? [races] : []) + bootShortages
+    return untested + (skipsRaces ? [races] : []) + bootShortages
   }
 
   /// The expected findings that did not come within their runs.

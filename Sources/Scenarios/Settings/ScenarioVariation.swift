@@ -35,11 +35,41 @@ public struct ScenarioVariation: Sendable {
       || (setting.countsServers && (path + ".").hasPrefix("system.roles."))
   }
 
-  /// Which of the values a seed draws; keyed by the path, so that other variations change nothing.
-  func choice(for randomness: Randomness) -> Int {
+  /// Draws are keyed by the path, so that other variations change nothing.
+  var key: UInt64 {
     var key = Digest()
     key.absorb(path)
-    return Int(randomness.draw(.variation, key.value).below(UInt64(values.count)))
+    return key.value
+  }
+
+  /// Which of the values a seed draws; a search among seeds computes `key` only once.
+  func choice(for randomness: Randomness, key: UInt64) -> Int {
+    Int(randomness.draw(.variation, key).below(UInt64(values.count)))
+  }
+
+  /// Where each value is listed first.
+  package var distinctPlaces: [Int] {
+    let texts: [String] = values.map(\.settingText)
+    return texts.indices.filter { texts.firstIndex(of: texts[$0]) == $0 }
+  }
+
+  /// A value as a setting writes it.
+  package func text(at place: Int) -> String { values[place].settingText }
+
+  /// The same, but of an object only the members that tell it from the other values.
+  package func label(at place: Int) -> String {
+    let whole: String = text(at: place)
+    guard case .object(let members) = values[place].kind else {
+      return whole.isEmpty ? JSON5Writer.line(values[place]) : whole
+    }
+    var alike: [JSON5Value] = values.filter { $0.settingText != whole }
+    var shown: [String] = []
+    for member in members {
+      let count: Int = alike.count
+      alike.removeAll { $0[[member.key]]?.settingText != member.value.settingText }
+      if alike.count < count { shown.append("\(member.key)=\(member.value.settingText)") }
+    }
+    return shown.isEmpty || !alike.isEmpty ? whole : shown.joined(separator: " ")
   }
 }
 
@@ -47,10 +77,20 @@ extension Scenario {
   /// The scenario as a seed varies it: the same if it varies nothing.
   public func varied(for seed: UInt64) throws(ScenarioError) -> Scenario {
     // The seeds that share a boot share their variant.
-    let runsPerBoot: UInt64 =
-      value(at: ["system", "options", "runs_per_boot"]).flatMap { UInt64($0.settingText) } ?? 1
-    let randomness = Randomness(seed: seed - seed % max(1, runsPerBoot))
-    return try varied { $0.choice(for: randomness) }
+    let randomness = Randomness(seed: seed - seed % runsPerBoot)
+    return try varied { $0.choice(for: randomness, key: $0.key) }
+  }
+
+  var runsPerBoot: UInt64 {
+    let text: String? = value(at: ["system", "options", "runs_per_boot"])?.settingText
+    return max(1, text.flatMap { UInt64($0) } ?? 1)
+  }
+
+  /// The scenario with the value at a place of one variation, the others as they stand in the file.
+  package func variant(_ place: Int, of variation: ScenarioVariation) throws(ScenarioError)
+    -> Scenario
+  {
+    try varied { $0.path == variation.path ? place : nil }
   }
 
   /// Every value of every variation once, the others as they stand in the file.
@@ -58,7 +98,7 @@ extension Scenario {
     var variants: [Scenario] = []
     for variation in variations {
       for place in variation.values.indices {
-        variants.append(try varied { $0.path == variation.path ? place : nil })
+        variants.append(try variant(place, of: variation))
       }
     }
     return variants

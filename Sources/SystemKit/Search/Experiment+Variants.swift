@@ -36,6 +36,7 @@ extension Experiment {
     programs = unvaried.deployment.programs
     if programs != nil {
       withContext = { Experiment(of: variants, defects: defects, unvaried: unvaried.within($0)) }
+      makeReachTally = { ReachTally(of: variants, unvaried: unvaried) }
     }
     simulation = { variant($0).experiment }
     let base = variants.base

@@ -17,6 +17,7 @@ extension CampaignHeader {
     if let shares, shares.count != scenarios.count || !shares.allSatisfy(sharesAllowed.contains) {
       return "its shares do not fit its scenarios"
     }
+    if boots?.values.allSatisfy(\.isReadable) == false { return "one of its boots is no seed" }
     guard part.isValid else { return "there is no part \(part)" }
     guard CampaignSeeds(option: seeds) != nil else { return "\"\(seeds)\" gives no seeds" }
     return jobs > 0 ? limits.inconsistency : "it has \(jobs) jobs"
@@ -42,6 +43,7 @@ extension CampaignHeader {
     guard let run = standing.witness?.run else { return true }
     let seeds = CampaignSeeds(option: seeds)
     guard let seeds, scenarios.indices.contains(run.scenario) else { return false }
+    if boots?[scenarios[run.scenario]]?.mayHave(run.seed) == true { return true }
     if let shares { return seeds.allows(run, shares: shares) }
     return seeds.allows(run, scenarios: scenarios.count, share: Self.shareOfVarying)
   }

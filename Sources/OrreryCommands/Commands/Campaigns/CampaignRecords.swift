@@ -30,6 +30,8 @@ struct CampaignHeader: Codable {
   let real_time: [String]?
   /// The turns of each scenario in a round, as `--balance` has set them; absent without it.
   var shares: [Int]?
+  /// The boots that cover `varies`, for each scenario of external programs; absent without any.
+  var boots: [String: ChosenBoots]?
   /// The products' words for the keys of each scenario, so that `merge` needs no files; absent without any.
   let product_settings: [String: [String: String]]?
   /// What the runs of each scenario of external programs depend on; absent without any.
@@ -53,6 +55,10 @@ struct CampaignHeader: Codable {
     product_settings = words.isEmpty ? nil : Dictionary(words) { first, _ in first }
     let records = files.compactMap { file in file.programRecord.map { (file.scenario.name, $0) } }
     programs = records.isEmpty ? nil : Dictionary(records) { first, _ in first }
+    let chosen: [(String, ChosenBoots)] = files.compactMap { file in
+      ChosenBoots(of: file, among: extent.seeds).map { (file.scenario.name, $0) }
+    }
+    boots = chosen.isEmpty ? nil : Dictionary(chosen) { first, _ in first }
     run_limits = [
       arguments[.runTimeout].map { "--run-timeout \(DurationText.format($0))" },
       arguments[.runMemory].map { "--run-memory \(max(1, $0 >> 20))MiB" },
@@ -62,7 +68,7 @@ struct CampaignHeader: Codable {
   /// Whether another one consists of the same runs, on whatever machine and with however many jobs.
   func isOfSameCampaign(as other: CampaignHeader) -> Bool {
     scenarios == other.scenarios && seeds == other.seeds && part.count == other.part.count
-      && run_limits == other.run_limits && shares == other.shares
+      && run_limits == other.run_limits && shares == other.shares && boots == other.boots
   }
 
   /// A run of a scenario, by the words that open its file.
@@ -86,6 +92,7 @@ struct CampaignHeader: Codable {
       return replay(run(of: scenario, seed: seed))
     }
     review.productNames = (product_settings ?? [:]).mapValues(ProductNames.init)
+    review.runsForValues = (boots ?? [:]).compactMapValues(\.runs_for_values)
     review.repositoryPath = RepositoryRoot().relative
     return review
   }

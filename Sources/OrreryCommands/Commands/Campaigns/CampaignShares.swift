@@ -20,7 +20,9 @@ struct CampaignShares {
   }
 
   /// With `--balance`: the pilot has the campaign's own first seeds, so every part computes the same shares.
-  func balanced(jobs: Int, in context: CommandContext) throws(CommandFailure) -> [Int] {
+  func balanced(for header: CampaignHeader, in context: CommandContext) throws(CommandFailure)
+    -> [Int]
+  {
     guard files.count > 1 else { return usual }
     let runs: Int = MarkBalance.pilotRuns * files.count
     if !context.options.isQuiet {
@@ -29,9 +31,9 @@ struct CampaignShares {
     }
     var balance: MarkBalance = MarkBalance(scenarios: files.count)
     var pilot: Campaign<ProcessWorkers> = try Campaign(
-      of: files.map(\.scenario.name), seeds: seeds, runLimit: UInt64(runs), workers: jobs,
+      of: files.map(\.scenario.name), seeds: seeds, runLimit: UInt64(runs), workers: header.jobs,
       in: ProcessWorkers(files, interruption: .ignored, usesSnapshots: true))
-    pilot.shareBoots(of: files.map(\.experiment))
+    pilot.shareBoots(of: files.map(\.experiment), beginningWith: header.firstBoots)
     try pilot.run(
       isEnough: { Interrupt.isRequested || context.product.limits.isOver },
       receive: { outcome, run in balance.add(outcome.marks.map(\.name), of: run.scenario) })

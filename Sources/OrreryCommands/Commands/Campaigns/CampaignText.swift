@@ -136,6 +136,7 @@ struct CampaignText {
       "faults",
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
     rows.write(RoleFaultReport(result))
+    rows.write(ReachReport(review))
     labelled("clients", sentences: ClientSummary(result).sentences)
     if let count = review.testsRun {
       labelled(

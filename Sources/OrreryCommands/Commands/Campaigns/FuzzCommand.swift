@@ -12,6 +12,7 @@ struct FuzzCommand {
   private let began = Date()
   private let servers: ServerFindings
   private let boots: BootTally = BootTally()
+  private let cost: CampaignCost = CampaignCost()
 
   init(context: CommandContext) {
     (self.context, servers) = (context, ServerFindings(context))
@@ -39,8 +40,7 @@ struct FuzzCommand {
     try header.requireDistinctNames(at: "\(Program.name) fuzz")
     let baseline = try Baseline(context)
     if FindingsPolicy(context) == .new { extent.tolerated = baseline?.signatures ?? [] }
-    header.shares = try balancedShares(
-      CampaignShares(files: files, seeds: extent.seeds), jobs: jobs, goingOnWith: earlier)
+    try plan(&header, by: CampaignShares(files: files, seeds: extent.seeds), goingOnWith: earlier)
     let capsules = CapsuleFile.kept(of: header.scenarios, in: context.product)
     let results = try prepareOutputs(header, of: files, goingOnWith: earlier)
     announce(header, of: files)
@@ -83,6 +83,7 @@ struct FuzzCommand {
     review.checks = preflight.kept.map(\.check)
     review.omissions = preflight.omissions
     boots.amend(&review)
+    review.processorMilliseconds = cost.milliseconds
     review.isPart = header.part != .all
     review.baseline = baseline?.signatures
     review.failsOnKnown = FindingsPolicy(context) == .any
@@ -117,12 +118,14 @@ struct FuzzCommand {
     return try ResultsFile(path, of: header, goesOn: earlier != nil)
   }
 
-  /// The shares of `--balance`, or of the campaign that goes on; nil for the usual ones.
-  private func balancedShares(
-    _ shares: CampaignShares, jobs: Int, goingOnWith earlier: RecordedCampaign?
-  ) throws(CommandFailure) -> [Int]? {
-    if let earlier { return earlier.header.shares }
-    return context.arguments.has(.balance) ? try shares.balanced(jobs: jobs, in: context) : nil
+  /// Sets the shares of `--balance`; a campaign that goes on keeps its shares and its boots.
+  private func plan(
+    _ header: inout CampaignHeader, by shares: CampaignShares,
+    goingOnWith earlier: RecordedCampaign?
+  ) throws(CommandFailure) {
+    if let old = earlier?.header { return (header.shares, header.boots) = (old.shares, old.boots) }
+    guard context.arguments.has(.balance) else { return }
+    header.shares = try shares.balanced(for: header, in: context)
   }
 
   private func campaign(
@@ -134,7 +137,7 @@ struct FuzzCommand {
       shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
       seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: ended,
       workers: header.jobs, in: boots.makeWorkers(for: files))
-    campaign.shareBoots(of: files.map(\.experiment))
+    campaign.shareBoots(of: files.map(\.experiment), beginningWith: header.firstBoots)
     return campaign
   }
 
@@ -144,6 +147,7 @@ struct FuzzCommand {
     sampling sample: inout DeterminismSample
   ) throws(CommandFailure) {
     var progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)
+    cost.begin(of: files, after: standing.result)
     var campaign = try campaign(header, of: files, within: extent, without: standing.ended)
     var (reason, reruns): (String?, FindingReruns) = (nil, FindingReruns())
     func announce(_ group: CampaignResult.Group) {
@@ -170,6 +174,7 @@ struct FuzzCommand {
         servers.add(outcome, of: file, founding: news)
         if let first = news.first { progress.announce(unchecked: first.example) }
       })
+    cost.end()
     servers.check(&standing).forEach(announce)
     progress.end(because: reason ?? "all of its runs are made")
     progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)

@@ -1,0 +1,94 @@
+"""A campaign covers `varies`, and says what it has reached and what it has not."""
+import itertools
+import json
+from pathlib import Path
+
+import jsonschema
+
+SCHEMA = json.loads((Path(__file__).parents[2] / "docs/output.schema.json").read_text())
+FUZZ = "fuzz s.json5 --allow-scenario --no-story -q"
+LETTERS = {"clients.env.A": list("abcdd"), "clients.env.B": list("xy")}
+CRASH = {"script": [{"at": "1s", "for": "500ms", "do": "crash", "node": "n1"}]}
+DRIVER = """
+import json, sys
+for number, line in enumerate(sys.stdin):
+    message = json.loads(line)
+    body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], "id": number}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
+
+
+def scenario(lab, server=None, count=1, runs_per_boot=1, **more):
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "phases": {"chaos": "4s", "quiet": "1s"},
+        "system": {"protocol": "programs", "roles": {"db": count}, "options": {
+            "runs_per_boot": runs_per_boot, "programs": {"db": server or {"command": ["/bin/sleep", "999"]}}}},
+        "clients": {"count": 1, "command": ["/bin/sleep", "4"], "env": {"A": "a", "B": "x"}}, **more}))
+
+
+def records(lab, line, code=0):
+    text, found = lab.orrery(line + " --json", code), []
+    while "{" in text:
+        text = text[text.index("{"):]
+        record, end = json.JSONDecoder().raw_decode(text)
+        jsonschema.Draft202012Validator(SCHEMA).validate(record)
+        found.append(record)
+        text = text[end:]
+    return found
+
+
+def test_the_first_boots_draw_every_value_and_then_every_pair(lab):
+    scenario(lab, varies={**LETTERS, "clients.env.C": list("pq")})
+    header, summary = records(lab, f"{FUZZ} --seed 1 --runs 4")
+    assert summary["untested"] == [] and header["boots"]["s"]["runs_for_values"] == 4
+    rows = ["".join(value[-1] for value in records(lab, f"run s.json5 --allow-scenario --seed {seed}")[0]["varied"])
+            for seed in header["boots"]["s"]["seeds"]]
+    assert rows[:2] == ["dxp", "ayq"] and set("".join(rows[:4])) == set("abcdxypq")
+    assert len({pair for row in rows for pair in itertools.combinations(row, 2)}) == 8 + 8 + 4
+    assert len(set(rows)) == len(rows) <= 9
+
+
+def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
+    scenario(lab, runs_per_boot=2, varies=LETTERS, faults=CRASH)
+    whole = records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 2")[-1]
+    assert whole["reached"] == {"restarts": 3} and whole["untested"] == [{
+        "scenario": "s", "values": ["clients.env.A=b", "clients.env.A=c"], "runs_for_values": 8,
+        "checkers": [], "faults": [], "unreached": []}]
+    for part in "12":
+        assert "never drawn" not in lab.orrery(f"{FUZZ} --seed 2 --runs 3 --jobs 1 --part {part}/2 --results {part}")
+    assert records(lab, "merge 2 1") == [whole]
+    lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1 --results r")
+    text = lab.orrery(f"{FUZZ} --runs 3 --jobs 1 --results r --resume")
+    assert "never drawn for clients.env.A: b, c the scenario's first 8 runs draw every value" in text
+    assert "per CPU-min" not in text and records(lab, "merge r") == [whole]
+
+
+def test_a_campaign_that_began_without_chosen_boots_keeps_its_seeds(lab):
+    scenario(lab, varies=LETTERS)
+    header = records(lab, f"{FUZZ} --seed 2 --runs 1 --jobs 1")[0]
+    del header["boots"]
+    lab.write("old", json.dumps(header, separators=(",", ":")) + "\n")
+    lab.orrery(f"{FUZZ} --results old --resume --jobs 1")
+    scenario(lab)
+    lab.orrery(f"{FUZZ} --seed 2 --runs 1 --results plain --jobs 1")
+    old, plain = (json.loads((lab.folder / name).read_text().splitlines()[-1]) for name in ["old", "plain"])
+    assert old["standing"]["witness"]["run"] == plain["standing"]["witness"]["run"]
+
+
+def test_a_workload_that_was_never_drawn_is_named_with_its_checker(lab):
+    lab.write("driver.py", DRIVER)
+    clients = [{"count": 1, "workload": name, "rate": 2, "command": ["/usr/bin/python3", "-S", "driver.py"]}
+               for name in ["unique-ids", "lin-kv"]]
+    scenario(lab, clients=clients[0], varies={"clients": clients})
+    text = lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1")
+    assert "never drawn for clients: workload=lin-kv so these checkers never ran: linearizable" in text
+    assert "reached client operations" in text and "per CPU-min client operations" in text
+
+
+def test_a_repeated_leader_line_and_that_of_the_boot_are_no_change(lab):
+    server = {"command": ["/bin/sh", "-c", "while :; do echo leading; /bin/sleep 1; done"],
+              "leader": "leading", "ready": {"log": "leading"}}
+    scenario(lab, server)
+    assert "never reached: leader changes" in lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1")
+    scenario(lab, server, faults=CRASH)
+    assert records(lab, f"{FUZZ} --seed 1 --runs 2 --jobs 1")[-1]["reached"] == {"leader changes": 2, "restarts": 2}
