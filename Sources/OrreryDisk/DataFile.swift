@@ -29,6 +29,7 @@ package final class DataFile {
   package private(set) var isWritten: Bool = false
   /// How many of its real links are ours, to undo a removal.
   package var linksAside: Int = 0
+  var hasName: Bool = true
   /// False once it has lost its last name and been closed.
   var takesRoom: Bool = true
   /// Our copy of the descriptor that last wrote to it; nil once the program has closed that.
@@ -98,6 +99,8 @@ package final class DataFile {
     size = max(size, range.upperBound)
     return change.bytes
   }
+
+  func promise(_ range: Range<Int>) { blocks.promise(range) }
 
   /// Begins to look for stores in a range.
   func watch(_ range: Range<Int>, through copy: Descriptor) {

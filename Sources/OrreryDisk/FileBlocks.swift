@@ -8,6 +8,8 @@ package struct FileBlocks {
 
   private var reserved: RangeSet<Int> = RangeSet()
   private var written: RangeSet<Int> = RangeSet()
+  /// By `FALLOC_FL_KEEP_SIZE`; they take no room, since programs free them by punching holes, which is refused.
+  private var promised: RangeSet<Int> = RangeSet()
   /// The room that they take.
   package private(set) var bytes: Int = 0
 
@@ -31,6 +33,14 @@ package struct FileBlocks {
     return range
   }
 
+  /// The longest beginning of a range that a full disk still takes.
+  func assuredPrefix(of range: Range<Int>) -> Range<Int> {
+    let missing: Range<Int>? = RangeSet(holes(in: range)).subtracting(promised).ranges.first
+    return missing.map { range.clamped(to: 0..<$0.lowerBound) } ?? range
+  }
+
+  mutating func promise(_ range: Range<Int>) { promised.insert(contentsOf: Self.covering(range)) }
+
   mutating func reserve(_ range: Range<Int>) {
     bytes += holes(in: range).reduce(0) { $0 + $1.count }
     reserved.insert(contentsOf: Self.covering(range))
@@ -45,6 +55,7 @@ package struct FileBlocks {
   mutating func cut(to size: Int) {
     reserved.remove(contentsOf: Self.roundedUp(size)..<Int.max)
     written.remove(contentsOf: Self.roundedUp(size)..<Int.max)
+    promised.remove(contentsOf: Self.roundedUp(size)..<Int.max)
     bytes = reserved.ranges.reduce(0) { $0 + $1.count }
   }
 

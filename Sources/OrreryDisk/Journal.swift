@@ -17,6 +17,13 @@ struct Journal {
     /// The kernel has begun to write a file back, and the commit waits for that (`auto_da_alloc`).
     case flushed(DataFile)
 
+    var isName: Bool {
+      switch self {
+      case .made, .renamed, .exchanged, .removed: true
+      case .changed, .resized, .flushed: false
+      }
+    }
+
     /// Gives up what undoing it would need.
     func forget() {
       guard case .removed(_, let aside?, _, let file) = self else { return }
@@ -38,6 +45,9 @@ struct Journal {
     self.committed = committed
     closed = committed
   }
+
+  /// The sequence of the oldest change of a name.
+  var firstName: Int? { entries.first { $0.entry.isName }?.stamp.sequence }
 
   mutating func append(_ entry: Entry, at stamp: DiskStamp) { entries.append((entry, stamp)) }
 

@@ -30,14 +30,18 @@ extension NodeDisk {
     let commits: Bool =
       if case .contents = scope { committed > journal.committed } else { !journal.entries.isEmpty }
     let writes: Bool = parts.contains { !$0.file.log.changes.isEmpty }
+    let name: String = if case .contents = scope { parts.first?.file.name ?? "" } else { "" }
+    note(.beginSync, of: name)
     let finish: () -> Int32 = { [self, parts] in
       defer { dirty.removeAll { !$0.isDirty } }
+      note(.endSync, of: name)
       if let dropsPages = failureDropsPages {
         for (file, range) in parts where dropsPages {
           file.drop(range, through: sequence)
           capture({ .lost($0) }, of: file, in: range, through: sequence)
         }
         errors.failed += 1
+        hasFailedCall = true
         return EIO
       }
       for (file, range) in parts {
@@ -118,26 +122,18 @@ extension NodeDisk {
     rewritten = []
     scanMappings()
     writeBack()
-    let kind: Survival.Kind =
-      tears
-      ? .sectors
-      : draw.happens(.percent(50))
-        ? .nothing : draw.purpose(2).happens(.percent(50)) ? .prefix : .pages
-    let survival = { (file: DataFile) -> Survival in
-      Survival(kind: kind, draw: draw.purpose(2 + UInt64(file.number)))
-    }
-    let kept: Int =
-      kind == .nothing ? 0 : Int(draw.purpose(1).below(UInt64(journal.entries.count + 1)))
+    let state: CrashState = CrashState(of: self, by: draw, tears: tears)
+    let kept: Int = state.keptEntries
     if kept > 0 { journal.commit(through: journal.entries[kept - 1].stamp.sequence) }
     // A commit may shorten the logs of other files, and so move their prefixes.
     var committed: Int?
     while committed != journal.committed {
       committed = journal.committed
-      for file in dirty { commit(with: survival(file).reached(of: file.log.changes)) }
+      for file in dirty { commit(with: state.survival(of: file).reached(of: file.log.changes)) }
     }
     let losses: [(name: String, loss: FileLoss)] = dirty.map { file in
       let (changes, durable) = (file.log.changes, isExt4 ? journal.committed : 0)
-      let loss: FileLoss = file.losePower(sparing: survival(file), committed: durable)
+      let loss: FileLoss = file.losePower(sparing: state.survival(of: file), committed: durable)
       capture(loss, of: changes, to: file)
       return (file.name, loss)
     }

@@ -25,6 +25,7 @@ extension NodeDisk {
       journal.append(.changed(part, from: old), at: stamp)
       file.inodeChange = stamp
       file.attributeChange = stamp.sequence
+      note(.setAttribute, of: file.name)
     }
   }
 

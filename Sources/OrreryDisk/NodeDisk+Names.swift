@@ -19,10 +19,19 @@ extension NodeDisk {
     }
     journal.append(.made(path), at: stamp)
     touch(path, at: stamp)
+    note(.create, of: path)
+  }
+
+  package func beginRemoval(of path: String) -> DiskChange {
+    let removal: DiskChange = beginUnlinking(path)
+    return DiskChange { [self] result in
+      removal.finish(result)
+      if result == 0 { note(.remove, of: path) }
+    }
   }
 
   /// Begins to remove or replace a name; its file is linked aside, so that a power loss can bring it back.
-  package func beginRemoval(of path: String) -> DiskChange {
+  private func beginUnlinking(_ path: String) -> DiskChange {
     guard let status = status(of: path) else { return .nothing }
     let file: DataFile? = files[status.inode]
     let isLastName: Bool = status.isDirectory || Int(status.st_nlink) - (file?.linksAside ?? 0) == 1
@@ -35,6 +44,7 @@ extension NodeDisk {
       let stamp: DiskStamp = stamp()
       journal.append(entry, at: stamp)
       file?.inodeChange = stamp
+      file?.hasName = !isLastName
       touch(path, at: stamp)
       if isLastName, let file { capture?.cut(file: file.number, named: path, to: nil) }
       if isLastName { orphans[status.inode] = files.removeValue(forKey: status.inode) }
@@ -45,7 +55,7 @@ extension NodeDisk {
     let replaced: stat? = status(of: new)
     // Between two names of one file, `rename` does nothing.
     guard replaced?.inode != status(of: old)?.inode else { return .nothing }
-    let removal: DiskChange = beginRemoval(of: new)
+    let removal: DiskChange = beginUnlinking(new)
     return DiskChange { [self] result in
       removal.finish(result)
       if result == 0 { noteRenamed(old, to: new, isReplacing: replaced != nil) }
@@ -65,6 +75,7 @@ extension NodeDisk {
     if isExt4, isReplacing, let file = file(at: new), file.log.allocates() {
       journal.append(.flushed(file), at: stamp)
     }
+    note(.rename, of: new)
   }
 
   /// Call after two names have swapped their files.
@@ -72,6 +83,7 @@ extension NodeDisk {
     let stamp: DiskStamp = stamp()
     journal.append(.exchanged(one, with: other), at: stamp)
     for path in [one, other] { touch(path, at: stamp) }
+    note(.rename, of: other)
   }
 
   /// Returns a clause about what is lost, unless the file's own log tells of it.

@@ -29,6 +29,11 @@ package final class NodeDisk {
   package var errors: (full: Int, failed: Int) = (0, 0)
   /// Whether anything has changed since this was reset.
   package var hasChanged: Bool = false
+  /// The last operation, and whether a call has lacked room or a sync has failed, since these were reset.
+  package var lastOperation: DiskOperation?
+  package var hasFailedCall: Bool = false
+  /// Hears of each operation, after it.
+  package var observe: (DiskOperation) -> Void = { _ in }
   /// Whether a store through a mapping has needed more room than there is, since this was reset.
   package var hasOverflowed: Bool = false
   /// Whether `mprotect` or `mremap` could expose more of a file to stores.
@@ -106,6 +111,7 @@ package final class NodeDisk {
         known[status.inode] ?? makeFile(path, size: status.isRegular ? status.st_size : 0)
       file.name = path
       file.takesRoom = true
+      file.hasName = true
       files[status.inode] = file
       used += file.blocks.bytes
     }
@@ -127,6 +133,12 @@ package final class NodeDisk {
     sequence = sequence + 1
     hasChanged = true
     return DiskStamp(sequence: sequence, time: time.now)
+  }
+
+  func note(_ kind: DiskOperation.Kind, of name: String, crossesPage: Bool = false) {
+    let operation: DiskOperation = DiskOperation(kind: kind, name: name, crossesPage: crossesPage)
+    lastOperation = operation
+    observe(operation)
   }
 
   /// Starts the write-back of the rewritten files that have been closed.
@@ -156,19 +168,29 @@ package final class NodeDisk {
 
   /// Whether a new name fits.
   package func hasRoomForName() -> Bool {
-    if isFull { errors.full += 1 }
+    if isFull { noteLackOfRoom() }
     return !isFull
+  }
+
+  private func noteLackOfRoom() {
+    hasFailedCall = true
+    if isFull { errors.full += 1 } else { hasExceededCapacity = true }
+  }
+
+  /// Exempts a range of a file from `isFull`, without taking room for it; false if the disk is full already.
+  package func promise(_ range: Range<Int>, of file: DataFile) -> Bool {
+    guard !isFull else { return fit(range, of: file) == range }
+    file.promise(range)
+    return true
   }
 
   /// The beginning of a range of a file for which there is room.
   private func fit(_ range: Range<Int>, of file: DataFile) -> Range<Int> {
-    guard file.blocks.prefix(of: range, fitting: isFull ? 0 : capacity - used) != range else {
-      return range
-    }
-    let part: Range<Int> = file.blocks.prefix(of: range, fitting: room)
-    if part != range {
-      if isFull { errors.full += 1 } else { hasExceededCapacity = true }
-    }
+    let allowed: Range<Int> = isFull ? file.blocks.assuredPrefix(of: range) : range
+    guard file.blocks.prefix(of: allowed, fitting: capacity - used) != range else { return range }
+    releaseOrphans()
+    let part: Range<Int> = file.blocks.prefix(of: allowed, fitting: capacity - used)
+    if part != range { noteLackOfRoom() }
     return part
   }
 
@@ -184,7 +206,10 @@ package final class NodeDisk {
       guard count > 0 else { return }
       let stamp: DiskStamp = stamp()
       file.writer = copy
-      change(file) { file.recordWrite(to: part.prefix(count), over: old, at: stamp) }
+      let written: Range<Int> = part.prefix(count)
+      let kind: DiskOperation.Kind = written.upperBound > file.size ? .append : .overwrite
+      change(file) { file.recordWrite(to: written, over: old, at: stamp) }
+      note(kind, of: file.name, crossesPage: FileBlocks.covering(written).count > FileBlocks.size)
     }
   }
 
@@ -205,6 +230,7 @@ package final class NodeDisk {
       if size < file.size { capture?.cut(file: file.number, named: file.name, to: size) }
       let stamp: DiskStamp = stamp()
       change(file) { file.recordResize(to: size, reserving: range, over: old, at: stamp) }
+      note(.resize, of: file.name)
       guard isExt4 else { return }
       journal.append(.resized, at: stamp)
       if size == 0, !rewritten.contains(where: { $0 === file }) { rewritten.append(file) }

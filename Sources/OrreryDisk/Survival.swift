@@ -24,7 +24,7 @@ struct FileLoss {
 ///
 /// A page or sector always goes back to a state that it has had: once it loses a change, it loses all later ones.
 struct Survival {
-  enum Kind {
+  enum Kind: Equatable {
     case nothing
     /// The changes up to one that the seed chooses, which may be cut at a page.
     case prefix
@@ -32,12 +32,22 @@ struct Survival {
     case pages
     /// Whole changes up to one, of which each sector keeps a prefix of its own.
     case sectors
+    /// The changes before a sequence, and of the write with that sequence the pages before an offset.
+    case before(Int, cut: Int?)
+    /// The changes before a sequence, and the later ones that need no commit of the journal.
+    case overwrites(andAllBefore: Int)
+    /// Everything, except that some overwritten pages lose their changes from a sequence on.
+    case allBut(pages: Range<Int>, from: Int)
+
+    static var everything: Kind { .before(.max, cut: nil) }
   }
+
+  static let sector: Int = 512
 
   let kind: Kind
   let draw: Draw
 
-  private var unit: Int { kind == .sectors ? 512 : FileBlocks.size }
+  private var unit: Int { kind == .sectors ? Self.sector : FileBlocks.size }
 
   /// The changes of the prefix, with one that is cut.
   func reached(of changes: [UndoLog.Change]) -> ArraySlice<UndoLog.Change> {
@@ -47,11 +57,32 @@ struct Survival {
 
   /// How many whole changes the prefix has, and where it ends within the next one.
   private func prefix(of changes: [UndoLog.Change]) -> (spared: Int, cut: Int?) {
-    guard kind != .nothing else { return (0, nil) }
+    switch kind {
+    case .nothing: return (0, nil)
+    case .allBut: return (changes.count, nil)
+    case .overwrites(let end): return (changes.count { $0.stamp.sequence < end }, nil)
+    case .before(let end, let cut):
+      let isLogged: Bool = changes.contains { $0.stamp.sequence == end }
+      return (changes.count { $0.stamp.sequence < end }, isLogged ? cut : nil)
+    // Only a write of the prefix can be torn.
+    case .sectors where draw.purpose(1).happens(.percent(50)): return (changes.count, nil)
+    case .prefix, .pages, .sectors: break
+    }
     let spared: Int = Int(draw.below(UInt64(changes.count + 1)))
     guard kind != .sectors, spared < changes.count else { return (spared, nil) }
     let cut: Int? = draw.purpose(1).element(of: Array(changes[spared].units(of: unit)))
     return (spared, cut.flatMap { $0 > changes[spared].range.lowerBound ? $0 : nil })
+  }
+
+  /// How many of its changes, given by their sequences, a page or sector keeps; nil if it follows the prefix.
+  private func quota(at start: Int, of sequences: [Int]) -> Int? {
+    switch kind {
+    case .nothing, .before: nil
+    case .overwrites: sequences.count
+    case .allBut(let pages, let first): pages.contains(start) ? sequences.count { $0 < first } : nil
+    case .prefix, .pages, .sectors:
+      Int(draw.purpose(2 + UInt64(start)).below(UInt64(sequences.count + 1)))
+    }
   }
 
   /// The sizes up to the sequence `committed` are durable.
@@ -109,19 +140,18 @@ struct Survival {
       self.survival = survival
       self.spared = spared
       self.cut = cut ?? 0
-      var (counts, free, grown): ([Int: Int], Set<Int>, Set<Int>) = ([:], [], [])
+      var (sequences, free, grown): ([Int: [Int]], Set<Int>, Set<Int>) = ([:], [], [])
       for (place, change) in changes.enumerated() where kind != .nothing {
         let isStore: Bool = change.kind == .store
         for start in change.units(of: unit) where kind != .sectors || isStore || place < spared {
-          counts[start, default: 0] += 1
+          sequences[start, default: []].append(change.stamp.sequence)
           if isStore || kind != .prefix { free.insert(start) }
           // The size reaches the disk only after the data that it covers, as with `data=ordered`.
           if change.grows, kind != .sectors { grown.insert(start) }
         }
       }
       for start in free.subtracting(grown) {
-        let own: Draw = survival.draw.purpose(2 + UInt64(start))
-        quotas[start] = Int(own.below(UInt64(counts[start, default: 0] + 1)))
+        quotas[start] = survival.quota(at: start, of: sequences[start] ?? [])
       }
     }
 

@@ -38,6 +38,9 @@ package struct UndoLog {
     var grows: Bool { range.upperBound > size }
     var isSynced: Bool { RangeSet(range).isSubset(of: synced) }
 
+    /// Whether it touches several pages or sectors.
+    func spans(_ unit: Int) -> Bool { range.lowerBound / unit < (range.upperBound - 1) / unit }
+
     /// Where the pages or sectors begin that it touches.
     func units(of size: Int) -> StrideTo<Int> {
       stride(from: range.lowerBound / size * size, to: range.upperBound, by: size)
@@ -65,11 +68,25 @@ package struct UndoLog {
   private var sizesSynced: Int = 0
   /// What the disk holds of the pages that a failed sync marked as clean.
   private var dropped: SortedMap<Int, [UInt8]> = SortedMap()
+  /// The sequences of the last write that grew the file, and of the last other one that spans sectors.
+  private var lastAppend: Int = 0
+  private var lastWideOverwrite: Int = 0
 
   /// What it takes of our memory.
   var bytes: Int { changes.reduce(0) { $0 + $1.bytes } }
 
   var isEmpty: Bool { changes.isEmpty && dropped.isEmpty }
+
+  /// Both may still be true after a sync of only that write's range.
+  var hasAppend: Bool { lastAppend >= firstWrite }
+  var hasWideOverwrite: Bool { lastWideOverwrite >= firstWrite }
+
+  private var firstWrite: Int { changes.first { !$0.range.isEmpty }?.stamp.sequence ?? .max }
+
+  /// Whether it has more than sizes that are durable up to a sequence.
+  func canLose(after committed: Int) -> Bool {
+    !dropped.isEmpty || changes.last { !$0.range.isEmpty || $0.stamp.sequence > committed } != nil
+  }
 
   /// Whether writing a range back needs new extents or a new size.
   func allocates(in range: Range<Int> = everything) -> Bool {
@@ -78,6 +95,11 @@ package struct UndoLog {
 
   mutating func append(_ change: Change) {
     changes.append(change)
+    if change.grows {
+      lastAppend = change.stamp.sequence
+    } else if change.spans(Survival.sector) {
+      lastWideOverwrite = change.stamp.sequence
+    }
     // A page that is written to is dirty again, as a whole.
     let end: Int = if case .resize(let size) = change.kind { size } else { .max }
     for page in dropped.keys where change.range.overlaps(page..<page + Self.page) || page >= end {

@@ -9,7 +9,7 @@
 
   /// The undo log against a model that keeps all that was ever done to a file, and replays it.
   @Suite struct NodeDiskTests {
-    private final class Model {
+    final class Model {
       let directories: WorkingDirectories
       let disk: NodeDisk
       var histories: [FileHistory] = []

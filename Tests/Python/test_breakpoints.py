@@ -139,6 +139,22 @@ def test_a_crash_strikes_between_two_copies(lab, copy):
     assert "code 3" in fuzz(lab, 1, {}, faults=aimed("file-write"), flags="--runs 2", failpoints=True)
 
 
+@pytest.mark.parametrize("mark, calls, is_between", [
+    ("file-write", 'pwrite(log, "a", 1, 0), ftruncate(log, 0)', "lseek(log, 0, SEEK_END)"),
+    ("file-change", "ftruncate(log, 1), ftruncate(log, 0)", "lseek(log, 0, SEEK_END)"),
+    ("file-change", 'rename("log", "b"), rename("b", "log")', '!access("b", F_OK)'),
+    ("file-change", 'mkdir("b", 0700), rmdir("b")', '!access("b", F_OK)'),
+    ("file-change", 'unlink("a"), link("log", "a")', 'is_old && access("a", F_OK)')])
+def test_a_crash_strikes_between_file_operations_that_take_no_time(lab, mark, calls, is_between):
+    build(lab, "c", """#include <fcntl.h>\n#include <stdio.h>\n#include <sys/stat.h>\n#include <unistd.h>
+        int main(void) {
+          int is_old = !access("log", F_OK), log = open("log", O_WRONLY | O_CREAT, 0600);
+          if (IS_BETWEEN) return 3;
+          for (link("log", "a");;) usleep(100000), CALLS;
+        }""".replace("CALLS", calls).replace("IS_BETWEEN", is_between))
+    assert "code 3" in fuzz(lab, 1, {}, faults=aimed(mark), flags="--runs 1", failpoints=True)
+
+
 @pytest.mark.parametrize("options", [{}, {"preemption": True, "failpoints": True}])
 def test_coverage_names_what_needs_faults_and_moves_no_run(lab, options):
     build(lab, "cc", LEDGER)

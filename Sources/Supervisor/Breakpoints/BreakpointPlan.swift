@@ -10,7 +10,7 @@ package struct BreakpointPlan: Hashable, Sendable {
 
   /// Whether threads and goroutines are preempted at drawn functions and locks.
   package var preempts: Bool = false
-  /// Whether rare functions, writes and syncs reach marks.
+  /// Whether rare functions and file operations reach marks.
   package var hasFailpoints: Bool = false
   /// Those of each node, or none.
   package var marks: [[Mark]] = []

@@ -17,6 +17,7 @@ struct Breakpoints {
   private unowned let kernel: SimulatedKernel
   private let failpoints: Failpoints
   private let preempts: Bool
+  private let hasRareFunctions: Bool
 
   private var coverage: CoverageLog? { kernel.instruments.coverage }
 
@@ -26,7 +27,16 @@ struct Breakpoints {
     let isDriver: Bool = launch.server?.1 == true
     (self.kernel, failpoints) = (kernel, host.failpoints)
     preempts = host.plan.breakpoints.preempts && !isDriver
-    guard preempts || !failpoints.isEmpty || coverage != nil && !isDriver else { return nil }
+    hasRareFunctions = failpoints.isAutomatic && !isDriver
+    guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }
+  }
+
+  /// Whether anything but `rare-function` needs breakpoints.
+  private var hasOtherUse: Bool { preempts || failpoints.hasMarks || coverage != nil }
+
+  /// A command beside the server, such as its admin tool, has had no boot, so all of its functions would be rare.
+  private func countsRareFunctions(of thread: TracedThread) -> Bool {
+    hasRareFunctions && thread.process.traits.command == nil
   }
 
   /// Takes in the program that a thread has just executed, and its loader, which for musl is the C library.
@@ -47,11 +57,13 @@ struct Breakpoints {
     isProgram: Bool = false
   ) {
     thread.process.code.removeAll { $0.addresses.overlaps(addresses) }
-    guard let table = FunctionTable.of(file, isProgram: isProgram) else { return }
+    let withRare: Bool = countsRareFunctions(of: thread)
+    guard withRare || hasOtherUse, let table = FunctionTable.of(file, isProgram: isProgram) else {
+      return
+    }
     var code = LoadedCode(table: table, addresses: addresses, shift: addresses.lowerBound - offset)
-    code.plant(
-      at: (failpoints.offsets(in: table) + (coverage?.unreached(in: table) ?? [])).sorted(),
-      in: thread)
+    let offsets: [Int] = failpoints.offsets(in: table, withRare: withRare)
+    code.plant(at: (offsets + (coverage?.unreached(in: table) ?? [])).sorted(), in: thread)
     if preempts { draw(in: &code, of: thread) }
     thread.process.code.append(code)
     thread.process.nextDraw = kernel.clock.now + Self.epoch
@@ -94,8 +106,10 @@ struct Breakpoints {
     // The pending interruption comes first, and then this hit again.
     guard !thread.awaitsInterruption else { return .goesOn }
     coverage?.reach(function, of: code.table)
-    let (hits, stays) = failpoints.enter(function, of: code.table)
+    let (hits, stays) = failpoints.enter(
+      function, of: code.table, withRare: countsRareFunctions(of: thread))
     kernel.streams.step.failpoints += hits
+    if !stays, !preempts { remove(from: function, of: code, inParentOf: process) }
     // A loop around a marked function must let time pass.
     if !hits.isEmpty { thread.chargeWithinTurn(by: kernel.clock, isPolling: false) }
     let budget: Int = code.budgets[function.offset] ?? 0
@@ -113,6 +127,18 @@ struct Breakpoints {
     kernel.log?.notePreemption(of: thread, saying: "at \(function.name)")
     thread.stall(until: kernel.clock.now + stall)
     return .isPreempted
+  }
+
+  /// Otherwise each child of a forking server would inherit a spent breakpoint, and stop at it again.
+  private func remove(
+    from function: CodeFunction, of code: LoadedCode, inParentOf process: TracedProcess
+  ) {
+    guard let parent = process.parent,
+      parent.code.contains(where: { $0.table === code.table && $0.shift == code.shift }),
+      let thread = kernel.table.threads.first(where: { $0.process === parent }),
+      code.isIntact(at: function, in: thread)
+    else { return }
+    code.remove(from: function, in: thread)
   }
 
   /// Linux drops the handler of SIGTRAP if a breakpoint is hit while that is blocked, and copied code keeps ours.

@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryDisk
 
 /// The functions at which one node reaches marks; it outlasts the node's crashes.
 final class Failpoints {
@@ -26,23 +27,23 @@ final class Failpoints {
     (unresolved, randomness) = (marks, Randomness(seed: seed))
   }
 
-  var isEmpty: Bool { marks.isEmpty && !isAutomatic }
+  var hasMarks: Bool { !marks.isEmpty }
 
   /// The offsets that need breakpoints, in no order.
-  func offsets(in table: FunctionTable) -> [Int] {
+  func offsets(in table: FunctionTable, withRare: Bool) -> [Int] {
     let file: File = files[ObjectIdentifier(table)] ?? survey(table)
     files[ObjectIdentifier(table)] = file
-    return Array(file.marks.keys) + file.countdowns.keys
+    return Array(file.marks.keys) + (withRare ? Array(file.countdowns.keys) : [])
   }
 
   /// Counts an entry, and says whether the next one matters too.
-  func enter(_ function: CodeFunction, of table: FunctionTable) -> (
+  func enter(_ function: CodeFunction, of table: FunctionTable, withRare: Bool) -> (
     hits: [FailpointHit], stays: Bool
   ) {
     let (key, offset) = (ObjectIdentifier(table), function.offset)
     let named: [String] = files[key]?.marks[offset] ?? []
-    let left: Int = hasBooted ? files[key]?.countdowns[offset] ?? 0 : 0
-    files[key]?.countdowns[offset] = left > 1 ? left - 1 : nil
+    let left: Int = hasBooted && withRare ? files[key]?.countdowns[offset] ?? 0 : 0
+    if withRare { files[key]?.countdowns[offset] = left > 1 ? left - 1 : nil }
     let reached: [(String, String)] =
       named.map { ($0, $0) } + (left == 1 ? [("rare-function", function.package ?? "")] : [])
     return (
@@ -79,7 +80,20 @@ final class Failpoints {
 }
 
 extension SimulatedKernel {
-  /// Reaches `file-write` or `file-sync`, if the scenario has failpoints.
+  /// Reaches `file-change` if an operation has changed a name or a size.
+  func reachFileChange(by operation: DiskOperation) {
+    let deed: String
+    switch operation.kind {
+    case .create: deed = "has created"
+    case .rename: deed = "has renamed a file to"
+    case .remove: deed = "has removed"
+    case .resize: deed = "has resized"
+    case .append, .overwrite, .setAttribute, .beginSync, .endSync: return
+    }
+    reach("file-change", by: "\(deed) \(operation.name)")
+  }
+
+  /// Reaches the mark of a file operation, if the scenario has failpoints.
   func reach(_ mark: String, by deed: @autoclosure () -> String) {
     guard let failpoints = host?.failpoints, failpoints.isAutomatic, failpoints.hasBooted else {
       return

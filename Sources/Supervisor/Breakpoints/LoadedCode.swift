@@ -15,13 +15,18 @@ struct LoadedCode {
     addresses.contains(address) ? table.byOffset[address - shift] : nil
   }
 
-  /// Sets a breakpoint, unless the library has been unloaded or the program has changed that code.
-  func plant(at function: CodeFunction, in thread: TracedThread) {
+  /// False if the library has been unloaded or the program has changed that code.
+  func isIntact(at function: CodeFunction, in thread: TracedThread) -> Bool {
     let address: Int = shift + function.offset
-    guard addresses.contains(address), let found: Int = thread.read(Pointer(address)),
-      BreakpointCode.matches(found, original: function.head)
-    else { return }
-    thread.overwriteCode(with: BreakpointCode.trap, at: address)
+    guard addresses.contains(address), let found: Int = thread.read(Pointer(address)) else {
+      return false
+    }
+    return BreakpointCode.matches(found, original: function.head)
+  }
+
+  func plant(at function: CodeFunction, in thread: TracedThread) {
+    guard isIntact(at: function, in: thread) else { return }
+    thread.overwriteCode(with: BreakpointCode.trap, at: shift + function.offset)
   }
 
   /// Sets many at once, at the ascending offsets of code that has just been mapped.

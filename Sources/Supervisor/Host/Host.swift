@@ -157,6 +157,7 @@ final class Host: ServerHost {
       plannedLaunch(of: command), seed: seed, switching: plan.switching, on: self)
     programWake = 0
     capture?.note(.starting, of: place)
+    disk.observe = { [unowned self] in program?.kernel.reachFileChange(by: $0) }
     disk.heldOrphans = { [unowned self] in holders?.orphans ?? [] }
     disk.writablyMappedFiles = { [unowned self] in holders?.writablyMapped ?? [] }
   }
@@ -258,6 +259,7 @@ final class Host: ServerHost {
       disk.writeBackTime ?? .max, middlebox.deadline)
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
+    step.disk = DiskActivity(takingFrom: disk)
     return step
   }
 

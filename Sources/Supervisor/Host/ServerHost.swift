@@ -79,6 +79,7 @@ package struct HostStep: Sendable {
   package var hasWritten: Bool = false
   /// The number of the last sync that began, if any did.
   package var sync: Int?
+  package var disk: DiskActivity = DiskActivity()
 }
 
 /// The machine of a real server: a kernel with sockets and a disk, and at most one supervised program.

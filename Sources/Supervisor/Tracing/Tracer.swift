@@ -180,11 +180,17 @@ final class Tracer {
     }
     watchdog.interrupter.noteProgress()
     // A call is decided just before it runs, so a thread is preempted before that.
-    guard case .goesOn = preemptor.noteStop(of: thread),
+    guard case .goesOn = preemptor.noteStop(of: thread), !awaitsFaults(before: row),
       carryOut(calls.decide(call, in: context), for: thread)
     else { return false }
     thread.call = nil
     return goOn(thread, after: .goesOn)
+  }
+
+  /// Whether a failpoint ends the turn before a call; one that only the call log traps must not move the run.
+  private func awaitsFaults(before row: SystemCall) -> Bool {
+    guard case .trap = calls.handling(of: row).action else { return false }
+    return !kernel.streams.step.failpoints.isEmpty
   }
 
   /// Acts on a signal, which may stop the process or stand for an instruction; returns whether the turn goes on.

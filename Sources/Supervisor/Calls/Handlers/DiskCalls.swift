@@ -71,10 +71,12 @@ struct DiskCalls: ServerCallHandler {
   private func allocate(in file: DiskFile, mode: Int32, from offset: Int, count: Int) -> Treatment {
     guard file.copy.flags & O_ACCMODE != O_RDONLY else { return .execute }
     guard offset >= 0, count > 0 else { return .failure(EINVAL) }
-    guard mode == 0 else {
-      return mode == Linux.keepSize ? .answer(0) : kernel.refuse("fallocate", with: EOPNOTSUPP)
-    }
+    guard mode & ~Linux.keepSize == 0 else { return kernel.refuse("fallocate", with: EOPNOTSUPP) }
     guard count <= Self.largestFile - offset else { return .failure(EFBIG) }
+    guard mode == 0 else {
+      let fits: Bool = host.disk.promise(offset..<offset + count, of: file.data)
+      return fits ? .answer(0) : .failure(ENOSPC)
+    }
     let size: Int = max(file.data.size, offset + count)
     guard size == file.data.size || size <= sizeLimit else { return .answer(exceedSizeLimit()) }
     guard

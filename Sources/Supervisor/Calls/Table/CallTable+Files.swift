@@ -127,7 +127,7 @@ extension CallTable {
         servers: .partial(.immediate) {
           DiskCalls($0).allocate(in: $0.location(of: $0[0]), mode: $0[1], from: $0[2], count: $0[3])
         },
-        note: "`FALLOC_FL_KEEP_SIZE` does nothing. Other modes, such as hole punching, fail."),
+        note: "`FALLOC_FL_KEEP_SIZE` takes no room. Other modes, such as hole punching, fail."),
     ])
 
   private static let syncNote: String =
