@@ -29,6 +29,15 @@
   {"servers/etcd/single-node.json5", (const unsigned char[]){
 #embed "../../examples/servers/etcd/single-node.json5" suffix(,)
   0}},
+  {"servers/etcd/api-swarm.json5", (const unsigned char[]){
+#embed "../../examples/servers/etcd/api-swarm.json5" suffix(,)
+  0}},
+  {"servers/etcd/operate.sh", (const unsigned char[]){
+#embed "../../examples/servers/etcd/operate.sh" suffix(,)
+  0}},
+  {"servers/etcd/start-small.sh", (const unsigned char[]){
+#embed "../../examples/servers/etcd/start-small.sh" suffix(,)
+  0}},
   {"servers/etcd/start-etcd.sh", (const unsigned char[]){
 #embed "../../examples/servers/etcd/start-etcd.sh" suffix(,)
   0}},

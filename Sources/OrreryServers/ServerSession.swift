@@ -70,7 +70,7 @@ extension ServerSession: Hosts, LoggingHosts {
   func startPrograms(of id: NodeID, release: Int) -> Bool {
     guard let node = booted(id), node.state == .stopped else { return false }
     (node.state, node.release) = (.due(at: 0), release)
-    return true
+    return !node.isSpare
   }
 
   func losePower(of id: NodeID, seed: UInt64, tears: Bool) -> HostLoss {

@@ -26,7 +26,9 @@ extension Scenario {
     let options = try ServerOptions(of: self)
     try refuseFaults(beyond: options)
     try refuseNames(beyond: options)
-    let commands: [[String]] = (options.commands + operatorCommands).reduce(
+    // A change of members is permitted once, for all nodes.
+    let others: [[String]] = operatorCommands.filter { !options.actions.map(\.words).contains($0) }
+    let commands: [[String]] = (options.commands + others).reduce(
       into: []) {
         if !$0.contains($1) { $0.append($1) }
       }

@@ -35,34 +35,54 @@ struct Boot {
   private var options: ServerOptions { cluster.options }
 
   /// Installs the nodes, and runs until all servers and clients are ready or one has failed.
+  ///
+  /// Drivers start once the servers have settled, so that their connections do not idle meanwhile.
   mutating func run() {
     for node in cluster.nodes where verdicts.failure == nil {
       Installer(cluster: cluster).installFiles(of: node)
     }
-    while verdicts.failure == nil, let late = cluster.nodes.first(where: isAwaited) {
-      planStarts()
-      let next: Int? = agenda.indices.min { agenda[$0].time < agenda[$1].time }
-      guard let next, agenda[next].time <= options.patience.count else {
-        let limit: String = DurationText.format(options.patience)
-        verdicts.fail(
-          .starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)",
-          hints: StartDiagnosis(node: late, cluster: cluster).obstacles(at: options.patience.count))
-        break
+    if options.settling > .zero {
+      start(Array(cluster.servers), by: options.patience.count)
+      let end: Int64 = now + options.settling.count
+      while verdicts.failure == nil {
+        guard advance(until: end) else {
+          now = end
+          break
+        }
       }
-      let (time, node, what) = agenda.remove(at: next)
-      now = time
-      cluster.log.recording?.details?.timeOfBoot = now
-      happen(what, to: node)
-      agenda.removeAll { if case .wake = $0.what { $0.node === node } else { false } }
-      run(node)
     }
+    start(cluster.nodes, by: (options.patience + options.settling).count)
     for (_, node, what) in agenda { happen(what, to: node) }
     for node in cluster.nodes where node.state == .stopped { node.state = .due(at: 0) }
     cluster.endBoot(after: now)
   }
 
-  private mutating func planStarts() {
-    for node in cluster.nodes where node.state == .stopped && isAwaited(node) && mayStart(node) {
+  private mutating func start(_ nodes: [HostedNode], by deadline: Int64) {
+    while verdicts.failure == nil, let late = nodes.first(where: isAwaited) {
+      planStarts(of: nodes)
+      if advance(until: deadline) { continue }
+      let limit: String = DurationText.format(options.patience)
+      verdicts.fail(
+        .starts, "was not ready", at: late, detail: "\(late.lack) within \(limit) (ready_within)",
+        hints: StartDiagnosis(node: late, cluster: cluster).obstacles(at: deadline))
+    }
+  }
+
+  /// Runs the next event; false if there is none up to that time.
+  private mutating func advance(until end: Int64) -> Bool {
+    let next: Int? = agenda.indices.min { agenda[$0].time < agenda[$1].time }
+    guard let next, agenda[next].time <= end else { return false }
+    let (time, node, what) = agenda.remove(at: next)
+    now = time
+    cluster.log.recording?.details?.timeOfBoot = now
+    happen(what, to: node)
+    agenda.removeAll { if case .wake = $0.what { $0.node === node } else { false } }
+    run(node)
+    return true
+  }
+
+  private mutating func planStarts(of nodes: [HostedNode]) {
+    for node in nodes where node.state == .stopped && isAwaited(node) && mayStart(node) {
       node.earlyStart = earlyStart(of: node)
       node.state = .due(at: 0)
       agenda.append((now, node, .wake))
@@ -70,16 +90,16 @@ struct Boot {
   }
 
   private func isAwaited(_ node: HostedNode) -> Bool {
-    node.isClient ? node.client?.lack != nil : !node.isUp
+    node.isClient ? node.client?.lack != nil : !node.isUp && !node.isSpare
   }
 
   private func mayStart(_ node: HostedNode) -> Bool {
     let earlier: [NodeID] =
       node.isClient
       ? options.cluster.servers : node.program.after.flatMap(options.cluster.nodes(of:))
-    return earlier.allSatisfy { cluster[$0].isUp }
+    return earlier.allSatisfy { !isAwaited(cluster[$0]) }
       && node.program.afterStart.flatMap(options.cluster.nodes(of:)).allSatisfy { id in
-        cluster[id].isUp || endOfHeadStart(of: cluster[id]).map { now >= $0 } == true
+        !isAwaited(cluster[id]) || endOfHeadStart(of: cluster[id]).map { now >= $0 } == true
       }
   }
 
@@ -99,7 +119,7 @@ struct Boot {
 
   private func earlyStart(of node: HostedNode) -> String? {
     let late: String? = node.program.afterStart.first { role in
-      options.cluster.nodes(of: role).contains { !cluster[$0].isUp }
+      options.cluster.nodes(of: role).contains { isAwaited(cluster[$0]) }
     }
     return late.map {
       "in this seed it started before \($0) was ready, which after_start and a plain depends_on allow; "

@@ -47,6 +47,7 @@ final class Cluster {
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
     log = ClusterLog(of: ids, recording: context.recording, heal: heal)
     verdicts = Verdicts(options, log: log)
+    for action in options.actions { reach.expect("action \(action.name)") }
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {
       let head: TapeHead = try TapeHead(
@@ -113,7 +114,7 @@ final class Cluster {
   /// Whether what waits for the heal may go on.
   var areServersReady: Bool {
     servers.allSatisfy {
-      $0.isGone
+      !$0.owesReadiness
         || $0.isUp && !$0.reassessment.isPending && !$0.commands.all.contains(where: \.isDuty)
     }
   }
@@ -130,7 +131,7 @@ final class Cluster {
   var lateServer: HostedNode? {
     guard verdicts.waiver == nil else { return nil }
     let late: [HostedNode] = servers.filter {
-      !$0.isGone && (!$0.isUp || $0.reassessment.isFailing)
+      $0.owesReadiness && (!$0.isUp || $0.reassessment.isFailing)
     }
     return late.first { $0.damage != nil } ?? late.first
   }

@@ -52,6 +52,11 @@ extension ServerOptions {
       throw place.failure(
         "the fault \(kind.rawValue) cannot happen to a real server", hint: "remove it")
     }
+    if actions.contains(where: \.changesMembers), let kind = kinds.first(where: \.isPermanent) {
+      throw place.failure(
+        "\(kind.rawValue) and a change of members may leave no quorum",
+        hint: "try them in separate scenarios")
+    }
     if kinds.contains(.rollingUpgrade), programs.allSatisfy({ $0.upgrade == nil }) {
       throw place.failure(
         "rolling-upgrade has nothing to install", hint: "give a program upgrade: [\"./new.sh\"]")

@@ -21,7 +21,7 @@ struct StartDiagnosis {
     let others: [String] = cluster.nodes.filter {
       $0 !== node && $0.lives > 0 && $0.state != .ready
     }
-    .filter { $0.state != .finished && !$0.isGone }.prefix(8).map { "\($0.id)" }
+    .filter { $0.state != .finished && $0.owesReadiness }.prefix(8).map { "\($0.id)" }
     let company: String? =
       others.isEmpty
       ? nil : "\(Sentence.list(others)) \(others.count == 1 ? "is" : "are") not ready either"

@@ -14,7 +14,7 @@ struct StatusLine {
     let time: String = Self.seconds(cluster.localTime(now).nanoseconds)
     let phase: String =
       cluster.isBooting
-      ? "boot \(time) of at most \(DurationText.format(cluster.options.patience))"
+      ? "boot \(time) of at most \(DurationText.format(cluster.options.patience + cluster.options.settling))"
       : "run \(time) of \(Self.seconds(cluster.options.end.nanoseconds))"
     let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
       state(of: node).map { (node.id, $0) }
@@ -35,6 +35,7 @@ struct StatusLine {
 
   /// Nil for a client whose turn has not come.
   private func state(of node: HostedNode) -> String? {
+    if node.isSpare { return "spare" }
     if node.failsAtEachStart { return "exiting at each start" }
     switch node.state {
     case .ready: return "ready"

@@ -112,7 +112,9 @@ final class ProcessFaults {
 
   /// Notes a command that ran in this step, as a possible cause of an exit.
   func noteRunningCommand(at now: Int64) {
-    guard let running = node.commands.all.last(where: \.isRunning) else { return }
+    guard let running = node.commands.all.last(where: { $0.isRunning && $0.action == nil }) else {
+      return
+    }
     lastCommand = Cause("the command \(running.name)", at: now)
   }
 
@@ -143,8 +145,10 @@ final class ProcessFaults {
   func strike(at now: Int64, wake: Int64?) -> Int64? {
     guard !isAtRest else { return wake }
     // One thing at a time, since a kill may have hit the main process.
-    let hasStruck: Bool = killProcess(at: now) || node.commands.start(at: now)
-    let times: [Int64?] = [shutdown?.span?.deadline, lastKill?.expiry, lastCommand?.expiry]
+    let hasStruck: Bool =
+      killProcess(at: now) || node.commands.killOverdue(at: now) || node.commands.start(at: now)
+    var times: [Int64?] = [shutdown?.span?.deadline, lastKill?.expiry, lastCommand?.expiry]
+    times += node.commands.all.map { $0.deadline }
     let own: Int64? = hasStruck ? now : times.compactMap(\.self).filter { $0 > now }.min()
     expectedStep = [own, wake].compactMap(\.self).min()
     return expectedStep

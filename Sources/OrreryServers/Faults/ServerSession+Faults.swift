@@ -8,6 +8,9 @@ extension ServerSession: StrikableHosts {
     switch fault {
     case .killProcess: node.faults.begin(fault)
     case .command(let words):
+      if let action = node.program.actions.action(with: words) {
+        return node.faults.begin(fault, command: cluster.queue(action, on: node))
+      }
       let command: NodeCommand = node.commands.add(
         words, hiding: cluster.options.plan.secrets,
         isAskedByProgram: desk.askedCommands.contains(words)

@@ -37,10 +37,14 @@ final class CommandQueue {
     guard node.acceptsCommands else { return false }
     var hasStarted: Bool = false
     while let next = all.first(where: { $0.start == nil }) {
+      if let obstacle = next.admit?() {
+        finish(next, as: .skipped(obstacle))
+        continue
+      }
       do throws(ProgramFailure) {
         next.start = (try node.host.execute(next.command), now)
         node.tell("runs the command \(next.name)")
-        if node.faults.orders.contains(where: { $0.command === next }) {
+        if next.action == nil, node.faults.orders.contains(where: { $0.command === next }) {
           node.reassessment.disturb()
         }
         hasStarted = true
@@ -49,6 +53,17 @@ final class CommandQueue {
       }
     }
     return hasStarted
+  }
+
+  /// Kills a command that has reached its time limit; false if there is none.
+  func killOverdue(at now: Int64) -> Bool {
+    guard let command = all.first(where: { ($0.deadline ?? .max) <= now }),
+      let number = command.start?.number
+    else { return false }
+    command.timeLimit = nil
+    node.tell("kills the command \(command.name) after half of ready_within")
+    node.host.kill(command: number)
+    return true
   }
 
   /// Takes in the output and the ends of commands.
@@ -79,6 +94,7 @@ final class CommandQueue {
           "has run \(name), which failed: it \(end)\(last.map { " (\($0.clipped(to: 200)))" } ?? "")"
       )
     case .notStarted(let cause): node.tell(ending: "has not run \(name), which \(cause)")
+    case .skipped(let obstacle): node.tell("skips the command \(name), since \(obstacle)")
     case .stoppedProgram: break
     case .cutOff: node.tell(ending: "went down before the command \(name) had ended")
     case .neverRan: node.tell(ending: "was not ready for the command \(name), which never ran")

@@ -27,10 +27,13 @@ final class HostedNode {
   let role: Int
   let program: ServerProgram
   /// What Orrery adds to the environment of its programs.
-  let variables: [ServerProgram.Pair]
+  private(set) var variables: [ServerProgram.Pair]
   let host: TapedHost
   let isClient: Bool
   var state: State = .stopped
+  var membership: Membership
+  /// The server of a driver that a change of members has moved.
+  private(set) var movedServer: NodeID?
   /// When its next program is due, once the delay of that start has been added.
   var delayedStart: Int64?
   var release: Int = 1
@@ -85,11 +88,28 @@ final class HostedNode {
     if let image = host.image { program.adopt(image.settings) }
     self.program = program
     variables = options.variables(of: id)
+    membership = Membership(isSpare: options.isSpare(id))
     isClient = id.denseIndex >= options.cluster.serverCount
   }
 
   /// When its next program starts; nil if none is due, or the last is not gone yet.
-  var startTime: Int64? { if case .due(let time) = state, !faults.isStopping { time } else { nil } }
+  var startTime: Int64? {
+    if case .due(let time) = state, !faults.isStopping, !isSpare { time } else { nil }
+  }
+
+  /// When it needs a step to start its program, or as a spare to see whether it is wanted.
+  func nextStartCheck(after now: Int64) -> Int64? {
+    isSpare ? now - now % Membership.pollInterval + Membership.pollInterval : startTime
+  }
+
+  /// False for a spare until it has joined, and for a node from the start of its removal.
+  var isMember: Bool { membership.standing == .member }
+
+  /// Whether no command has begun to add it; faults change its state all the same.
+  var isSpare: Bool { membership.standing == .spare }
+
+  /// Whether it must be ready after the heal.
+  var owesReadiness: Bool { !isGone && membership.owesReadiness }
 
   var diskErrorCount: Int { host.diskErrors.full + host.diskErrors.failed }
 
@@ -124,6 +144,7 @@ final class HostedNode {
 
   func becomeReady() {
     state = .ready
+    if membership.standing == .added { membership.standing = .member }
     lastExit = nil
     causeOfFailedStarts = nil
     host.capture?.note(.ready, of: id.denseIndex)
@@ -147,6 +168,15 @@ final class HostedNode {
     faults.forgetProgram()
     self.state = state
     unendedAssertion = nil
+  }
+
+  /// Gives a client another server; a program that runs starts again with it.
+  func move(to server: HostedNode) {
+    movedServer = server.id
+    variables = variables.map {
+      $0.name == "ORRERY_SERVER" ? ServerProgram.Pair(name: $0.name, text: server.host.name) : $0
+    }
+    if hasProgram { stop(as: .due(at: 0)) }
   }
 
   /// Adds a sentence about this node to the story, and counts an effect.

@@ -13,6 +13,8 @@ final class NodeCommand {
     case cutOff
     /// It was withdrawn before its node was ready.
     case neverRan
+    /// It is a change of members that must not start, with the reason as a clause.
+    case skipped(String)
 
     var isSuccess: Bool {
       switch self {
@@ -29,6 +31,12 @@ final class NodeCommand {
   var start: (number: Int, time: Int64)?
   /// Whether it gives the node its role behind a hostname, so that the node is not ready without it.
   var isDuty: Bool = false
+  /// An action is routine: it excuses no exit of the server, and casts no doubt on its readiness.
+  var action: OperatorAction?
+  /// Called just before it starts; returns why it must not.
+  var admit: (() -> String?)?
+  /// How long after its start it is killed.
+  var timeLimit: Int64?
   private(set) var outcome: Outcome?
   /// The end of its output.
   private(set) var lines: [String] = []
@@ -45,6 +53,8 @@ final class NodeCommand {
   }
 
   var isRunning: Bool { start != nil && outcome == nil }
+
+  var deadline: Int64? { start.flatMap { start in timeLimit.map { start.time + $0 } } }
 
   func add(_ line: String) {
     lines.append(line)

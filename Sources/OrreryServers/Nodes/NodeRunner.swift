@@ -57,7 +57,7 @@ struct NodeRunner {
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
-    for case let time? in [node.startTime, nextCheck, nextLook, test] {
+    for case let time? in [node.nextStartCheck(after: now), nextCheck, nextLook, test] {
       wake = min(time, wake ?? .max)
     }
     activity.wake = node.faults.strike(at: now, wake: wake)
@@ -67,7 +67,7 @@ struct NodeRunner {
   private func follow(_ hostStep: HostStep, ofServer node: HostedNode) {
     let step: ProgramStep = hostStep.program
     node.noteSignsOfServer(in: hostStep)
-    if !node.program.restarts { verdicts.count(.keepsRunning) }
+    if !node.program.restarts, node.isMember { verdicts.count(.keepsRunning) }
     guard node.state.isStarting, step.failure == nil, node.health.isReady else { return }
     node.becomeReady()
     if node.health.isProven { verdicts.refusals.noteSuccess(of: node.id) }

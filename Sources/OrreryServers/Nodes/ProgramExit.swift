@@ -55,8 +55,10 @@ struct ProgramExit {
       verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
     } else if let client = node.client {
       client.judge(self)
-    } else {
+    } else if node.isMember {
       judgeServer()
+    } else {
+      excuseOutsider()
     }
     node.faults.forgetProgram()
     return true
@@ -68,6 +70,13 @@ struct ProgramExit {
   }
 
   func restart() { node.restart(after: end, at: time + Self.restartDelay, cause: hints.first) }
+
+  /// A server may exit when its cluster does not know it yet, or any more.
+  private func excuseOutsider() {
+    guard node.membership.standing != .removed else { return node.state = .finished }
+    let delay: Int64 = node.membership.nextRestartDelay(patience: cluster.options.patience)
+    node.restart(after: end, at: time + delay, cause: hints.first)
+  }
 
   private func judgeServer() {
     let restarts: Bool = isSuccess ? node.program.restartsAfterSuccess : node.program.restarts

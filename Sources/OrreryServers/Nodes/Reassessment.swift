@@ -32,7 +32,7 @@ final class Reassessment {
   private var readiness: Readiness { node.program.readiness }
 
   /// Whether its health check or its port says that it is not ready; mere settling is never held against it.
-  var isFailing: Bool { isPending && node.state == .ready && !node.health.isReady }
+  var isFailing: Bool { isPending && node.isMember && node.state == .ready && !node.health.isReady }
 
   /// Called at each start, which has to show readiness anyway.
   func reset() {
@@ -61,7 +61,7 @@ final class Reassessment {
   func begin() -> Bool {
     since = nil
     duration = .zero
-    guard node.hasProgram, !readiness.isExit else { return false }
+    guard node.hasProgram, node.membership.owesReadiness, !readiness.isExit else { return false }
     if node.diskErrorCount > settledErrors { disturb() }
     settledErrors = node.diskErrorCount
     node.health.forgetPass()

@@ -88,7 +88,8 @@ extension StrictValue {
 extension ServerOptions {
   /// All that the nodes may run, besides the commands of faults.
   var commands: [[String]] {
-    programs.flatMap(\.commands) + hostnames.flatMap { [$0.promote, $0.demote].compactMap(\.self) }
+    let duties: [[String]] = hostnames.flatMap { [$0.promote, $0.demote].compactMap(\.self) }
+    return programs.flatMap(\.commands) + duties + actions.map(\.written)
   }
 
   /// Why a fault of names can never strike, given its key `name`; nil for any other fault.

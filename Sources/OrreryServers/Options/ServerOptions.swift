@@ -24,12 +24,14 @@ struct ServerOptions: Sendable {
   var plan: HostPlan = HostPlan()
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
   private(set) var patience: Nanoseconds = .seconds(30)
+  /// How long the servers run without faults between their readiness and time zero.
+  private(set) var settling: Nanoseconds = .zero
   private(set) var clients: ClientKind = .testPrograms
   /// Whether `clients.templates` is given; if not, test templates that go unrun leave a run undecided.
   private(set) var mentionsTemplates: Bool = false
   /// What judges the history that a test program writes.
   private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
-  /// The nodes over which the clients are spread.
+  /// The nodes over which the clients are spread at first.
   private(set) var servers: [NodeID] = []
   /// The refusals that no finding is to name.
   private(set) var acceptedRefusals: [String] = []
@@ -92,10 +94,11 @@ struct ServerOptions: Sendable {
       (all) throws(ScenarioError) in
       var programs: [ServerProgram] = []
       for (place, role) in roles.enumerated() {
+        let nodes: [NodeID] = cluster.nodes(of: role)
         programs.append(
           try all.required(role, example: #"{ command: ["./start.sh"] }"#).object {
             (one) throws(ScenarioError) in
-            try ServerProgram(ofServer: &one, after: Array(roles[..<place]))
+            try ServerProgram(ofServer: &one, on: nodes, after: Array(roles[..<place]))
           })
       }
       return programs
@@ -104,6 +107,7 @@ struct ServerOptions: Sendable {
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
     patience = try section.optional("ready_within")?.duration() ?? patience
+    settling = try section.optional("settle")?.duration() ?? settling
     plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
     plan.processors = try section.optional("processors")?.integer(in: 1...64) ?? plan.processors
     let names: String? = try section.optional("names")?.choice(
@@ -147,6 +151,7 @@ struct ServerOptions: Sendable {
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     servers = cluster.nodes(of: try role?.choice(of: "role", among: used) ?? used[0])
+      .filter { !isSpare($0) }
     if let value = section.optional("templates") {
       try read(templates: value, hasWorkload: name != nil, hasRunner: runner != nil)
     }
@@ -225,7 +230,7 @@ struct ServerOptions: Sendable {
     return place
   }
 
-  /// The server that a client is to use.
+  /// The server that a client is to use at first.
   func server(of client: NodeID) -> NodeID {
     servers[(client.denseIndex - cluster.serverCount) % servers.count]
   }
@@ -241,9 +246,13 @@ struct ServerOptions: Sendable {
       ("ORRERY_FOLDER", NodePaths.scenario), ("ANTITHESIS_SDK_LOCAL_OUTPUT", NodePaths.assertions),
       ("ANTITHESIS_OUTPUT_DIR", NodePaths.output),
     ]
-    pairs += cluster.roles.map { role in
+    for (role, program) in zip(cluster.roles, programs) {
       let suffix: String = role.name.uppercased().replacing("-", with: "_")
-      return ("ORRERY_NODES_\(suffix)", role.nodes.map(name).joined(separator: ","))
+      let spares: [String] = program.actions.spares.map(name)
+      let first: [String] = role.nodes.dropLast(spares.count).map(name)
+      pairs.append(("ORRERY_NODES_\(suffix)", first.joined(separator: ",")))
+      guard program.actions.fewestMembers != nil else { continue }
+      pairs.append(("ORRERY_SPARES_\(suffix)", spares.joined(separator: ",")))
     }
     pairs += clients.variables
     if cluster.clients.contains(node) {

@@ -1,6 +1,7 @@
 import Determinism
 import OrreryDrivers
 import OrreryImages
+import ProtocolKit
 import Supervisor
 import Text
 
@@ -51,6 +52,7 @@ struct ServerProgram: Hashable, Sendable {
   var functionMarks: [BreakpointPlan.Mark] = []
   /// The text of the log line by which a node becomes the leader of its role.
   var leaderLine: String?
+  var actions: RoleActions = RoleActions()
 
   var image: RoleImage?
   var aliases: [String] = []
@@ -106,7 +108,9 @@ struct ServerProgram: Hashable, Sendable {
     (environment, environmentFiles, inherited, secretFiles) = ([], [], nil, [])
   }
 
-  init(ofServer section: inout StrictObject, after roles: [String]) throws(ScenarioError) {
+  init(ofServer section: inout StrictObject, on nodes: [NodeID], after roles: [String])
+    throws(ScenarioError)
+  {
     try self.init(ofClient: &section)
     let head: [String] = image?.head ?? []
     upgrade = (try section.optional("upgrade")?.command()).map { head + $0 }
@@ -120,6 +124,7 @@ struct ServerProgram: Hashable, Sendable {
     restartsAfterSuccess = try section.optional("restart_after_success")?.boolean() ?? restarts
     grace = try section.optional("stop_grace")?.duration()
     leaderLine = try section.optional("leader")?.text()
+    actions = try RoleActions(&section, of: nodes)
     published =
       try section.optional("publish")?.list { (port) throws(ScenarioError) in
         try port.publishedPort()
@@ -177,7 +182,7 @@ struct ServerProgram: Hashable, Sendable {
 
 extension String {
   /// Any other variable is left for a shell to replace.
-  fileprivate func expanding(_ variables: [ServerProgram.Pair]) -> String {
+  func expanding(_ variables: [ServerProgram.Pair]) -> String {
     replacing(/\$(?:\{(\w+)\}|(\w+))/) { match in
       variables.last { $0.name == match.1 ?? match.2 ?? "" }?.text ?? String(match.0)
     }

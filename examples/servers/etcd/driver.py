@@ -8,12 +8,13 @@ import time
 from typing import Any
 
 from orrery_sim.driver import (
-    CONFLICT, CRASH, NO_SUCH_KEY, PRECONDITION_FAILED, UNAVAILABLE, Body, Failure, errors_as, serve, workload)
+    CONFLICT, CRASH, NO_SUCH_KEY, PRECONDITION_FAILED, UNAVAILABLE, Body, Failure, errors_as, padding, serve,
+    unpadded, workload)
 
 FAILURES = (OSError, http.client.HTTPException, ValueError)
 SERVER = os.environ["ORRERY_SERVER"]
 SERIALIZABLE = os.environ.get("READS") == "serializable"
-connection = http.client.HTTPConnection(SERVER, 2379, timeout=2)
+connection = http.client.HTTPConnection(SERVER, 2379, timeout=float(os.environ.get("DEADLINE", 2)))
 watched: list[int] = []
 lease = ""
 
@@ -31,8 +32,27 @@ def call(method: str, request: Body) -> Body:
     response = connection.getresponse()
     result: Body = json.load(response)
     if response.status != 200:
-        raise OSError(result.get("error"))
+        raise OSError(result.get("message"))
     return result
+
+
+def ballast(request: Body) -> list[Body]:
+    """Puts the padding into a key of its own, so that reads of a whole set or list stay small."""
+    filler = padding(request)
+    return [{"requestPut": {"key": encode("padding"), "value": encode(filler)}}] if filler else []
+
+
+def add(request: Body) -> None:
+    element = encode(request["element"])
+    pair = {"key": element if workload() == "set" else encode("watched"), "value": element}
+    if more := ballast(request):
+        call("kv/txn", {"success": [{"requestPut": pair}] + more})
+    else:
+        call("kv/put", pair)
+
+
+def padded(request: Body, field: str) -> str:
+    return encode(f"{request[field]}{padding(request, of='from' if field == 'from' else None)}")
 
 
 def register(request: Body) -> Body:
@@ -41,21 +61,22 @@ def register(request: Body) -> Body:
         found = call("kv/range", {"key": key, "serializable": SERIALIZABLE}).get("kvs")
         if not found:
             raise Failure(NO_SUCH_KEY)
-        return {"value": decode(found[0])}
+        return {"value": unpadded(base64.b64decode(found[0].get("value", ""))[1:-1])}
     if request["type"] == "write":
-        call("kv/put", {"key": key, "value": encode(request["value"])})
+        call("kv/put", {"key": key, "value": padded(request, "value")})
         return {}
     result = call("kv/txn", {
-        "compare": [{"key": key, "target": "VALUE", "value": encode(request["from"])}],
-        "success": [{"requestPut": {"key": key, "value": encode(request["to"])}}],
+        "compare": [{"key": key, "target": "VALUE", "value": padded(request, "from")}],
+        "success": [{"requestPut": {"key": key, "value": padded(request, "to")}}],
     })
     if not result.get("succeeded"):
         raise Failure(PRECONDITION_FAILED)
     return {}
 
 
-def transaction(steps: list[list[Any]]) -> Body:
+def transaction(request: Body) -> Body:
     """Reads all keys, and writes if none has changed since."""
+    steps = request["txn"]
     keys = sorted({key for _, key, _ in steps})
     ranges = call("kv/txn", {"success": [{"requestRange": {"key": encode(key)}} for key in keys]})["responses"]
     pairs = {key: one["response_range"].get("kvs", [{}])[0] for key, one in zip(keys, ranges)}
@@ -69,7 +90,7 @@ def transaction(steps: list[list[Any]]) -> Body:
         "compare": [{"key": encode(key), "target": "MOD", "mod_revision": pair.get("mod_revision", "0")}
                     for key, pair in pairs.items()],
         "success": [{"requestPut": {"key": encode(key), "value": encode(lists[key])}}
-                    for key in sorted({key for kind, key, _ in steps if kind != "r"})],
+                    for key in sorted({key for kind, key, _ in steps if kind != "r"})] + ballast(request),
     })
     if not result.get("succeeded"):
         raise Failure(CONFLICT)
@@ -107,7 +128,8 @@ def read_watched() -> Body:
 def read_set() -> Body:
     """Each element is a key of its own; "~" is above all their digits."""
     pairs = call("kv/range", {"key": encode(0), "range_end": base64.b64encode(b"~").decode()}).get("kvs", [])
-    return {"value": [decode(pair) for pair in pairs]}
+    # A key is put once, so a higher version shows that an entry of the log was applied again.
+    return {"value": [decode(pair) for pair in pairs for _ in range(int(pair["version"]))]}
 
 
 def acquire() -> Body:
@@ -130,12 +152,11 @@ def perform(request: Body) -> Body:
         case "read" | "write" | "cas":
             return register(request)
         case "txn":
-            return transaction(request["txn"])
+            return transaction(request)
         case "acquire":
             return acquire()
         case "add":
-            key = request["element"] if workload() == "set" else "watched"
-            call("kv/put", {"key": encode(key), "value": encode(request["element"])})
+            add(request)
         case "work":
             time.sleep(request["ms"] / 1000)
         case "release":

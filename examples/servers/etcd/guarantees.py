@@ -1,7 +1,8 @@
 """Random traffic against one member, with etcd's documented API guarantees as assertions.
 
 OPERATIONS names what a run uses: put, delete, get, compact, watch, lease and lock; flood, which leaves a lagging
-member in need of a snapshot; and maintain.
+member in need of a snapshot; and maintain. DURATION, TTL and DEADLINE are the seconds of the traffic, of a lease
+and of a request.
 """
 import base64
 import http.client
@@ -16,7 +17,9 @@ from typing import Any
 from antithesis.assertions import always
 
 Body = dict[str, Any]
-SECONDS, TTL = 18, 3
+SECONDS = float(os.environ.get("DURATION", 18))
+TTL = int(os.environ.get("TTL", 3))
+DEADLINE = float(os.environ.get("DEADLINE", 2))
 OPERATIONS = os.environ["OPERATIONS"].split()
 # The highest revision that a linearizable request has returned, and the last one that the watch has delivered.
 seen = watched = 1
@@ -91,7 +94,7 @@ def lease(client: Client) -> None:
 
     def step(client: Client) -> bool:
         nonlocal renewed
-        time.sleep(0.3)
+        time.sleep(TTL / 10)
         asked = time.monotonic()
         if client.renew(granted):
             renewed = asked
@@ -110,7 +113,7 @@ def lock(client: Client) -> None:
     always("kvs" in found, "a lock is granted only to a live lease", {"revision": held["header"]["revision"]})
     for _ in range(random.randrange(4)):
         client.renew(granted)
-        time.sleep(0.5)
+        time.sleep(TTL / 6)
     client.call("lock/unlock", key=held["key"])
 
 
@@ -149,7 +152,8 @@ def fail(arguments: threading.ExceptHookArgs) -> None:
 
 report, threading.excepthook = threading.excepthook, fail
 patience = 15 if "flood" in OPERATIONS else 5
-for work, timeout in [(keys, 2), (watch, patience), (lease, 1), (lock, 10), (maintain, 2)] + [(flood, 2)] * 24:
+threads = [(keys, DEADLINE), (watch, patience), (lease, TTL / 3), (lock, 10), (maintain, 2)]
+for work, timeout in threads + [(flood, 2)] * 24:
     if work is keys or work.__name__ in OPERATIONS:
         threading.Thread(target=repeat, args=(work, Client(timeout)), daemon=True).start()
 time.sleep(SECONDS)

@@ -70,7 +70,7 @@ final class Driver: Client {
   private func adopt(command: Int?) {
     var link: DriverLink = DriverLink(to: node.host, command: command)
     messageID += 1
-    link.initialize(as: node.id, for: pool.workload, with: cluster.options, numbered: messageID)
+    link.initialize(as: node, for: pool.workload, in: cluster, numbered: messageID)
     processes.append(DriverProcess(link: link))
   }
 
@@ -148,6 +148,7 @@ final class Driver: Client {
   }
 
   func timerFired(_ timer: NodeTimer, with effects: inout Effects<Frame>) {
+    if timer == .operation || timer == .end { followMembers(with: &effects) }
     switch timer {
     case .operation: worker.beginOperation(with: &effects)
     case .timeout: timeOut(with: &effects)
@@ -162,6 +163,16 @@ final class Driver: Client {
     case .alert: worker.joinBurst(with: &effects)
     case .wakeUp, .failure: break
     }
+  }
+
+  private func followMembers(with effects: inout Effects<Frame>) {
+    // A restart would cure a driver that hangs, or that never recovers by itself.
+    let isIdle: Bool =
+      !cluster.heal.hasHappened && pending == nil && processes.allSatisfy { $0.lateness == nil }
+    guard let server = cluster.newServer(for: node, isIdle: isIdle) else { return }
+    effects.note("the driver of \(node.id) moves from \(worker.server.id) to \(server.id)")
+    node.move(to: server)
+    worker.startOver(with: &effects)
   }
 
   func observe(_ segments: [Segment], hasWritten: Bool) {

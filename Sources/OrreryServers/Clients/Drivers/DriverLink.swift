@@ -31,18 +31,19 @@ struct DriverLink {
 
   /// Tells a driver that has started who it is, and which server to use.
   mutating func initialize(
-    as id: NodeID, for workload: WorkloadOptions, with options: ServerOptions,
+    as node: HostedNode, for workload: WorkloadOptions, in cluster: Cluster,
     numbered number: Int64
   ) {
-    let name = { (id: NodeID) -> JSON in .text(options.plan.names[id.denseIndex]) }
+    let name = { (node: HostedNode) -> JSON in .text(node.host.name) }
+    let server: HostedNode = cluster.server(of: node)
     let fields: [(key: String, value: JSON)] = [
-      ("node_id", name(id)), ("node_ids", .list(options.servers.map(name))),
-      ("server", name(options.server(of: id))),
+      ("node_id", name(node)), ("node_ids", .list(cluster.members(ofRole: server.role).map(name))),
+      ("server", name(server)),
       ("workload", .text(workload.workload.rawValue)),
     ]
     translator = workload.http.map {
       HTTPTranslator(
-        $0, of: host.name, server: options.plan.names[options.server(of: id).denseIndex])
+        $0, of: host.name, server: server.host.name)
     }
     send(.body("init", with: fields), numbered: number)
   }

@@ -42,7 +42,7 @@ final class Worker {
   private var workload: WorkloadOptions.Name { pool.workload.workload }
   private var number: Int { node.id.denseIndex - options.cluster.serverCount }
 
-  var server: HostedNode { cluster[options.server(of: node.id)] }
+  var server: HostedNode { cluster.server(of: node) }
   var hasOnlyFailed: Bool { hasFailed && !hasSucceeded }
   /// Whether it may fail for good, since a server has.
   var isExcused: Bool { server.isGone || cluster.verdicts.waiver != nil }
