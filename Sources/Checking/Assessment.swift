@@ -40,6 +40,9 @@ public struct Assessment: Hashable, Sendable {
   /// Which isolation levels hold, for checkers of transactions.
   public var isolation: IsolationSummary?
 
+  /// The anomalies that make the history invalid.
+  package var harmfulAnomalies: [Anomaly] { anomalies.filter { !$0.isHarmless } }
+
   /// Creates an assessment.
   public init(
     _ outcome: Outcome, anomalies: [Anomaly] = [], facts: [Fact] = [],
@@ -76,6 +79,8 @@ public struct Anomaly: Hashable, Sendable {
   public var subjects: [Subject]
   /// The dependencies of the cycle that shows it, in order; empty if it is no cycle.
   public var cycle: [CycleEdge] = []
+  /// Whether the checker's options allow it, so that it is no finding even in an invalid history.
+  package var isHarmless: Bool = false
 
   /// Creates an anomaly.
   public init(

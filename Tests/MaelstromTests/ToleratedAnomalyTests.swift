@@ -5,13 +5,14 @@ import Testing
 @testable import Exploration
 @testable import OrreryDrivers
 
-/// Each kind of anomaly in an invalid history is a finding, so a judge must list none that it allows.
+/// Each kind of harmful anomaly is a finding, so a judge must mark those that it allows.
 @Suite struct ToleratedAnomalyTests {
   private func kinds(in operations: [(String, String)], by judge: HistoryJudge) throws -> [String] {
     let lines = operations.flatMap { function, value in
       ["invoke", "ok"].map { "{:process 0 :type :\($0) :f :\(function) :value \(value)}\n" }
     }
-    return try judge.examine(HistoryReader.read(Array(lines.joined().utf8))).anomalies.map(\.name)
+    return try judge.examine(HistoryReader.read(Array(lines.joined().utf8))).harmfulAnomalies.map(
+      \.name)
   }
 
   @Test func `a redelivery beside a lost message is no second finding`() throws {

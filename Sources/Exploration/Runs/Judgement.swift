@@ -184,14 +184,16 @@ struct Judgement {
         detail: describe(culprit, explanation: explanation),
         evidence: evidence(of: explanation, judge: judge))
     } else {
-      let anomaly = assessment.anomalies.first
-      anomalies += assessment.anomalies.prefix(1).map { (property, $0.name) }
+      // The signatures of built-in systems are pinned, and rest on the first that is listed.
+      let found: [Anomaly] =
+        world.deployment.programs == nil ? assessment.anomalies : assessment.harmfulAnomalies
+      let anomaly = found.first
+      anomalies += found.prefix(1).map { (property, $0.name) }
       violate(
         .always, property: property, how: anomaly?.name ?? "the history is invalid",
         detail: anomaly?.text ?? "", evidence: evidence(of: anomaly, judge: judge))
       guard world.deployment.programs != nil else { return }
-      for other in assessment.anomalies
-      where !anomalies.contains(where: { $0 == (property, other.name) }) {
+      for other in found where !anomalies.contains(where: { $0 == (property, other.name) }) {
         anomalies.append((property, other.name))
         addFinding(
           of: property, how: other.name, detail: other.text,

@@ -53,7 +53,7 @@ extension WorkloadOptions {
     case .lock: HistoryJudge(.lock, by: "monotonic")
     case .broadcast, .growOnlySet, .durableSet:
       HistoryJudge(.set, by: "set-full", needsWholeRun: true, of: History.worstFinalReadLast)
-        .tolerating("stale").detectingLoss(as: ["lost"])
+        .detectingLoss(as: ["lost"])
     case .growOnlyCounter, .counter: Self.counter
     case .register:
       HistoryJudge(System.Judge.linearizable.name, isPrefixClosed: true) {

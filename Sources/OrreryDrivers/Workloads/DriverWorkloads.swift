@@ -134,13 +134,6 @@ extension System.Judge {
 }
 
 extension HistoryJudge {
-  /// Drops a kind of anomaly that the checker lists but allows, since each kind in an invalid history is a finding.
-  func tolerating(_ kind: String) -> HistoryJudge {
-    amending { assessment, _ in
-      if assessment.outcome == .invalid { assessment.anomalies.removeAll { $0.name == kind } }
-    }
-  }
-
   /// `set-full` finds lost and repeated elements; besides, each read must be a prefix of the longest.
   static var watch: HistoryJudge {
     HistoryJudge(.watch, by: "set-full", needsWholeRun: true).amending { assessment, history in
@@ -157,12 +150,12 @@ extension HistoryJudge {
         text: "one watcher saw \(one) where another saw \(another)")
       (assessment.outcome, assessment.anomalies) = (.invalid, [anomaly])
     }
-    .tolerating("stale").detectingLoss(as: ["lost"]).detecting(.duplication, as: ["duplicated"])
+    .detectingLoss(as: ["lost"]).detecting(.duplication, as: ["duplicated"])
   }
 
   static var queue: HistoryJudge {
     HistoryJudge(.queue, by: "total-queue", needsWholeRun: true).amending(demandDrain)
-      .tolerating("duplicated").detectingLoss(as: ["lost"])
+      .detectingLoss(as: ["lost"])
   }
 
   /// Most queues deliver at least once, so a duplicate is reported, and fails only where a scenario says so.

@@ -32,9 +32,15 @@ struct Findings {
     let place = place(of: kind)
     counts[place] += 1
     areHarmless = areHarmless && isHarmless
-    guard lists[place].count < Self.mostListed else { return }
-    lists[place].append(
-      Anomaly(kind, key: key == .none ? nil : key, operations: operations, saying: text()))
+    if lists[place].count == Self.mostListed {
+      // Harmless ones must not crowd out the reason for the verdict.
+      guard !isHarmless, lists[place].allSatisfy(\.isHarmless) else { return }
+      lists[place].removeLast()
+    }
+    var anomaly: Anomaly = Anomaly(
+      kind, key: key == .none ? nil : key, operations: operations, saying: text())
+    anomaly.isHarmless = isHarmless
+    lists[place].append(anomaly)
   }
 
   /// The answer: invalid if anything harmful was found, else unknown if there is a doubt.
