@@ -31,6 +31,12 @@ package struct WorkloadOptions: ValidatedConfiguration {
         .contains(self)
     }
 
+    /// Whether drivers work through the quiet phase, and then read every key that they have written.
+    package var hasSweep: Bool { self == .register || self == .listAppend }
+
+    /// Whether the final reads of drivers go to every server, also to one without a client.
+    package var readsEveryServer: Bool { hasSweep || self == .durableSet }
+
     var isTransactional: Bool { self == .listAppend || self == .readWriteRegister }
   }
 
@@ -57,6 +63,11 @@ package struct WorkloadOptions: ValidatedConfiguration {
   var keyCount: Int = 10
   var maxTransactionLength: Int = 4
   var maxWritesPerKey: Int = 16
+  /// Whether a stale read of `set` is a violation.
+  var isLinearizable: Bool = false
+  /// The bounds of `padding`, if the scenario gives them.
+  var valueBytes: ClosedRange<Int>?
+  private(set) var isOfDrivers: Bool = false
   /// How long a client works while it holds the lock, or a job takes, at most.
   package var work: Nanoseconds = .milliseconds(500)
   /// Whether the resource behind the lock refuses a stale fencing token.
@@ -89,6 +100,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
   /// The defaults for drivers of real servers.
   package init(ofDrivers workload: Name) {
     (self.workload, rate, timeout) = (workload, workload == .jobs ? 2 : 20, .seconds(5))
+    isOfDrivers = true
   }
 
   /// The mean time between two operations; nil if there are none.
@@ -111,9 +123,9 @@ package struct WorkloadOptions: ValidatedConfiguration {
     return operation * 2 + recovery + (workload == .kafka ? Self.finalTime : .zero)
   }
 
-  package func makeWorkload(nodeCount: Int, forDrivers: Bool = false) -> any Workload {
+  package func makeWorkload(nodeCount: Int) -> any Workload {
     switch workload {
-    case .register where forDrivers:
+    case .register where isOfDrivers:
       DriverRegisterWorkload(
         nodeCount: nodeCount, workerCount: count, compares: http?.hasCompareAndSet ?? true)
     case .echo: EchoWorkload()
@@ -126,7 +138,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
     case .kafka: KafkaWorkload(self)
     case .listAppend: TransactionWorkload(writing: "append", options: self)
     case .readWriteRegister: TransactionWorkload(writing: "w", options: self)
-    case .durableSet: SetWorkload.durable
+    case .durableSet: DriverSetWorkload()
     case .watch: SetWorkload.watched
     case .queue: QueueWorkload()
     case .bank: BankWorkload()
@@ -147,6 +159,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
     if workload.hasFinalPhase { options.append(Self.span("recovery", \.recovery)) }
     if workload == .lock { options += [Self.span("work", \.work), .flag("fencing", \.isFenced)] }
     if workload == .jobs { options += Self.ofJobs }
+    if workload == .durableSet { options.append(.flag("linearizable", \.isLinearizable)) }
     if workload == .broadcast { options.append(.choice("topology", \.topology)) }
     if workload.isTransactional || workload == .kafka {
       options.append(.integer("key_count", \.keyCount, in: 1...10_000))

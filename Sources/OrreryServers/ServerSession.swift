@@ -76,6 +76,7 @@ extension ServerSession: Hosts, LoggingHosts {
   func losePower(of id: NodeID, seed: UInt64, tears: Bool) -> HostLoss {
     guard let node = booted(id) else { return HostLoss(items: [], isTorn: false) }
     stopPrograms(of: id)
+    node.diskTrouble.notePowerLoss()
     let (items, isTorn) = node.host.losePower(seed: seed, tears: tears)
     if !items.isEmpty { cluster.reach.count(ReachTally.Measure.unsyncedLosses.rawValue) }
     return HostLoss(items: items, isTorn: isTorn)
@@ -88,6 +89,7 @@ extension ServerSession: Hosts, LoggingHosts {
   }
 
   func setDisk(of id: NodeID, isFull: Bool, failureDropsPages: Bool?) {
+    booted(id)?.diskTrouble.noteDisk(isFull: isFull, failureDropsPages: failureDropsPages)
     booted(id)?.host.setDisk(isFull: isFull, failureDropsPages: failureDropsPages)
   }
 

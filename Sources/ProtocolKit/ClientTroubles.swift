@@ -19,6 +19,8 @@ package struct ClientTroubles: Codable, Hashable, Sendable {
   /// How many answers came after the heal, and later than the timeout.
   package var lateAnswers: Int = 0
   package var commonestError: CommonError?
+  /// The servers whose final reads were not all made; nil if there are none.
+  package var unreadServers: [String]?
 
   package init() {}
 
@@ -27,5 +29,6 @@ package struct ClientTroubles: Codable, Hashable, Sendable {
     case neverSucceeded = "never_succeeded"
     case lateAnswers = "late_answers"
     case commonestError = "commonest_error"
+    case unreadServers = "unread_servers"
   }
 }

@@ -100,3 +100,31 @@ def test_each_suite_with_a_driver_links_to_the_module() -> None:
     assert drivers
     for driver in drivers:
         assert (driver.parent / "orrery_sim/driver.py").resolve() == MODULE
+
+
+def test_filler_has_its_size_and_reads_back(tmp_path):
+    replies, errors = exchange(tmp_path, """
+        import re, zlib
+        assert padding({"type": "read"}) == ""
+        for size in (0, 1, 4, 5, 100_000):
+            filler = padding({"value": 7, "padding": size})
+            assert len(filler) == size and re.fullmatch("(_[A-Za-z]*)?", filler)
+            assert filler == padding({"from": 7, "to": 8, "from_padding": size}, of="from")
+            assert unpadded(f"7{filler}") == unpadded(f"7{filler}".encode()) == 7
+        assert len(zlib.compress(filler.encode())) > 70_000 and filler != padding({"value": 8, "padding": size})
+        serve(print)
+        """)
+    assert (replies, errors) == ([{"type": "init_ok"}], "")
+
+
+def test_damaged_filler_is_reported(tmp_path):
+    replies, errors = exchange(tmp_path, """
+        whole = "7" + padding({"value": 7, "padding": 900})
+        stored = {"cut": whole[:512], "changed": whole[:-1] + whole[-1].swapcase(),
+                  "zeros": b"7" + bytes(3), "empty": ""}
+        def perform(request):
+            with errors_as(CRASH, Exception):
+                return {"value": unpadded(stored[request["type"]])}
+        serve(perform)
+        """, "cut", "changed", "zeros", "empty")
+    assert ([reply["type"] for reply in replies[1:]], errors) == (["corrupt"] * 4, "")

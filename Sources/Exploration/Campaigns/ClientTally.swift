@@ -11,15 +11,23 @@ package struct ClientTally: Codable, Hashable, Sendable {
     let ordinal: UInt64
   }
 
+  /// The runs that lack the final reads of some server, and all such servers.
+  package struct Unread: Codable, Hashable, Sendable {
+    package let runs: Int
+    package let servers: [String]
+  }
+
   package private(set) var kills: Int = 0
   package private(set) var lateAnswers: Int = 0
   package private(set) var unserved: Unserved?
+  package private(set) var unread: Unread?
   /// The commonest errors of the runs, in the order of their words.
   private var errors: [ClientTroubles.CommonError] = []
 
   init(_ run: ClientTroubles, seed: UInt64, ordinal: UInt64) {
     (kills, lateAnswers) = (run.kills, run.lateAnswers)
     errors = run.commonestError.map { [$0] } ?? []
+    unread = run.unreadServers.map { Unread(runs: 1, servers: $0.sorted()) }
     guard !run.neverSucceeded.isEmpty else { return }
     unserved = Unserved(runs: 1, clients: run.neverSucceeded, seed: seed, ordinal: ordinal)
   }
@@ -36,6 +44,11 @@ package struct ClientTally: Codable, Hashable, Sendable {
     both.lateAnswers = lateAnswers.saturatingSum(with: other.lateAnswers)
     both.unserved = [unserved, other.unserved].compactMap(\.self).min { $0.ordinal < $1.ordinal }
     both.unserved?.runs = (unserved?.runs ?? 0).saturatingSum(with: other.unserved?.runs ?? 0)
+    if let more = other.unread {
+      both.unread = Unread(
+        runs: more.runs.saturatingSum(with: unread?.runs ?? 0),
+        servers: (more.servers + (unread?.servers ?? [])).sortedDistinct)
+    }
     var byWords: SortedMap<String, ClientTroubles.CommonError> = SortedMap()
     for error in errors + other.errors {
       let words: String = error.text.filter(\.isLetter)

@@ -11,6 +11,8 @@ public struct HistoryJudge: Sendable {
   public let needsWholeRun: Bool
   /// Whether it takes the last reads for final, so that a stale one in a run cut short would look like a loss.
   package var restsOnFinalReads: Bool = false
+  /// For a detector of losses that lists every stale read as `stale`, the setting that makes those harmless.
+  package var staleReadWaiver: String?
   /// Whether the system promises it as it is configured; what is not promised is asked by name only.
   public private(set) var isPromised: Bool
   /// Whether what is wrong with the beginning of a history is wrong with all of it.

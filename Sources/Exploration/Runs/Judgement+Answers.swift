@@ -22,7 +22,7 @@ extension Judgement {
     answers = DataAnswer.Question.allCases.compactMap { question in
       let named: [String] = broken.filter(question.properties.contains)
       guard let kind = question.anomaly else {
-        return staleness(violating: named, wasCutShort: wasCutShort)
+        return listedStaleness(by: judges) ?? staleness(violating: named, wasCutShort: wasCutShort)
       }
       let violated: [String] =
         broken.filter(survey.judges(showing: kind).contains) + named + properties(proving: kind)
@@ -55,6 +55,21 @@ extension Judgement {
     // An ID that is given out twice is no data that was stored twice.
     return anomalies.filter { names.contains($0.name) && $0.property != "unique-ids" }
       .map(\.property)
+  }
+
+  /// The answer of a judge that finds stale reads whether or not they are allowed.
+  private func listedStaleness(by judges: ScenarioJudges) -> DataAnswer? {
+    guard let judge = judges.histories.first(where: { $0.staleReadWaiver != nil }) else {
+      return nil
+    }
+    let assessment: Assessment? = assessed.first { $0.judge.property == judge.property }?.assessment
+    let check: DataAnswer.Cause = DataAnswer.Cause(property: judge.property)
+    if let read = assessment?.anomalies.first(where: { $0.name == "stale" }) {
+      let waiver: DataAnswer.Cause = DataAnswer.Cause(setting: judge.staleReadWaiver)
+      return DataAnswer(.stale, is: .seen, because: [read.isHarmless ? waiver : check])
+    }
+    guard assessment?.outcome == .valid else { return DataAnswer(.stale, is: .undecided) }
+    return DataAnswer(.stale, is: .absent, because: [check])
   }
 
   /// What the properties about reads say; a check that is waived is not made, since it may be a costly search.

@@ -16,6 +16,9 @@ struct ClientSummary {
       (names.isEmpty ? [] : ["\(Self.list(names)) never succeeded"])
       + Self.words(kills: troubles.kills, lateAnswers: troubles.lateAnswers)
       + Self.words(for: troubles.commonestError.map { ($0.text, $0.count) }, counting: "")
+    if let servers = troubles.unreadServers {
+      sentences.append("final reads are missing from \(Self.list(servers))")
+    }
   }
 
   /// Summarises a campaign, scenario by scenario.
@@ -26,8 +29,12 @@ struct ClientSummary {
         "in \(TextLayout.counted($0.runs, noun: "run")) a client never succeeded, first "
           + "\(Self.list($0.clients)) with seed \(RunReport.seedText($0.seed))"
       }
+      let unread: String? = tally.unread.map {
+        "in \(TextLayout.counted($0.runs, noun: "run")) final reads are missing from a server: "
+          + Self.list($0.servers)
+      }
       let all: [String] =
-        [unserved].compactMap(\.self)
+        [unserved, unread].compactMap(\.self)
         + Self.words(kills: tally.kills, lateAnswers: tally.lateAnswers)
         + Self.words(for: tally.commonestError, counting: "at least ")
       sentences += all.map { result.words($0, about: judged) }

@@ -31,6 +31,11 @@ package struct HTTPMapping: Sendable {
 
   /// Whether the service can compare and set; many stores can only read and write.
   package var hasCompareAndSet: Bool { routes.contains { $0.operation.name == "cas" } }
+
+  /// Whether filler goes into a path or a header.
+  var padsHead: Bool {
+    routes.contains { $0.path.hasFiller || $0.headers.contains { $0.value.hasFiller } }
+  }
 }
 
 /// Translates between the requests of a workload and the messages of `HTTPClient`, for one client.

@@ -10,7 +10,9 @@ struct HTTPOperation: Sendable {
   var nothing: JSON?
 
   private init(_ name: String, of fields: String..., result: String? = nil, nothing: JSON? = nil) {
-    (self.name, self.fields, self.result, self.nothing) = (name, fields, result, nothing)
+    (self.name, self.result, self.nothing) = (name, result, nothing)
+    let padding: [String] = name == "cas" ? HTTPFiller.fields : ["padding"]
+    self.fields = fields + (ValueSizes.writes.contains(name) ? padding : [])
   }
 
   static let initialization: Self = Self("init")

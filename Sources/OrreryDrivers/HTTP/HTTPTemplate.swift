@@ -117,11 +117,22 @@ struct HTTPTemplate: Sendable {
     return template
   }
 
+  var hasFiller: Bool {
+    pieces.contains {
+      if case .field(let name, _, _) = $0 { HTTPFiller.fields.contains(name) } else { false }
+    }
+  }
+
   /// The text for the fields of an object.
   func filled(from fields: JSON) -> String {
     pieces.map { piece -> String in
       switch piece {
       case .literal(let text): text
+      case .field(let name, let filter, let escape) where HTTPFiller.fields.contains(name):
+        // Escaping a megabyte is slow, and would change nothing.
+        Self.text(
+          of: .text(HTTPFiller.text(for: name, of: fields)), through: filter,
+          escaping: escape == .json || filter == .base64 ? escape : .plain)
       case .field(let name, let filter, let escape):
         Self.text(of: fields[name] ?? .null, through: filter, escaping: escape)
       }

@@ -38,7 +38,7 @@ extension WorkloadOptions {
   ) -> [HistoryJudge] {
     let reader = workload.hasFinalPhase && workload != .kafka ? amend : nil
     let judge = reader.map { workloadJudge.amending($0) } ?? workloadJudge
-    return [judge, Self.stats] + (availability.map { [Self.okFraction(atLeast: $0)] } ?? [])
+    return [judge, Self.stats] + (availability.map { [okFraction(atLeast: $0)] } ?? [])
       + (workload == .queue ? [.queueDuplicates] : []) + (workload == .jobs ? [.jobDuplicates] : [])
   }
 
@@ -51,7 +51,8 @@ extension WorkloadOptions {
     case .jobs: .jobs(under: self)
     case .bank: HistoryJudge(.bank, by: "bank?total=0&negative-balances=allowed")
     case .lock: HistoryJudge(.lock, by: "monotonic")
-    case .broadcast, .growOnlySet, .durableSet:
+    case .durableSet: durableSet
+    case .broadcast, .growOnlySet:
       HistoryJudge(.set, by: "set-full", needsWholeRun: true, of: History.worstFinalReadLast)
         .detectingLoss(as: ["lost"])
     case .growOnlyCounter, .counter: Self.counter
@@ -69,6 +70,14 @@ extension WorkloadOptions {
     }
   }
 
+  private var durableSet: HistoryJudge {
+    var judge: HistoryJudge = HistoryJudge(
+      .set, by: "set-full?linearizable=\(isLinearizable ? "yes" : "no")", needsWholeRun: true)
+    judge.staleReadWaiver = "clients.linearizable: false"
+    return judge.amending { $0.demandWholeFinalReads(in: $1) }.detectingLoss(as: ["lost"])
+      .writing(by: ["add"])
+  }
+
   private static func checker(_ name: String) -> Checker {
     guard let checker = Checkers.named(name) else { preconditionFailure("no checker \(name)") }
     return checker
@@ -80,7 +89,7 @@ extension WorkloadOptions {
       guard history.operations.contains(where: { $0.invocation.function == "add" }) else {
         return Assessment(.unknown(advice: "nothing was added"))
       }
-      let first = history.operations.first { $0.invocation.input == CounterWorkload.finalMark }
+      let first = history.operations.first { $0.invocation.input == Request.finalMark }
       let event = first?.invokedAt ?? history.eventCount
       return try checker("convergence?agreement=optional&from=\(event)").check(history)
     }
@@ -170,9 +179,13 @@ extension WorkloadOptions {
     }
   }
 
-  private static func okFraction(atLeast share: Ratio) -> HistoryJudge {
-    HistoryJudge(System.Judge.okFraction.name, needsWholeRun: true) { history in
-      let all = history.operations.enumerated().filter { $1.asksNodes }
+  private func okFraction(atLeast share: Ratio) -> HistoryJudge {
+    let hasSweep: Bool = isOfDrivers && workload.hasSweep
+    return HistoryJudge(System.Judge.okFraction.name, needsWholeRun: true) { history in
+      // The many reads at the end are repeated until they succeed, and would raise the share.
+      let sweep: Int =
+        hasSweep ? history.operations.reversed().prefix(while: \.isSuccessfulRead).count : 0
+      let all = history.operations.dropLast(sweep).enumerated().filter { $1.asksNodes }
       let others = all.filter { !$1.hasSucceeded }
       let count = all.count - others.count
       guard
@@ -188,6 +201,12 @@ extension WorkloadOptions {
 
 extension Operation {
   package var hasSucceeded: Bool { if case .ok = completion { true } else { false } }
+
+  fileprivate var isSuccessfulRead: Bool {
+    hasSucceeded
+      && (invocation.function == "read"
+        || invocation.function == "txn" && invocation.input.writtenKeys.isEmpty)
+  }
 
   /// False for a consumer's own restart, and for what the workers of jobs report.
   fileprivate var asksNodes: Bool {

@@ -37,8 +37,6 @@ struct SetWorkload: Workload {
   static let growOnly: SetWorkload = SetWorkload(
     function: "add", elementField: "element", readField: "value")
   /// A read costs as much as the set is large, so drivers read seldom.
-  static let durable: SetWorkload = SetWorkload(
-    function: "add", elementField: "element", readField: "value", adds: .percent(90))
   static let watched: SetWorkload = SetWorkload(
     function: "add", elementField: "element", readField: "value", adds: .percent(90),
     keepsRepeats: true)
@@ -78,9 +76,6 @@ struct SetWorkload: Workload {
 
 /// `g-counter` and `pn-counter`.
 struct CounterWorkload: Workload {
-  /// The input of the reads after recovery, the only ones that are judged.
-  static let finalMark: Value = .keyword("final")
-
   let deltas: Range<Int64>
 
   func request(of worker: Int, by draw: Draw) -> Request {
@@ -93,9 +88,7 @@ struct CounterWorkload: Workload {
   }
 
   func finalRequest(of worker: Int, after count: Int) -> (Request, delay: Nanoseconds)? {
-    var read = Request.read
-    read.input = Self.finalMark
-    return count == 0 ? (read, .zero) : nil
+    count == 0 ? (.finalRead, .zero) : nil
   }
 
   func interpret(
@@ -107,6 +100,15 @@ struct CounterWorkload: Workload {
 }
 
 extension Request {
+  /// The input by which a judge knows the reads after recovery.
+  static let finalMark: Value = .keyword("final")
+
+  static var finalRead: Request {
+    var request: Request = .read
+    request.input = finalMark
+    return request
+  }
+
   static var read: Request {
     Request(function: "read", course: .message(.body("read")), isReadOnly: true)
   }

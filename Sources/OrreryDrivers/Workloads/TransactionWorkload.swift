@@ -7,9 +7,12 @@ struct TransactionWorkload: Workload {
   private let write: String
   private let mostSteps: Int
   private var keys: KeyPool
+  /// The keys of the committed writes, for the final reads; nil if there are to be none.
+  private var written: Numbering<Value>?
 
   init(writing write: String, options: WorkloadOptions) {
     (self.write, mostSteps, keys) = (write, options.maxTransactionLength, KeyPool(options))
+    if options.isOfDrivers, options.workload.hasSweep { written = Numbering<Value>() }
   }
 
   mutating func request(of worker: Int, by draw: Draw) -> Request {
@@ -20,6 +23,19 @@ struct TransactionWorkload: Workload {
       let (key, value) = keys.write(by: draw.purpose(2 * number + 2))
       return [.keyword(write), .integer(key), .integer(value)]
     }
+    return transaction(of: steps)
+  }
+
+  func finalRequest(of worker: Int, after count: Int) -> (Request, delay: Nanoseconds)? {
+    guard let batch = written?.elements.dropLast(count * mostSteps).suffix(mostSteps),
+      !batch.isEmpty
+    else { return nil }
+    var read: Request = transaction(of: batch.map { [Value.keyword("r"), $0, Value.none] })
+    read.isReadOnly = true
+    return (read, .zero)
+  }
+
+  private func transaction(of steps: [[Value]]) -> Request {
     let input = Value.list(steps.map(Value.list))
     return Request(
       function: "txn", input: input,
@@ -28,10 +44,11 @@ struct TransactionWorkload: Workload {
     )
   }
 
-  func interpret(
+  mutating func interpret(
     _ reply: JSON, to request: Request, of worker: Int
   ) throws(MalformedReply) -> Interpretation {
     guard case .list(let asked) = request.input else { preconditionFailure("a list of steps") }
+    for key in request.input.writtenKeys { _ = written?.number(of: key) }
     let form = "the steps of the request, with the results of its reads,"
     return .result(
       try reply.field("txn", as: form) { transaction in
@@ -52,5 +69,16 @@ struct TransactionWorkload: Workload {
     }
     // Nobody writes zero. It is what Go's maps give for a missing key, and Maelstrom lets it pass.
     return .list([asked[0], asked[1], parts[2].value == .integer(0) ? .none : parts[2].value])
+  }
+}
+
+extension Value {
+  /// The keys that the steps of a transaction write.
+  var writtenKeys: [Value] {
+    guard case .list(let steps) = self else { return [] }
+    return steps.compactMap { step -> Value? in
+      guard case .list(let parts) = step, parts[0] != .keyword("r") else { return nil }
+      return parts[1]
+    }
   }
 }

@@ -48,6 +48,16 @@ extension Client {
   func follow(_ step: ProgramStep, at now: Int64) -> Int64? { nil }
 }
 
+/// What shows that the servers do not serve the clients again.
+struct ClientOutage {
+  /// Whether a request has exceeded its timeout, and is still unanswered.
+  let isOverdue: Bool
+  /// Whether the run cannot end before further operations succeed.
+  let isWaiting: Bool
+  /// The errors since the heal.
+  let refusals: Int
+}
+
 /// All clients of a run, which are of one kind; they decide together when it ends.
 protocol ClientGroup: AnyObject {
   var members: [any Client] { get }
@@ -57,6 +67,8 @@ protocol ClientGroup: AnyObject {
   var absentRules: [ServerRule] { get }
   /// Whether any operation has succeeded; nil if Orrery does not see their operations.
   var hasSucceeded: Bool? { get }
+  /// How they fare after the heal; nil if Orrery does not see their operations.
+  var outage: ClientOutage? { get }
 
   /// Takes the lines that are meant for the clients out of those in any node's file of assertions.
   func takeReports(from lines: inout [String]) -> [String]
@@ -67,6 +79,7 @@ protocol ClientGroup: AnyObject {
 
 extension ClientGroup {
   var hasSucceeded: Bool? { nil }
+  var outage: ClientOutage? { nil }
 
   func takeReports(from lines: inout [String]) -> [String] { [] }
 

@@ -44,7 +44,10 @@ enum ClientKind: Sendable {
       workload.workload.hasFinalPhase ? options.end - options.heal + patience : .zero
     let jobs: Nanoseconds = workload.timeForJobs(patience: patience) + workload.probingTime
     let hang: Nanoseconds = HangWatch.backoff + patience + TestDeadline.tracebackTime
-    let waits: Nanoseconds = hang + postponement + jobs
+    let rest: Nanoseconds = options.end - options.heal
+    let reads: Nanoseconds = workload.workload.readsEveryServer ? rest + patience * 2 : .zero
+    let restarts: Nanoseconds = DiskTrouble.longestRestarts(under: options)
+    let waits: Nanoseconds = hang + postponement + jobs + reads + restarts
     return waits + patience + workload.timeout * 2 + WorkloadOptions.finalTime
   }
 }

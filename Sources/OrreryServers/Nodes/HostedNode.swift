@@ -77,6 +77,7 @@ final class HostedNode {
   weak var composer: TestComposer?
   private(set) lazy var health: Health = Health(of: self)
   private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
+  private(set) lazy var diskTrouble: DiskTrouble = DiskTrouble(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
   private(set) lazy var faults: ProcessFaults = ProcessFaults(of: self)
 
@@ -152,6 +153,7 @@ final class HostedNode {
 
   /// Forgets what its last program has logged, unless that may tell why it could not start.
   func beginLife(at now: Int64) {
+    diskTrouble.noteStart()
     lives += 1
     state = .starting(since: now)
     firstStart = firstStart ?? now

@@ -27,6 +27,7 @@ struct NodeRunner {
   /// Lets the program of a node do what it can at an instant; it starts first if that is due.
   func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
     cluster.beginStep(at: now)
+    let restart: Int64? = node.diskTrouble.restartIfStuck(at: now, for: clients, in: cluster)
     node.faults.sendSignals(at: now)
     delayStart(of: node, at: now)
     if let time = node.startTime, time <= now { start(node, at: now) }
@@ -57,7 +58,7 @@ struct NodeRunner {
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
-    for case let time? in [node.nextStartCheck(after: now), nextCheck, nextLook, test] {
+    for case let time? in [node.nextStartCheck(after: now), nextCheck, nextLook, test, restart] {
       wake = min(time, wake ?? .max)
     }
     activity.wake = node.faults.strike(at: now, wake: wake)

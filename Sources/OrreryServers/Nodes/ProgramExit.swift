@@ -87,12 +87,12 @@ struct ProgramExit {
       finishJob()
     } else if cluster.isBooting, attempt == nil {
       failBoot(adding: limit)
-    } else if let damage = node.damage {
+    } else if let damage = node.damage, !node.diskTrouble.excusesExit {
       node.state = .finished
       verdicts.waiveRecovery(by: "\(node.id) \(end) after \(damage)")
     } else if let attempt {
       node.restart(after: end, at: attempt, cause: hints.first)
-    } else if node.diskErrorCount > node.errorsAtStart {
+    } else if node.diskTrouble.excusesExit {
       restart()
     } else {
       let quota: String =

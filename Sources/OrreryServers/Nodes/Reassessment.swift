@@ -67,7 +67,7 @@ final class Reassessment {
     node.health.forgetPass()
     isPending =
       secondsLeft > 0 || readiness.hasCheck || node.state == .ready && !node.health.isReady
-    return isPending
+    return isPending || node.diskTrouble.hasBegun
   }
 
   /// Called after each step; returns when to look again.

@@ -162,7 +162,7 @@ struct ServerOptions: Sendable {
       return
     }
     var options = WorkloadOptions(ofDrivers: try name.choice(of: "workload"))
-    let known = WorkloadOptions.known(to: options.workload)
+    let known = WorkloadOptions.known(to: options.workload) + [ValueSizes.option]
     try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)
     if let http { options.http = try HTTPMapping(http, for: options) }
     options.heal = chaos

@@ -49,6 +49,18 @@ import Testing
     #expect(requests.contains { $0.contains(/^PATCH .* \{"from":\d+,"to":"/) })
   }
 
+  @Test(.enabled(if: Workbench.canHost))
+  func `a compare-and-set can spell out the filler that was written`() throws {
+    let clients = Self.registers().replacing("?v=${value|base64}", with: "?${value}${padding}")
+      .replacing(
+        #"}", json: { from"#, with: #"}?${to}${padding}&${from}${from_padding}", json: { from"#)
+    #expect(try run(clients + ", value_bytes: [20, 60]").code == 0)
+    let log = try bench.logged("got", by: "n1").joined(separator: " ")
+    let written = log.matches(of: /\?(\d+_[A-Za-z]{19,59})[ &]/).map { $0.1 }
+    let expected = log.matches(of: /&(\w+)/).map { $0.1 }
+    #expect(!expected.isEmpty && expected.allSatisfy { written.contains($0) }, "\(log)")
+  }
+
   @Test(.enabled(if: Workbench.canHost), arguments: ["500", "cuts", "hangs"])
   func `a write that takes effect without a proper response is no finding`(flaw: String) throws {
     let result = try run(Self.registers(), flaw: flaw)

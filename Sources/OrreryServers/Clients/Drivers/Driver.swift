@@ -18,6 +18,7 @@ final class Driver: Client {
   let worker: Worker
   let status: String = "yet to answer init"
   let repliesOnStdout: Bool = true
+  var visit: Visit?
   private unowned let pool: DriverPool
   private let cluster: Cluster
   private let watch: HangWatch
@@ -46,7 +47,7 @@ final class Driver: Client {
   var lack: String? { node.isUp ? nil : "did not answer init" }
   var acceptsCommands: Bool { node.state == .ready }
   var isAskedForTraceback: Bool { watch.hasAskedForTraceback }
-  var hasStandIn: Bool { processes.count > 1 }
+  var hasStandIn: Bool { processes.count > 1 || visit?.isOver == false }
 
   /// The oldest process that has exceeded the timeout in some phase, and has not answered since.
   func overdue(_ lateness: DriverProcess.Lateness) -> DriverProcess? {
@@ -55,10 +56,13 @@ final class Driver: Client {
   }
 
   /// Two copies must not share files or a port, and a lock or a consumer's position belongs to one process.
-  private var mayHaveStandIn: Bool {
-    !cluster.heal.hasHappened && processes.count < Self.mostProcesses && !hasWritten
-      && pool.workload.workload != .lock && pool.workload.workload != .kafka
+  var mayRunCopy: Bool {
+    !hasWritten && pool.workload.workload != .lock && pool.workload.workload != .kafka
       && node.host.ports.listeners.isEmpty
+  }
+
+  private var mayHaveStandIn: Bool {
+    !cluster.heal.hasHappened && processes.count < Self.mostProcesses && mayRunCopy
   }
 
   func programDidStart() {
@@ -70,7 +74,8 @@ final class Driver: Client {
   private func adopt(command: Int?) {
     var link: DriverLink = DriverLink(to: node.host, command: command)
     messageID += 1
-    link.initialize(as: node, for: pool.workload, in: cluster, numbered: messageID)
+    link.initialize(
+      as: node, of: worker.server, for: pool.workload, in: cluster, numbered: messageID)
     processes.append(DriverProcess(link: link))
   }
 
@@ -81,6 +86,7 @@ final class Driver: Client {
       lines += output.map { cluster.options.plan.secrets.masking($0) }
       return watch.read(traceback: lines)
     }
+    visit?.read(step, lines: &lines)
     for process in processes {
       let output: [String] =
         process.command == nil
@@ -108,6 +114,8 @@ final class Driver: Client {
     case .misfit(let misfit):
       let kind: String = "found no value in the response to \(misfit.operation)"
       cluster.verdicts.fail(.driverWorks, kind, at: node, detail: secrets.masking(misfit.detail))
+    case .reply(let body) where body["type"]?.string == "corrupt":
+      cluster.verdicts.record(corruption: body.masking(secrets), from: worker.server, at: node)
     case .reply(let body) where !process.isStarting:
       // A value is judged, and may contain a short word or number by chance.
       let hidden: Secrets = body["type"]?.string == "error" ? secrets : secrets.withoutWords
@@ -181,6 +189,7 @@ final class Driver: Client {
 
   func act(with effects: inout Effects<Frame>) -> Bool {
     guard !isAskedForTraceback else { return false }
+    if visit?.act(with: &effects) == true { return true }
     for process in processes { takeReply(of: process, with: &effects) }
     if let process = pending, node.state != .ready || !processes.contains(where: { $0 === process })
     {
@@ -239,10 +248,7 @@ final class Driver: Client {
       return false
     }
     nextStandIn = effects.now + pool.workload.timeout
-    let variables: [ServerProgram.Pair] =
-      node.variables + cluster.options.controlVariables(of: node, seed: cluster.seed)
-    let command: ServerCommand = node.program.expand(node.command, with: variables, replies: true)
-    guard let number = try? node.host.execute(command) else { return false }
+    guard let number = node.startCopy(for: worker.server, in: cluster) else { return false }
     effects.note("\(node.id) starts a stand-in for its driver")
     adopt(command: number)
     return true

@@ -31,11 +31,10 @@ struct DriverLink {
 
   /// Tells a driver that has started who it is, and which server to use.
   mutating func initialize(
-    as node: HostedNode, for workload: WorkloadOptions, in cluster: Cluster,
+    as node: HostedNode, of server: HostedNode, for workload: WorkloadOptions, in cluster: Cluster,
     numbered number: Int64
   ) {
     let name = { (node: HostedNode) -> JSON in .text(node.host.name) }
-    let server: HostedNode = cluster.server(of: node)
     let fields: [(key: String, value: JSON)] = [
       ("node_id", name(node)), ("node_ids", .list(cluster.members(ofRole: server.role).map(name))),
       ("server", name(server)),

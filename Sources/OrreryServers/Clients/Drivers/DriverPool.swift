@@ -18,13 +18,18 @@ final class DriverPool: ClientGroup {
   let finalRule: ServerRule = .servesAgain
   let absentRules: [ServerRule] = [.testPasses]
   private var all: [Driver] = []
+  private var sizes: ValueSizes
+  private lazy var finalReads: FinalReads = FinalReads(of: self)
   /// How far the wait for drivers that were overdue at the heal has reached beyond the quiet phase.
   private var delay: Nanoseconds = .zero
 
   init(running workload: WorkloadOptions, in cluster: Cluster) {
     self.cluster = cluster
     self.workload = workload
-    generator = workload.makeWorkload(nodeCount: cluster.options.servers.count, forDrivers: true)
+    generator = workload.makeWorkload(nodeCount: cluster.options.servers.count)
+    // The cluster's randomness is still that of the boot, which several runs may share.
+    sizes = ValueSizes(
+      for: workload, by: Randomness(seed: cluster.seed).draw(.nodeChoice, 50 << 32))
     jobs = workload.workload == .jobs ? JobTracker(of: workload, in: cluster) : nil
     if workload.pacing == .bursts {
       cluster.pacer = Pacer(seed: cluster.seed, chaos: cluster.options.chaos)
@@ -39,6 +44,21 @@ final class DriverPool: ClientGroup {
   var drivers: [Driver] { all.filter { !$0.node.isGone } }
   var workers: [Worker] { drivers.map { $0.worker } }
   var hasSucceeded: Bool? { progress.figures.successes > 0 }
+
+  var outage: ClientOutage? {
+    let isOverdue: Bool = drivers.contains {
+      $0.overdue(.duringFaults) != nil || $0.overdue(.afterHeal) != nil
+    }
+    let isWaiting: Bool = workers.contains {
+      !$0.isDone && ($0.finalStart != nil || needsEvidence(from: $0))
+    }
+    return ClientOutage(
+      isOverdue: isOverdue, isWaiting: isWaiting, refusals: progress.refusalsAfterHeal)
+  }
+
+  func request(of worker: Int, by draw: Draw) -> Request {
+    sizes.pad(generator.request(of: worker, by: draw), by: draw.purpose(1 << 32))
+  }
 
   /// Without one of its servers a cluster may rightly refuse some kinds, such as writes.
   var owedKinds: [(name: String, refusals: Int)] {
@@ -87,10 +107,11 @@ final class DriverPool: ClientGroup {
       worker.beginFinalPhase(with: &effects)
     }
     worker.leaveIfDone(at: now)
+    let areAllRead: Bool = finalReads.advance(as: worker, with: &effects)
     let areDone: Bool = workers.allSatisfy { $0.isDone }
     let isLate: Bool =
       now - options.end >= max(progress.postponement + cluster.overrun, delay) + options.patience
-    guard isLate || areDone && cluster.lateServer == nil else { return }
+    guard isLate || areDone && areAllRead && cluster.lateServer == nil else { return }
     if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
       // Clocks differ, so one client keeps the time.
       guard worker === workers.first,
@@ -115,6 +136,9 @@ final class DriverPool: ClientGroup {
     caveats.metrics = [progress.figures.successRate]
     var troubles: ClientTroubles = progress.troubles
     troubles.neverSucceeded = all.filter(\.worker.hasOnlyFailed).map { "\($0.node.id)" }
+    if cluster.ending == .clientsDone, !finalReads.unread.isEmpty {
+      troubles.unreadServers = finalReads.unread.map { "\($0.id)" }
+    }
     if troubles != ClientTroubles() { caveats.clients = troubles }
   }
 }

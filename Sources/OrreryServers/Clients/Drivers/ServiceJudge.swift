@@ -120,12 +120,15 @@ struct ServiceJudge {
   }
 
   private var missingFinalRead: Lapse? {
-    guard pool.workload.workload.hasFinalPhase else { return nil }
-    let unfinished: [Worker] = clients.filter { !$0.isDone }
+    let isOwedByAll: Bool = pool.workload.workload.hasFinalPhase
+    let unfinished: [Worker] = clients.filter {
+      !$0.isDone && (isOwedByAll || $0.finalStart != nil)
+    }
     guard let client = unfinished.first(where: { !$0.isExcused }) ?? unfinished.first else {
       return nil
     }
-    let detail: String = "had no final read succeed until \(options.deadlineWords)"
+    let lack: String = isOwedByAll ? "had no final read succeed" : "had a final read keep failing"
+    let detail: String = "\(lack) until \(options.deadlineWords)"
     return Lapse(
       client: client, kind: "was never served again", detail: detail + lastWords(of: client))
   }

@@ -16,6 +16,8 @@ final class Worker {
   private(set) var isDone: Bool = false
   /// When its final operations began.
   private(set) var finalStart: LocalTime?
+  /// Whether all of them have been made.
+  private(set) var hasReadAll: Bool = false
   /// When an operation that began after the heal was last served.
   private(set) var servedAt: LocalTime?
   /// Whether that shows its recovery, since no error has cast doubt on it.
@@ -24,6 +26,8 @@ final class Worker {
   /// Jepsen's process number grows by the number of clients after each unknown outcome.
   private var generation: Int = 0
   private var open: (operation: OperationID, request: Request, isAfterHeal: Bool)?
+  /// The disk errors of all nodes when the last write began.
+  private var diskErrors: Int = 0
   private var finalCount: Int = 0
   private var nextFinal: Request?
   /// When a final read that has failed is sent again.
@@ -40,7 +44,8 @@ final class Worker {
   private var options: ServerOptions { cluster.options }
   private var progress: WorkloadProgress { pool.progress }
   private var workload: WorkloadOptions.Name { pool.workload.workload }
-  private var number: Int { node.id.denseIndex - options.cluster.serverCount }
+  var number: Int { node.id.denseIndex - options.cluster.serverCount }
+  var process: ProcessID { ProcessID(Int64(number + generation * options.cluster.clients.count)) }
 
   var server: HostedNode { cluster.server(of: node) }
   var hasOnlyFailed: Bool { hasFailed && !hasSucceeded }
@@ -52,7 +57,7 @@ final class Worker {
     guard open == nil, !workload.hasFinalPhase, cluster.heal.hasHappened, now >= options.end else {
       return
     }
-    if !pool.needsEvidence(from: self) { isDone = true }
+    if finalStart == nil, !pool.needsEvidence(from: self) { isDone = true }
   }
 
   /// Goes on with a process that was overdue, about whose recovery its stand-in has shown nothing.
@@ -67,7 +72,7 @@ final class Worker {
   /// Begins its final operations, unless another is still open.
   func beginFinalPhase(with effects: inout Effects<Frame>) {
     guard open == nil else { return }
-    finalStart = effects.now
+    (finalStart, isDone) = (effects.now, false)
     planFinal(with: &effects)
   }
 
@@ -90,9 +95,12 @@ final class Worker {
   }
 
   private func planFinal(with effects: inout Effects<Frame>) {
-    guard let start = finalStart,
-      let (request, delay) = pool.generator.finalRequest(of: number, after: finalCount),
-      finalCount == 0 || effects.now + delay < start + WorkloadOptions.finalTime
+    let next: (Request, delay: Nanoseconds)? =
+      pool.generator.finalRequest(of: number, after: finalCount)
+    hasReadAll = next == nil
+    let limit: Nanoseconds = workload.hasSweep ? options.patience / 2 : WorkloadOptions.finalTime
+    guard let start = finalStart, let (request, delay) = next,
+      finalCount == 0 || effects.now + delay < start + limit
     else { return isDone = true }
     finalCount += 1
     nextFinal = request
@@ -108,9 +116,8 @@ final class Worker {
       && !pool.keepsWorking(self, at: effects.now)
     guard nextFinal != nil || !rests else { return }
     guard nextFinal != nil || node.state == .ready else { return planOperation(with: &effects) }
-    let request: Request =
-      nextFinal.take() ?? pool.generator.request(of: number, by: effects.choose())
-    let process = ProcessID(Int64(number + generation * options.cluster.clients.count))
+    let request: Request = nextFinal.take() ?? pool.request(of: number, by: effects.choose())
+    if !request.isReadOnly { diskErrors = cluster.diskErrorCount }
     let operation: OperationID = effects.invoke(
       Invocation(
         process: process, function: request.function, key: request.key, input: request.input))
@@ -189,7 +196,9 @@ final class Worker {
     }
     progress.observe(error: reply)
     lastError = reply.line.clipped(to: 200)
-    giveUp(isDefinite: code?.isDefinite ?? false, with: &effects)
+    // A commit whose sync has failed may be on the disk all the same, and come back at the next recovery.
+    let isDefinite: Bool = code?.isDefinite == true && cluster.diskErrorCount == diskErrors
+    giveUp(isDefinite: isDefinite, with: &effects)
   }
 
   private func observeService(at now: LocalTime) {
@@ -205,6 +214,7 @@ final class Worker {
   private func observeRefusal(at now: LocalTime) {
     guard let (_, request, isAfterHeal) = open else { return }
     hasFailed = true
+    if isAfterHeal { progress.refusalsAfterHeal += 1 }
     guard isAfterHeal, finalStart == nil else { return }
     progress.observeRefusal(of: request)
     // One success soon after the heal does not excuse errors until the end.
@@ -245,19 +255,5 @@ final class Worker {
       pool.generator.retire(number)
     }
     planOperation(with: &effects)
-  }
-}
-
-extension Request {
-  /// Whether an error tells the state of the data, which only a server that works can do.
-  ///
-  /// A conflict, or a lock that is held, may be all that a broken one ever says.
-  fileprivate func isAnswered(by code: ErrorCode?, in workload: WorkloadOptions.Name) -> Bool {
-    switch (function, code) {
-    case ("read", .keyDoesNotExist): workload == .register
-    case ("cas", .keyDoesNotExist), ("cas", .preconditionFailed), ("dequeue", .keyDoesNotExist):
-      true
-    default: false
-    }
   }
 }

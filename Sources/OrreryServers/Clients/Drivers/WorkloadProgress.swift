@@ -24,6 +24,7 @@ final class WorkloadProgress {
   private(set) var servedAt: LocalTime?
   var kills: Int = 0
   var lateAnswers: Int = 0
+  var refusalsAfterHeal: Int = 0
   /// How long the clients have worked on after the heal; their rest and their final reads come that much later.
   private(set) var postponement: Nanoseconds = .zero
   /// For each kind of operation that has been tried, how many have succeeded.
