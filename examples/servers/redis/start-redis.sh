@@ -1,5 +1,6 @@
 #!/bin/sh
 # The first node begins as the primary. Sentinel rewrites the configuration, so it is made only once.
+# Arguments go to the server.
 set -eu
 primary=${ORRERY_NODES_REDIS%%,*}
 if ! test -s redis.conf; then
@@ -9,4 +10,5 @@ if ! test -s redis.conf; then
 fi
 exec "$(command -v redis-server || command -v valkey-server)" redis.conf --save '' --appendonly yes \
   --appendfsync "${APPENDFSYNC:-everysec}" --repl-diskless-sync-delay 0 \
-  --min-replicas-to-write "${MIN_REPLICAS:-0}" --min-replicas-max-lag 2
+  --auto-aof-rewrite-min-size "${REWRITE_SIZE:-64mb}" --aof-use-rdb-preamble "${RDB_PREAMBLE:-yes}" \
+  --min-replicas-to-write "${MIN_REPLICAS:-0}" --min-replicas-max-lag 2 "$@"
