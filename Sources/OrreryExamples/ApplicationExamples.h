@@ -35,3 +35,27 @@
   {"servers/celery/tasks.py", (const unsigned char[]){
 #embed "../../examples/servers/celery/tasks.py" suffix(,)
   0}},
+  {"servers/pipeline/README.md", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/README.md" suffix(,)
+  0}},
+  {"servers/pipeline/application.py", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/application.py" suffix(,)
+  0}},
+  {"servers/pipeline/consumer.py", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/consumer.py" suffix(,)
+  0}},
+  {"servers/pipeline/dual-writes.json5", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/dual-writes.json5" suffix(,)
+  0}},
+  {"servers/pipeline/failover.json5", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/failover.json5" suffix(,)
+  0}},
+  {"servers/pipeline/setup.sh", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/setup.sh" suffix(,)
+  0}},
+  {"servers/pipeline/start-postgres.sh", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/start-postgres.sh" suffix(,)
+  0}},
+  {"servers/pipeline/swarm.json5", (const unsigned char[]){
+#embed "../../examples/servers/pipeline/swarm.json5" suffix(,)
+  0}},

@@ -71,6 +71,9 @@
   {"servers/galera/start-galera.sh", (const unsigned char[]){
 #embed "../../examples/servers/galera/start-galera.sh" suffix(,)
   0}},
+  {"servers/galera/small.cnf", (const unsigned char[]){
+#embed "../../examples/servers/galera/small.cnf" suffix(,)
+  0}},
   {"servers/galera/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/galera/swarm.json5" suffix(,)
   0}},
@@ -101,6 +104,9 @@
   {"servers/mongodb/rollback.json5", (const unsigned char[]){
 #embed "../../examples/servers/mongodb/rollback.json5" suffix(,)
   0}},
+  {"servers/mongodb/admin.py", (const unsigned char[]){
+#embed "../../examples/servers/mongodb/admin.py" suffix(,)
+  0}},
   {"servers/mongodb/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/mongodb/swarm.json5" suffix(,)
   0}},
@@ -118,6 +124,9 @@
   0}},
   {"servers/nats/start-nats.sh", (const unsigned char[]){
 #embed "../../examples/servers/nats/start-nats.sh" suffix(,)
+  0}},
+  {"servers/nats/request.sh", (const unsigned char[]){
+#embed "../../examples/servers/nats/request.sh" suffix(,)
   0}},
   {"servers/nats/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/nats/swarm.json5" suffix(,)
@@ -137,35 +146,14 @@
   {"servers/patroni/patroni.yml", (const unsigned char[]){
 #embed "../../examples/servers/patroni/patroni.yml" suffix(,)
   0}},
+  {"servers/patroni/small.yml", (const unsigned char[]){
+#embed "../../examples/servers/patroni/small.yml" suffix(,)
+  0}},
   {"servers/patroni/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/patroni/swarm.json5" suffix(,)
   0}},
   {"servers/patroni/synchronous.yml", (const unsigned char[]){
 #embed "../../examples/servers/patroni/synchronous.yml" suffix(,)
-  0}},
-  {"servers/pipeline/README.md", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/README.md" suffix(,)
-  0}},
-  {"servers/pipeline/application.py", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/application.py" suffix(,)
-  0}},
-  {"servers/pipeline/consumer.py", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/consumer.py" suffix(,)
-  0}},
-  {"servers/pipeline/dual-writes.json5", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/dual-writes.json5" suffix(,)
-  0}},
-  {"servers/pipeline/failover.json5", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/failover.json5" suffix(,)
-  0}},
-  {"servers/pipeline/setup.sh", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/setup.sh" suffix(,)
-  0}},
-  {"servers/pipeline/start-postgres.sh", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/start-postgres.sh" suffix(,)
-  0}},
-  {"servers/pipeline/swarm.json5", (const unsigned char[]){
-#embed "../../examples/servers/pipeline/swarm.json5" suffix(,)
   0}},
   {"servers/postgres/README.md", (const unsigned char[]){
 #embed "../../examples/servers/postgres/README.md" suffix(,)
@@ -184,6 +172,9 @@
   0}},
   {"servers/postgres/start-postgres.sh", (const unsigned char[]){
 #embed "../../examples/servers/postgres/start-postgres.sh" suffix(,)
+  0}},
+  {"servers/postgres/sql.sh", (const unsigned char[]){
+#embed "../../examples/servers/postgres/sql.sh" suffix(,)
   0}},
   {"servers/postgres/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/postgres/swarm.json5" suffix(,)
@@ -205,6 +196,9 @@
   0}},
   {"servers/rabbitmq/setup.sh", (const unsigned char[]){
 #embed "../../examples/servers/rabbitmq/setup.sh" suffix(,)
+  0}},
+  {"servers/rabbitmq/small.conf", (const unsigned char[]){
+#embed "../../examples/servers/rabbitmq/small.conf" suffix(,)
   0}},
   {"servers/rabbitmq/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/rabbitmq/swarm.json5" suffix(,)
@@ -257,6 +251,9 @@
   {"servers/tutorial/README.md", (const unsigned char[]){
 #embed "../../examples/servers/tutorial/README.md" suffix(,)
   0}},
+  {"servers/tutorial/swarm.json5", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/swarm.json5" suffix(,)
+  0}},
   {"servers/tutorial/driver.py", (const unsigned char[]){
 #embed "../../examples/servers/tutorial/driver.py" suffix(,)
   0}},
@@ -268,6 +265,9 @@
   0}},
   {"servers/zookeeper/README.md", (const unsigned char[]){
 #embed "../../examples/servers/zookeeper/README.md" suffix(,)
+  0}},
+  {"servers/zookeeper/reconfigure.py", (const unsigned char[]){
+#embed "../../examples/servers/zookeeper/reconfigure.py" suffix(,)
   0}},
   {"servers/zookeeper/driver.py", (const unsigned char[]){
 #embed "../../examples/servers/zookeeper/driver.py" suffix(,)

@@ -4,13 +4,17 @@ import os
 from typing import Any
 
 import pymysql
-from orrery_sim.driver import ABORT, CRASH, Body, errors_as, serve, workload
+from orrery_sim.driver import ABORT, CRASH, Body, errors_as, padding, serve, workload
 
 APPEND = "INSERT INTO lists VALUES (%s, %s) ON DUPLICATE KEY UPDATE list = CONCAT(list, ' ', VALUES(list))"
+PAD = "INSERT INTO paddings VALUES (%s, %s) ON DUPLICATE KEY UPDATE padding = VALUES(padding)"
 connection: Any = None
 
 
 def perform(request: Body, cursor: Any) -> Body:
+    # Each client has a row of its own, so that padding orders no transactions.
+    if filler := padding(request):
+        cursor.execute(PAD, [os.environ["ORRERY_INDEX"], filler])
     match request["type"]:
         case "txn":
             for step in request["txn"]:
@@ -49,7 +53,8 @@ def transact(request: Body) -> Body:
     with errors_as(ABORT, pymysql.Error, then=close):
         if connection is None:
             connection = pymysql.connect(
-                host=os.environ["ORRERY_SERVER"], user="app", database="app", connect_timeout=1, read_timeout=2)
+                host=os.environ["ORRERY_SERVER"], user="app", database="app",
+                connect_timeout=1, read_timeout=2, write_timeout=2)
         connection.begin()
         result = perform(request, connection.cursor())
     with errors_as(CRASH, pymysql.Error, then=close):

@@ -4,7 +4,7 @@ import time
 from typing import Any
 
 import pymongo
-from orrery_sim.driver import CRASH, Body, errors_as, serve
+from orrery_sim.driver import CRASH, Body, errors_as, padding, serve
 
 NODES = os.environ["ORRERY_NODES_MONGODB"].split(",")
 W = os.environ.get("W", "majority")
@@ -16,10 +16,12 @@ client: Any = pymongo.MongoClient(
 
 def form_replica_set() -> None:
     members = [{"_id": index, "host": node} for index, node in enumerate(NODES)]
+    timeout = int(os.environ.get("ELECTION_MS", 10000))
+    settings = {"electionTimeoutMillis": timeout, "heartbeatIntervalMillis": timeout // 5}
     first: Any = pymongo.MongoClient(NODES[0], directConnection=True)
     with first:
-        first.admin.command("replSetInitiate", {"_id": "main", "members": members})
-        # Left alone, the members would wait 10 s before their first election.
+        first.admin.command("replSetInitiate", {"_id": "main", "members": members, "settings": settings})
+        # Left alone, the members would wait for that timeout before their first election.
         while not first.admin.command("replSetStepUp", check=False)["ok"]:
             time.sleep(0.2)
     # This returns once there is a primary, and all members follow it.
@@ -39,9 +41,9 @@ def perform(request: Body) -> Body:
     # PyMongo retries a write, so no error proves that an earlier attempt has failed too.
     with errors_as(CRASH, pymongo.errors.PyMongoError):
         if request["type"] == "add":
-            client.app.elements.insert_one({"_id": request["element"]})
+            client.app.elements.insert_one({"_id": request["element"], "padding": padding(request)})
             return {}
-        return {"value": [document["_id"] for document in client.app.elements.find()]}
+        return {"value": [document["_id"] for document in client.app.elements.find({}, ["_id"])]}
 
 
 serve(perform, start=start)

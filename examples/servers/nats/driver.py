@@ -1,11 +1,11 @@
-"""Performs set with nats-py: an element is a message in a stream with three replicas."""
+"""Performs set with nats-py: an element is the subject of a message in a stream with three replicas."""
 import asyncio
 import os
 from collections.abc import Awaitable
 from typing import Any, Optional
 
 import nats
-from orrery_sim.driver import CRASH, Body, errors_as, serve
+from orrery_sim.driver import CRASH, UNAVAILABLE, Body, Failure, errors_as, padding, serve
 
 loop = asyncio.new_event_loop()
 stream: Any = None
@@ -19,7 +19,7 @@ async def connect() -> None:
     # Only the first life of a driver creates the stream, so that a lost stream is not made anew.
     while not os.path.exists("created"):
         try:
-            await stream.add_stream(name="set", subjects=["set"], num_replicas=3)
+            await stream.add_stream(name="set", subjects=["set.*"], num_replicas=3)
             open("created", "w").close()
         except nats.errors.Error:
             await asyncio.sleep(0.2)
@@ -27,12 +27,13 @@ async def connect() -> None:
 
 async def perform(request: Body) -> Body:
     if request["type"] == "add":
-        await stream.publish("set", str(request["element"]).encode())
+        await stream.publish(f"set.{request['element']}", padding(request).encode())
         return {}
-    state = (await stream.stream_info("set")).state
-    numbers = range(state.first_seq, state.last_seq + 1) if state.messages else []
-    found = await asyncio.gather(*(stream.get_msg("set", number) for number in numbers))
-    return {"value": [int(one.data) for one in found]}
+    info = await stream.stream_info("set", subjects_filter="set.*")
+    # Without a leader any replica answers, however far behind it is.
+    if not (info.cluster and info.cluster.leader):
+        raise Failure(UNAVAILABLE, "the stream has no leader")
+    return {"value": [int(subject.removeprefix("set.")) for subject in info.state.subjects or {}]}
 
 
 def complete(work: Awaitable[Optional[Body]]) -> Optional[Body]:

@@ -5,14 +5,14 @@ from typing import Any
 
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_WRITE, set_wait_callback
-from orrery_sim.driver import ABORT, CRASH, Body, errors_as, serve
+from orrery_sim.driver import ABORT, CRASH, Body, errors_as, padding, serve
 
 connection: Any = None
 
 
 def perform(request: Body, cursor: Any) -> Body:
     if request["type"] == "add":
-        cursor.execute("INSERT INTO elements VALUES (%s)", [request["element"]])
+        cursor.execute("INSERT INTO elements VALUES (%s, %s)", [request["element"], padding(request)])
         return {}
     cursor.execute("SELECT element FROM elements")
     return {"value": [element for element, in cursor]}

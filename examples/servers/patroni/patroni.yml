@@ -8,7 +8,7 @@ bootstrap:
   dcs:
     postgresql:
       use_pg_rewind: true
-  post_bootstrap: psql --command 'CREATE TABLE elements (element int)' --dbname
+  post_bootstrap: psql --command 'CREATE TABLE elements (element int, padding text)' --dbname
 postgresql:
   listen: 0.0.0.0:5432
   bin_dir: /usr/lib/postgresql/15/bin

@@ -6,14 +6,18 @@ from typing import Any
 
 import psycopg2
 from psycopg2.extensions import POLL_OK, POLL_WRITE, TransactionRollbackError, set_wait_callback
-from orrery_sim.driver import ABORT, CRASH, Body, errors_as, serve, workload
+from orrery_sim.driver import ABORT, CRASH, Body, errors_as, padding, serve, workload
 
 HOSTS = ",".join(filter(None, map(os.environ.get, ["ORRERY_NODES_STANDBY", "ORRERY_NODES_PRIMARY"])))
 APPEND = "INSERT INTO lists VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET list = lists.list || excluded.list"
+PAD = "INSERT INTO paddings VALUES (%s, %s) ON CONFLICT (client) DO UPDATE SET padding = excluded.padding"
 connection: Any = None
 
 
 def perform(request: Body, cursor: Any) -> Body:
+    # Each client has a row of its own, so that padding orders no transactions.
+    if filler := padding(request):
+        cursor.execute(PAD, [os.environ["ORRERY_INDEX"], filler])
     match request["type"]:
         case "txn":
             for step in request["txn"]:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pika
 from pika.adapters.utils.connection_workflow import AMQPConnectorException
-from orrery_sim.driver import CRASH, EMPTY, UNAVAILABLE, Body, Failure, serve
+from orrery_sim.driver import CRASH, EMPTY, UNAVAILABLE, Body, Failure, padding, serve
 
 QUEUE = "elements"
 channel: Any = None
@@ -26,14 +26,15 @@ def connect() -> Any:
 
 def perform(request: Body) -> Body:
     if request["type"] == "enqueue":
-        channel.basic_publish("", QUEUE, str(request["element"]), pika.BasicProperties(delivery_mode=2), mandatory=True)
+        message = f"{request['element']} {padding(request)}".strip()
+        channel.basic_publish("", QUEUE, message, pika.BasicProperties(delivery_mode=2), mandatory=True)
         return {}
     if request["type"] == "drain":
         # It has no time limit, because a second attempt would miss the messages that the first still holds.
         signal.alarm(0)
         elements = []
         while body := channel.basic_get(QUEUE)[2]:
-            elements.append(int(body))
+            elements.append(int(body.split()[0]))
         return {"elements": elements}
     method, _, body = channel.basic_get(QUEUE)
     if method is None:
@@ -42,7 +43,7 @@ def perform(request: Body) -> Body:
     signal.alarm(0)
     with contextlib.suppress(pika.exceptions.AMQPError):
         channel.basic_ack(method.delivery_tag)
-    return {"element": int(body)}
+    return {"element": int(body.split()[0])}
 
 
 def start() -> None:

@@ -1,10 +1,11 @@
-"""Performs lin-kv with kazoo: a register is a znode, and a compare-and-set checks its version."""
+"""Performs lin-kv and set with kazoo: a register or an element is a znode, and a compare-and-set checks its version."""
 import os
 
 from kazoo import exceptions
 from kazoo.client import KazooClient
 from kazoo.handlers.threading import KazooTimeoutError
-from orrery_sim.driver import CONFLICT, CRASH, NO_SUCH_KEY, PRECONDITION_FAILED, Body, Failure, errors_as, serve
+from orrery_sim.driver import (
+    CONFLICT, CRASH, NO_SUCH_KEY, PRECONDITION_FAILED, Body, Failure, errors_as, padding, serve)
 
 FAILURES = (exceptions.KazooException, KazooTimeoutError)
 # What comes before each read: nothing, sync, or a write. Only a write is a quorum operation.
@@ -13,7 +14,13 @@ client = KazooClient(os.environ["ORRERY_SERVER"], timeout=4, connection_retry={"
 
 
 def perform(request: Body) -> Body:
-    path = f"/{request['key']}"
+    path = f"/{request.get('key', '')}"
+    if request["type"] == "add":
+        client.create_async(f"/{request['element']}", padding(request).encode()).get(timeout=2)
+        return {}
+    if filler := padding(request):
+        # It goes through the log just ahead of the write, and no read has to fetch it.
+        client.set_async("/", filler.encode())
     if request["type"] == "write":
         try:
             client.set_async(path, str(request["value"]).encode()).get(timeout=2)
@@ -24,6 +31,8 @@ def perform(request: Body) -> Body:
         client.sync_async(path).get(timeout=2)
     elif BEFORE_READ == "write":
         client.set_async("/", b"").get(timeout=2)
+    if "key" not in request:
+        return {"value": [int(name) for name in client.get_children_async("/").get(timeout=2) if name.isdigit()]}
     data, status = client.get_async(path).get(timeout=2)
     if request["type"] == "read":
         return {"value": int(data)}

@@ -5,5 +5,6 @@
 set -eu
 exec java -Xmx128m -Xint -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
   -Dzookeeper.jmx.log4j.disable=true -Dzookeeper.snapshot.trust.empty="${TRUST_EMPTY:-false}" \
+  -Dzookeeper.snapCount="${SNAP_COUNT:-100000}" \
   -cp "${CLASSPATH:+$CLASSPATH:}/usr/share/java/slf4j-simple.jar:/usr/share/java/zookeeper.jar" \
   org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg
