@@ -227,6 +227,9 @@
   {"servers/redis/start-sentinel.sh", (const unsigned char[]){
 #embed "../../examples/servers/redis/start-sentinel.sh" suffix(,)
   0}},
+  {"servers/redis/torn-transaction.json5", (const unsigned char[]){
+#embed "../../examples/servers/redis/torn-transaction.json5" suffix(,)
+  0}},
   {"servers/redis/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/redis/swarm.json5" suffix(,)
   0}},

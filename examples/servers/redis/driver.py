@@ -10,6 +10,7 @@ from orrery_sim.driver import CONFLICT, CRASH, EMPTY, UNAVAILABLE, Body, Failure
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
+TRANSACTIONS = os.environ.get("TRANSACTIONS") == "on"
 TIMEOUTS = {"socket_timeout": 1, "socket_connect_timeout": 1}
 if sentinels := os.environ.get("ORRERY_NODES_SENTINEL"):
     addresses = [(name, 26379) for name in sentinels.split(",")]
@@ -22,35 +23,33 @@ assertions = open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a")
 
 
 def write(request: Body) -> None:
-    """Even elements are written in a transaction that counts them, and odd ones by plain commands."""
+    """The set is a hash of counts, so that a write shows if recovery replays it twice, or only in part."""
     element = request["element"]
-    is_counted = element % 2 == 0
-    commands = client.pipeline(transaction=is_counted)
+    is_transaction = TRANSACTIONS and request["type"] == "add" and element % 2 == 0
+    commands = client.pipeline(transaction=is_transaction)
     if request["type"] == "add":
-        commands.sadd("set", element)
+        commands.hincrby("set", element, 2 if is_transaction else 1)
     else:
         commands.rpush("queue", element)
     if filler := padding(request):
         commands.set(f"padding:{element % 5}", filler)
-    if is_counted:
-        commands.incr("even")
+    if is_transaction:
+        commands.hincrby("set", element, -1)
     # One command may be refused after another has been applied.
     with errors_as(CRASH, redis.ResponseError):
         commands.execute()
 
 
 def read() -> Body:
-    if sentinels:
-        return {"value": [int(element) for element in client.smembers("set")]}
-    # After a kill, Redis serves the end of its log without syncing it. A write makes what is read durable.
-    members, counted, _ = client.pipeline().smembers("set").get("even").incr("reads").execute()
-    elements = [int(element) for element in members]
-    details = {"found": sum(element % 2 == 0 for element in elements), "counted": int(counted or 0)}
-    assertion = {
-        "message": "a transaction is applied whole and once", "assert_type": "always", "hit": True,
-        "condition": details["found"] == details["counted"], "details": details}
-    print(json.dumps({"antithesis_assert": assertion}), file=assertions, flush=True)
-    return {"value": elements}
+    commands = client.pipeline(transaction=False).hgetall("set")
+    if not sentinels:
+        # After a kill, Redis serves the end of its log without syncing it. A write makes what is read durable.
+        commands.incr("reads")
+    counts = commands.execute()[0]
+    wrong = {int(element): int(count) for element, count in counts.items() if count != b"1"}
+    assertion = {"message": "applied-once", "assert_type": "always", "hit": True, "condition": not wrong}
+    print(json.dumps({"antithesis_assert": {**assertion, "details": wrong}}), file=assertions, flush=True)
+    return {"value": [int(element) for element in counts]}
 
 
 def dequeue() -> Body:
