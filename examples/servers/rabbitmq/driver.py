@@ -7,7 +7,7 @@ from typing import Any
 
 import pika
 from pika.adapters.utils.connection_workflow import AMQPConnectorException
-from orrery_sim.driver import CRASH, EMPTY, UNAVAILABLE, Body, Failure, padding, serve
+from orrery_sim.driver import CRASH, EMPTY, UNAVAILABLE, Body, Failure, padding, serve, unpadded
 
 QUEUE = "elements"
 channel: Any = None
@@ -26,7 +26,7 @@ def connect() -> Any:
 
 def perform(request: Body) -> Body:
     if request["type"] == "enqueue":
-        message = f"{request['element']} {padding(request)}".strip()
+        message = f"{request['element']}{padding(request)}"
         channel.basic_publish("", QUEUE, message, pika.BasicProperties(delivery_mode=2), mandatory=True)
         return {}
     if request["type"] == "drain":
@@ -34,7 +34,7 @@ def perform(request: Body) -> Body:
         signal.alarm(0)
         elements = []
         while body := channel.basic_get(QUEUE)[2]:
-            elements.append(int(body.split()[0]))
+            elements.append(unpadded(body))
         return {"elements": elements}
     method, _, body = channel.basic_get(QUEUE)
     if method is None:
@@ -43,7 +43,7 @@ def perform(request: Body) -> Body:
     signal.alarm(0)
     with contextlib.suppress(pika.exceptions.AMQPError):
         channel.basic_ack(method.delivery_tag)
-    return {"element": int(body.split()[0])}
+    return {"element": unpadded(body)}
 
 
 def start() -> None:

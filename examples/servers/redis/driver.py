@@ -1,12 +1,11 @@
 """Performs set, queue and lock with redis-py, through Sentinel if the scenario has that role."""
 import contextlib
-import json
 import os
 import time
 
 import redis
 import redis.sentinel
-from orrery_sim.driver import CONFLICT, CRASH, EMPTY, UNAVAILABLE, Body, Failure, errors_as, padding, serve
+from orrery_sim.driver import CONFLICT, CRASH, EMPTY, UNAVAILABLE, Body, Corrupt, Failure, errors_as, padding, serve
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
@@ -19,7 +18,6 @@ else:
     # A retry could apply a write twice.
     client = redis.Redis(os.environ["ORRERY_SERVER"], retry=Retry(NoBackoff(), 0), **TIMEOUTS)
 lock = client.lock("lock", timeout=2)
-assertions = open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a")
 
 
 def write(request: Body) -> None:
@@ -46,9 +44,9 @@ def read() -> Body:
         # After a kill, Redis serves the end of its log without syncing it. A write makes what is read durable.
         commands.incr("reads")
     counts = commands.execute()[0]
-    wrong = {int(element): int(count) for element, count in counts.items() if count != b"1"}
-    assertion = {"message": "applied-once", "assert_type": "always", "hit": True, "condition": not wrong}
-    print(json.dumps({"antithesis_assert": {**assertion, "details": wrong}}), file=assertions, flush=True)
+    for element, count in counts.items():
+        if count != b"1":
+            raise Corrupt(f"element {int(element)} has the count {int(count)}")
     return {"value": [int(element) for element in counts]}
 
 

@@ -2,7 +2,7 @@
 import os
 import socket
 
-from orrery_sim.driver import CRASH, UNAVAILABLE, Body, Failure, errors_as, serve
+from orrery_sim.driver import CRASH, UNAVAILABLE, Body, Corrupt, Failure, errors_as, serve
 
 ADDRESS = socket.gethostbyname(os.environ["ORRERY_SERVER"]), 7000
 
@@ -17,6 +17,8 @@ def perform(request: Body) -> Body:
         server.settimeout(1)
         server.sendall(line.encode())
         reply = server.makefile().readline()
+    if reply.startswith("corrupt "):
+        raise Corrupt(reply.removeprefix("corrupt ").strip())
     if not (reply.startswith("ok") and reply.endswith("\n")):
         raise Failure(CRASH, reply.strip() or "the server closed the connection")
     return {"value": [int(word) for word in reply.split()[1:]]} if is_read else {}

@@ -30,7 +30,7 @@ def padding(element: int, size: int) -> bytes:
 
 
 def verify() -> None:
-    """Exits if the file is corrupt, or holds a part of a transaction."""
+    """Raises an error if the file is corrupt, or holds a part of a transaction."""
     faults = [line for line, in database.execute("PRAGMA integrity_check") if line != "ok"]
     agreement = f"SELECT elements = (SELECT count(*) FROM elements) AND bytes = {BYTES} FROM totals"
     if database.execute(agreement).fetchall() != [(1,)]:
@@ -39,7 +39,7 @@ def verify() -> None:
         if stored != padding(element, len(stored)):
             faults.append(f"the padding of {element} has changed")
     if faults:
-        raise SystemExit(f"fatal: the database is corrupt: {faults}")
+        raise sqlite3.DatabaseError(f"the database is corrupt: {faults}")
 
 
 def add(element: int, size: int) -> None:
@@ -68,7 +68,7 @@ def perform(words: list[bytes]) -> str:
             database.execute("UPDATE totals SET commits = commits + 1")
             is_synced = True
         return "ok" + "".join(f" {element}" for element, in database.execute("SELECT element FROM elements"))
-    # This is a lock or a disk error. Corruption raises another class, and ends the server.
+    # This is a lock or a disk error. Corruption raises its base class.
     except sqlite3.OperationalError as error:
         is_synced = False
         try:
@@ -77,6 +77,13 @@ def perform(words: list[bytes]) -> str:
         except sqlite3.OperationalError as second:
             return f"{error}, and then {second}"
         return str(error)
+
+
+def answer(line: bytes) -> str:
+    try:
+        return perform(line.split())
+    except sqlite3.DatabaseError as error:
+        return f"corrupt {error!r}"
 
 
 def serve() -> None:
@@ -89,7 +96,7 @@ def serve() -> None:
         try:
             with client, client.makefile("rb") as lines:
                 if (line := lines.readline()).endswith(b"\n"):
-                    client.sendall(perform(line.split()).encode() + b"\n")
+                    client.sendall(answer(line).encode() + b"\n")
         except OSError as error:
             print("lost a client:", error)
 
