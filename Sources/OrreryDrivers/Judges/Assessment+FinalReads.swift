@@ -5,7 +5,7 @@ import Histories
 extension Assessment {
   /// Calls an element of a set lost if any final read misses it; `set-full` asks only the last.
   mutating func demandWholeFinalReads(in history: History) {
-    let all: [Operation] = history.operations
+    let all: ChunkedLog<Operation> = history.operations
     let finals: [Int] = all.indices.filter {
       all[$0].invocation.input == Request.finalMark && all[$0].hasSucceeded
     }
