@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Simulation
 import Supervisor
 
 /// What `full-disk` and `fsync-error` allow a server to do.
