@@ -34,7 +34,10 @@ def serve(mistake=None):
         client = _socket.socket(fileno=listener._accept()[0])
         client.settimeout(0.1)
         try:
-            if (line := client.recv(64))[:1].isdigit():
+            line = b""
+            while not line.endswith(b"\n"):
+                line += client.recv(64) or b"cut off\n"
+            if line[:-1].isdigit():
                 append(log, line, mistake)
                 elements.append(line)
                 if len(elements) % 12 == 0:
