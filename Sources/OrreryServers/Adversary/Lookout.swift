@@ -12,8 +12,8 @@ struct Sighting {
     /// A client has learned that its write succeeded; it is fresh if it was sent after the last fault began or ended.
     case acknowledgement(isFresh: Bool)
     case election
-    /// It has logged a kind of line that is seldom seen.
-    case rareLine
+    /// It has logged a kind of line, or entered a function with a failpoint, that is seldom seen.
+    case rareEvent
   }
 
   let server: NodeID
@@ -54,12 +54,15 @@ final class Lookout {
     if let state = diskStates.count(disk) { add(.disk(state), at: node.id) }
     if disk.hasFailedCall { add(.diskError, at: node.id) }
     if isElected { add(.election, at: node.id) }
-    for line in activity.lines where node.state == .ready {
-      let shape: UInt64 = LogShape.of(line)
+    guard node.state == .ready else { return }
+    let functions: [FailpointHit] = activity.step.program.failpoints.filter {
+      !$0.mark.hasPrefix("file-")
+    }
+    for shape in (activity.lines + functions.map(\.kind)).map(LogShape.of) {
       let count: Int = lineCounts[shape] ?? 0
       guard count < 2, lineCounts.count < 4_096 else { continue }
       lineCounts[shape] = count + 1
-      add(.rareLine, at: node.id)
+      add(.rareEvent, at: node.id)
     }
   }
 

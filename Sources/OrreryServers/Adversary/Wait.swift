@@ -17,7 +17,7 @@ struct Wait {
     switch (cue, sighting.kind) {
     case (.diskError, .diskError), (.election, .election): return true
     case (.writes(let wanted), .acknowledgement(isFresh: true)), (.diskSteps(let wanted), .disk),
-      (.rareEvents(let wanted), .rareLine):
+      (.rareEvents(let wanted), .rareEvent):
       count += 1
       return count >= wanted
     case (.rareEvents(let wanted), .disk(let state)) where state.isRare:
