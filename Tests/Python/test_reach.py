@@ -18,10 +18,10 @@ for number, line in enumerate(sys.stdin):
 """
 
 
-def scenario(lab, server=None, count=1, runs_per_boot=1, **more):
+def scenario(lab, server=None, runs_per_boot=1, **more):
     lab.write("s.json5", json.dumps({
         "orrery": 1, "name": "s", "phases": {"chaos": "4s", "quiet": "1s"},
-        "system": {"protocol": "programs", "roles": {"db": count}, "options": {
+        "system": {"protocol": "programs", "roles": {"db": 1}, "options": {
             "runs_per_boot": runs_per_boot, "programs": {"db": server or {"command": ["/bin/sleep", "999"]}}}},
         "clients": {"count": 1, "command": ["/bin/sleep", "4"], "env": {"A": "a", "B": "x"}}, **more}))
 
@@ -38,14 +38,15 @@ def records(lab, line, code=0):
 
 
 def test_the_first_boots_draw_every_value_and_then_every_pair(lab):
-    scenario(lab, varies={**LETTERS, "clients.env.C": list("pq")})
-    header, summary = records(lab, f"{FUZZ} --seed 1 --runs 4")
-    assert summary["untested"] == [] and header["boots"]["s"]["runs_for_values"] == 4
-    rows = ["".join(value[-1] for value in records(lab, f"run s.json5 --allow-scenario --seed {seed}")[0]["varied"])
-            for seed in header["boots"]["s"]["seeds"]]
-    assert rows[:2] == ["dxp", "ayq"] and set("".join(rows[:4])) == set("abcdxypq")
-    assert len({pair for row in rows for pair in itertools.combinations(row, 2)}) == 8 + 8 + 4
-    assert len(set(rows)) == len(rows) <= 9
+    lists = {"A": "abcdd", "B": "xy", "C": "pq"}
+    pairs = {a + b for one, other in itertools.combinations(lists.values(), 2) for a in one for b in other}
+    lab.write("server.sh", "echo $A$B $A$C $B$C; exec /bin/sleep 999")
+    server = {"command": ["/bin/sh", "server.sh"], "env": lists, "marks": {pair: pair for pair in sorted(pairs)}}
+    scenario(lab, server, check={"sometimes": sorted(pairs)},
+             varies={f"system.options.programs.db.env.{name}": list(values) for name, values in lists.items()})
+    assert records(lab, f"{FUZZ} --seed 1 --runs 4 --jobs 1", 2)[-1]["untested"] == []
+    # There are 16 variants, and the greedy cover takes one boot more than the best.
+    assert "20 of 20 reached" in lab.orrery(f"{FUZZ} --seed 1 --runs 9 --jobs 1")
 
 
 def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
@@ -92,3 +93,12 @@ def test_a_repeated_leader_line_and_that_of_the_boot_are_no_change(lab):
     assert "never reached: leader changes" in lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1")
     scenario(lab, server, faults=CRASH)
     assert records(lab, f"{FUZZ} --seed 1 --runs 2 --jobs 1")[-1]["reached"] == {"leader changes": 2, "restarts": 2}
+
+
+def test_a_pass_names_the_faults_of_a_preset_that_had_no_effect(lab):
+    scenario(lab, faults={"preset": "adversarial", "full-disk": False})
+    summary = records(lab, f"{FUZZ} --seed 1 --runs 2 --jobs 1 --results r")[-1]
+    reached, idle = summary["reached"], summary["untested"][0]["faults"]
+    assert {"power-loss", "torn-write", "fsync-error"} <= set(idle) and "full-disk" not in idle
+    assert reached["combinations"] == sum(count for name, count in reached.items() if name.startswith("combination "))
+    assert "faults of the preset without effect: " + idle[0] in lab.orrery("merge r")
