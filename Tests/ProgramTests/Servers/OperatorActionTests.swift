@@ -60,7 +60,7 @@ import Testing
     let run = try Self.cluster(running: ["add n3"], env: #"BROKEN: "n3", STATUS: "\#(status)""#)
       .narrate()
     #expect(run.code == 1 - status && run.count("n3 exited with code 1") > 1, "\(run.text)")
-    #expect(run.tells("server-recovers") == (status == 0), "\(run.text)")
+    #expect(run.tells("failed starts, and was not ready") == (status == 0), "\(run.text)")
   }
 
   @Test func `an action excuses no exit`() throws {
@@ -80,7 +80,7 @@ import Testing
     let run = try bench.narrate()
     #expect(run.code == 0 && run.tells("n1 kills the command", "signal 9"), "\(run.text)")
     let summary = try bench.orrery("fuzz s.json5 --allow-scenario --runs 1 --jobs 1").output
-    #expect(summary.contains("action hangs") && !summary.contains("action works"), "\(summary)")
+    #expect(summary.contains("operator actions never reached: hangs\n"), "\(summary)")
   }
 
   @Test(arguments: [
