@@ -38,6 +38,12 @@
   {"servers/etcd/start-small.sh", (const unsigned char[]){
 #embed "../../examples/servers/etcd/start-small.sh" suffix(,)
   0}},
+  {"servers/etcd/wal-swarm.json5", (const unsigned char[]){
+#embed "../../examples/servers/etcd/wal-swarm.json5" suffix(,)
+  0}},
+  {"servers/etcd/fill-wal.py", (const unsigned char[]){
+#embed "../../examples/servers/etcd/fill-wal.py" suffix(,)
+  0}},
   {"servers/etcd/start-etcd.sh", (const unsigned char[]){
 #embed "../../examples/servers/etcd/start-etcd.sh" suffix(,)
   0}},

@@ -44,7 +44,7 @@ pre-vote: ${PRE_VOTE:-false}
 strict-reconfig-check: false
 snapshot-count: ${SNAPSHOT_COUNT:-10}
 max-snapshots: 3
-max-wals: 2
+max-wals: 1
 experimental-compaction-batch-limit: ${COMPACTION_BATCH:-10}
 # How far a follower may lag before it needs a snapshot; each version ignores the other's name.
 SnapshotCatchUpEntries: 3
