@@ -46,7 +46,7 @@ import Testing
     let write: String =
       #"PUT /k%200?v=MQ%3D%3D n2 application/json {"to":"MQ==","note":"\"0\" ${key}"}"#
     #expect(requests.contains(write), "\(requests)")
-    #expect(requests.contains { $0.contains(/^PATCH .* \{"from":\d+,"to":"/) })
+    #expect(requests.contains { $0.contains(/^PATCH .* \{"from":\d+,"to":".+"\}/) })
   }
 
   @Test(.enabled(if: Workbench.canHost))
