@@ -128,15 +128,15 @@ def replacement_by_truncation_and_a_commit():
     commit()
 
 
-@loses(cur="o")
-def replacement_by_truncation():
-    put("cur", b"n")
-
-
 @loses()
 def failed_truncation_and_a_commit():
     libc.open(b"cur", os.O_WRONLY | os.O_TRUNC | os.O_DIRECTORY)
     commit()
+
+
+@loses(cur="o")
+def replacement_by_truncation():
+    put("cur", b"n")
 
 
 @loses(cur="")
