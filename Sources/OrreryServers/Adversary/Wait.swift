@@ -31,7 +31,9 @@ struct Wait {
   }
 }
 
-/// How long waits may take. Programs that count ticks hide their timeouts, so it learns them from failovers.
+/// How long waits may take.
+///
+/// Programs that count ticks hide their timeouts, so it learns them from failovers.
 struct WaitLimits {
   private let span: Nanoseconds
   private let brief: Nanoseconds

@@ -6,73 +6,91 @@ import Simulation
 ///
 /// One thread runs it.
 final class WaitingPowerLosses: FaultPlacer, @unchecked Sendable {
-  private static let longestWait: Nanoseconds = .seconds(2)
+  private struct Loss {
+    let drawn: FaultPlan.Entry
+    /// When its wait began; that moves on while its server is down.
+    var since: Instant
+    /// It happens then whatever the state of its server, so that no drawn fault is dropped.
+    let latest: Instant
+
+    var server: NodeID { drawn.fault.victims[0] }
+  }
 
   private let cluster: Cluster
   private let lookout: Lookout
   private let scope: PlacerScope
   private let patience: Nanoseconds
-  /// In order of time; the wait of each begins at `since`, which moves on while its server is down.
-  private var waiting: [(entry: FaultPlan.Entry, since: Instant)]
+  private let dice: Dice
+  /// Both in order of time.
+  private var future: ArraySlice<FaultPlan.Entry>
+  private var due: [Loss] = []
   private var wake: Instant = .start
   /// When the last one has begun.
   private var settled: Instant = .start
-  private var draws: UInt64 = 0
 
   init(in cluster: Cluster, watchedBy lookout: Lookout, within scope: PlacerScope) {
     (self.cluster, self.lookout, self.scope) = (cluster, lookout, scope)
-    patience = min(scope.entry(of: .powerLoss)?.rhythm.every ?? .zero, Self.longestWait)
-    waiting = scope.waiting.map { ($0, $0.begins) }
+    patience = min(scope.entry(of: .powerLoss)?.rhythm.every ?? .zero, .seconds(2))
+    (dice, future) = (Dice(scope.draw), scope.waiting[...])
   }
 
   func place(at now: Instant, in plan: FaultPlan) -> Placement? {
     let sightings: [Sighting] = lookout.takeSightings()
-    guard cluster.started != nil, now > settled else { return nil }
-    var placement: Placement = Placement()
-    var seen: [NodeID] = []
-    for place in waiting.prefix(while: { $0.entry.begins <= now }).indices {
-      let server: NodeID = waiting[place].entry.fault.victims[0]
-      if !cluster[server].hasProgram { waiting[place].since = now }
-      guard !seen.contains(server), cluster[server].hasProgram else { continue }
-      seen.append(server)
-      guard let entry = strike(place, after: sightings, at: now, in: plan) else { continue }
-      (placement.entries, settled) = ([entry], entry.begins)
-      waiting.remove(at: place)
-      break
-    }
-    if wake <= now, let next = waiting.indices.map(deadline).filter({ $0 > now }).min() {
-      (wake, placement.wake) = (next, next)
-    }
-    return placement.entries.isEmpty && placement.wake == nil ? nil : placement
-  }
-
-  private func deadline(of place: Int) -> Instant {
-    let since: Instant = waiting[place].since
-    return since + min(patience, (scope.healsAt - since) / 2)
-  }
-
-  /// Only a rare state ends the first three quarters of the wait, and any unsynced data the last.
-  private func strike(
-    _ place: Int, after sightings: [Sighting], at now: Instant, in plan: FaultPlan
-  ) -> FaultPlan.Entry? {
-    let (drawn, since): (FaultPlan.Entry, Instant) = waiting[place]
-    var chosen: DiskState?
-    for sighting in sightings where sighting.server == drawn.fault.victims[0] {
-      guard case .disk(let state) = sighting.kind, state.isUnsynced else { continue }
-      draws += 1
-      let isLate: Bool = (now - since) * 4 >= (deadline(of: place) - since) * 3
-      let draw: Draw = scope.draw.purpose(draws)
-      if isLate || state.isChosen(afterPassing: state.isRare ? 16 : 0, by: draw) { chosen = state }
-    }
-    guard chosen != nil || now >= deadline(of: place) else { return nil }
     let begins: Instant = now + Placement.delay
-    let entry: FaultPlan.Entry = FaultPlan.Entry(
-      begins: begins, lasts: min(drawn.lasts, scope.healsAt - begins), fault: drawn.fault)
-    guard scope.admits(entry, beside: plan.happening.map(\.entry), isExempt: false) else {
-      waiting[place].since = now
-      return nil
+    guard cluster.started != nil, now > settled, begins < scope.healsAt else { return nil }
+    while let drawn = future.first, drawn.begins <= now {
+      future.removeFirst()
+      due.append(Loss(drawn: drawn, since: now, latest: latest(for: drawn, in: plan)))
     }
-    if let chosen { lookout.diskStates.noteStrike(at: chosen) }
-    return entry
+    for place in due.indices where !cluster[due[place].server].hasProgram { due[place].since = now }
+    var placement: Placement = Placement()
+    if let place = due.firstIndex(where: { isRipe($0, after: sightings, at: now) }) {
+      let drawn: FaultPlan.Entry = due.remove(at: place).drawn
+      let lasts: Nanoseconds = min(drawn.lasts, scope.healsAt - begins)
+      placement.entries = [FaultPlan.Entry(begins: begins, lasts: lasts, fault: drawn.fault)]
+      (settled, placement.wake) = (begins, begins + Placement.delay)
+      return placement
+    }
+    guard let next = (due.map(deadline) + future.prefix(1).map(\.begins)).min(),
+      wake <= now || next < wake
+    else { return nil }
+    (wake, placement.wake) = (next, next)
+    return placement
+  }
+
+  /// How long it can wait without exceeding `max_down`, or reaching beyond the heal.
+  private func latest(for drawn: FaultPlan.Entry, in plan: FaultPlan) -> Instant {
+    let others: [FaultPlan.Entry] = plan.entries + future
+    let most: Nanoseconds = max(.zero, scope.healsAt - drawn.begins - drawn.lasts) * 7 / 8
+    let delay: Nanoseconds? = (0..<8).lazy.map { min(most, self.patience * 8) / (1 << Int64($0)) }
+      .first { delay in
+        let whole: FaultPlan.Entry = FaultPlan.Entry(
+          begins: drawn.begins, lasts: drawn.lasts + delay, fault: drawn.fault)
+        return scope.admits(whole, beside: others + due.map(reservation), isExempt: false)
+      }
+    return drawn.begins + (delay ?? .zero)
+  }
+
+  /// All the time in which it may keep its server down.
+  private func reservation(of loss: Loss) -> FaultPlan.Entry {
+    let drawn: FaultPlan.Entry = loss.drawn
+    return FaultPlan.Entry(
+      begins: drawn.begins, lasts: loss.latest - drawn.begins + drawn.lasts, fault: drawn.fault)
+  }
+
+  private func deadline(of loss: Loss) -> Instant { min(loss.since + patience, loss.latest) }
+
+  /// Mostly a rare state ends the first three quarters of the wait, and any unsynced data the last.
+  private func isRipe(_ loss: Loss, after sightings: [Sighting], at now: Instant) -> Bool {
+    guard now < deadline(of: loss) else { return true }
+    let isLate: Bool = (now - loss.since) * 4 >= (deadline(of: loss) - loss.since) * 3
+    for sighting in sightings where sighting.server == loss.server {
+      guard case .disk(let state) = sighting.kind, state.isUnsynced,
+        isLate || state.isChosen(afterPassing: state.isRare ? 16 : 0, by: dice.next())
+      else { continue }
+      lookout.diskStates.noteStrike(at: state)
+      return true
+    }
+    return false
   }
 }
