@@ -89,9 +89,11 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     if now >= end, !isInDiskError { steps = [] }
     if let step = steps.popFirst() { return step }
     guard current == nil else {
-      current = nil
+      (current, uncounted) = (nil, nil)
       // What was lost shows only once the cluster has recovered and served again.
-      steps = [.wait(.ready, .all, .long), .wait(dice.fewWrites, .all, .long)]
+      let ready: Step = .wait(.ready, .all, .long)
+      let recovery: [Step] = dice.pick([ready], [ready, .killStuck], [.killStuck, ready])
+      steps = (recovery + [.wait(dice.fewWrites, .all, .long)])[...]
       return .end(.all)
     }
     if now < end, combinationsLeft > 0 { beginCombination() }
@@ -139,6 +141,9 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     var placement: Placement = Placement()
     switch step {
     case .promote: cast.promoteActor()
+    case .killStuck:
+      let stuck: [NodeID] = cast[.all].filter { isStuck(cluster[$0], at: now) }
+      placement.entries = strike(.kill, at: stuck, isBrief: true, now: now, in: plan)
     case .wait(let cue, let part, let limit):
       let next: Wait = Wait(
         cue: cue, servers: cast[part], limit: limit, since: now,
@@ -159,6 +164,12 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       cluster.reach.count("combination \(name)")
     }
     return settling(placement, at: now)
+  }
+
+  private func isStuck(_ server: HostedNode, at now: Instant) -> Bool {
+    guard case .starting(let since) = server.state, let boot = cluster.started else { return false }
+    let usual: Int64 = max(boot - cluster.options.settling.count, scope.span.count / 40)
+    return (now - .start).count + boot - since > 2 * usual
   }
 
   private func springAmbush(after sightings: [Sighting], at now: Instant, in plan: FaultPlan)

@@ -110,7 +110,7 @@ extension Combination {
     name: "partial-partition", weights: (2, 0), needs: [.isolate]
   ) { dice in
     [
-      .hold(.cutFromLeader, .rest), .wait(.election, .followers, .long),
+      .hold(.cutFromLeader, .rest), .wait(.election, .followers, dice.pick(.brief, .long)),
       .wait(dice.fewWrites, .all, .brief),
     ]
   }
@@ -124,6 +124,7 @@ extension Combination {
     return change + dice.once(in: 2, .hold(.memberChange, .leader))
       + [.wait(dice.pick(.rareEvents(dice.pick(1, 4)), .time), .all, .brief)]
       + dice.once(in: 3, .flash(dice.restart, .one))
-      + dice.once(in: 2, .hold(.isolate, .leader), .end(.rest), .wait(.writes(1), .followers, .long))
+      + dice.once(
+        in: 2, .hold(.isolate, .leader), .end(.rest), .wait(.writes(1), .followers, .long))
   }
 }

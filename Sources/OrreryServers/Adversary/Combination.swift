@@ -68,6 +68,8 @@ struct Combination: Sendable {
     case wait(Cue, Part, Limit)
     /// Casts the parts anew, with the actor as the leader.
     case promote
+    /// Kills the servers whose recovery takes much longer than the boot did, as an operator would.
+    case killStuck
   }
 
   let name: String

@@ -37,26 +37,30 @@ struct Wait {
 struct WaitLimits {
   private let span: Nanoseconds
   private let brief: Nanoseconds
-  private var failover: Nanoseconds?
+  private var failover: Nanoseconds
+  /// Failovers that did not come, since the last that did.
+  private var misses: Int = 0
 
   /// `interval` is the mean time between two operations, if that is known.
   init(within span: Nanoseconds, interval: Nanoseconds?) {
-    self.span = span
+    (self.span, failover) = (span, span / 8)
     brief = min(.milliseconds(80) + (interval ?? .milliseconds(50)) * 8, span / 12)
   }
 
   func length(of limit: Combination.Limit, by dice: Dice) -> Nanoseconds {
     switch limit {
     case .brief: dice.next().between(brief, brief * 2)
-    case .long: min(failover ?? span / 8, span / 8)
-    case .failover: failover ?? span / 3
-    case .lease: dice.next().between(span / 30, span / 3)
+    case .long: min(failover * 2 / 3, span / 10)
+    case .failover: failover
+    case .lease: dice.next().between(span / 30, span / dice.pick(3, 8))
     }
   }
 
-  /// Takes in how long a failover took; nil if none came, as in a system that has none.
+  /// Takes in how long a failover took; nil if none came, and after three misses the system may have none.
   mutating func learn(failover length: Nanoseconds?) {
-    let next: Nanoseconds = length.map { $0 * 2 } ?? failover.map { $0 * 3 / 2 } ?? span / 8
-    failover = min(max(next, (failover ?? .zero) * 3 / 4, span / 10), span / 3)
+    misses = length == nil ? misses + 1 : 0
+    let next: Nanoseconds =
+      length.map { max($0 * 2, failover * 2 / 3) } ?? (misses < 3 ? failover * 3 / 2 : .zero)
+    failover = min(max(next, span / 16), span / 3)
   }
 }
