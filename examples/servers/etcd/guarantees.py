@@ -113,7 +113,7 @@ def lock(client: Client) -> None:
     always("kvs" in found, "a lock is granted only to a live lease", {"revision": held["header"]["revision"]})
     for _ in range(random.randrange(4)):
         client.renew(granted)
-        time.sleep(TTL / 6)
+        time.sleep(0.5)
     client.call("lock/unlock", key=held["key"])
 
 
@@ -151,8 +151,8 @@ def fail(arguments: threading.ExceptHookArgs) -> None:
 
 
 report, threading.excepthook = threading.excepthook, fail
-patience = 15 if "flood" in OPERATIONS else 5
-threads = [(keys, DEADLINE), (watch, patience), (lease, TTL / 3), (lock, 10), (maintain, 2)]
+patience = 15 if "flood" in OPERATIONS else DEADLINE + 3
+threads = [(keys, DEADLINE), (watch, patience), (lease, TTL / 3), (lock, 3 * TTL + 1), (maintain, 2)]
 for work, timeout in threads + [(flood, 2)] * 24:
     if work is keys or work.__name__ in OPERATIONS:
         threading.Thread(target=repeat, args=(work, Client(timeout)), daemon=True).start()
