@@ -1,4 +1,4 @@
-// The entries for the applications of `examples/servers` in the table of OrreryExamples.c.
+// The entries for the applications and the tutorial of `examples/servers` in the table of OrreryExamples.c.
   {"servers/app/README.md", (const unsigned char[]){
 #embed "../../examples/servers/app/README.md" suffix(,)
   0}},
@@ -58,4 +58,19 @@
   0}},
   {"servers/pipeline/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/pipeline/swarm.json5" suffix(,)
+  0}},
+  {"servers/tutorial/README.md", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/README.md" suffix(,)
+  0}},
+  {"servers/tutorial/swarm.json5", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/swarm.json5" suffix(,)
+  0}},
+  {"servers/tutorial/driver.py", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/driver.py" suffix(,)
+  0}},
+  {"servers/tutorial/power-loss.json5", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/power-loss.json5" suffix(,)
+  0}},
+  {"servers/tutorial/server.py", (const unsigned char[]){
+#embed "../../examples/servers/tutorial/server.py" suffix(,)
   0}},

@@ -251,26 +251,14 @@
   {"servers/sqlite/failpoints.json5", (const unsigned char[]){
 #embed "../../examples/servers/sqlite/failpoints.json5" suffix(,)
   0}},
+  {"servers/sqlite/savepoint.json5", (const unsigned char[]){
+#embed "../../examples/servers/sqlite/savepoint.json5" suffix(,)
+  0}},
   {"servers/sqlite/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/sqlite/swarm.json5" suffix(,)
   0}},
   {"servers/sqlite/synchronous.json5", (const unsigned char[]){
 #embed "../../examples/servers/sqlite/synchronous.json5" suffix(,)
-  0}},
-  {"servers/tutorial/README.md", (const unsigned char[]){
-#embed "../../examples/servers/tutorial/README.md" suffix(,)
-  0}},
-  {"servers/tutorial/swarm.json5", (const unsigned char[]){
-#embed "../../examples/servers/tutorial/swarm.json5" suffix(,)
-  0}},
-  {"servers/tutorial/driver.py", (const unsigned char[]){
-#embed "../../examples/servers/tutorial/driver.py" suffix(,)
-  0}},
-  {"servers/tutorial/power-loss.json5", (const unsigned char[]){
-#embed "../../examples/servers/tutorial/power-loss.json5" suffix(,)
-  0}},
-  {"servers/tutorial/server.py", (const unsigned char[]){
-#embed "../../examples/servers/tutorial/server.py" suffix(,)
   0}},
   {"servers/zookeeper/README.md", (const unsigned char[]){
 #embed "../../examples/servers/zookeeper/README.md" suffix(,)
