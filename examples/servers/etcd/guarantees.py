@@ -111,7 +111,7 @@ def lock(client: Client) -> None:
     held = client.call("lock/lock", name=encode("lock"), lease=granted)
     found = client.call("kv/range", key=held["key"], revision=held["header"]["revision"])
     always("kvs" in found, "a lock is granted only to a live lease", {"revision": held["header"]["revision"]})
-    for _ in range(random.randrange(4)):
+    for _ in range(random.randrange(7)):
         client.renew(granted)
         time.sleep(0.5)
     client.call("lock/unlock", key=held["key"])
