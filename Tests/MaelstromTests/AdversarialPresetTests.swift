@@ -60,7 +60,7 @@ struct AdversarialPresetTests {
   }
 
   @Test func aFaultEndsASlowPace() {
-    let (pacer, client) = (Pacer(seed: 1, chaos: .seconds(25)), NodeID(3))
+    let (pacer, client) = (Pacer(seed: 1, chaos: .seconds(25), serverCount: 3), NodeID(3))
     let gaps = (0..<100).map { _ in pacer.gap(of: client, atFullRate: .milliseconds(10)) }
     #expect(gaps == gaps.sorted() && gaps[0] == .milliseconds(10) && gaps[99] == .seconds(1))
     #expect(pacer.follow(activeFaults: [], hasHealed: false).isEmpty)

@@ -93,7 +93,10 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       // What was lost shows only once the cluster has recovered and served again.
       let ready: Step = .wait(.ready, .all, .long)
       let recovery: [Step] = dice.pick([ready], [ready, .killStuck], [.killStuck, ready])
-      steps = (recovery + [.wait(dice.fewWrites, .all, .long)])[...]
+      // On one server, writes cost little beside a restart, and let its files grow.
+      let more: Int = cast[.all].count == 1 ? dice.pick(1, 1, 4, 12) : dice.pick(0, 0, 1, 2)
+      let growth: [Step] = more > 0 ? [.wait(.writes(more), .all, .long)] : []
+      steps = (recovery + [.wait(.writes(1), .all, .service)] + growth)[...]
       return .end(.all)
     }
     if now < end, combinationsLeft > 0 { beginCombination() }
@@ -177,10 +180,10 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   {
     guard now < end, !isInDiskError else { return nil }
     for sighting in sightings where cluster[sighting.server].state == .ready {
-      guard ambush.springs(at: sighting, of: lookout, by: dice) else { continue }
+      guard let blow = ambush.blow(after: sighting, of: lookout, by: dice) else { continue }
       var placement: Placement = Placement()
       placement.entries = strike(
-        dice.restart, at: [sighting.server], isBrief: true, now: now, in: plan)
+        blow, at: [sighting.server], isBrief: true, now: now, in: plan)
       return settling(placement, at: now)
     }
     return nil

@@ -10,26 +10,35 @@ struct Ambush {
   private var target: (server: NodeID, steps: Int)?
   /// The next one needs an acknowledged write after the last.
   private var acknowledgements: Int = 0
+  /// How many states with an unsynced write across a page it has seen.
+  private var crossings: Int = 0
 
   init(by dice: Dice) {
     (odds, left) = (dice.pick(4, 8, 16), dice.pick(0, 4, 8, 12))
   }
 
-  /// Takes in a sighting at a server that is ready; true if that is to restart now.
-  mutating func springs(at sighting: Sighting, of lookout: Lookout, by dice: Dice) -> Bool {
+  /// Takes in a sighting at a server that is ready; returns how that is to restart, if it is to now.
+  mutating func blow(after sighting: Sighting, of lookout: Lookout, by dice: Dice)
+    -> Combination.Blow?
+  {
     guard left > 0, lookout.acknowledgements > acknowledgements,
       case .disk(let state) = sighting.kind
-    else { return false }
-    if target?.server != sighting.server, state.isRare,
+    else { return nil }
+    if state.crossesPage { crossings += 1 }
+    // Where records are small, a whole run has few writes that can be torn.
+    let isScarce: Bool = state.crossesPage && crossings * 5 < lookout.acknowledgements
+    if isScarce, dice.pick(true, false) {
+      target = (sighting.server, 0)
+    } else if target?.server != sighting.server, state.isRare,
       dice.next().below(odds * (1 + state.strikes)) == 0
     {
       lookout.diskStates.noteStrike(at: state)
       target = (sighting.server, dice.pick(0, 0, 1, 2, 3, 5, 8))
     }
-    guard let (server, steps) = target, server == sighting.server else { return false }
+    guard let (server, steps) = target, server == sighting.server else { return nil }
     target = steps > 0 ? (server, steps - 1) : nil
-    guard steps == 0 else { return false }
+    guard steps == 0 else { return nil }
     (left, acknowledgements) = (left - 1, lookout.acknowledgements)
-    return true
+    return isScarce ? .powerLoss : dice.restart
   }
 }

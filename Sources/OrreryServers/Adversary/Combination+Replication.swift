@@ -7,7 +7,7 @@ import Simulation
 extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
-    forgottenVote, majorityRestart, partialPartition, memberChange,
+    forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
   ]
 
   /// Clients still reach the old leader, and so hear it contradict its successor.
@@ -72,6 +72,26 @@ extension Combination {
     let cue: Cue = dice.pick(.diskSteps(dice.pick(2, 4, 8, 16)), .rareEvents(dice.pick(1, 3, 6)))
     return lag + dice.once(in: 3, .hold(.action, .leader), .wait(.writes(4), .all, .brief))
       + [.end(.rest), .wait(cue, .rest, .long)] + interruption
+  }
+
+  /// The leader hears its followers acknowledge a write, but they never hear that it is committed.
+  private static let unannouncedCommit: Combination = Combination(
+    name: "unannounced-commit", weights: (3, 0), needs: [.isolate]
+  ) { dice in
+    let failover: [Step] = [
+      .wait(.diskSteps(dice.pick(1, 2, 3)), .followers, .brief), .hold(.mute, .leader),
+      .wait(.election, .followers, .failover),
+    ]
+    return failover + dice.once(in: 2, .hold(.stall, dice.pick(.quorum, .rest)))
+      + [.wait(.writes(1), .followers, .brief)]
+  }
+
+  /// A follower serves reads, and may lose its leader, while writes wait for its disk or its links.
+  private static let slowFollower: Combination = Combination(
+    name: "slow-follower", weights: (3, 0), needs: []
+  ) { dice in
+    [.hold(dice.pick(.stall, .stall, .delay, .pause), .rest), .wait(.writes(4), .all, .brief)]
+      + dice.once(in: 2, .flash(dice.restart, .leader), .wait(.time, .all, .brief))
   }
 
   /// Each leader is cut off before it has replicated much, and the one before it returns.

@@ -23,7 +23,7 @@ extension Combination {
   ) { dice in
     dice.once(in: 3, .wait(.rareEvents(dice.pick(1, 4, 8)), .all, .long))
       + dice.once(in: 2, .hold(.stall, .all))
-      + [.wait(dice.fewWrites, .all, .brief), .flash(.powerLoss, .all)]
+      + [.wait(dice.pick(.anyWrite, dice.fewWrites), .all, .brief), .flash(.powerLoss, .all)]
   }
 
   private static let crashInRecovery: Combination = Combination(
@@ -44,14 +44,15 @@ extension Combination {
     name: "full-disk", weights: (1, 3), needs: [.fault(.fullDisk), .powerLoss], isDiskError: true
   ) { dice in diskError(.fullDisk, then: dice.restart, by: dice) }
 
-  /// The error ends soon, so that a server which ignores it goes on to acknowledge writes.
+  /// A server that ignores the error acknowledges a write during it, or appends behind the damage after it.
   private static func diskError(_ kind: FaultKind, then restart: Blow, by dice: Dice) -> [Step] {
     let begin: [Step] = [
       .wait(dice.pick(.diskChange, .rareEvents(dice.pick(1, 2, 4))), .all, .long),
-      .hold(.fault(kind), .actor), .wait(.diskError, .actor, .brief),
+      .hold(.fault(kind), .actor), .wait(.diskError, .actor, .long),
     ]
-    return begin + dice.once(in: 3, .wait(.writes(2), .actor, .brief))
-      + [.end(.actor), .wait(dice.fewWrites, .actor, .brief), .flash(restart, .actor)]
+    let passing: [Step] = [.end(.actor), .wait(dice.fewWrites, .actor, .brief)]
+    return begin + dice.pick([.wait(.anyWrite, .actor, .brief)], passing)
+      + [.flash(restart, .actor)]
   }
 
   private static let shutdown: Combination = Combination(

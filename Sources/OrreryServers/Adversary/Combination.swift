@@ -36,6 +36,8 @@ struct Combination: Sendable {
   enum Cue: Sendable, Equatable {
     /// So many fresh writes are acknowledged through the servers.
     case writes(Int)
+    /// The next acknowledgement, even of a write that was under way.
+    case anyWrite
     /// A disk has unsynced data, or has changed at all; rare states are preferred.
     case unsynced, diskChange
     /// So many changes or syncs.
@@ -57,6 +59,8 @@ struct Combination: Sendable {
     case long, failover
     /// Up to a third of the chaos phase, to outlast sessions and leases.
     case lease
+    /// Long enough for clients to give up on a server that lost power.
+    case service
   }
 
   enum Step: Sendable {

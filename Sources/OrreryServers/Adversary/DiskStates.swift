@@ -5,6 +5,7 @@ import Supervisor
 struct DiskState {
   let signature: UInt64
   let isUnsynced: Bool
+  let crossesPage: Bool
   /// Whether it belongs to maintenance or recovery rather than to an ordinary write.
   let isRare: Bool
   /// How often a fault has been aimed at such a state.
@@ -37,7 +38,8 @@ struct DiskStates {
     ]
     return DiskState(
       signature: signature, isUnsynced: disk.dirtyFiles > 0 || disk.hasUncommittedName,
-      isRare: (sightings + 1) * 6 <= commonest, strikes: strikes, sightings: sightings,
+      crossesPage: disk.crossesPage, isRare: (sightings + 1) * 6 <= commonest, strikes: strikes,
+      sightings: sightings,
       weight: weights.filter(\.applies).map(\.weight).reduce(0, +))
   }
 

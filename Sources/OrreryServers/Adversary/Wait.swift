@@ -15,7 +15,8 @@ struct Wait {
   mutating func isEnded(by sighting: Sighting, with dice: Dice) -> Bool {
     guard servers.contains(sighting.server) else { return false }
     switch (cue, sighting.kind) {
-    case (.diskError, .diskError), (.election, .election): return true
+    case (.diskError, .diskError), (.election, .election), (.anyWrite, .acknowledgement):
+      return true
     case (.writes(let wanted), .acknowledgement(isFresh: true)), (.diskSteps(let wanted), .disk),
       (.rareEvents(let wanted), .rareEvent):
       count += 1
@@ -52,6 +53,7 @@ struct WaitLimits {
     case .brief: dice.next().between(brief, brief * 2)
     case .long: min(failover * 2 / 3, span / 10)
     case .failover: failover
+    case .service: span / 6
     case .lease: dice.next().between(span / 30, span / dice.pick(3, 8))
     }
   }

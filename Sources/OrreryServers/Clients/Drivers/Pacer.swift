@@ -16,8 +16,10 @@ final class Pacer {
   private var activeFaults: [Int] = []
   private var hasHealed: Bool = false
 
-  init(seed: UInt64, chaos: Nanoseconds) {
-    burst = Randomness(seed: seed).draw(.nodeChoice, 40 << 32).element(of: [2, 3, 4, 8]) ?? 1
+  init(seed: UInt64, chaos: Nanoseconds, serverCount: Int) {
+    // An operation costs less where it is not replicated.
+    let bursts: [Int] = serverCount == 1 ? [4, 8, 16, 24] : [2, 3, 4, 8]
+    burst = Randomness(seed: seed).draw(.nodeChoice, 40 << 32).element(of: bursts) ?? 1
     longestGap = min(chaos / 25, .seconds(2))
   }
 
