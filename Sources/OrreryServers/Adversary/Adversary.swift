@@ -21,12 +21,12 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   private let end: Instant
   /// Bounds the cost of a run whose servers restart in no time.
   private var combinationsLeft: Int64
-  private var striker: Striker
+  private let striker: Striker
   private var limits: WaitLimits
   private var ambush: Ambush
   private var current: Combination?
-  /// The name of that until it has placed a fault.
-  private var uncounted: String?
+  /// It counts as reached if it has placed a fault, and neither `max_down` nor the heal has cut it short.
+  private var isWhole: Bool?
   private var steps: ArraySlice<Step> = []
   private var cast: Cast
   private var wait: Wait?
@@ -75,7 +75,9 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     }
     if case .disk(let state) = cue?.kind { lookout.diskStates.noteStrike(at: state) }
     if waiting.limit == .failover { limits.learn(failover: cue.map { _ in now - waiting.since }) }
-    (cast.actor, wait) = (cue?.server ?? cast.actor, nil)
+    let winner: NodeID? =
+      waiting.cue == .election ? lookout.traffic.ranking(waiting.servers).first : nil
+    (cast.actor, wait) = (cue?.server ?? winner ?? cast.actor, nil)
     return true
   }
 
@@ -86,10 +88,10 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   }
 
   private func nextStep(at now: Instant) -> Step? {
-    if now >= end, !isInDiskError { steps = [] }
+    if now >= end, !isInDiskError, !steps.isEmpty { (steps, isWhole) = ([], false) }
     if let step = steps.popFirst() { return step }
-    guard current == nil else {
-      (current, uncounted) = (nil, nil)
+    if let done = current.take() {
+      if isWhole == true { cluster.reach.count("combination \(done.name)") }
       // What was lost shows only once the cluster has recovered and served again.
       let ready: Step = .wait(.ready, .all, .long)
       let recovery: [Step] = dice.pick([ready], [ready, .killStuck], [.killStuck, ready])
@@ -117,7 +119,7 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       return weight * liking
     }
     guard let chosen = dice.next().weighted(weights).map({ Self.combinations[$0] }) else { return }
-    (current, uncounted, steps) = (chosen, chosen.name, chosen.steps(dice)[...])
+    (current, isWhole, steps) = (chosen, nil, chosen.steps(dice)[...])
     cast = Cast(ranking(servers), by: dice.next())
   }
 
@@ -156,16 +158,15 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       return placement
     case .end(let part):
       placement.ended = held.filter { $0.servers.allSatisfy(cast[part].contains) }.map(\.number)
-      held.removeAll { placement.ended.contains($0.number) }
+    case .resume: placement.ended = held.map(\.number).filter { plan.entries[$0].fault.isPause }
     case .flash(let blow, let part):
       placement.entries = strike(blow, at: cast[part], isBrief: true, now: now, in: plan)
     case .hold(let blow, let part):
       placement.entries = strike(blow, at: cast[part], isBrief: false, now: now, in: plan)
       held += placement.entries.indices.map { (plan.entries.count + $0, cast[part]) }
     }
-    if !placement.entries.isEmpty, let name = uncounted.take() {
-      cluster.reach.count("combination \(name)")
-    }
+    if !placement.entries.isEmpty { isWhole = isWhole ?? true }
+    held.removeAll { placement.ended.contains($0.number) }
     return settling(placement, at: now)
   }
 
@@ -192,9 +193,15 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   private func strike(
     _ blow: Combination.Blow, at servers: [NodeID], isBrief: Bool, now: Instant, in plan: FaultPlan
   ) -> [FaultPlan.Entry] {
+    // The last restart of all would find a killed server before its next sync.
+    let isTooLate: Bool = blow == .kill && now + scope.span / 16 > end
     let faults: [Fault] = striker.faults(
-      blow, at: servers, leader: cast[.leader], isForced: isInDiskError && isBrief, by: dice)
-    return striker.entries(of: faults, isBrief: isBrief, at: now, in: plan, by: dice)
+      isTooLate ? .powerLoss : blow, at: servers, leader: cast[.leader],
+      isForced: isInDiskError && isBrief, by: dice)
+    let entries: [FaultPlan.Entry] = striker.entries(
+      of: faults, isBrief: isBrief, at: now, in: plan, by: dice)
+    if entries.count < faults.count { isWhole = false }
+    return entries
   }
 
   /// Lets the next step wait until a placement has taken effect; nil if that is empty.

@@ -19,11 +19,13 @@ extension Combination {
       .hold(blow, .leader), .wait(.writes(1), .followers, .failover),
       .wait(.time, .all, dice.pick(.brief, .brief, .brief, .lease)),
     ]
+    let onset: [Step] = dice.once(in: 2, .wait(.diskSteps(1), .leader, .brief))
+    guard blow == .pause else {
+      return onset + failover + dice.once(in: 4, .flash(dice.restart, .leader))
+    }
     // A leader that resumes while it is cut off cannot learn of its successor before it answers.
-    let resume: [Step] = dice.once(
-      in: 2, .end(.leader), .hold(.delay, .leader), .wait(.time, .all, .brief))
-    return dice.once(in: 2, .wait(.diskSteps(1), .leader, .brief)) + failover
-      + (blow == .pause ? resume : dice.once(in: 4, .flash(dice.restart, .leader)))
+    return onset + dice.pick([.hold(.delay, .leader)], [.hold(.delay, .leader)], []) + failover
+      + [.resume, .wait(.time, .all, .brief)]
   }
 
   /// While the disks of a bare majority's followers are stalled, a correct leader acknowledges nothing.

@@ -69,6 +69,8 @@ struct Combination: Sendable {
     /// A fault of some milliseconds, too short for a failure detector.
     case flash(Blow, Part)
     case end(Part)
+    /// Ends the pauses, and nothing else.
+    case resume
     case wait(Cue, Part, Limit)
     /// Casts the parts anew, with the actor as the leader.
     case promote

@@ -28,6 +28,8 @@ final class Lookout {
   private(set) var disks: [DiskActivity?]
   /// How many writes have been acknowledged.
   private(set) var acknowledgements: Int = 0
+  /// The servers that were killed, and have not been ready at an acknowledgement since.
+  var killed: [HostedNode] = []
   private let serverCount: Int
   /// Without drivers, any data that a client receives counts as an acknowledgement.
   private let hasDrivers: Bool
@@ -82,6 +84,7 @@ final class Lookout {
   func seeAcknowledgement(at client: NodeID) {
     let (server, isFresh): (NodeID, Bool) = clients[client.denseIndex]
     acknowledgements += 1
+    if isFresh { killed.removeAll { $0.state == .ready } }
     add(.acknowledgement(isFresh: isFresh), at: server)
   }
 

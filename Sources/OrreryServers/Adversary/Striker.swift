@@ -10,8 +10,6 @@ struct Striker {
   let cluster: Cluster
   let lookout: Lookout
   let scope: PlacerScope
-  /// For each server that was killed, how many writes had been acknowledged then.
-  private var kills: SortedMap<NodeID, Int> = SortedMap()
 
   init(in cluster: Cluster, watchedBy lookout: Lookout, within scope: PlacerScope) {
     (self.cluster, self.lookout, self.scope) = (cluster, lookout, scope)
@@ -27,7 +25,7 @@ struct Striker {
   }
 
   /// A fault is not spent on a server that is down, unless it `isForced`.
-  mutating func faults(
+  func faults(
     _ blow: Blow, at nodes: [NodeID], leader: [NodeID], isForced: Bool, by dice: Dice
   ) -> [Fault] {
     let others: [NodeID] = scope.cluster.servers.filter { !nodes.contains($0) }
@@ -56,7 +54,9 @@ struct Striker {
   }
 
   /// The faults begin a nanosecond apart, in their order, and last as long as `lasts` allows unless they are brief.
-  func entries(of faults: [Fault], isBrief: Bool, at now: Instant, in plan: FaultPlan, by dice: Dice)
+  func entries(
+    of faults: [Fault], isBrief: Bool, at now: Instant, in plan: FaultPlan, by dice: Dice
+  )
     -> [FaultPlan.Entry]
   {
     let others: [FaultPlan.Entry] = plan.happening.map(\.entry)
@@ -64,7 +64,10 @@ struct Striker {
       let begins: Instant = (entries.last?.begins ?? now) + Placement.delay
       let rhythm: FaultProfile.Rhythm? = scope.entry(of: fault.kind)?.rhythm
       var lasts: Nanoseconds = min(rhythm?.longest ?? scope.span, scope.healsAt - begins)
-      if isBrief || fault.kind == .tornWrite, let shortest = rhythm?.shortest {
+      if fault.kind == .tornWrite {
+        // It is meant only for the power loss that follows it.
+        lasts = Placement.delay * 2
+      } else if isBrief, let shortest = rhythm?.shortest {
         lasts = min(lasts, dice.next().between(shortest, shortest * 6))
       }
       let entry: FaultPlan.Entry = FaultPlan.Entry(begins: begins, lasts: lasts, fault: fault)
@@ -75,25 +78,25 @@ struct Striker {
   }
 
   /// A kill and a power loss stand in for each other.
-  private mutating func faults(_ wanted: FaultKind, at node: NodeID, isForced: Bool, by dice: Dice)
+  private func faults(_ wanted: FaultKind, at node: NodeID, isForced: Bool, by dice: Dice)
     -> [Fault]
   {
     // After a kill, most servers serve unsynced records from the page cache until their next sync. No write that
     // they have acknowledged is at stake, so they keep their power until then.
     let isSpared: Bool =
-      !isForced && kills[node] == lookout.acknowledgements && cluster[node].state == .ready
+      !isForced && lookout.killed.contains { $0.id == node && $0.state == .ready }
     let kinds: [FaultKind] =
       switch wanted {
       case .crash, .powerLoss: isSpared ? [.crash] : [wanted, .crash, .powerLoss]
       // A disk error needs the power loss that closes its combination.
-      case .syncError, .fullDisk: allows(.powerLoss, at: [node]) ? [wanted] : []
+      case .syncError, .fullDisk: !isSpared && allows(.powerLoss, at: [node]) ? [wanted] : []
       default: [wanted]
       }
     let draw: Draw = dice.next()
     guard let fault = kinds.compactMap({ scope.fault($0, at: node, by: draw) }).first else {
       return []
     }
-    if [.crash, .gracefulStop].contains(fault.kind) { kills[node] = lookout.acknowledgements }
+    if [.crash, .gracefulStop].contains(fault.kind) { lookout.killed.append(cluster[node]) }
     guard fault.kind == .powerLoss, lookout.disks[node.denseIndex]?.canTear == true,
       dice.pick(true, false, false), let tear = scope.fault(.tornWrite, at: node, by: draw)
     else { return [fault] }
@@ -110,9 +113,14 @@ struct Striker {
     for case ("among", .nodes(let among)) in source.parameters.values.said {
       guard group.allSatisfy(among.contains) || others.allSatisfy(among.contains) else { return [] }
     }
+    var isOneWay: Bool = isOneWay
+    for case ("shapes", .names(let shapes)) in source.parameters.values.said {
+      isOneWay = shapes.contains("one-way") && (isOneWay || shapes.count == 1)
+    }
     let kind: FaultKind = source.parameters.kind
     let direction: (name: String, value: ParameterValue) =
-      kind == .clog ? ("one_way", .flag(isOneWay)) : ("shape", .text(isOneWay ? "one-way" : "split"))
+      kind == .clog
+      ? ("one_way", .flag(isOneWay)) : ("shape", .text(isOneWay ? "one-way" : "split"))
     return [
       scope.fault(
         kind,
@@ -121,7 +129,8 @@ struct Striker {
   }
 
   private func actions(for blow: Blow, on node: NodeID) -> [OperatorAction] {
-    cluster.operatorActions(on: cluster[node]).filter {
+    guard scope.profile.contract?.kinds.contains(.command) ?? true else { return [] }
+    return cluster.operatorActions(on: cluster[node]).filter {
       $0.changesMembers == (blow == .memberChange)
     }
   }

@@ -20,7 +20,8 @@ struct Traffic {
     scores[recipient.denseIndex] += 128
     segments += 1
     if segments % (4 * scores.count) == 0 { scores = scores.map { $0 / 2 } }
-    guard 2 * scores[sender.denseIndex] > 3 * scores[hub] else { return nil }
+    guard 2 * scores[sender.denseIndex] > 3 * scores[hub], scores.max() == scores[sender.denseIndex]
+    else { return nil }
     hub = sender.denseIndex
     return sender
   }

@@ -58,7 +58,7 @@ final class WaitingPowerLosses: FaultPlacer, @unchecked Sendable {
     return placement
   }
 
-  /// How long it can wait without exceeding `max_down`, or reaching beyond the heal.
+  /// How long it can wait without exceeding `max_down` or `first`, or reaching beyond the heal.
   private func latest(for drawn: FaultPlan.Entry, in plan: FaultPlan) -> Instant {
     let others: [FaultPlan.Entry] = plan.entries + future
     let most: Nanoseconds = max(.zero, scope.healsAt - drawn.begins - drawn.lasts) * 7 / 8
@@ -68,7 +68,10 @@ final class WaitingPowerLosses: FaultPlacer, @unchecked Sendable {
           begins: drawn.begins, lasts: drawn.lasts + delay, fault: drawn.fault)
         return scope.admits(whole, beside: others + due.map(reservation), isExempt: false)
       }
-    return drawn.begins + (delay ?? .zero)
+    let latest: Instant = drawn.begins + (delay ?? .zero)
+    guard let first = scope.entry(of: .powerLoss)?.rhythm.first, drawn.begins <= .start + first
+    else { return latest }
+    return min(latest, .start + first)
   }
 
   /// All the time in which it may keep its server down.
