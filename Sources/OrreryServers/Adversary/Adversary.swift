@@ -98,7 +98,8 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       // On one server, writes cost little beside a restart, and let its files grow.
       let more: Int = cast[.all].count == 1 ? dice.pick(1, 1, 4, 12) : dice.pick(0, 0, 1, 2)
       let growth: [Step] = more > 0 ? [.wait(.writes(more), .all, .long)] : []
-      steps = (recovery + [.wait(.writes(1), .all, .service)] + growth)[...]
+      let maintenance: [Step] = dice.once(in: 6, .flash(.action, .one))
+      steps = (recovery + [.wait(.writes(1), .all, .service)] + maintenance + growth)[...]
       return .end(.all)
     }
     if now < end, combinationsLeft > 0 { beginCombination() }
@@ -128,7 +129,8 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     let members: [NodeID] = cluster.servers.filter {
       $0.isMember && !$0.isGone && $0.state != .finished && !$0.isDoneJob
     }.map { $0.id }
-    let groups: [[NodeID]] = (scope.cluster.groups.map(\.nodes) + [cluster.options.servers])
+    let role: Int = cluster.options.role(of: cluster.options.servers[0])
+    let groups: [[NodeID]] = (scope.cluster.groups.map(\.nodes) + [scope.cluster.roles[role].nodes])
       .map { $0.filter(members.contains) }.filter { $0.count > 1 }
     return dice.next().element(of: groups + [members]) ?? members
   }

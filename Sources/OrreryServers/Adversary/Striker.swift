@@ -63,7 +63,8 @@ struct Striker {
     return faults.reduce(into: []) { entries, fault in
       let begins: Instant = (entries.last?.begins ?? now) + Placement.delay
       let rhythm: FaultProfile.Rhythm? = scope.entry(of: fault.kind)?.rhythm
-      var lasts: Nanoseconds = min(rhythm?.longest ?? scope.span, scope.healsAt - begins)
+      // An action has no rhythm, and runs on after its fault has ended.
+      var lasts: Nanoseconds = min(rhythm?.longest ?? .milliseconds(10), scope.healsAt - begins)
       if fault.kind == .tornWrite {
         // It is meant only for the power loss that follows it.
         lasts = Placement.delay * 2

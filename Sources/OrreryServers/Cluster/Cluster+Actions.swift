@@ -64,6 +64,11 @@ extension Cluster {
     self[id].membership.standing = action.change == .add ? joined : .removed
   }
 
+  /// The nodes whose change has begun and not succeeded, so that they may be members or not.
+  var nodesInDoubt: [HostedNode] {
+    servers.filter { [.joining, .leaving].contains($0.membership.standing) }
+  }
+
   func members(ofRole role: Int) -> [HostedNode] {
     servers.filter { $0.role == role && $0.isMember }
   }

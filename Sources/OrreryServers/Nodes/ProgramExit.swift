@@ -74,6 +74,10 @@ struct ProgramExit {
   /// A server may exit when its cluster does not know it yet, or any more.
   private func excuseOutsider() {
     guard node.membership.standing != .removed else { return node.state = .finished }
+    if case .killed = end {
+      verdicts.leaveUndecided(
+        .keepsRunning, because: "\(node.id) \(end) while it was joining or leaving the cluster")
+    }
     let delay: Int64 = node.membership.nextRestartDelay(patience: cluster.options.patience)
     node.restart(after: end, at: time + delay, cause: hints.first)
   }

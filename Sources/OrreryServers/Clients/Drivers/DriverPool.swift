@@ -138,8 +138,10 @@ final class DriverPool: ClientGroup {
     caveats.metrics = [progress.figures.successRate]
     var troubles: ClientTroubles = progress.troubles
     troubles.neverSucceeded = all.filter(\.worker.hasOnlyFailed).map { "\($0.node.id)" }
-    if cluster.ending == .clientsDone, !finalReads.unread.isEmpty {
-      troubles.unreadServers = finalReads.unread.map { "\($0.id)" }
+    let unread: [HostedNode] =
+      cluster.ending == .clientsDone ? finalReads.unread + cluster.nodesInDoubt : []
+    if !unread.isEmpty {
+      troubles.unreadServers = unread.map { "\($0.id)" }
     }
     if troubles != ClientTroubles() { caveats.clients = troubles }
   }

@@ -7,15 +7,12 @@ final class FinalReads {
   private unowned let pool: DriverPool
   /// The workers that have yet to begin reading every key; nil until all have stopped writing.
   private var sweepers: [Worker]?
-  /// Whether a server may still be catching up.
-  private var needsRest: Bool
   /// The driver that makes the visits, when they begin, and how long each may take.
   private var tour: (driver: Driver, start: LocalTime, share: Nanoseconds)?
   private var visits: [Visit] = []
 
   init(of pool: DriverPool) {
     self.pool = pool
-    needsRest = pool.workload.workload.hasSweep
   }
 
   private var cluster: Cluster { pool.cluster }
@@ -33,7 +30,6 @@ final class FinalReads {
   /// Each worker polls this after the quiet phase; true once nothing is left to read.
   func advance(as worker: Worker, with effects: inout Effects<Frame>) -> Bool {
     guard pool.workload.workload.readsEveryServer else { return true }
-    if cluster.lateServer != nil { needsRest = true }
     if pool.workload.workload.hasSweep, sweepers == nil, isAtRest {
       sweepers = unread.compactMap { server in
         pool.workers.first { $0.server === server && server.isUp && $0.hasRecovered }
@@ -61,8 +57,8 @@ final class FinalReads {
     // Clocks differ, so one client keeps the time.
     guard driver.worker === worker else { return false }
     if tour == nil {
-      let start: LocalTime =
-        effects.now + (needsRest ? options.end - options.heal : Nanoseconds.zero)
+      // A server that has only just become ready or joined may still be catching up.
+      let start: LocalTime = effects.now + (options.end - options.heal)
       tour = (driver, start, options.patience / Int64(2 * left.count))
       pool.progress.postpone(by: start - options.end)
     }

@@ -129,8 +129,11 @@ struct ServiceJudge {
     }
     let lack: String = isOwedByAll ? "had no final read succeed" : "had a final read keep failing"
     let detail: String = "\(lack) until \(options.deadlineWords)"
+    // Only that server may have had the key.
+    let lost: HostedNode? = pool.cluster.servers.first { $0.isGone || $0.damage != nil }
     return Lapse(
-      client: client, kind: "was never served again", detail: detail + lastWords(of: client))
+      client: client, kind: "was never served again", detail: detail + lastWords(of: client),
+      excuse: isOwedByAll ? nil : lost.map { "\($0.id) has lost data to a fault" })
   }
 
   private var refusedKind: Lapse? {
