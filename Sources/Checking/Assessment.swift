@@ -93,4 +93,13 @@ public struct Anomaly: Hashable, Sendable {
     self.operations = operations
     self.text = text
   }
+
+  /// Whether all public properties are equal.
+  public static func == (left: Anomaly, right: Anomaly) -> Bool {
+    left.name == right.name && left.key == right.key && left.operations == right.operations
+      && left.text == right.text && left.subjects == right.subjects && left.cycle == right.cycle
+  }
+
+  /// Hashes the text.
+  public func hash(into hasher: inout Hasher) { hasher.combine(text) }
 }

@@ -22,10 +22,18 @@ enum AdversarialPreset {
       written.setting("system", to: system.filling("options", with: options + settling))
       .filling("phases", with: [("chaos", .text("30s")), ("quiet", .text("5s"))])
     // Jobs are judged by how long they wait, so they keep their steady rate.
-    guard let workload = document[["clients", "workload"]], workload.kind != .string("jobs") else {
+    guard let workload = document[["clients", "workload"]] else { return document }
+    let others: [JSON5Value] =
+      document[["varies", "clients.workload"]]?.children.map(\.value) ?? []
+    guard !([workload] + others).contains(where: { $0.kind == .string("jobs") }) else {
       return document
     }
-    return document.filling("clients", with: [("pacing", .text("bursts")), ("rate", .integer(200))])
+    // The built-in HTTP driver has defaults that suit its requests.
+    let sizes: FaultPreset.Members =
+      document[["clients", "http"]] == nil
+      ? [("value_bytes", .list([.integer(0), .integer(2 << 20)]))] : []
+    return document.filling(
+      "clients", with: [("pacing", .text("bursts")), ("rate", .integer(200))] + sizes)
   }
 
   /// The keys of `faults` other than kinds; a scenario that bounds its outages gets no `restart_all`.
@@ -39,25 +47,27 @@ enum AdversarialPreset {
     ]
   }
 
-  /// The section of each kind. `lasts` only bounds the nemesis, and `every` matters only without it.
-  static func sections(within chaos: Nanoseconds) -> [(FaultKind, FaultPreset.Members)] {
-    let (shortest, longest): (Nanoseconds, Nanoseconds) = (
-      .milliseconds(5), max(chaos / 2, .milliseconds(50))
-    )
-    let rhythm: FaultPreset.Members = [
-      ("every", JSON5Value(longest)), ("lasts", .list([JSON5Value(shortest), JSON5Value(longest)])),
-    ]
-    let plain: [FaultKind] = [
+  /// The section of each kind, whose `lasts` bounds the nemesis; one that is drawn at random too is shorter.
+  static func sections(beside written: JSON5Value, within chaos: Nanoseconds) -> [(
+    FaultKind, FaultPreset.Members
+  )] {
+    let kinds: [FaultKind] = [
       .cut, .clog, .crash, .powerLoss, .pause, .stalledDisk, .tornWrite, .fullDisk, .syncError,
-      .connectionReset,
+      .connectionReset, .gracefulStop,
     ]
-    return plain.map { ($0, rhythm) } + [(.gracefulStop, rhythm + [("grace", .text("2s"))])]
+    return kinds.map { kind in
+      let share: Int64 = written[[kind.rawValue, "every"]] == nil ? 2 : 10
+      let longest: JSON5Value = JSON5Value(max(chaos / share, .milliseconds(50)))
+      let rhythm: FaultPreset.Members = [
+        ("every", longest), ("lasts", .list([.text("5ms"), longest])),
+      ]
+      return (kind, kind == .gracefulStop ? rhythm + [("grace", .text("2s"))] : rhythm)
+    }
   }
 
   /// The kinds that only the preset's nemesis places: those without an `every` in the file.
   static func kinds(of profile: FaultProfile, in document: JSON5Value) -> [FaultKind]? {
-    guard let faults = document[["faults"]], isNamed(in: faults), profile.nemesis == .adaptive
-    else { return nil }
+    guard let faults = document[["faults"]], isNamed(in: faults) else { return nil }
     return profile.entries.map(\.parameters.kind).filter { faults[[$0.rawValue, "every"]] == nil }
   }
 }

@@ -41,7 +41,7 @@ struct FaultPreset {
       AdversarialPreset.isNamed(in: written)
       ? (
         AdversarialPreset.keys(beside: written, hasContract: hasContract),
-        AdversarialPreset.sections(within: chaos)
+        AdversarialPreset.sections(beside: written, within: chaos)
       ) : ([("swarm", .flag(true))], kinds(choosingVictims: written[["victims"]] == nil))
     let section: JSON5Value = written.filled(
       with: usual + (isSmall ? [("max_down", .integer(1))] : []))
@@ -127,13 +127,14 @@ extension Scenario.System {
   ) throws(ScenarioError) -> StrictValue? {
     guard let faults = file.optional("faults") else { return nil }
     guard faults.value[[FaultPreset.key]] != nil else { return faults }
-    if AdversarialPreset.isNamed(in: faults.value), !isOfServers {
+    let isAdversarial: Bool = AdversarialPreset.isNamed(in: faults.value)
+    if isAdversarial, !isOfServers {
       throw (faults.values(of: FaultPreset.key).first ?? faults).failure(
         "the preset \(AdversarialPreset.name) is for real servers",
         hint: #"use preset: "production" with nemesis: "adaptive""#)
     }
     let preset: FaultPreset = FaultPreset(
-      cluster: cluster, chaos: world.chaos,
+      cluster: cluster, chaos: isAdversarial ? world.usualChaos : world.chaos,
       options: isOfServers ? options?.value ?? .object(of: []) : nil,
       hasContract: file.optional("assumes") != nil)
     return StrictValue(preset.expanding(faults.value), label: faults.label, in: source)

@@ -4,12 +4,24 @@ import Text
 extension FaultSection {
   static let nemesisKey: String = "nemesis"
 
+  /// Tells the profile what other sections say about it.
+  mutating func complete(
+    with contract: FaultContract?, for system: Scenario.System, in document: JSON5Value
+  ) {
+    (profile.contract, profile.hasHosts) = (contract, system.isOfServers)
+    profile.adversarialKinds = AdversarialPreset.kinds(of: profile, in: document)
+  }
+
   /// Reads `nemesis` and `restart_all`, which both need faults that the profile has already.
   static func readNemesis(
     _ section: inout StrictObject, into profile: inout FaultProfile, in cluster: ClusterShape
   ) throws(ScenarioError) {
     if let value = section.optional(nemesisKey) {
       profile.nemesis = try value.choice(of: nemesisKey, as: NemesisMode.self)
+      let preset: JSON5Value? = section.optional(FaultPreset.key)?.value
+      guard preset?.kind != .string(AdversarialPreset.name) || profile.nemesis == .adaptive else {
+        throw value.failure("the preset has a nemesis of its own", hint: "remove nemesis")
+      }
       let isArmed: Bool = profile.entries.contains { profile.isAdaptive($0, in: cluster) }
       guard isArmed || profile.nemesis != .adaptive else {
         throw value.failure(

@@ -211,8 +211,7 @@ extension Scenario {
         try FaultSection.decode(
           &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract)
       } ?? FaultSection()
-    (planned.profile.contract, planned.profile.hasHosts) = (contract, system.isOfServers)
-    planned.profile.adversarialKinds = AdversarialPreset.kinds(of: planned.profile, in: document)
+    planned.complete(with: contract, for: system, in: document)
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)
     interventions = try InterventionSection.decode(&file, in: nodes, disk: disk)
     let check = file.optional("check")

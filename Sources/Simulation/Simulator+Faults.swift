@@ -114,7 +114,8 @@ extension Simulator: FaultTarget {
     recovery.files = nodes[node].files ?? Files(sectorSize: sectorSize)
     if recovery.incarnation > 0 { releaseStragglers(of: node) }
     if let hosts {
-      if recovery.incarnation > 0 { startPrograms(of: node, in: hosts) }
+      // A crash at time zero may have come before the first start.
+      if recovery.incarnation > 0 || now > .start { startPrograms(of: node, in: hosts) }
     } else if recovery.incarnation > 0 {
       countRestart(of: node, from: recovery)
       let (records, files) = (nodes[node].journal.end.count, recovery.files.names.count)

@@ -66,7 +66,8 @@ extension Simulator {
       if isForCopy != isCopy(event.node) { swapTwin(place) }
     case .timer, .journalSynced, .journalFailed, .fileSync, .serviceEnds:
       if event.incarnation == twins[place].state.process.incarnation { swapTwin(place) }
-    case .start, .orders, .placerWakes, .faultBegins, .faultEnds, .heal, .pauseEnds, .aimedCrash, .aimedRestart,
+    case .start, .orders, .placerWakes, .faultBegins, .faultEnds, .heal, .pauseEnds, .aimedCrash,
+      .aimedRestart,
       .clockSync:
       break
     }

@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct ValueSizeTests {
   /// The sizes of a chain of compare-and-sets.
-  private func sizes(seed: UInt64, within bounds: ClosedRange<Int>? = nil) -> [Int64] {
+  private func sizes(seed: UInt64, within bounds: ClosedRange<Int>? = 0...2 << 20) -> [Int64] {
     var options = WorkloadOptions(ofDrivers: .register)
     options.valueBytes = bounds
     let draw = Randomness(seed: seed).draw(.nodeChoice)
@@ -36,6 +36,6 @@ import Testing
   @Test func `bounds hold, and zero leaves the field out`() {
     let all = (UInt64(0)..<10).flatMap { sizes(seed: $0, within: 100...300) }
     #expect(all.count == 2_000 && all.allSatisfy { (100...300).contains($0) })
-    #expect(sizes(seed: 1, within: 0...0).isEmpty)
+    #expect(sizes(seed: 1, within: 0...0).isEmpty && sizes(seed: 1, within: nil).isEmpty)
   }
 }

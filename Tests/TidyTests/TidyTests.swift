@@ -102,6 +102,7 @@ struct TidyTests {
       "Sources/Histories/Specifications/GrowingList.swift": "uses Hasher",
       "Sources/ProtocolKit/StateIdentity.swift": "uses Hasher",
       "Sources/ProtocolKit/Rules/DurableGhost.swift": "uses Hasher",
+      "Sources/Checking/Assessment.swift": "uses Hasher",
       "Sources/Simulation/Faults/Fault.swift": "uses Hasher",
       "Sources/Simulation/Faults/FaultKind.swift": "uses Hasher",
     ]

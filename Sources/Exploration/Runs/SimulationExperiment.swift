@@ -59,7 +59,9 @@ public struct SimulationExperiment: Sendable {
     let ofKinds: [String] = kinds.map {
       profile.isPreset && $0 == .powerLoss ? FaultEvidence.Effect.powerLosses.name : $0.evidence
     }
-    let owed = ofKinds + adversarialEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence + drifts + domains
+    let owed =
+      ofKinds + adversarialEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence
+      + drifts + domains
     guard deployment.programs?.areServers == false else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
     let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
@@ -69,9 +71,14 @@ public struct SimulationExperiment: Sendable {
 
   /// The preset cannot know which of its kinds can hit, so it owes only restarts and partitions, or else all.
   private var adversarialEvidence: [String] {
-    let kinds: [FaultKind] = profile.adversarialKinds ?? []
+    let kinds: [FaultKind] = (profile.adversarialKinds ?? []).filter {
+      profile.contract?.kinds.contains($0) ?? true
+    }
     let restarts: Bool = kinds.contains(.crash) || kinds.contains(.powerLoss)
-    let cuts: Bool = kinds.contains(.cut) && world.cluster.serverCount > 1
+    let hasReplicas: Bool = world.cluster.roles.contains {
+      $0.name != ClusterShape.clientRole && $0.nodes.count > 1
+    }
+    let cuts: Bool = kinds.contains(.cut) && hasReplicas
     let owed: [FaultEvidence.Effect] = (restarts ? [.restarts] : []) + (cuts ? [.messagesCut] : [])
     return owed.isEmpty ? kinds.map(\.evidence) : owed.map(\.name)
   }

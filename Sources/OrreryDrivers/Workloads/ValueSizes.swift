@@ -29,7 +29,8 @@ package struct ValueSizes: Sendable {
     let isCramped: Bool =
       options.valueBytes == nil
       && options.http.map { $0.padsHead || options.workload.hasFinalPhase } == true
-    bounds = options.valueBytes ?? 0...(isCramped ? 2_048 : 2 << 20)
+    // A driver that has not asked for the field may reject it.
+    bounds = options.valueBytes ?? 0...(options.http == nil ? 0 : isCramped ? 2_048 : 2 << 20)
     budget = isCramped ? 256 << 10 : max(4 << 20, 2 * bounds.upperBound)
     hasHugeValues = draw.happens(.percent(15))
     ceiling = hasHugeValues ? 1_024 : draw.purpose(1).element(of: Self.ceilings) ?? Self.tiny

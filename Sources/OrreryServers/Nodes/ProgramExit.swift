@@ -74,7 +74,7 @@ struct ProgramExit {
   /// A server may exit when its cluster does not know it yet, or any more.
   private func excuseOutsider() {
     guard node.membership.standing != .removed else { return node.state = .finished }
-    if case .killed = end {
+    if case .killed = end, !end.isOrderly {
       verdicts.leaveUndecided(
         .keepsRunning, because: "\(node.id) \(end) while it was joining or leaving the cluster")
     }

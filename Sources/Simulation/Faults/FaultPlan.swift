@@ -52,3 +52,30 @@ extension FaultKind {
   /// How long it waits for its chance unless a scenario says so; nil if a scenario must say how long it lasts.
   package var usualLength: Nanoseconds? { type.usualLength }
 }
+
+/// A nemesis that belongs to the hosts of real servers, and so sees their disks and processes.
+///
+/// It may affect a run only through its placements, since a script of those must give the same run.
+package protocol FaultPlacer: AnyObject, Sendable {
+  /// Asked after every handler until the heal, and at each `Placement.wake`; nil if it has nothing to do.
+  func place(at now: Instant, in plan: FaultPlan) -> Placement?
+}
+
+/// Hosts that have a `FaultPlacer`.
+package protocol PlacingHosts {
+  func makePlacer(for scope: PlacerScope) -> any FaultPlacer
+}
+
+/// What a `FaultPlacer` changes in the plan at one instant.
+package struct Placement {
+  /// From a cue to its faults, so that the handler at the cue ends first.
+  package static let delay: Nanoseconds = Move.delay
+
+  /// They are appended to the plan, and begin at least `delay` later.
+  package var entries: [FaultPlan.Entry] = []
+  /// The places in the plan of placed faults that have begun, and are to end after `delay`.
+  package var ended: [Int] = []
+  package var wake: Instant?
+
+  package init() {}
+}

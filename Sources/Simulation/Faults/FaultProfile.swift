@@ -80,3 +80,55 @@ public struct FaultProfile: Hashable, Sendable {
     return FaultPlan(drawn + last + script.entries)
   }
 }
+
+/// What a scenario allows a `FaultPlacer` to do.
+package struct PlacerScope: Sendable {
+  package let profile: FaultProfile
+  package let cluster: ClusterShape
+  package let healsAt: Instant
+  /// The length of the chaos phase, or its usual length if a test ends it.
+  package let span: Nanoseconds
+  /// The random power losses that the seed has drawn, which wait for unsynced data.
+  package let waiting: [FaultPlan.Entry]
+  /// The source of all its choices.
+  package let draw: Draw
+
+  /// Nil if the scenario does not have the kind, or the system does not promise to survive it.
+  package func entry(of kind: FaultKind) -> FaultProfile.Entry? {
+    profile.contract?.kinds.contains(kind) ?? true ? profile.entry(of: kind) : nil
+  }
+
+  /// A fault of one node, with the scenario's parameters; nil if the node is no victim of that kind.
+  package func fault(_ kind: FaultKind, at node: NodeID, by draw: Draw) -> Fault? {
+    guard let source = entry(of: kind), source.victims.contains(node) else { return nil }
+    let aimed: FaultProfile.Entry = FaultProfile.Entry(
+      parameters: source.parameters, rhythm: source.rhythm, victims: [node])
+    let time: FaultTime = FaultTime(begins: .start, drawn: span, end: healsAt, bounds: span...span)
+    let occasion: FaultOccasion = FaultOccasion(
+      entry: aimed, cluster: cluster, domains: [[node]], time: time)
+    return kind.type.draw(occasion, by: draw).first?.fault
+  }
+
+  /// The fault that a script with these keys asks for.
+  package func fault(_ kind: FaultKind, with keys: [(name: String, value: ParameterValue)]) -> Fault
+  {
+    kind.fault(keys, in: cluster)
+  }
+
+  /// Whether an entry stays within `assumes`, and within `max_down` unless it is exempt from that.
+  package func admits(_ entry: FaultPlan.Entry, beside others: [FaultPlan.Entry], isExempt: Bool)
+    -> Bool
+  {
+    guard entry.begins < healsAt, profile.contract?.permits(entry.fault) ?? true else {
+      return false
+    }
+    let budgets: [DownBudget] = [isExempt ? nil : profile.maxDown, profile.contract?.maxDown]
+      .compactMap(\.self)
+    guard !budgets.isEmpty, let own = entry.downtime(in: cluster, until: healsAt) else {
+      return true
+    }
+    let down: [NodeID] = others.compactMap { $0.downtime(in: cluster, until: healsAt) }
+      .filter { $0.begins <= own.ends && own.begins <= $0.ends }.map(\.server)
+    return budgets.allSatisfy { !cluster.exceeds($0, down: down + [own.server]) }
+  }
+}

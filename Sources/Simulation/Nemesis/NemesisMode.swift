@@ -18,6 +18,20 @@ extension FaultKind {
 }
 
 extension FaultProfile {
+  /// Whether some faults are placed during a run, so that only the run tells its plan.
+  package var placesFaults: Bool { nemesis == .adaptive || awaitsUnsyncedData }
+
+  /// Whether random power losses of servers wait for unsynced data; those of a whole domain keep their instant.
+  var awaitsUnsyncedData: Bool {
+    guard hasHosts, nemesis == .random, let entry = entry(of: .powerLoss) else { return false }
+    return FaultScope(of: entry.parameters.values) != .domain
+  }
+
+  func isWaiting(_ drawn: FaultPlan.Entry, in cluster: ClusterShape) -> Bool {
+    hasHosts && drawn.fault.kind == .powerLoss && awaitsUnsyncedData
+      && drawn.fault.victims.allSatisfy(cluster.isServer)
+  }
+
   /// Whether an adaptive nemesis takes an entry over.
   package func isAdaptive(_ entry: Entry, in cluster: ClusterShape) -> Bool {
     if let adversarialKinds { return adversarialKinds.contains(entry.parameters.kind) }

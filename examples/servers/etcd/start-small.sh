@@ -50,4 +50,5 @@ experimental-compaction-batch-limit: ${COMPACTION_BATCH:-10}
 SnapshotCatchUpEntries: 3
 experimental-snapshot-catch-up-entries: 3
 " >/tmp/etcd.yml
-exec etcd --config-file /tmp/etcd.yml
+# A member lives only for seconds, so collecting garbage would waste CPU time.
+GOGC=800 exec etcd --config-file /tmp/etcd.yml
