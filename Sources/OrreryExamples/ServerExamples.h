@@ -98,6 +98,9 @@
   {"servers/mariadb/schema.sql", (const unsigned char[]){
 #embed "../../examples/servers/mariadb/schema.sql" suffix(,)
   0}},
+  {"servers/mariadb/rebuild.json5", (const unsigned char[]){
+#embed "../../examples/servers/mariadb/rebuild.json5" suffix(,)
+  0}},
   {"servers/mariadb/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/mariadb/swarm.json5" suffix(,)
   0}},
