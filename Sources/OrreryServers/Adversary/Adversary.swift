@@ -15,8 +15,8 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   private let lookout: Lookout
   private let scope: PlacerScope
   private let dice: Dice
-  /// How much this run likes each combination, as in swarm testing.
-  private let likings: [UInt64]
+  /// How much this run likes each combination, as in swarm testing; it tires of those that it has played.
+  private var likings: [UInt64]
   /// When it stops, so that the closing steps come before the last restart of all and the heal.
   private let end: Instant
   /// Bounds the cost of a run whose servers restart in no time.
@@ -39,7 +39,7 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     (self.cluster, self.lookout, self.scope) = (cluster, lookout, scope)
     let dice: Dice = Dice(scope.draw)
     self.dice = dice
-    likings = Self.combinations.map { _ in dice.pick(1, 3, 3, 6) }
+    likings = Self.combinations.map { _ in dice.pick(16, 32, 32, 64) }
     end = .start + (scope.healsAt - .start - scope.span / 25)
     combinationsLeft = 20 + (scope.healsAt - .start).count / Nanoseconds.seconds(3).count
     striker = Striker(in: cluster, watchedBy: lookout, within: scope)
@@ -119,7 +119,9 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
       cluster.reach.expect("combination \(combination.name)")
       return weight * liking
     }
-    guard let chosen = dice.next().weighted(weights).map({ Self.combinations[$0] }) else { return }
+    guard let place = dice.next().weighted(weights) else { return }
+    let chosen: Combination = Self.combinations[place]
+    likings[place] = max(likings[place] / 2, 8)
     (current, isWhole, steps) = (chosen, nil, chosen.steps(dice)[...])
     cast = Cast(ranking(servers), by: dice.next())
   }
@@ -135,12 +137,13 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     return dice.next().element(of: groups + [members]) ?? members
   }
 
-  /// The leader, by its log line or else by its traffic, and then the followers.
+  /// The leader, by its log line or else by its traffic, and then the followers, the ready ones first.
   private func ranking(_ servers: [NodeID]) -> [NodeID] {
     let shuffled: [NodeID] = dice.next().permutation(of: servers.count).map { servers[$0] }
     let busiest: [NodeID] = lookout.traffic.ranking(shuffled)
     let leader: NodeID = shuffled.first(where: cluster.log.leaders.values.contains) ?? busiest[0]
-    return [leader] + dice.pick(busiest, shuffled).filter { $0 != leader }
+    let followers: [NodeID] = dice.pick(busiest, shuffled).filter { $0 != leader }
+    return [leader] + followers.filter { cluster[$0].isUp } + followers.filter { !cluster[$0].isUp }
   }
 
   /// Nil if the next step can follow at once.

@@ -8,6 +8,7 @@ extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
     forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
+    unsyncedFollower,
   ]
 
   /// Clients still reach the old leader, and so hear it contradict its successor.
@@ -30,13 +31,21 @@ extension Combination {
 
   /// While the disks of a bare majority's followers are stalled, a correct leader acknowledges nothing.
   private static let unsyncedQuorum: Combination = Combination(
-    name: "unsynced-quorum", weights: (5, 0), needs: [.stall, .powerLoss, .isolate]
+    name: "unsynced-quorum", weights: (7, 0), needs: [.stall, .powerLoss, .isolate]
   ) { dice in
     [
-      .hold(.isolate, .rest), .hold(.stall, .quorum), .wait(.writes(1), .all, .brief),
+      .hold(.isolate, .rest), .wait(.anyWrite, .all, .brief), .hold(.stall, .quorum),
+      .wait(.writes(1), .all, .brief),
       .hold(dice.pick(.isolate, .powerLoss), .leader), .flash(.powerLoss, .quorum),
       .end(.followers), .wait(.writes(1), .followers, .failover),
     ]
+  }
+
+  /// The leader stays, and remembers what the follower has acknowledged.
+  private static let unsyncedFollower: Combination = Combination(
+    name: "unsynced-follower", weights: (5, 0), needs: [.stall, .powerLoss]
+  ) { dice in
+    [.hold(.stall, .rest), .wait(dice.fewWrites, .all, .brief), .flash(.powerLoss, .rest)]
   }
 
   private static let unsyncedLeader: Combination = Combination(

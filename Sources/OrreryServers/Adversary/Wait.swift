@@ -51,7 +51,7 @@ struct WaitLimits {
   func length(of limit: Combination.Limit, by dice: Dice) -> Nanoseconds {
     switch limit {
     case .brief: dice.next().between(brief, brief * 2)
-    case .long: min(failover * 2 / 3, span / 10)
+    case .long: min(failover / 2, span / 10)
     case .failover: failover
     case .service: span / 6
     case .lease: dice.next().between(span / 30, span / dice.pick(3, 8))
@@ -63,6 +63,6 @@ struct WaitLimits {
     misses = length == nil ? misses + 1 : 0
     let next: Nanoseconds =
       length.map { max($0 * 2, failover * 2 / 3) } ?? (misses < 3 ? failover * 3 / 2 : .zero)
-    failover = min(max(next, span / 16), span / 3)
+    failover = min(max(next, span / 8), span / 3)
   }
 }
