@@ -185,8 +185,11 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     -> Placement?
   {
     guard now < end, !isInDiskError else { return nil }
-    for sighting in sightings where cluster[sighting.server].state == .ready {
-      guard let blow = ambush.blow(after: sighting, of: lookout, by: dice) else { continue }
+    for sighting in sightings {
+      let isReady: Bool = cluster[sighting.server].state == .ready
+      guard let blow = ambush.blow(after: sighting, isReady: isReady, of: lookout, by: dice) else {
+        continue
+      }
       var placement: Placement = Placement()
       placement.entries = strike(
         blow, at: [sighting.server], isBrief: true, now: now, in: plan)

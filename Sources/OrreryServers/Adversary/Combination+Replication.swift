@@ -107,25 +107,30 @@ extension Combination {
 
   /// Each leader is cut off before it has replicated much, and the one before it returns.
   private static let shortTerms: Combination = Combination(
-    name: "short-terms", weights: (5, 0), needs: [.isolate]
+    name: "short-terms", weights: (8, 0), needs: [.isolate]
   ) { dice in
     let terms: [Step] = (0..<dice.pick(1, 2, 3)).flatMap { _ -> [Step] in
-      let cue: Cue = dice.pick(.diskSteps(dice.pick(1, 2, 4)), .writes(1))
+      let cue: Cue = dice.pick(.diskSteps(dice.pick(1, 2, 4)), .anyWrite, .anyWrite)
+      let reign: [Step] = dice.pick([], [.wait(cue, .all, .brief)], [.wait(cue, .all, .brief)])
       return [.wait(.election, .followers, .failover), .promote]
-        + dice.once(in: 2, .wait(cue, .all, .brief)) + [.hold(.isolate, .leader), .end(.followers)]
+        + reign + [.hold(.isolate, .leader), .end(.followers)]
     }
-    return [.wait(.diskSteps(1), .leader, .brief), .hold(.isolate, .leader)] + terms
+    // A leader that still receives forwarded writes gets a long uncommitted tail.
+    let tail: [Step] = [.hold(.mute, .leader), .wait(.time, .all, .moment)]
+    return dice.pick(tail, tail, []) + [.hold(.isolate, .leader)] + terms
       + [.wait(.writes(1), .followers, .failover)]
   }
 
   /// The voters of an election restart, and then meet servers that have slept through it.
   private static let forgottenVote: Combination = Combination(
-    name: "forgotten-vote", weights: (3, 0), needs: [.pause, .isolate]
+    name: "forgotten-vote", weights: (5, 0), needs: [.pause, .isolate]
   ) { dice in
     [
       .hold(.isolate, .rest), .hold(.pause, .rest), .flash(dice.restart, .leader),
-      .wait(.election, .all, .failover), .hold(.isolate, .actor), .flash(dice.restart, .voters),
-      .end(.rest), .wait(dice.fewWrites, .all, .failover),
+      .wait(.election, .all, .failover), .hold(.isolate, .actor), .hold(dice.restart, .voters),
+      // The sleepers get a head start, so that they campaign before the voters do.
+      .end(.rest), .wait(.time, .all, .moment), .end(.voters),
+      .wait(dice.fewWrites, .all, .failover),
     ]
   }
 

@@ -53,8 +53,8 @@ struct Combination: Sendable {
 
   /// How long a wait may take; the combination goes on either way.
   enum Limit: Sendable {
-    /// As long as a few writes take.
-    case brief
+    /// As long as a few writes take, and about a third of that.
+    case brief, moment
     /// As long as a failover takes; `failover` also learns from how long this one did.
     case long, failover
     /// Up to a third of the chaos phase, to outlast sessions and leases.

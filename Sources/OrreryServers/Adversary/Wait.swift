@@ -51,6 +51,7 @@ struct WaitLimits {
   func length(of limit: Combination.Limit, by dice: Dice) -> Nanoseconds {
     switch limit {
     case .brief: dice.next().between(brief, brief * 2)
+    case .moment: dice.next().between(brief / 4, brief)
     case .long: min(failover / 2, span / 10)
     case .failover: failover
     case .service: span / 6
