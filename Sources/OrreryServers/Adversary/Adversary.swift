@@ -81,10 +81,11 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
     return true
   }
 
-  /// Whether the servers are ready as awaited, or have stopped after their disk error.
+  /// Whether the servers are ready as awaited, or one has stopped after its disk error.
   private func isNeedless(_ wait: Wait) -> Bool {
     wait.cue == .ready && wait.servers.allSatisfy { cluster[$0].isUp || !cluster[$0].isMember }
-      || isInDiskError && wait.servers.allSatisfy { !cluster[$0].hasProgram }
+      || isInDiskError && wait.limit != .failover
+        && wait.servers.contains { !cluster[$0].hasProgram }
   }
 
   private func nextStep(at now: Instant) -> Step? {

@@ -8,7 +8,7 @@ extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
     forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
-    unsyncedFollower,
+    unsyncedFollower, failingQuorum,
   ]
 
   /// Clients still reach the old leader, and so hear it contradict its successor.
@@ -38,6 +38,18 @@ extension Combination {
       .wait(.writes(1), .all, .brief),
       .hold(dice.pick(.isolate, .powerLoss), .leader), .flash(.powerLoss, .quorum),
       .end(.followers), .wait(.writes(1), .followers, .failover),
+    ]
+  }
+
+  /// The same with disks that fail, whose errors a follower must not take for success.
+  private static let failingQuorum: Combination = Combination(
+    name: "failing-quorum", weights: (3, 0), needs: [.fault(.syncError), .powerLoss, .isolate],
+    isDiskError: true
+  ) { _ in
+    [
+      .hold(.isolate, .rest), .hold(.fault(.syncError), .quorum), .wait(.writes(1), .all, .brief),
+      .hold(.isolate, .leader), .flash(.powerLoss, .quorum), .end(.followers),
+      .wait(.writes(1), .followers, .failover),
     ]
   }
 
