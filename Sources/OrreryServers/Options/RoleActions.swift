@@ -1,4 +1,5 @@
 import ProtocolKit
+import Simulation
 import Text
 
 /// A command that a role lists for its operator; a `command` fault with its words is that action.
@@ -39,11 +40,11 @@ struct RoleActions: Hashable, Sendable {
     try section.optional("actions")?.object { (actions) throws(ScenarioError) in
       for name in actions.keys {
         let value: StrictValue = try actions.required(name)
+        let words: [String] = try value.command()
         guard name.isIdentifier(besides: "-") else {
           throw value.failure(
             "\"\(name)\" cannot name an action", hint: "use letters, digits and dashes")
         }
-        let words: [String] = try value.command()
         try add(OperatorAction(name: name, words: words, written: words), at: value)
       }
     }
@@ -55,9 +56,9 @@ struct RoleActions: Hashable, Sendable {
     throws(ScenarioError)
   {
     let most: Int = max(1, nodes.count)
-    let count: Int = try section.optional("spares")?.integer(in: 0...most - 1) ?? 0
+    let count: Int = try section.optional("spares")?.nodeCount(in: 0...most - 1) ?? 0
     spares = Array(nodes.suffix(count))
-    fewestMembers = try section.optional("fewest")?.integer(in: 1...most) ?? nodes.count - count
+    fewestMembers = try section.optional("fewest")?.nodeCount(in: 1...most) ?? nodes.count - count
     for change in OperatorAction.Change.allCases {
       guard let value = section.optional(change.rawValue) else { continue }
       let written: [String] = try value.command()
@@ -86,6 +87,14 @@ struct RoleActions: Hashable, Sendable {
 
   static func variable(for member: NodeID) -> ServerProgram.Pair {
     ServerProgram.Pair(name: memberVariable, text: NodeNaming.numbered.name(of: member))
+  }
+}
+
+extension StrictValue {
+  /// The schema takes its bounds from the first check, so that one must not depend on the role.
+  fileprivate func nodeCount(in bounds: ClosedRange<Int>) throws(ScenarioError) -> Int {
+    let _: Int = try integer(in: bounds.lowerBound...ClusterShape.serverLimit)
+    return try integer(in: bounds)
   }
 }
 
