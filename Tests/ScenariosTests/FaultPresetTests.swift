@@ -34,9 +34,11 @@ import Text
     let entries = (UInt64(1)...20).flatMap { plan(of: scenario, seed: $0) }
     #expect(
       Set(entries.map(\.fault.kind)) == [
-        .cut, .crash, .pause, .powerLoss, .gracefulStop, .processKill, .connectionReset,
+        .cut, .crash, .pause, .gracefulStop, .processKill, .connectionReset,
         .connectionDrop, .lostReply, .dnsFailure, .throttle,
       ])
+    // Power losses wait for unsynced data, so only a run places them.
+    #expect(entry(.powerLoss, in: scenario) != nil && scenario.profile.placesFaults)
     #expect(entries.contains { $0.fault.kind == .cut && $0.lasts > .seconds(30) })
   }
 
@@ -66,7 +68,8 @@ import Text
     let scenario = try scenario(
       #"preset: "production", command: { every: "9s", command: ["kill", "-HUP", "1"] }"#,
       roles: "app: 3, db: 1", options: #"hostnames: { main: { nodes: "app" } }"#)
-    let written = try Scenario(SourceText(try scenario.draft(for: seed).text, file: "b"))
+    let draft = try scenario.draft(for: seed, placed: [])
+    let written = try Scenario(SourceText(draft.text, file: "b"))
     #expect(written.profile.entries.isEmpty && !written.script.entries.isEmpty)
     #expect(written.script.entries == plan(of: scenario, seed: seed))
   }
