@@ -15,10 +15,12 @@ package final class NetworkStack {
   let address: UInt32
   /// The node's monotonic clock.
   package var now: Int64 = 0
+  /// The instance of the node's program that acts; each has ports and a loopback of its own, like a pod.
+  package var instance: Int = 0
   let resolver: Resolver
   package let control: ControlService = ControlService()
   let nodeCount: Int
-  private let randomness: Randomness
+  let randomness: Randomness
   private var drawCount: UInt64 = 0
   /// Those that have a port, in the order of binding.
   var sockets: [Socket] = []
@@ -59,7 +61,10 @@ package final class NetworkStack {
   private var retiredChanges: Int = 0
 
   package func isListening(on port: UInt16) -> Bool {
-    sockets.contains { $0.local.port == port && ($0.backlog != nil || !$0.isStream) }
+    sockets.contains {
+      $0.local.port == port && $0.options.instance == instance
+        && ($0.backlog != nil || !$0.isStream)
+    }
   }
 
   private func draw() -> Draw {
@@ -116,6 +121,7 @@ package final class NetworkStack {
   package func open(_ socket: Socket) {
     lastInode += 1
     socket.inode = lastInode
+    if socket.options.instance != instance { socket.options.instance = instance }
     openSockets.append(socket)
   }
 
@@ -254,25 +260,6 @@ package final class NetworkStack {
       from: segment.source, to: segment.destination, token: connection.token)
     connections.append(connection)
     return connection
-  }
-
-  /// The socket that matches best; a group with `SO_REUSEPORT` shares by a hash of the sender.
-  private func receiver(of segment: Segment) -> Socket? {
-    let isStream: Bool = segment.kind != .datagram && segment.kind != .unreachable
-    let matching: [Socket] = sockets.filter { socket in
-      socket.isStream == isStream && socket.covers(segment.destination)
-        && (isStream ? socket.backlog != nil : socket.peer ?? segment.source == segment.source)
-    }
-    guard matching.count > 1 else { return matching.first }
-    let rank = { (socket: Socket) -> Int in
-      (socket.local.address == 0 ? 0 : 4) + (socket.peer == nil ? 0 : 2)
-        + (socket.family == AF_INET ? 1 : 0)
-    }
-    let highest: Int? = matching.map(rank).max()
-    let best: [Socket] = matching.filter { rank($0) == highest }
-    guard best.allSatisfy(\.options.sharesPort) else { return best.last }
-    let sender: UInt64 = UInt64(segment.source.address) << 16 | UInt64(segment.source.port)
-    return randomness.draw(.nodeChoice, 1, sender).element(of: best)
   }
 
   private func deliver(datagram: Segment) {

@@ -22,6 +22,9 @@ package enum HostFault: Hashable, Sendable {
   /// Kills one process, whose command line has the text if there is one.
   case killProcess(matching: String?, pick: UInt64)
   case command([String])
+  case pauseProcesses
+  /// Starts a new instance of the program beside the old one, which then has so many nanoseconds to stop.
+  case deploy(grace: Int64)
   case resetConnection(Connections)
   case dropConnection(Connections)
   /// Breaks a connection before the answer to one request, which has the text if there is one.
@@ -43,6 +46,8 @@ package enum HostEffect: String, CaseIterable, Sendable {
   case movedNamesResolved = "moved-names-resolved"
   case lookupsFailed = "lookups-failed"
   case segmentsThrottled = "segments-throttled"
+  case processPauses = "process-pauses"
+  case deployments
 
   /// The name that reports use.
   package var name: String { rawValue }
@@ -72,6 +77,8 @@ package protocol StrikableHosts: Hosts {
   func stopGracefully(_ node: NodeID, withinNanoseconds grace: Int64)
   /// Whether the programs of a node are still in their grace period.
   func isStopping(_ node: NodeID) -> Bool
+  /// Tells that the machine of a node is paused, until its next event.
+  func notePause(of node: NodeID)
   /// Tells the lowest limit that faults put on one direction of a link; nil for none.
   func limit(from: NodeID, to: NodeID, bytesPerSecond: Int64?)
   /// Lets a fault strike, or wait for its chance.

@@ -23,7 +23,9 @@ struct PinnedRunTests {
       "connections-reset", "connections-dropped", "replies-lost", "segments-throttled",
       "moved-names-resolved", "lookups-failed",
     ],
-    "server-processes": ["graceful-stops", "processes-killed", "commands-run"],
+    "server-processes": [
+      "graceful-stops", "processes-killed", "commands-run", "process-pauses", "deployments",
+    ],
     "server-failpoints": [
       "committing", "rare-function", "file-write", "file-sync", "aimed-crashes", "power-losses",
     ],

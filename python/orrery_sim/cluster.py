@@ -58,6 +58,14 @@ class Cluster:
         """Suspends the node like a virtual machine."""
         return self.inject("pause", node, lasts)
 
+    def pause_processes(self, node: str, lasts: str | float | None = None) -> Fault:
+        """Stops the node's processes while its kernel goes on, as in a GC pause."""
+        return self.inject("process-pause", node, lasts)
+
+    def deploy(self, node: str, **keys: Any) -> Fault:
+        """Starts a new instance of the server, and stops the old one once that is ready."""
+        return self.inject("deployment", node, None, **keys)
+
     def stop(self, node: str, lasts: str | float | None = None) -> Fault:
         """Sends the role's stop signal, and SIGKILL after the grace period."""
         return self.inject("graceful-stop", node, lasts)

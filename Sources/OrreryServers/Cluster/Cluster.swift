@@ -116,15 +116,25 @@ final class Cluster {
     servers.allSatisfy {
       !$0.owesReadiness
         || $0.isUp && !$0.reassessment.isPending && !$0.commands.all.contains(where: \.isDuty)
+          && !$0.rollout.isUnderWay
     }
   }
 
-  /// Judges readiness anew at a heal; returns the servers that need a step for that.
+  /// Whether a deployment or a change of members is still under way.
+  func isChanging(at now: LocalTime) -> Bool {
+    servers.contains { $0.rollout.isUnderWay } || !unsettledNodes(at: now).isEmpty
+  }
+
+  /// Judges readiness anew at a heal; returns the nodes that need a step for that.
   func reassessServers() -> [NodeID] {
     // A health check may ask for a peer that is gone for good.
     let isWhole: Bool = !servers.contains { $0.isGone }
-    return servers.filter { (isWhole || !$0.program.readiness.hasCheck) && $0.reassessment.begin() }
-      .map { $0.id }
+    return nodes.filter { node in
+      let startsSooner: Bool = node.endBackoff()
+      guard !node.isClient else { return startsSooner }
+      return (isWhole || !node.program.readiness.hasCheck) && node.reassessment.begin()
+        || startsSooner || nodesInDoubt.contains { $0.role == node.role }
+    }.map { $0.id }
   }
 
   /// A server that is not ready; nil once one has refused its files, since the others may be waiting for it.

@@ -19,7 +19,7 @@ struct Injection {
   static let patience: Nanoseconds = .seconds(5)
   /// The kinds that have nothing left to do once they have hit.
   private static let singleStrikes: [FaultKind] = [
-    .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
+    .processKill, .command, .connectionReset, .connectionDrop, .lostReply, .deployment,
   ]
   /// What shows at once that a fault is in force, although its evidence comes later.
   private static let signs: [FaultEvidence.Effect] = [

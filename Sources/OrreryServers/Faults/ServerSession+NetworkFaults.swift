@@ -44,6 +44,7 @@ extension ConnectionFault {
     case .resetConnection(let which): self.init(.reset, of: which, request: nil)
     case .dropConnection(let which): self.init(.drop, of: which, request: nil)
     case .loseReply(let which, let request): self.init(.lostReply, of: which, request: request)
+    case .pauseProcesses, .deploy: return nil
     case .killProcess, .command, .moveName, .failLookups: return nil
     }
   }

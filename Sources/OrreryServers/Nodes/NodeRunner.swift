@@ -27,6 +27,9 @@ struct NodeRunner {
   /// Lets the program of a node do what it can at an instant; it starts first if that is due.
   func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
     cluster.beginStep(at: now)
+    if node.pause.holdsProcesses(at: now) {
+      return runKernel(of: node, at: now, wallClock: wallClock)
+    }
     let restart: Int64? = node.diskTrouble.restartIfStuck(at: now, for: clients, in: cluster)
     node.faults.sendSignals(at: now)
     delayStart(of: node, at: now)
@@ -49,25 +52,38 @@ struct NodeRunner {
     if !node.isClient { follow(hostStep, ofServer: node) }
     node.faults.noteRunningCommand(at: now)
     node.commands.follow(step)
-    if let end = step.failure,
-      ProgramExit(end: end, step: step, time: now, node: node, cluster: cluster).judge()
-    {
-      activity.end = end
-    }
-    var wake: Int64? = step.wake
+    activity.end = judgeEnd(in: step, of: node, at: now)
+    let rollout: Int64? = node.rollout.follow(hostStep, at: now, in: cluster)
+    let change: Int64? = cluster.repeatChanges(on: node, at: now)
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
-    for case let time? in [node.nextStartCheck(after: now), nextCheck, nextLook, test, restart] {
-      wake = min(time, wake ?? .max)
-    }
-    activity.wake = node.faults.strike(at: now, wake: wake)
+    let start: Int64? = node.nextStartCheck(after: now)
+    let wakes: [Int64?] = [step.wake, start, nextCheck, nextLook, test, restart, rollout, change]
+    activity.wake = node.faults.strike(at: now, wake: wakes.lazy.compactMap { $0 }.min())
     return activity
+  }
+
+  /// A step of a node whose processes are paused; all checks, signals and commands wait for them.
+  private func runKernel(of node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
+    let step: HostStep = node.host.run(at: now, wallClock: wallClock)
+    cluster.log.add(step, lines: [], of: node, at: now)
+    let end: ProgramFailure? = judgeEnd(in: step.program, of: node, at: now)
+    return Activity(
+      step: step, lines: [], wake: step.program.failure == nil ? step.program.wake : now, end: end)
+  }
+
+  private func judgeEnd(in step: ProgramStep, of node: HostedNode, at now: Int64) -> ProgramFailure?
+  {
+    guard let end = step.failure else { return nil }
+    return ProgramExit(end: end, step: step, time: now, node: node, cluster: cluster).judge()
+      ? end : nil
   }
 
   private func follow(_ hostStep: HostStep, ofServer node: HostedNode) {
     let step: ProgramStep = hostStep.program
     node.noteSignsOfServer(in: hostStep)
+    node.noteHabits(in: hostStep, of: cluster)
     if !node.program.restarts, node.isMember { verdicts.count(.keepsRunning) }
     guard node.state.isStarting, step.failure == nil, node.health.isReady else { return }
     node.becomeReady()

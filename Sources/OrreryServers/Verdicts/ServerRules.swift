@@ -80,6 +80,10 @@ struct ServerRules: Invariants {
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all
     clients.addFigures(to: &caveats)
+    if case let waived = cluster.waived, !waived.isEmpty {
+      caveats.clients = caveats.clients ?? ClientTroubles()
+      caveats.clients?.waived = waived
+    }
     caveats.metrics += session.verdicts.refusals.metrics
     return caveats
   }

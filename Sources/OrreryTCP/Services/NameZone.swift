@@ -33,6 +33,16 @@ package struct NameZone {
   let services: [Service]
   let hostnames: [Hostname]
 
+  /// The host name of a node after some deployments.
+  package static func hostname(ofNode name: String, instance: Int) -> String {
+    instance == 0 ? name : "\(name)-r\(instance + 1)"
+  }
+
+  /// The node that has such a host name; nil if none has.
+  static func node(withHostname hostname: String, among names: [String]) -> String? {
+    names.first { hostname.hasPrefix("\($0)-r") && UInt(hostname.dropFirst($0.count + 2)) != nil }
+  }
+
   package init(names: [String], services: [Service], hostnames: [Hostname]) {
     self.names = names
     self.services = services

@@ -81,6 +81,7 @@ struct Resolver {
 
   /// The code of the response to a question, unless that gets none, and its records.
   private func outcome(for name: String, of type: UInt16) -> (code: UInt8?, records: [[UInt8]]) {
+    let name: String = NameZone.node(withHostname: name, among: names) ?? name
     let isAsked = { (other: UInt16) -> Bool in other == type || type == Self.any }
     var (all, seconds): ([Record]?, Int) = (records(of: name), Self.usualSeconds)
     let wouldSucceed: Bool = all?.contains { isAsked($0.type) } == true

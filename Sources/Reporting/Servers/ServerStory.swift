@@ -59,7 +59,9 @@ struct ServerStory {
     let nodes: [NodeID] = (clue?.requests ?? []).map { NodeID($0.recipient) }
     return faults.members.filter { member in
       let fault: Fault = member.fault
-      let stops: Bool = fault.isDowntime || fault.kind.isPermanent || fault.kind == .processKill
+      let stops: Bool =
+        fault.isDowntime || fault.kind.isPermanent
+        || [.processKill, .deployment].contains(fault.kind)
       return member.begins > span.upperBound.instant
         && (stops && fault.victims.contains(where: nodes.contains)
           || [.cut, .nameMove].contains(fault.kind))
@@ -185,7 +187,7 @@ extension StoryFaults.Member {
   /// Whether it strikes once, so that its length is only how long it may wait for a chance.
   private var waits: Bool {
     [.processKill, .command, .connectionReset, .connectionDrop, .lostReply, .nameMove].contains(
-      fault.kind)
+      fault.kind) || fault.kind == .deployment
   }
 
   fileprivate var lasts: Bool {

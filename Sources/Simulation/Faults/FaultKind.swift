@@ -22,6 +22,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
     .twins, .aimedCrash,
     .gracefulStop, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
     .nameMove, .dnsFailure, .throttle,
+    .processPause, .deployment,
   ]
 
   /// The name that scenarios use.

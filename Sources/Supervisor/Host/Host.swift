@@ -44,9 +44,11 @@ final class Host: ServerHost {
   let instruments: Instruments
   /// The branch that has restored it from a snapshot, if any.
   weak var branch: Branch?
-  private(set) var program: SupervisedProgram?
+  var program: SupervisedProgram?
   /// When the program has to run without input; zero if it has some.
-  private var programWake: Int64?
+  var programWake: Int64?
+  var instances: Instances = Instances()
+  var localState: LocalState = LocalState()
   private var syncs: [Sync] = []
   private var syncCount: Int = 0
   var capture: RunCapture? { didSet { attachCapture() } }
@@ -78,7 +80,7 @@ final class Host: ServerHost {
   }
 
   /// The program ends before its files are removed.
-  deinit { program?.kill() }
+  deinit { for instance in [instances.old, program] { instance?.kill() } }
 
   private static func disk(
     at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan
@@ -91,7 +93,6 @@ final class Host: ServerHost {
   /// Its user and group ID.
   var user: uid_t { credentials.users.real }
   var uncopiedPath: String? { files.uncopiedPath }
-  var hostname: String { layout.hostname ?? name }
   var image: ContainerImage? { container?.image }
   var layout: NodeLayout { files.layout }
   var doubtAboutDisk: String? { hasMetDiskFault ? strayData?.doubt : nil }
@@ -178,12 +179,6 @@ final class Host: ServerHost {
     return launch
   }
 
-  func stop() {
-    program.take()?.kill()
-    programWake = nil
-    capture?.note(.down, of: place)
-  }
-
   func endBoot(drawingFrom seed: UInt64?) {
     failpoints.hasBooted = true
     guard let seed else { return }
@@ -207,13 +202,9 @@ final class Host: ServerHost {
     if stack.changes != before { wakeProgram() }
   }
 
-  func wakeProgram() {
-    program?.kernel.scheduler.noteChange()
-    programWake = 0
-  }
-
   func beginSync(of scope: NodeDisk.SyncScope) -> Sync {
     let (needsDevice, finish) = disk.beginSync(of: scope)
+    localState.hasSynced = true
     if needsDevice { syncCount += 1 }
     let sync: Sync = Sync(number: syncCount, finish: finish)
     if needsDevice { syncs.append(sync) } else { sync.error = finish() }
@@ -234,18 +225,19 @@ final class Host: ServerHost {
     disk.writeBack()
     nameView.now = now
     if middlebox.act(on: stack) { wakeProgram() }
-    if let program, programWake ?? .max <= now {
+    if let program, !instances.arePaused, programWake ?? .max <= now {
       step.program = program.run(at: now, wallClock: wallClock)
       if !plan.secrets.isEmpty { step.program.mask(plan.secrets) }
       programWake = step.program.wake
       if stack.bufferedBytes > NetworkStack.mostBuffered { step.program.failure = .exceedsBuffers }
     }
+    runOldInstance(at: now, wallClock: wallClock, into: &step)
     // Linux sends the signal at the store; we learn of that only later.
     if disk.hasOverflowed, program != nil { step.program.failure = .killed(signal: SIGBUS) }
     if step.program.failure != nil, files.layer?.isFull == true {
       step.program.refusedCalls.append("more than \(NodeLayer.mebibytes) MiB outside of the disk")
     }
-    if step.program.failure != nil { stop() }
+    if step.program.failure != nil { stopProgram() }
     disk.hasOverflowed = false
     disk.noteClosedFiles()
     // A connection may time out, and the program then has something to see.
@@ -255,11 +247,11 @@ final class Host: ServerHost {
     for segment in step.segments { capturedFlow(of: segment)?.send(datagram: segment.payload) }
     if stack.changes != before { wakeProgram() }
     let wake: Int64 = min(
-      program == nil ? .max : programWake ?? .max, stack.deadline ?? .max,
+      processWake, stack.deadline ?? .max,
       disk.writeBackTime ?? .max, middlebox.deadline)
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
-    step.disk = DiskActivity(takingFrom: disk)
+    (step.disk, step.localState) = (DiskActivity(takingFrom: disk), localState)
     return step
   }
 

@@ -80,9 +80,12 @@ package struct HostStep: Sendable {
   /// The number of the last sync that began, if any did.
   package var sync: Int?
   package var disk: DiskActivity = DiskActivity()
+  package var localState: LocalState = LocalState()
+  /// Why the instance that a deployment replaces is gone, if it has ended in this step.
+  package var endOfOldInstance: ProgramFailure?
 }
 
-/// The machine of a real server: a kernel with sockets and a disk, and at most one supervised program.
+/// The machine of a real server: a kernel with sockets and a disk, and its supervised program.
 package protocol ServerHost: NetworkFaultTarget {
   var name: String { get }
   var image: ContainerImage? { get }

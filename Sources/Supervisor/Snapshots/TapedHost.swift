@@ -75,7 +75,7 @@ package struct TapedHost {
       on: place, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty)
   }
 
-  package func stop() { call { $0.stop() } }
+  package func perform(_ action: InstanceAction) { call(action) { $0.perform(action) } }
   package func endBoot(drawingFrom seed: UInt64?) { call(seed) { $0.endBoot(drawingFrom: seed) } }
   package func feed(_ line: String) { call(line) { $0.feed(line) } }
   package func finishSyncs(through last: Int) { call(last) { $0.finishSyncs(through: last) } }

@@ -138,6 +138,7 @@ struct CampaignText {
     rows.write(RoleFaultReport(result))
     rows.write(ReachReport(review))
     labelled("clients", sentences: ClientSummary(result).sentences)
+    labelled("waived", sentences: ClientSummary(result).waived)
     if let count = review.testsRun {
       labelled(
         "tests",

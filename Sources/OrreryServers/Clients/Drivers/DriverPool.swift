@@ -98,6 +98,7 @@ final class DriverPool: ClientGroup {
       if areServersDue, jobs == nil { cluster.judgeLateServer(until: options.deadlineWords) }
       return noteWait(until: now)
     }
+    guard !cluster.isChanging(at: now) else { return noteWait(until: now) }
     if workload.workload.hasFinalPhase, worker.finalStart == nil {
       if !areServersDue, cluster.servers.contains(where: { $0.reassessment.isFailing }) {
         return progress.postpone(by: now - options.end)

@@ -51,7 +51,8 @@ final class JobTracker {
 
   /// Puts the lines that a node has appended to `$ORRERY_JOBS` into the history.
   func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {
-    if cluster.heal.hasHappened, node.faults.lastShutdown == cluster.programTime(effects.now) {
+    let lastStop: Int64 = max(node.faults.lastShutdown, node.rollout.lastEnd)
+    if cluster.heal.hasHappened, lastStop == cluster.programTime(effects.now) {
       record(.stopEnds, of: node, with: &effects)
     }
     for line in reports {

@@ -65,6 +65,7 @@ struct OpenCalls: CallHandler {
     guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & Linux.pathOnly == 0 else {
       return layer.read(path, arguments: arguments)
     }
+    call.host.localState.note(writingTo: path.resolved)
     let noted: Treatment = .rewrite(arguments: arguments) {
       layer.noting($0, ofOpening: path, flags: flags)
     }
