@@ -40,7 +40,8 @@ extension Scenario {
       [programs] seed, context in
       let bootSeed: UInt64 = programs.bootSeed(of: seed)
       return ServerSession(
-        of: Cluster(options, seed: seed, bootSeed: bootSeed, in: RunContext(context)))
+        of: Cluster(
+          Rehearsal.backdating(options), seed: seed, bootSeed: bootSeed, in: RunContext(context)))
     }
     var setup = Setup<ServerMachine>(
       deployment, judges: options.clients.judges, waitingFunctions: [])

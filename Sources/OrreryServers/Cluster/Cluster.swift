@@ -55,7 +55,9 @@ final class Cluster {
       self.head = head
       nodes = ids.map { HostedNode($0, on: TapedHost($0.denseIndex, of: head), under: options) }
       log.recording?.hosts = head.hosts
+      log.recording?.epoch = options.plan.epoch
       verdicts.nodes = nodes
+      Terminator.requireCertificates(in: self)
     } catch {
       var violation: InvariantViolation = ServerRule.starts.broken(
         "a node could not be made", detail: "a node \(error); none of your programs has run")

@@ -81,6 +81,7 @@ final class HostedNode {
   /// What may run test commands on a server; the clients own it.
   weak var composer: TestComposer?
   private(set) lazy var health: Health = Health(of: self)
+  private(set) lazy var terminator: Terminator? = Terminator(of: self)
   private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
   private(set) lazy var diskTrouble: DiskTrouble = DiskTrouble(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)

@@ -38,9 +38,7 @@ struct NodeRunner {
     let hostStep: HostStep = node.host.run(at: now, wallClock: wallClock)
     let step: ProgramStep = hostStep.program
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
-    let nextCheck: Int64? =
-      node.isClient
-      ? nil : node.health.follow(step, lines: &activity.lines, at: now, patience: options.patience)
+    let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
     verdicts.note(refused: step.refusedCalls, to: node, at: now)
     node.client?.read(step, lines: &activity.lines, at: now)
     cluster.log.add(hostStep, lines: activity.lines, of: node, at: now)
@@ -89,6 +87,17 @@ struct NodeRunner {
     node.becomeReady()
     if node.health.isProven { verdicts.refusals.noteSuccess(of: node.id) }
     verdicts.count(node.lives > 1 ? .recovers : .starts)
+  }
+
+  /// Attends to what Orrery runs beside a server; returns when to look again.
+  private func followStart(of node: HostedNode, in activity: inout Activity, at now: Int64)
+    -> Int64?
+  {
+    guard !node.isClient else { return nil }
+    let step: ProgramStep = activity.step.program
+    let check: Int64? = node.health.follow(
+      step, lines: &activity.lines, at: now, patience: options.patience)
+    return node.terminator?.follow(step, lines: &activity.lines, at: now, in: cluster) ?? check
   }
 
   private func delayStart(of node: HostedNode, at now: Int64) {

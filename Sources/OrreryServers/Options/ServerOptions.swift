@@ -36,6 +36,7 @@ struct ServerOptions: Sendable {
   /// The refusals that no finding is to name.
   private(set) var acceptedRefusals: [String] = []
   private(set) var hostnames: [Hostname] = []
+  private(set) var date: StartDate = StartDate()
   /// The links with a bandwidth that lasts.
   private(set) var rates: LinkRates
   private(set) var chaos: Nanoseconds
@@ -83,6 +84,7 @@ struct ServerOptions: Sendable {
     }
     findFolder(named: folder, beside: scenario.fileName)
     addNamesAndPorts()
+    try addMocks(at: options)
     try readVariables(at: options)
   }
 
@@ -106,6 +108,8 @@ struct ServerOptions: Sendable {
     variableFiles = try section.optional("variables")?.words()
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
+    date = try section.optional("date")?.startDate() ?? date
+    plan.epoch = date.time.nanoseconds
     patience = try section.optional("ready_within")?.duration() ?? patience
     settling = try section.optional("settle")?.duration() ?? settling
     plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize

@@ -75,7 +75,7 @@ struct ServerRules: Invariants {
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
     }
     caveats.remarks =
-      (session.verdicts.hasNamedAddresses ? [] : cluster.nodes.addressMistakes)
+      (session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all

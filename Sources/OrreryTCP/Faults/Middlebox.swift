@@ -98,7 +98,8 @@ package final class Middlebox {
 
   /// Whether a connection leads to another node.
   func passes(_ connection: Connection, of stack: NetworkStack) -> Bool {
-    connection.local.address == stack.address && !stack.isOwn(connection.remote)
+    (connection.local.address == stack.address || connection.local.isPublic)
+      && !stack.isOwn(connection.remote)
       && connection.remote.node ?? .max < names.count
   }
 

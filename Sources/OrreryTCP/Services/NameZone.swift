@@ -5,8 +5,11 @@ package struct NameZone {
     package let name: String
     /// Places in `names`.
     package let nodes: [Int]
+    /// Whether it is the name of an outside service, which resolves to the public addresses of its mocks.
+    let isPublic: Bool
 
-    package init(name: String, nodes: [Int]) {
+    package init(name: String, nodes: [Int], isPublic: Bool = false) {
+      self.isPublic = isPublic
       self.name = name
       self.nodes = nodes
     }

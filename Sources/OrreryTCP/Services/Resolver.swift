@@ -92,7 +92,7 @@ struct Resolver {
     case nil: break
     }
     if let found = view.lookUp(name, asksAddress: isAsked(Self.address)) {
-      all = [Self.record(ofNode: found.node)]
+      all = [Self.record(of: Endpoint.address(ofNode: found.node))]
       seconds = found.seconds
     }
     guard let all else { return (Self.unknown, []) }
@@ -104,8 +104,8 @@ struct Resolver {
     return (0, records)
   }
 
-  private static func record(ofNode place: Int) -> Record {
-    (address, [UInt8](integer: Endpoint.address(ofNode: place).bigEndian))
+  private static func record(of value: UInt32) -> Record {
+    (address, [UInt8](integer: value.bigEndian))
   }
 
   /// The name that a query asks about, in lower case, and where its question ends.
@@ -122,10 +122,10 @@ struct Resolver {
 
   /// Nil if there is no such name.
   private func records(of name: String) -> [Record]? {
-    let places: [Int]? =
-      names.firstIndex { $0.lowercased() == name }.map { [$0] }
-      ?? services.first { $0.name.lowercased() == name }?.nodes
-    if let places { return places.map(Self.record) }
+    let addresses: [UInt32]? =
+      names.firstIndex { $0.lowercased() == name }.map { [Endpoint.address(ofNode: $0)] }
+      ?? services.first { $0.name.lowercased() == name }?.addresses
+    if let addresses { return addresses.map(Self.record) }
     let owner: Int? = names.indices.first {
       name == Endpoint.text(of: Endpoint.address(ofNode: $0).byteSwapped) + ".in-addr.arpa"
     }

@@ -35,6 +35,7 @@ final class Host: ServerHost {
   let failpoints: Failpoints
   private(set) var disk: NodeDisk
   let files: NodeFiles
+  let trust: NodeTrust?
   private(set) var installedCopies: [(source: String, name: String)] = []
   /// The first file in its layer that it has synced, or else the first that it has written.
   var strayData: StrayData?
@@ -69,6 +70,7 @@ final class Host: ServerHost {
     (middlebox, nameView) = (
       Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan.zone)
     )
+    trust = NodeTrust(ofNode: place, in: plan, at: annex + "/tls")
     failpoints = Failpoints(of: place, in: plan.breakpoints, seed: own)
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
@@ -146,7 +148,9 @@ final class Host: ServerHost {
   }
 
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
-    guard AllowedCommands.all.contains(command.written) else { throw .notAllowed }
+    guard command.isOrrerysOwn || AllowedCommands.all.contains(command.written) else {
+      throw .notAllowed
+    }
     try launch(command, seed: seed)
   }
 
@@ -154,6 +158,7 @@ final class Host: ServerHost {
     precondition(program == nil, "a node runs one program at a time")
     try files.mountLayer(of: self)
     if nameView.hasFaults { hideFailingNames() }
+    trust?.noteBundles(namedIn: (image?.settings.environment ?? []) + command.environment)
     program = try SupervisedProgram(
       plannedLaunch(of: command), seed: seed, switching: plan.switching, on: self)
     programWake = 0
@@ -173,7 +178,8 @@ final class Host: ServerHost {
       container?.environment(named: hostname) ?? [
         "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
       ]
-    launch.server = (own + command.environment, command.replies)
+    let usual: [String] = (trust == nil ? [] : NodeTrust.variables) + own
+    launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
     return launch

@@ -15,7 +15,10 @@ extension ServerHost {
   /// Unless it replies, it has an empty stdin, and its stdout is part of the log.
   /// It ends with the program at the latest.
   package func execute(_ command: ServerCommand) throws(ProgramFailure) -> Int {
-    guard command.isAskedByProgram || AllowedCommands.all.contains(command.written) else {
+    guard
+      command.isAskedByProgram || command.isOrrerysOwn
+        || AllowedCommands.all.contains(command.written)
+    else {
       throw .notAllowed
     }
     #if os(Linux)

@@ -47,6 +47,9 @@ package struct HostPlan: Hashable, Sendable {
   package var breakpoints: BreakpointPlan = BreakpointPlan()
   /// Whether short sleeps in a row grow longer.
   package var hasTimerSlack: Bool = false
+  /// What the wall clocks show when the boot begins, in nanoseconds since 1970.
+  package var epoch: Int64 = CalendarTime.usual.nanoseconds
+  package var mocks: [MockPlan] = []
 
   package init() {}
 }
@@ -64,6 +67,8 @@ package struct ServerCommand: Hashable, Sendable {
   var isSetup: Bool = false
   /// Whether an allowed program of this run has asked for it, which stands for `--allow`.
   package var isAskedByProgram: Bool = false
+  /// Whether it is a script of Orrery's, which needs no `--allow` and gets none of an image's variables.
+  var isOrrerysOwn: Bool = false
 
   package init(written: [String], words: [String], environment: [String], replies: Bool) {
     (self.written, self.words) = (written, words)
@@ -151,7 +156,7 @@ extension HostPlan {
         throw .unusableImage("\(name): \(error)")
       }
     }
-    let sandbox = try Sandbox(folder: MachinePath.absolute(folder))
+    let sandbox = try Sandbox(folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty)
     return names.indices.map {
       Host(
         $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,
