@@ -32,6 +32,7 @@ package final class NetworkStack {
   private(set) var timeWait: TimeWait = TimeWait()
   private var outbox: [Segment] = []
   package var capture: RunCapture?
+  weak var middlebox: Middlebox?
   var lastPort: UInt16 = 0
   var rejections: [PortSurvey.Rejection] = []
 
@@ -256,6 +257,7 @@ package final class NetworkStack {
       options: listener.options, at: now)
     connection.acceptance = UInt32(truncatingIfNeeded: draw().bits) | 1
     connection.family = listener.family
+    connection.proxy = middlebox?.proxy(for: connection, in: self)
     connection.dialogue.flow = capturedFlow(
       from: segment.source, to: segment.destination, token: connection.token)
     connections.append(connection)

@@ -116,6 +116,12 @@ package struct ByteQueue {
 
   mutating func append(_ bytes: ArraySlice<UInt8>) { storage += bytes }
 
+  /// Removes and returns all but the first bytes.
+  mutating func take(after count: Int) -> [UInt8] {
+    defer { storage.removeSubrange((start + count)...) }
+    return bytes(from: count, atMost: .max)
+  }
+
   mutating func removeFirst(_ count: Int) {
     start += count
     guard start * 2 >= storage.count else { return }

@@ -19,6 +19,16 @@ package enum HostFault: Hashable, Sendable {
     case servfail, nxdomain, timeout
   }
 
+  package typealias PerMillion = UInt64
+
+  /// What becomes of an HTTP request.
+  package enum HTTPFailure: Hashable, Sendable {
+    /// `retryAfter` is in seconds.
+    case error(status: Int, isAfter: Bool, retryAfter: Int64?)
+    case delay(nanoseconds: Int64)
+    case truncation
+  }
+
   /// Kills one process, whose command line has the text if there is one.
   case killProcess(matching: String?, pick: UInt64)
   case command([String])
@@ -29,6 +39,9 @@ package enum HostFault: Hashable, Sendable {
   case dropConnection(Connections)
   /// Breaks a connection before the answer to one request, which has the text if there is one.
   case loseReply(Connections, request: String?)
+  /// Hits a share of the requests that the node serves; nil for only one.
+  case failHTTP(Connections, request: String?, share: PerMillion?, with: HTTPFailure)
+  case loseDatagrams(Connections, loss: PerMillion, reordering: PerMillion, duplication: PerMillion)
   /// Moves a host name to the node; nil for each name that it can have.
   case moveName(String?)
   /// Fails the node's lookups of a name; nil for all names.
@@ -48,6 +61,10 @@ package enum HostEffect: String, CaseIterable, Sendable {
   case segmentsThrottled = "segments-throttled"
   case processPauses = "process-pauses"
   case deployments
+  case httpErrors = "http-errors"
+  case httpDelays = "http-delays"
+  case httpTruncations = "http-truncations"
+  case datagramsDisturbed = "datagrams-disturbed"
 
   /// The name that reports use.
   package var name: String { rawValue }
@@ -85,6 +102,8 @@ package protocol StrikableHosts: Hosts {
   func begin(_ fault: HostFault, at node: NodeID)
   /// Takes back one fault that has begun, whether or not it has struck; the heal does that for all.
   func end(_ fault: HostFault, at node: NodeID)
+  /// Ends the delays of HTTP responses, which outlast their faults; returns the nodes that had any.
+  func releaseResponses() -> [NodeID]
   /// What faults have done since this was asked last: after the calls above, and after a handler with a mark.
   func takeStrikes() -> [HostStrike]
   /// Tells the number and the true time of each event of a run that is recorded.

@@ -19,7 +19,8 @@ extension ServerSession: StrikableHosts {
         if outcome.isSuccess { node.strikes.append(HostStrike(.commandsRun, at: id, text: nil)) }
       }
       node.faults.begin(fault, command: command)
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+      .loseDatagrams:
       begin(networkFault: fault, at: node)
     }
   }
@@ -29,7 +30,8 @@ extension ServerSession: StrikableHosts {
     switch fault {
     case .pauseProcesses: node.pause.end()
     case .killProcess, .command, .deploy: if node.faults.end(fault) { collectStrikes(of: node) }
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+      .loseDatagrams:
       end(networkFault: fault, at: node)
     }
   }

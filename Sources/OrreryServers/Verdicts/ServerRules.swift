@@ -80,7 +80,7 @@ struct ServerRules: Invariants {
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all
     clients.addFigures(to: &caveats)
-    if case let waived = cluster.waived, !waived.isEmpty {
+    if case let waived = cluster.waived + session.network.blindSpots, !waived.isEmpty {
       caveats.clients = caveats.clients ?? ClientTroubles()
       caveats.clients?.waived = waived
     }

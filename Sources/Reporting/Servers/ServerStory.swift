@@ -187,7 +187,7 @@ extension StoryFaults.Member {
   /// Whether it strikes once, so that its length is only how long it may wait for a chance.
   private var waits: Bool {
     [.processKill, .command, .connectionReset, .connectionDrop, .lostReply, .nameMove].contains(
-      fault.kind) || fault.kind == .deployment
+      fault.kind) || fault.kind == .deployment || fault.hitsOneRequest
   }
 
   fileprivate var lasts: Bool {

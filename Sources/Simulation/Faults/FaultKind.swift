@@ -23,6 +23,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
     .gracefulStop, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
     .nameMove, .dnsFailure, .throttle,
     .processPause, .deployment,
+    .httpError, .httpDelay, .httpTruncation, .datagramLoss,
   ]
 
   /// The name that scenarios use.

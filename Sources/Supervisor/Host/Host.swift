@@ -200,14 +200,6 @@ final class Host: ServerHost {
 
   func isListening(on port: UInt16) -> Bool { stack.isListening(on: port) }
 
-  func receive(_ segment: Segment, at now: Int64) {
-    let before: Int = stack.changes
-    stack.now = now
-    if middlebox.admit(segment) { stack.deliver(segment) }
-    if program != nil { capturedFlow(of: segment)?.receive(datagram: segment.payload) }
-    if stack.changes != before { wakeProgram() }
-  }
-
   func beginSync(of scope: NodeDisk.SyncScope) -> Sync {
     let (needsDevice, finish) = disk.beginSync(of: scope)
     localState.hasSynced = true
@@ -230,6 +222,7 @@ final class Host: ServerHost {
     (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
     disk.writeBack()
     nameView.now = now
+    for datagram in middlebox.takeDatagrams(at: now) { deliver(datagram) }
     if middlebox.act(on: stack) { wakeProgram() }
     if let program, !instances.arePaused, programWake ?? .max <= now {
       step.program = program.run(at: now, wallClock: wallClock)
@@ -266,6 +259,7 @@ final class Host: ServerHost {
     stop()
     (syncs, hasMetDiskFault) = ([], true)
     nameView.forget()
+    middlebox.losePower()
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
     attachCapture()
     return disk.losePower(by: draw.purpose(2), tears: tears)
