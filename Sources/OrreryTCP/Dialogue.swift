@@ -30,6 +30,7 @@ struct Dialogue {
   var exchanges: [Exchange] = []
   /// Nil unless the run is captured.
   var flow: CapturedFlow?
+  var use: ConnectionUse = ConnectionUse()
 
   init(isServer: Bool) { self.isServer = isServer }
 

@@ -35,6 +35,9 @@ package final class NetworkStack {
   weak var middlebox: Middlebox?
   var lastPort: UInt16 = 0
   var rejections: [PortSurvey.Rejection] = []
+  package let attempts: AttemptLog = AttemptLog()
+  package var limits: [ConnectionLimit] = []
+  package var limitHits: [ConnectionLimit.Hit] = []
 
   init(node: Int, among nodeCount: Int, seed: UInt64, resolver: Resolver = Resolver()) {
     self.resolver = resolver
@@ -76,6 +79,7 @@ package final class NetworkStack {
   package func connect(_ socket: Socket, to wanted: Endpoint) -> Int32 {
     // Programs learn their address by connecting a UDP socket to one in the world outside.
     guard let (local, remote) = route(socket, to: wanted, mayLeave: !socket.isStream) else {
+      if socket.isStream { attempts.note(.server(wanted), error: "no route", at: now) }
       return ENETUNREACH
     }
     guard socket.isStream else {
@@ -95,6 +99,7 @@ package final class NetworkStack {
     socket.connection = connection
     socket.isConnecting = true
     connection.family = socket.family
+    attempts.noteConnect(of: connection, at: now)
     connections.append(connection)
     push(connection)
     return 0
@@ -135,6 +140,7 @@ package final class NetworkStack {
     // What was written has left already, even if the close aborts the connection.
     socket.connection.map(transmit)
     socket.connection?.close(at: now)
+    if let connection = socket.connection { attempts.follow(connection, at: now) }
     socket.connection.map(push)
   }
 
@@ -193,6 +199,7 @@ package final class NetworkStack {
     for connection in connections { transmit(connection) }
     for connection in connections where connection.state == .closed {
       retiredChanges += connection.wakeUps.total
+      attempts.follow(connection, at: now)
       guard connection.entersTimeWait, !connection.local.isOfService else { continue }
       let claim = PortClaim(on: connection.local, with: connection.options)
       timeWait.add(claim, on: connection.local.port, at: now)
@@ -232,8 +239,11 @@ package final class NetworkStack {
       return nil
     }
     connection.receive(segment, at: now)
+    attempts.follow(connection, at: now)
     guard wasOpening, connection.state == .established else { return connection }
-    if let listener {
+    if listener != nil, denies(segment, as: .closed) {
+      connection.close(at: now)
+    } else if let listener {
       listener.waiting.append(connection)
       listener.wakeUps.input += 1
     } else {
@@ -245,12 +255,14 @@ package final class NetworkStack {
   private func open(by segment: Segment) -> Connection? {
     let isQuestion: Bool = segment.destination.isOfService
     guard segment.kind == .syn,
-      let listener = isQuestion ? Socket(isStream: true) : receiver(of: segment)
+      let listener = isQuestion ? Socket(isStream: true) : receiver(of: segment),
+      !denies(segment, as: .refused)
     else {
       if segment.kind == .syn { noteRejection(of: segment) }
       if segment.kind != .reset { emit([segment.answered(with: .reset)]) }
       return nil
     }
+    guard !denies(segment, as: .timeout) else { return nil }
     guard listener.waiting.count <= listener.backlog ?? 0 else { return nil }
     let connection = Connection(
       .synReceived, from: segment.destination, to: segment.source, token: segment.connection,
@@ -266,7 +278,9 @@ package final class NetworkStack {
 
   private func deliver(datagram: Segment) {
     guard datagram.destination != Resolver.endpoint else {
-      return emit(resolver.answer(datagram).map { [$0] } ?? [])
+      guard let answer = resolver.answer(datagram) else { return }
+      attempts.note(answerToLookup: answer.payload, at: now)
+      return emit([answer])
     }
     let socket: Socket? = receiver(of: datagram)
     if datagram.kind == .unreachable {

@@ -29,9 +29,22 @@ package enum HostFault: Hashable, Sendable {
     case truncation
   }
 
+  /// What becomes of a connection beyond a limit.
+  package enum Denial: String, Hashable, Sendable, CaseIterable {
+    case closed, refused, timeout
+  }
+
+  /// What a node can run out of.
+  package enum Resource: Hashable, Sendable {
+    case descriptors
+    /// Those to a port; nil for all ports.
+    case connections(port: UInt16?, Denial)
+  }
+
   /// Kills one process, whose command line has the text if there is one.
   case killProcess(matching: String?, pick: UInt64)
   case command([String])
+  case exhaust(Resource)
   case pauseProcesses
   /// Starts a new instance of the program beside the old one, which then has so many nanoseconds to stop.
   case deploy(grace: Int64)
@@ -61,6 +74,8 @@ package enum HostEffect: String, CaseIterable, Sendable {
   case segmentsThrottled = "segments-throttled"
   case processPauses = "process-pauses"
   case deployments
+  case descriptorsDenied = "descriptor-limits-hit"
+  case connectionsDenied = "connection-limits-hit"
   case httpErrors = "http-errors"
   case httpDelays = "http-delays"
   case httpTruncations = "http-truncations"

@@ -165,6 +165,7 @@ final class Cluster {
     for node in nodes { verdicts.judgeUnendedAssertion(of: node) }
     guard verdicts.failure == nil else { return }
     doubtUnjudgedChecks()
+    for node in nodes { node.leaks.sample(at: latest, in: self) }
     ending = .clientsDone
     effects.endRun()
   }

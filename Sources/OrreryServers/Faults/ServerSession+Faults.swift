@@ -8,6 +8,7 @@ extension ServerSession: StrikableHosts {
     switch fault {
     case .killProcess, .deploy: node.faults.begin(fault)
     case .pauseProcesses: node.pause.begin()
+    case .exhaust(let resource): node.shortages.begin(resource)
     case .command(let words):
       if let action = node.program.actions.action(with: words) {
         return node.faults.begin(fault, command: cluster.queue(action, on: node))
@@ -29,6 +30,7 @@ extension ServerSession: StrikableHosts {
     guard let node = booted(id) else { return }
     switch fault {
     case .pauseProcesses: node.pause.end()
+    case .exhaust(let resource): node.shortages.end(resource)
     case .killProcess, .command, .deploy: if node.faults.end(fault) { collectStrikes(of: node) }
     case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
       .loseDatagrams:

@@ -76,7 +76,7 @@ extension ConnectionFault {
     case .resetConnection(let which): self.init(.reset, of: which, request: nil)
     case .dropConnection(let which): self.init(.drop, of: which, request: nil)
     case .loseReply(let which, let request): self.init(.lostReply, of: which, request: request)
-    case .pauseProcesses, .deploy: return nil
+    case .pauseProcesses, .deploy, .exhaust: return nil
     case .failHTTP(let which, let request, let share, let failure):
       self.init(Kind(failure), of: which, request: request, share: share)
     case .loseDatagrams(let which, let loss, let reordering, let duplication):

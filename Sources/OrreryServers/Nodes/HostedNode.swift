@@ -69,6 +69,7 @@ final class HostedNode {
   /// Whether it has ever sent anything to another node.
   var hasSent: Bool = false
   var hasRunTestCommand: Bool = false
+  var storms: StormWatch = StormWatch()
   var restartAttempts: RestartAttempts = RestartAttempts()
   /// That it was started before a role in its `after_start` was ready, as clauses.
   var earlyStart: String?
@@ -84,6 +85,8 @@ final class HostedNode {
   private(set) lazy var terminator: Terminator? = Terminator(of: self)
   private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
   private(set) lazy var diskTrouble: DiskTrouble = DiskTrouble(of: self)
+  private(set) lazy var shortages: Shortages = Shortages(of: self)
+  private(set) lazy var leaks: LeakWatch = LeakWatch(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
   private(set) lazy var faults: ProcessFaults = ProcessFaults(of: self)
   private(set) lazy var pause: NodePause = NodePause(of: self)

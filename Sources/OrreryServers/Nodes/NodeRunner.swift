@@ -35,7 +35,7 @@ struct NodeRunner {
     delayStart(of: node, at: now)
     if let time = node.startTime, time <= now { start(node, at: now) }
     cluster.offerStatus(at: now) { $0.text }
-    let hostStep: HostStep = node.host.run(at: now, wallClock: wallClock)
+    let hostStep: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
     let step: ProgramStep = hostStep.program
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
     let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
@@ -64,7 +64,7 @@ struct NodeRunner {
 
   /// A step of a node whose processes are paused; all checks, signals and commands wait for them.
   private func runKernel(of node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
-    let step: HostStep = node.host.run(at: now, wallClock: wallClock)
+    let step: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
     cluster.log.add(step, lines: [], of: node, at: now)
     let end: ProgramFailure? = judgeEnd(in: step.program, of: node, at: now)
     return Activity(

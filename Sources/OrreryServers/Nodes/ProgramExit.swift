@@ -53,6 +53,9 @@ struct ProgramExit {
       restart()
     } else if isAtLimit {
       verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
+    } else if node.shortages.excuses(self), !isSuccess || node.isClient || !isOfJob {
+      node.waive("exited for lack of descriptors")
+      restart()
     } else if let client = node.client {
       client.judge(self)
     } else if node.isMember {

@@ -35,6 +35,7 @@ struct ServerOptions: Sendable {
   private(set) var servers: [NodeID] = []
   /// The refusals that no finding is to name.
   private(set) var acceptedRefusals: [String] = []
+  private(set) var severity: WarningLevels = WarningLevels()
   private(set) var hostnames: [Hostname] = []
   private(set) var date: StartDate = StartDate()
   /// The links with a bandwidth that lasts.
@@ -121,6 +122,7 @@ struct ServerOptions: Sendable {
       try section.optional("accept_refusals")?.list { (name) throws(ScenarioError) in
         try name.string()
       } ?? []
+    if let value = section.optional("severity") { severity = try WarningLevels(value) }
     try read(supervision: &section)
   }
 

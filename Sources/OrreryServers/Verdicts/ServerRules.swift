@@ -77,6 +77,7 @@ struct ServerRules: Invariants {
     caveats.remarks =
       (session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
+    cluster.addWarnings(to: &caveats)
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all
     clients.addFigures(to: &caveats)

@@ -109,7 +109,7 @@ struct Resolver {
   }
 
   /// The name that a query asks about, in lower case, and where its question ends.
-  private static func question(in query: [UInt8]) -> (name: String, end: Int)? {
+  static func question(in query: [UInt8]) -> (name: String, end: Int)? {
     var (labels, start): ([String], Int) = ([], headerSize)
     while start < query.count, case let length = Int(query[start]), length > 0 {
       guard length < 64, start + length < query.count else { return nil }

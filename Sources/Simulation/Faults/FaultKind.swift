@@ -22,7 +22,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
     .twins, .aimedCrash,
     .gracefulStop, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
     .nameMove, .dnsFailure, .throttle,
-    .processPause, .deployment,
+    .processPause, .deployment, .descriptorExhaustion, .connectionLimit,
     .httpError, .httpDelay, .httpTruncation, .datagramLoss,
   ]
 

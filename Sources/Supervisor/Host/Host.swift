@@ -50,6 +50,7 @@ final class Host: ServerHost {
   var programWake: Int64?
   var instances: Instances = Instances()
   var localState: LocalState = LocalState()
+  var descriptorLimit: DescriptorLimit = DescriptorLimit()
   private var syncs: [Sync] = []
   private var syncCount: Int = 0
   var capture: RunCapture? { didSet { attachCapture() } }
@@ -195,6 +196,7 @@ final class Host: ServerHost {
 
   func feed(_ line: String) {
     program?.feed(line)
+    stack.attempts.noteDemand()
     programWake = 0
   }
 
@@ -250,6 +252,7 @@ final class Host: ServerHost {
       disk.writeBackTime ?? .max, middlebox.deadline)
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
+    step.setbacks = takeSetbacks()
     (step.disk, step.localState) = (DiskActivity(takingFrom: disk), localState)
     return step
   }
@@ -259,8 +262,10 @@ final class Host: ServerHost {
     stop()
     (syncs, hasMetDiskFault) = ([], true)
     nameView.forget()
+    let limits: [ConnectionLimit] = stack.limits
     middlebox.losePower()
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
+    stack.limits = limits
     attachCapture()
     return disk.losePower(by: draw.purpose(2), tears: tears)
   }

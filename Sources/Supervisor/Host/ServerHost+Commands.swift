@@ -1,6 +1,7 @@
 import CSupervisor
 import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// What a command beside a real server has done.
 package enum CommandEvent: Sendable {
@@ -35,6 +36,7 @@ extension ServerHost {
     #if os(Linux)
     guard let host = self as? Host else { return }
     host.program?.kernel.streams.feed(line, toCommand: number)
+    host.stack.attempts.noteDemand()
     host.wakeProgram()
     #endif
   }

@@ -85,6 +85,7 @@ package struct HostStep: Sendable {
   /// The number of the last sync that began, if any did.
   package var sync: Int?
   package var disk: DiskActivity = DiskActivity()
+  package var setbacks: Setbacks = Setbacks()
   package var localState: LocalState = LocalState()
   /// Why the instance that a deployment replaces is gone, if it has ended in this step.
   package var endOfOldInstance: ProgramFailure?

@@ -93,6 +93,15 @@ package struct TapedHost {
   package func setRates(_ rates: [Int64?]) { call(rates) { $0.setRates(rates) } }
   package func takeNetworkStrikes() -> [NetworkStrike] { call { $0.takeNetworkStrikes() } }
 
+  package func holdings(at now: Int64) -> [Holdings] { call(now) { $0.holdings(at: now) } }
+  package func expect(_ error: HiddenError) { call(error) { $0.expect(error) } }
+
+  package func setLimits(ofConnections limits: [ConnectionLimit], lacksDescriptors: Bool) {
+    call([limits, lacksDescriptors] as [AnyHashable]) {
+      $0.setLimits(ofConnections: limits, lacksDescriptors: lacksDescriptors)
+    }
+  }
+
   package func survey(of scope: ProcessScope) -> ProgramSurvey {
     call(scope) { $0.survey(of: scope) }
   }

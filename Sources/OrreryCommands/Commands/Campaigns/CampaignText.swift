@@ -139,6 +139,7 @@ struct CampaignText {
     rows.write(ReachReport(review))
     labelled("clients", sentences: ClientSummary(result).sentences)
     labelled("waived", sentences: ClientSummary(result).waived)
+    rows.write(WarningReport(review))
     if let count = review.testsRun {
       labelled(
         "tests",
