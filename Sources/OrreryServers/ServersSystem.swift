@@ -15,7 +15,7 @@ extension System {
     System(
       Scenario.serversProtocol, of: ServerMachine.self,
       summary: "Unmodified servers and their clients, on a simulated network and disk.",
-      workloads: WorkloadOptions.Name.allCases.map(\.rawValue),
+      workloads: StrictObject.workloadNames,
       judges: Judge.maelstrom + Judge.ofDrivers
     ) { (scenario, _) throws(ScenarioError) in try scenario.serversSetup() }
   }

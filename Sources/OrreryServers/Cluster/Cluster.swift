@@ -21,6 +21,7 @@ final class Cluster {
   let log: ClusterLog
   let verdicts: Verdicts
   let heal: Heal
+  let aftermath: Aftermath = Aftermath()
   /// That of the boot's seed until the boot is over.
   private(set) var randomness: Randomness
   /// The servers and then the clients; empty if the hosts could not be made.
@@ -81,8 +82,8 @@ final class Cluster {
   /// When the last graceful stop was over, or will be at the latest.
   var endOfStops: LocalTime { localTime(nodes.map { $0.faults.endOfStop }.max() ?? 0) }
 
-  /// How far graceful stops reach beyond the quiet phase; `ready_within` begins that much later.
-  var overrun: Nanoseconds { max(.zero, endOfStops - options.end) }
+  /// How far graceful stops and backoffs reach beyond the quiet phase; `ready_within` begins that much later.
+  var overrun: Nanoseconds { max(.zero, max(endOfStops, aftermath.end) - options.end) }
 
   /// In a branch, this process may become a snapshot here; the call then never returns.
   func beginStep(at now: Int64) {

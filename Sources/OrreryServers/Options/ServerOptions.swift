@@ -19,7 +19,7 @@ struct ServerOptions: Sendable {
   }
 
   private(set) var cluster: ClusterShape
-  /// One for each role of the cluster, the clients last.
+  /// One for each role of the cluster, the clients last; an `Observer` has none.
   var programs: [ServerProgram] = []
   var plan: HostPlan = HostPlan()
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
@@ -75,7 +75,10 @@ struct ServerOptions: Sendable {
       return try section.optional("folder")?.string()
     }
     try scenario.clients.object { (section) throws(ScenarioError) in
-      try read.read(clients: &section, roles: roles)
+      guard let workload = try section.observedWorkload(in: scenario) else {
+        return try read.read(clients: &section, roles: roles)
+      }
+      (read.clients, read.servers) = (.observer(workload), scenario.cluster.groups[0].nodes)
     }
     try scenario.requireFixedBoots(at: options)
     self = read

@@ -88,8 +88,7 @@ struct ServerStory {
   private func steps(of call: CapturedRun.Call) -> [Step] {
     let node: NodeID = NodeID(call.node)
     guard !run.isServer(call.node) else {
-      let verb: String = call.function == "done" ? "finishes" : "starts"
-      return [(call.ends ?? call.begins, "\(node) \(verb) job \(call.operation.invocation.key)")]
+      return [(call.ends ?? call.begins, call.report)]
     }
     var steps: [Step] = [(call.begins, "\(node) invokes \(call.request)")]
     var traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
