@@ -81,7 +81,7 @@ struct ComposeScenario {
         // Crashes, restarts, partitions, lost replies and more. `"dns-failure": false` removes a kind.
         // To test a database or a consensus system itself, use the preset "adversarial".
         faults: { preset: "production"\(victims) },
-        // A test meets only the faults that come before its end.
+        // A test meets only the faults that come before its end. Without `phases`, some runs have an outage of minutes.
         phases: { chaos: "60s", quiet: "10s" },
       }
 

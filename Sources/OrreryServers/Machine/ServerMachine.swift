@@ -100,6 +100,7 @@ struct ServerMachine: StateMachine {
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
+      cluster.lookout?.moments?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
       guard node.client?.act(with: &effects) == true else { break }
     }

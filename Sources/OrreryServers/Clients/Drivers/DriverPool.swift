@@ -33,11 +33,9 @@ final class DriverPool: ClientGroup {
       for: workload, by: Randomness(seed: cluster.seed).draw(.nodeChoice, 50 << 32))
     dequeues = DequeueBudget(by: Randomness(seed: cluster.seed).draw(.nodeChoice, 57 << 32))
     jobs = workload.workload == .jobs ? JobTracker(of: workload, in: cluster) : nil
-    if workload.pacing == .bursts {
-      cluster.pacer = Pacer(
-        seed: cluster.seed, chaos: cluster.options.chaos,
-        serverCount: cluster.options.cluster.serverCount)
-    }
+    cluster.pacer = Pacer(
+      workload.pacing, seed: cluster.seed, chaos: cluster.options.chaos,
+      serverCount: cluster.options.cluster.serverCount)
     all = cluster.nodes.filter(\.isClient).map { Driver(on: $0, in: self) }
   }
 
