@@ -104,7 +104,7 @@ extension ServerOptions {
       let start: CalendarTime = CalendarTime(seconds: min(date.time.seconds, end.seconds))
       plan.mocks.append(
         MockPlan(
-          names: service.hosts, nodes: nodes, port: service.port,
+          names: service.hosts, nodes: nodes,
           notBefore: start.adding(days: -30), notAfter: end, hasImage: program.image != nil))
     }
   }

@@ -3,17 +3,15 @@ package struct MockPlan: Hashable, Sendable {
   /// The host names in its certificate.
   let names: [String]
   let nodes: [Int]
-  /// Where its program speaks plain HTTP.
-  let port: UInt16
   let notBefore: CalendarTime
   let notAfter: CalendarTime
   let hasImage: Bool
 
   package init(
-    names: [String], nodes: [Int], port: UInt16, notBefore: CalendarTime, notAfter: CalendarTime,
+    names: [String], nodes: [Int], notBefore: CalendarTime, notAfter: CalendarTime,
     hasImage: Bool
   ) {
-    (self.names, self.nodes, self.port) = (names, nodes, port)
+    (self.names, self.nodes) = (names, nodes)
     (self.notBefore, self.notAfter, self.hasImage) = (notBefore, notAfter, hasImage)
   }
 }

@@ -2,6 +2,7 @@
 import functools
 import json
 import os
+import ssl
 import urllib.request
 from typing import Any
 
@@ -11,6 +12,7 @@ from flask import Flask, abort, request
 
 app = Flask(__name__)
 cache = redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=1, socket_connect_timeout=1)
+tls = ssl.create_default_context()
 
 
 @functools.cache
@@ -47,7 +49,7 @@ def charge(order: int, cents: int) -> None:
     call = urllib.request.Request(os.environ["PAYMENTS_URL"] + "/charges", body, headers)
     for attempt in range(1, 4):
         try:
-            urllib.request.urlopen(call, timeout=2).close()
+            urllib.request.urlopen(call, timeout=2, context=tls).close()
             return
         except OSError as error:
             app.logger.warning("attempt %d to charge order %d failed: %s", attempt, order, error)
