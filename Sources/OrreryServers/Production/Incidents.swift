@@ -92,8 +92,11 @@ struct Incidents {
     if let drawn = entry.fault.as(ClockStepFault.self)?.step {
       return [("step", .duration(step(within: max(drawn, .zero - drawn), at: node)))]
     }
-    if Targets.ofHTTP.contains(kind), !node.program.isMock {
-      return [("peer", .nodes(targets.httpCallers(of: node)))]
+    if Targets.ofHTTP.contains(kind) {
+      // Some errors last, and so meet the retries too.
+      let share: Keys =
+        kind == .httpError ? dice.pick([("share", .ratio(.percent(100)))], [], []) : []
+      return share + (node.program.isMock ? [] : [("peer", .nodes(targets.httpCallers(of: node)))])
     }
     guard [.connectionReset, .connectionDrop].contains(kind), let link else { return [] }
     let peer: NodeID = link.server == node.id ? link.caller : link.server
