@@ -16,6 +16,7 @@ import Testing
   private func catalogue() throws -> String {
     try [
       "faults", "network-faults", "disk-faults", "clock-faults", "application-faults",
+      "http-faults",
       "process-faults",
     ].map {
       try Repository.text("docs/reference/\($0).md")

@@ -19,6 +19,7 @@ struct PinnedRunTests {
 
   /// What every run of a scenario must show, as faults that hit or marks that are reached.
   private static let evidence: [String: [String]] = [
+    "server-http": ["http-errors", "http-delays", "http-truncations", "datagrams-disturbed"],
     "server-connections": [
       "connections-reset", "connections-dropped", "replies-lost", "segments-throttled",
       "moved-names-resolved", "lookups-failed",
