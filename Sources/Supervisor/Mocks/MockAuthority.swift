@@ -132,7 +132,7 @@ package final class MockAuthority: Sendable {
         import encodings.ascii, py_compile
         for name, module in terminator_modules + [("encodings.ascii", encodings.ascii)]:
             path = getattr(module, "__file__", None) or ""
-            if path.endswith(".py") and module.__name__ == name:
+            if path.endswith(".py") and module.__spec__ and module.__spec__.name == name:
                 stem = name.replace(".", "/") + ("/__init__" if hasattr(module, "__path__") else "")
                 py_compile.compile(path, f"python/{stem}.pyc", doraise=True)
         loader = []
