@@ -32,7 +32,7 @@ struct FaultPreset {
   }
 
   var serverRoles: [ClusterShape.Role] {
-    cluster.roles.filter { $0.nodes.contains(where: cluster.isServer) }
+    cluster.roles.filter { $0.nodes.contains(where: cluster.servers.contains) }
   }
 
   func isJob(_ role: ClusterShape.Role) -> Bool {
