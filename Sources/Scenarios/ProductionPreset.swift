@@ -29,8 +29,9 @@ struct ProductionPreset {
     guard document[["faults", mixKey]]?.kind == .string(FaultMix.outage.rawValue) else {
       return document
     }
-    let pacing: Members =
-      document[["clients", "workload"]] == nil ? [] : [("pacing", .text("tapering"))]
+    let hasDrivers: Bool =
+      document[["clients", "workload"]] != nil && !Scenario.needsNoClients(document[["clients"]])
+    let pacing: Members = hasDrivers ? [("pacing", .text("tapering"))] : []
     return document.filling("clients", with: pacing)
       .filling("limits", with: [("events", .integer(20_000_000))])
   }

@@ -1,5 +1,5 @@
 import Simulation
-import Text
+package import Text
 
 /// Where a scenario of real servers is read differently.
 extension Scenario {
