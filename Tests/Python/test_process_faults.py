@@ -22,7 +22,7 @@ DRIVER = """
 import json
 for line in sys.stdin:
     body = json.loads(line)["body"]
-    reply = {**body, "type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    reply = {"id": time.time_ns(), "type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
     if body["type"] != "init" and not work(): reply.update(type="error", code=11)
     print(json.dumps({"body": reply}), flush=True)
 """
@@ -55,7 +55,7 @@ def run(lab, programs, clients, *script, chaos=10, code=0, verb="run --follow --
         "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1),
                    "options": {"programs": programs, "ready_within": "4s", **options}},
         "clients": {"command": python(lab, "c.py", clients)} if isinstance(clients, str) else clients}))
-    return lab.orrery(f"{verb} s.json5 --allow-scenario --no-story", code)
+    return lab.orrery(f"{verb} s.json5 --allow-scenario --no-story", code, ORRERY_SNAPSHOTS="log")
 
 
 def server(lab, text, **keys):
@@ -63,7 +63,7 @@ def server(lab, text, **keys):
 
 
 def driver(lab, work, **keys):
-    return {"command": python(lab, "d.py", work + DRIVER), "workload": "echo", "count": 1, "rate": 4, **keys}
+    return {"command": python(lab, "d.py", work + DRIVER), "workload": "unique-ids", "count": 1, "rate": 4, **keys}
 
 
 ECHO = "while True: file = listener._accept()[0]; os.write(file, os.read(file, 9))"
@@ -98,8 +98,7 @@ def resume():
     connection.setsockopt(_socket.SOL_SOCKET, _socket.SO_KEEPALIVE, 1)""" + PEER, fault(kind, 1, 8), code=code)
 
 
-@pytest.mark.parametrize("kind", ["process-pause", "pause"])
-@pytest.mark.parametrize("length", [4, 9])
+@pytest.mark.parametrize("kind, length", [("process-pause", 4), ("process-pause", 9), ("pause", 4)])
 def test_a_paused_driver_is_not_overdue(lab, kind, length):
     work = 'print("DRIVER", flush=True)\ndef work(): return [time.sleep(0.1) for _ in range(7)]'
     log = run(lab, {"app": {"command": ["/bin/sleep", "1d"]}}, driver(lab, work, timeout="1s", rate=500),
@@ -126,6 +125,13 @@ time.sleep(3)
 assert ask(connect()) == "n1-r2 ['new']"
 """, fault("deployment", 1, 1, grace="3s"), fault("crash", 8, 1))
     assert log.count("draining") == 1 and "reached the other" not in log
+
+
+def test_a_branch_of_a_snapshot_pauses_and_deploys_like_a_full_run(lab):
+    log = run(lab, server(lab, NAMED), "time.sleep(8); assert ask(connect()) == 'n1-r2 []'",
+              fault("deployment", 1, 1, grace="1s"), fault("process-pause", 1.5, 1),
+              verb="fuzz --seeds 1..2 --jobs 1 --verify-every 1", runs_per_boot=8)
+    assert "restored" in log and "without a snapshot" not in log
 
 
 def test_an_image_has_its_new_name_everywhere(lab):

@@ -30,7 +30,8 @@ final class Rollout {
 
   /// A new instance may refuse to start beside the old one.
   var excusesExit: Bool {
-    overlappingLife == node.lives && (node.state.isStarting || isUnderWay && !node.health.isProven)
+    guard isUnderWay else { return overlappingLife == node.lives && node.state.isStarting }
+    return node.state.isStarting || !node.health.isProven
   }
 
   func postpone(by span: Int64) { old?.signalTime += span }

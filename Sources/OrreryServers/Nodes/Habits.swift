@@ -37,7 +37,7 @@ extension HostedNode {
       let other: HostedNode = cluster[segment.recipient]
       if other.role == role {
         (habits.hasPeers, other.habits.hasPeers) = (true, true)
-      } else if segment.kind == .syn, !other.isClient {
+      } else if segment.kind == .syn, !other.isClient, !other.program.isMock {
         habits.hasBackend = true
       }
     }
