@@ -17,7 +17,7 @@ import Testing
     try [
       "faults", "network-faults", "disk-faults", "clock-faults", "application-faults",
       "http-faults",
-      "process-faults",
+      "process-faults", "storms-and-leaks",
     ].map {
       try Repository.text("docs/reference/\($0).md")
     }

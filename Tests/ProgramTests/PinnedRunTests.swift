@@ -27,6 +27,7 @@ struct PinnedRunTests {
     "server-processes": [
       "graceful-stops", "processes-killed", "commands-run", "process-pauses", "deployments",
     ],
+    "server-shortages": ["descriptor-limits-hit", "connection-limits-hit"],
     "server-failpoints": [
       "committing", "rare-function", "file-write", "file-sync", "aimed-crashes", "power-losses",
     ],
