@@ -1,12 +1,14 @@
 """Servers for the faults of HTTP and of datagrams, and test programs that inject those and check what they see."""
 import http.client
 import http.server
-import json
 import os
+import runpy
 import socket
 import sys
 import time
 
+# The test copies this module of the Python package here.
+Cluster = runpy.run_path(os.path.join(os.path.dirname(__file__), "cluster.py"))["Cluster"]
 handled = []
 
 
@@ -47,15 +49,8 @@ def serve():
     http.server.HTTPServer(("", 8080), Handler).serve_forever()
 
 
-def control(path, body):
-    connection = http.client.HTTPConnection(os.environ["ORRERY_CONTROL"].split("/")[2])
-    connection.request("POST", path, json.dumps(body))
-    response = connection.getresponse()
-    assert response.status == 200, response.read()
-
-
 def inject(kind, **keys):
-    control("/faults", {"do": kind, "node": "n1", **keys})
+    Cluster().inject(kind, "n1", **keys)
 
 
 api = http.client.HTTPConnection("n1", 8080)
@@ -93,14 +88,14 @@ OK = (200, None, 0)
 
 
 def errors():
-    inject("http-error", status=429, retry_after="6500ms", request="sum=5")
+    Cluster().http_error("api", 429, retry_after=6.5, request="sum=5")
     assert [ask("/a", "HEAD"), ask("/chunked"), ask("/b", "POST", b"x" * 300_000)] == [OK] * 3
     assert ask("/c", "POST", iter([b"x", b"sum=5"])) == (429, "7", 0)
     assert (ask("/d", "POST", b"sum=5"), effects()) == (OK, "/a /chunked /b /d")
     for when, answer, effect in [("before", (503, "1", 0), ""), ("after", (500, None, 0), "/large")]:
         inject("http-error", when=when)
         assert (ask("/large", "POST", b"x" * 1000, Expect="100-continue"), effects()) == (answer, effect)
-    inject("http-error", share=1, **{"for": "20s"})
+    Cluster().http_error("api", share=1, lasts="20s")
     for expected in [503, 503, 503, 200]:
         assert ask("/e")[0] == expected
         time.sleep(7)
@@ -119,14 +114,14 @@ def framing():
 
 
 def delays():
-    for path, keys, seconds in [("/a", {}, 35), ("/large", {"delay": "3s", "for": "1s"}, 3),
+    for path, keys, seconds in [("/a", {}, 35), ("/large", {"delay": 3, "lasts": 1}, 3),
                                 ("/unframed", {"delay": "70s"}, 70)]:
-        inject("http-delay", **keys)
+        Cluster().http_delay("api", **keys)
         assert (ask(path), ask(path)) == ((200, None, seconds), OK), path
     inject("http-delay")
     api.request("GET", "/a")
     time.sleep(1)
-    control("/heal", {})
+    Cluster().heal()
     api.sock.settimeout(1)
     assert api.getresponse().read() == b"0123456789"
 
@@ -134,8 +129,13 @@ def delays():
 def truncations():
     # Python keeps only whole chunks.
     for path, part in [("/a", b"01234"), ("/chunked", b""), ("/unframed", b"01234"), ("/endless", b"")]:
-        inject("http-truncation")
+        Cluster().http_truncation("api")
         assert (ask("/a", "HEAD"), ask(path), ask("/a")) == (OK, part, OK), path
+
+
+def plain():
+    for check in (errors, framing, delays, truncations):
+        check()
 
 
 def outside():
@@ -178,7 +178,7 @@ def echoes(loss=0, reordering=0, duplication=0, **keys):
             while True:
                 seen += udp.recv(9)
         except socket.timeout:
-            control("/heal", {})
+            Cluster().heal()
             return seen
 
 

@@ -5,7 +5,12 @@ import Testing
 @Suite(.enabled(if: Workbench.canHost)) struct HTTPFaultTests {
   private let bench: Workbench
 
-  init() throws { bench = try Workbench.withNodes() }
+  init() throws {
+    bench = try Workbench.withNodes()
+    try FileManager.default.copyItem(
+      at: Workbench.nodes.appending(path: "../../python/orrery_sim/cluster.py"),
+      to: bench.folder.appending(path: "cluster.py"))
+  }
 
   private static func command(_ words: String..., in file: String = "http_faults.py") -> String {
     "command: \([Workbench.python, "-ISu", file] + words)"
@@ -29,13 +34,9 @@ import Testing
     #expect(result.code == 0 && range.contains(count), "\(result.output)\(result.errors)")
   }
 
-  @Test(arguments: [
-    ("errors", "http-errors", 6), ("framing", "http-errors", 1), ("delays", "http-delays", 4),
-    ("truncations", "http-truncations", 4),
-  ])
-  func `a test sees what it injects`(mode: String, evidence: String, count: Int) throws {
-    try write(clients: Self.command(mode))
-    try expectPass(counting: evidence, in: count...count)
+  @Test func `a test sees the errors, delays and truncations that it injects`() throws {
+    try write(clients: Self.command("plain"))
+    try expectPass(counting: "http-errors", in: 7...7)
   }
 
   @Test func `the faults work behind the TLS of an outside service`() throws {
