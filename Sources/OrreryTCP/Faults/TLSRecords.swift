@@ -37,6 +37,8 @@ struct TLSRecords {
   private var hasClientFinished: Bool = false
   private var isReadingData: Bool = false
   private var lastLengths: (read: Int, written: Int) = (0, 0)
+  /// Whether the ClientHello has `psk_key_exchange_modes`; that of Go usually has not.
+  private let wantsTickets: Bool
   private var expectsTicket: Bool = true
   private var ticketLength: Int?
 
@@ -44,6 +46,8 @@ struct TLSRecords {
   init?(openedBy request: [UInt8]) {
     let start: [UInt8] = Array(request.dropFirst(request.starts(with: [32, 0, 0, 1]) ? 36 : 0))
     guard start.count > 5, start[0] == 22, start[1] == 3, start[5] == 1 else { return nil }
+    let modes: [[UInt8]] = [[0, 45, 0, 2, 1], [0, 45, 0, 3, 2]]
+    wantsTickets = modes.contains { start.firstRange(of: $0) != nil }
     _ = read(start)
   }
 
@@ -107,6 +111,8 @@ struct TLSRecords {
       return false
     }
     hasClientFinished = true
+    // OpenSSL sends tickets unasked: whole cipher blocks and 42 bytes, or 50 with early data.
+    if !wantsTickets, length % 8 != 2 { expectsTicket = false }
     // The tickets of one connection have one length.
     ticketLength = expectsTicket || ticketLength == length ? length : nil
     expectsTicket = false
