@@ -144,7 +144,7 @@ def test_an_image_has_its_new_name_everywhere(lab):
 
 @pytest.mark.parametrize("flags, is_waived", [("fcntl.LOCK_EX", False), ("fcntl.LOCK_EX | fcntl.LOCK_NB", True)])
 def test_a_new_instance_may_need_what_the_old_one_holds(lab, flags, is_waived):
-    text = f"import fcntl; fcntl.flock(os.open('f', os.O_CREAT), {flags}); print('MINE'); listener = listen()\n"
+    text = f"import fcntl; fcntl.flock(os.open('f', os.O_CREAT), {flags})\nprint('MINE'); listener = listen()\n"
     log = run(lab, server(lab, text + ECHO), driver(lab, "def work(): return True"), fault("deployment", 1, 1), chaos=2)
     assert log.count("MINE") == 2 and ("waived n1 had a new instance exit" in log) == is_waived
 
