@@ -43,7 +43,7 @@ jobs:
         uses: ./
         with:
           archive: dist/orrery-${{ env.VERSION }}-linux-x86_64.tar.gz
-          scenarios: examples/servers/sqlite/swarm.json5
+          scenarios: examples/servers/sqlite/failpoints.json5
           arguments: --runs 30 --seed 1
           seed-from: ""
       - name: Build and try the image
@@ -51,7 +51,7 @@ jobs:
           docker build -f .github/release.Dockerfile -t "$IMAGE" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" dist
           docker run --rm --security-opt seccomp=unconfined --security-opt apparmor=unconfined "$IMAGE" \
-            sh -ec 'orrery new cluster sqlite; orrery fuzz sqlite/swarm.json5 --allow-scenario --runs 30 --seed 1'
+            sh -ec 'orrery new cluster sqlite; orrery fuzz sqlite/failpoints.json5 --allow-scenario --runs 30 --seed 1'
       # The release comes last, because only the push can be repeated.
       - name: Publish
         env: { GH_TOKEN: "${{ github.token }}" }

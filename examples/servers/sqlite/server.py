@@ -19,9 +19,6 @@ CREATE TABLE IF NOT EXISTS totals AS SELECT 0 AS elements, 0 AS bytes, 0 AS comm
 COMMIT;
 """
 BYTES = "(SELECT total(length(padding)) FROM paddings)"
-# Older versions have the bug of savepoint.json5 in WAL mode, which would end a search for others.
-USES_SAVEPOINTS = (sqlite3.sqlite_version_info >= (3, 50, 2) or os.environ.get("JOURNAL_MODE") != "WAL"
-                   or os.environ.get("SAVEPOINTS") == "always")
 database = sqlite3.connect("set.db", isolation_level=None)
 # A commit that failed or was killed may be visible although it is not synced. The next one makes it durable.
 is_synced = False
@@ -51,7 +48,7 @@ def add(element: int, size: int) -> None:
         database.executescript("BEGIN IMMEDIATE; UPDATE paddings SET padding = zeroblob(5000); ROLLBACK")
     database.execute("BEGIN IMMEDIATE")
     database.execute("INSERT INTO elements VALUES (?)", [element])
-    if element % 7 == 6 and USES_SAVEPOINTS:
+    if element % 7 == 6:
         for statement in "SAVEPOINT trial", "UPDATE paddings SET padding = zeroblob(5000)", "ROLLBACK TO trial":
             database.execute(statement)
     database.execute("REPLACE INTO paddings VALUES (?, ?, ?)", [element % 5, element, padding(element, size)])
