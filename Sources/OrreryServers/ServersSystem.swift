@@ -44,7 +44,7 @@ extension Scenario {
           Rehearsal.backdating(options), seed: seed, bootSeed: bootSeed, in: RunContext(context)))
     }
     var setup = Setup<ServerMachine>(
-      deployment, judges: options.clients.judges, waitingFunctions: [])
+      deployment, judges: options.clients.judges, waitingFunctions: options.clients.reportFunctions)
     let grace: Nanoseconds = options.programs.compactMap(\.grace).reduce(longestGrace, max)
     setup.overtime = (options.overtime + grace + grace / 8).count
     setup.judgesProgress = false

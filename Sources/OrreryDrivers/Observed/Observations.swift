@@ -3,7 +3,7 @@ import Determinism
 package import Histories
 
 /// The operations in the history of an `ObservedWorkload`; they end at once, and have true times.
-package enum ObservedEvent: String {
+package enum ObservedEvent: String, CaseIterable {
   /// A report. The input is its node, and the key its token, or its scheduled time in milliseconds.
   case lead, fire
   /// A node has written the input, which is no report.

@@ -36,6 +36,11 @@ enum ClientKind: Sendable {
     }
   }
 
+  /// The operations that nobody waits for, and that therefore measure no outage.
+  var reportFunctions: [String] {
+    if case .observer = self { ObservedEvent.allCases.map(\.rawValue) } else { [] }
+  }
+
   /// What every node, servers included, finds in its environment.
   var variables: [(String, String)] {
     switch self {
