@@ -36,10 +36,15 @@ connection = connect(); connection.settimeout(None)
 """
 
 
+def report(output):
+    """A slow run prints status lines too."""
+    record, _ = json.JSONDecoder().raw_decode(output, output.index('{"'))
+    jsonschema.Draft7Validator(SCHEMA).validate(record)
+    return record
+
+
 def warnings(output):
-    report = json.loads(output)
-    jsonschema.Draft7Validator(SCHEMA).validate(report)
-    return report.get("warnings", [])
+    return report(output).get("warnings", [])
 
 
 @pytest.mark.parametrize("attempt, target, error", [
@@ -73,7 +78,7 @@ def test_many_failures_need_be_no_storm(lab, client):
 def test_the_operations_of_a_workload_are_no_retries(lab):
     work = "def work():\n    try: return connect(b'10.0.0.1')\n    except OSError: pass"
     output = run(lab, server(lab, SERVER), driver(lab, work, rate=1000), fault("crash", 0, 1), chaos=1, verb=JSON)
-    assert json.loads(output)["operations"]["fail"] > 150 and warnings(output) == []
+    assert report(output)["operations"]["fail"] > 150 and warnings(output) == []
 
 
 RECONNECTS = """
@@ -100,7 +105,7 @@ def reconnecting(lab, handler, kind="connection-reset", **keys):
 
 @pytest.mark.parametrize("handler, kind", [("kept.append(connection)", "sockets"), ("start(beat)", "threads")])
 def test_a_plain_leak_at_each_reconnect_is_a_finding(lab, handler, kind):
-    finding = json.loads(reconnecting(lab, handler, code=1))["finding"]
+    finding = report(reconnecting(lab, handler, code=1))["finding"]
     assert (finding["property"], finding["kind"]) == ("no-leak", f"client leaks {kind}")
     assert re.search(r"^n2 .* had 0 at the start, 1 at .* 9 at .* n1:7000", finding["detail"])
 
@@ -157,7 +162,9 @@ listener = listen()
 while select.select([listener], [], []):
     try: file = listener._accept()[0]
     except OSError: %s
-    os.write(file, os.read(file, 9)); os.close(file)
+    try: os.write(file, os.read(file, 9)); os.read(file, 9)
+    except OSError: pass
+    os.close(file)
 """
 ASKS = "def work():\n    try: return ask(connect())\n    except OSError: pass"
 
@@ -191,6 +198,8 @@ time.sleep(2); assert ask(connect()) == "?"
 
 
 def test_a_retry_of_an_outside_service_is_seen_through_tls(lab):
+    for tool in "python3", "openssl":
+        (lab.folder / "tools" / tool).symlink_to(f"/usr/bin/{tool}")
     mock = SERVER.replace("99", "999").replace(
         "(file, request)", r"(file, b'HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n')")
     lab.write("tls.py", """

@@ -55,30 +55,30 @@ final class Shortages {
     if let call = setbacks.deniedCall {
       denial = (node.lives, now + Self.reach)
       node.reassessment.disturb()
-      strike(.descriptorsDenied, saying: "calls \(call), and gets EMFILE")
+      if strike(where: { $0 == .descriptors }) {
+        node.tell("calls \(call), and gets EMFILE", counting: .descriptorsDenied)
+      }
     }
     if setbacks.spinsOnAccept, !hasToldSpin {
       hasToldSpin = true
       node.tell("spins on accept, which keeps failing with EMFILE")
     }
-    guard let hit = setbacks.deniedConnections.first else { return }
-    let verb: String =
-      hit.denial == .closed ? "closes" : hit.denial == .refused ? "refuses" : "does not answer"
-    let client: String = cluster.name(of: Endpoint(address: hit.client.address, port: 0))
-    strike(
-      .connectionsDenied,
-      saying: "is at its limit, and \(verb) a connection from \(client) to port \(hit.port)")
+    for hit in setbacks.deniedConnections where strike(where: { $0.covers(port: hit.port) }) {
+      let verb: String =
+        hit.denial == .closed ? "closes" : hit.denial == .refused ? "refuses" : "does not answer"
+      let client: String = cluster.name(of: Endpoint(address: hit.client.address, port: 0))
+      node.tell(
+        "is at its limit, and \(verb) a connection from \(client) to port \(hit.port)",
+        counting: .connectionsDenied)
+    }
   }
 
-  /// Each fault is told and counted once.
-  private func strike(_ effect: HostEffect, saying predicate: String) {
-    guard
-      let place = orders.lastIndex(where: {
-        !$0.hasStruck && ($0.resource == .descriptors) == (effect == .descriptorsDenied)
-      })
-    else { return }
+  /// Credits a hit to the latest fault that fits; false unless that is its first.
+  private func strike(where fits: (HostFault.Resource) -> Bool) -> Bool {
+    guard let place = orders.lastIndex(where: { fits($0.resource) }), !orders[place].hasStruck
+    else { return false }
     orders[place].hasStruck = true
-    node.tell(predicate, counting: effect)
+    return true
   }
 
   /// A test, like a server that is not ready yet, may give up long after the call.
@@ -97,5 +97,11 @@ extension ConnectionLimit {
     case .refused: self.init(port: port, denial: .refused)
     case .timeout: self.init(port: port, denial: .timeout)
     }
+  }
+}
+
+extension HostFault.Resource {
+  fileprivate func covers(port: UInt16) -> Bool {
+    if case .connections(let own, _) = self { own ?? port == port } else { false }
   }
 }
