@@ -76,8 +76,9 @@ def test_many_failures_need_be_no_storm(lab, client):
 
 
 def test_the_operations_of_a_workload_are_no_retries(lab):
-    work = "def work():\n    try: return connect(b'10.0.0.1')\n    except OSError: pass"
-    output = run(lab, server(lab, SERVER), driver(lab, work, rate=1000), fault("crash", 0, 1), chaos=1, verb=JSON)
+    work = "def work():\n    try: return connect(b'10.0.0.1') and not time.sleep(0.1)\n    except OSError: pass"
+    refusal = fault("connection-limit", 0, 1, error="refused")
+    output = run(lab, server(lab, SERVER), driver(lab, work, rate=1000), refusal, chaos=1, verb=JSON)
     assert report(output)["operations"]["fail"] > 150 and warnings(output) == []
 
 
