@@ -40,12 +40,19 @@ struct DescriptorLimit {
     }
   }
 
+  /// No fault reaches the file of assertions and reports, since a missing line would be a false verdict.
+  private static func opensReports(_ call: CallContext) -> Bool {
+    guard call.name.hasPrefix("open") else { return false }
+    let path: Pointer<UInt8> = call[call.name == "open" ? 0 : 1]
+    return call.thread.text(at: path)?.starts(with: NodePaths.output.utf8) == true
+  }
+
   private static func denial(of call: CallContext) -> Treatment? {
     let process: TracedProcess = call.thread.process
     guard let host = call.kernel.host, host.descriptorLimit.isInEffect,
       process.traits.command == nil, call.thread.call?.hasWaited != true, need(of: call) > 0,
       call.kernel.descriptorsInUse(by: call.thread) + need(of: call)
-        > process.traits.mostDescriptors
+        > process.traits.mostDescriptors, !opensReports(call)
     else { return nil }
     host.descriptorLimit.noteFailure(of: call)
     return .failure(EMFILE)

@@ -4,6 +4,7 @@ import Testing
 /// The workloads `leader-election` and `scheduled-jobs`, on the programs of `observed.py`.
 @Suite(.enabled(if: Workbench.canHost)) struct ObservedWorkloadTests {
   private static let pause: String = #"{ at: "5s", for: "8s", do: "pause", node: "n1" }"#
+  private static let shortage: String = #"{ at: "5s", for: "8s", do: "fd-exhaustion", node: "n1" }"#
   private static let step: String =
     #"{ at: "5s", for: "1s", do: "clock-step", node: "n1", step: "-3m" }"#
 
@@ -50,6 +51,7 @@ import Testing
   @Test(arguments: [
     ("none", pause, "", "ok"), ("none", pause, #"guarantee: "exactly-once""#, "missed"),
     ("catches-up", pause, #"guarantee: "exactly-once""#, "ok"), ("none", step, "", "ok"),
+    ("none", shortage, #"guarantee: "exactly-once""#, "ok"),
     ("oversleeps", step, "", "stalled"), ("oversleeps", step, #"clock_back: "wait""#, "ok"),
   ])
   func `a schedule keeps what it promises`(flaw: String, script: String, keys: String, kind: String)
