@@ -43,7 +43,9 @@ package final class CapturedFlow {
     let side: Int = byServer ? 1 : 0
     streams[side].bytes += bytes
     // A header and a body that are written one after the other are one message of an unknown protocol.
-    if let last = streams[side].writes.last?.moment, last.serial + 1 == moment.serial,
+    // A terminator's closing alert stays apart from the reply, since clients need not read it.
+    if relayed == nil, let last = streams[side].writes.last?.moment,
+      last.serial + 1 == moment.serial,
       (last.event, last.time) == (moment.event, moment.time)
     {
       streams[side].writes.removeLast()

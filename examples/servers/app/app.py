@@ -1,5 +1,6 @@
 """A small shop: orders lie in PostgreSQL, prices are cached in Redis, and a provider takes the payments."""
 import functools
+import http.client
 import json
 import os
 import ssl
@@ -49,9 +50,10 @@ def charge(order: int, cents: int) -> None:
     call = urllib.request.Request(os.environ["PAYMENTS_URL"] + "/charges", body, headers)
     for attempt in range(1, 4):
         try:
-            urllib.request.urlopen(call, timeout=2, context=tls).close()
+            with urllib.request.urlopen(call, timeout=2, context=tls) as response:
+                response.read()
             return
-        except OSError as error:
+        except (OSError, http.client.HTTPException) as error:
             app.logger.warning("attempt %d to charge order %d failed: %s", attempt, order, error)
     abort(502)
 
