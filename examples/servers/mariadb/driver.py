@@ -12,8 +12,12 @@ connection: Any = None
 
 
 def perform(request: Body, cursor: Any) -> Body:
+    filler = padding(request)
+    # InnoDB shows a commit before its log is synced. A transaction that changes a row waits for that sync.
+    if os.environ.get("READS") == "durable":
+        filler += str(request["msg_id"])
     # Each client has a row of its own, so that padding orders no transactions.
-    if filler := padding(request):
+    if filler:
         cursor.execute(PAD, [os.environ["ORRERY_INDEX"], filler])
     match request["type"]:
         case "txn":
