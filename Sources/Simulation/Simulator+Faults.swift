@@ -140,7 +140,6 @@ extension Simulator: FaultTarget {
 
   mutating func pause(_ node: NodeID) {
     evidence[.pauses] += 1
-    strikable?.notePause(of: node)
     atEachCopy(of: node) { $0.nodes[node].process.pauses += 1 }
   }
 

@@ -13,11 +13,10 @@ extension Scenario {
 
   /// By how much a graceful stop can outlast the heal.
   var longestGrace: Nanoseconds {
-    let said: [Nanoseconds] = faultValues(named: "grace").compactMap {
+    faultValues(named: "grace").compactMap {
       if case .duration(let span) = $0 { span } else { nil }
     }
-    // A test may inject a deployment with its default.
-    return said.reduce(.seconds(30), max)
+    .max() ?? .zero
   }
 
   private func faultValues(named name: String) -> [ParameterValue] {

@@ -6,9 +6,7 @@ extension ServerSession: StrikableHosts {
   func begin(_ fault: HostFault, at id: NodeID) {
     guard let node = booted(id) else { return }
     switch fault {
-    case .killProcess, .deploy: node.faults.begin(fault)
-    case .pauseProcesses: node.pause.begin()
-    case .exhaust(let resource): node.shortages.begin(resource)
+    case .killProcess: node.faults.begin(fault)
     case .command(let words):
       if let action = node.program.actions.action(with: words) {
         return node.faults.begin(fault, command: cluster.queue(action, on: node))
@@ -20,8 +18,7 @@ extension ServerSession: StrikableHosts {
         if outcome.isSuccess { node.strikes.append(HostStrike(.commandsRun, at: id, text: nil)) }
       }
       node.faults.begin(fault, command: command)
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
-      .loseDatagrams:
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
       begin(networkFault: fault, at: node)
     }
   }
@@ -29,23 +26,15 @@ extension ServerSession: StrikableHosts {
   func end(_ fault: HostFault, at id: NodeID) {
     guard let node = booted(id) else { return }
     switch fault {
-    case .pauseProcesses: node.pause.end()
-    case .exhaust(let resource): node.shortages.end(resource)
-    case .killProcess, .command, .deploy: if node.faults.end(fault) { collectStrikes(of: node) }
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
-      .loseDatagrams:
+    case .killProcess, .command: if node.faults.end(fault) { collectStrikes(of: node) }
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
       end(networkFault: fault, at: node)
     }
   }
 
   func stopGracefully(_ id: NodeID, withinNanoseconds grace: Int64) {
-    guard let node = booted(id), node.state != .finished else { return }
-    guard !node.host.processes.isEmpty else { return node.stop(as: .stopped) }
+    guard let node = booted(id), !node.host.processes.isEmpty else { return stopPrograms(of: id) }
     node.faults.stopGracefully(within: grace)
-  }
-
-  func notePause(of id: NodeID) {
-    if !cluster.isBooting { booted(id)?.pause.isOfMachine = true }
   }
 
   func isStopping(_ id: NodeID) -> Bool { booted(id)?.faults.isStopping == true }

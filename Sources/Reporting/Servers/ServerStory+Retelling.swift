@@ -25,8 +25,7 @@ extension ServerStory {
       story.headline = "\(name) failed: \(assertion)" + (place.map { " (\($0))" } ?? "")
       story.why = ["A test must pass under every fault of its scenario."] + remarks
     }
-    for call in calls
-    where ["inc", "submit", "start", "done"].contains(call.function) || run.isServer(call.node) {
+    for call in calls where ["inc", "submit", "start", "done"].contains(call.function) {
       let place: Int? = story.clients.firstIndex {
         $0.asked_ns == call.begins.time && $0.text.hasPrefix(call.function)
       }

@@ -108,8 +108,7 @@ final class SystemCall: Sendable {
     }
     (self.number, self.name, self.arguments) = (number, name, arguments)
     forNodes = nodes ?? all
-    forServers = DescriptorLimit.guarding(
-      SandboxDenial.watching(servers ?? all, of: name), of: name)
+    forServers = SandboxDenial.watching(servers ?? all, of: name)
     self.conditions =
       conditions.map { Condition.anyBit(argument: $0.argument, bits: $0.bits) }
       + [other].compactMap(\.self)

@@ -12,9 +12,7 @@ extension ServerHost {
   /// Whether a fault of a connection still waits for its chance here.
   package var hasArmedFault: Bool {
     #if os(Linux)
-    if let host = self as? Host {
-      return host.middlebox.orders.contains { !$0.hasStruck && !$0.fault.isRepeated }
-    }
+    if let host = self as? Host { return host.middlebox.orders.contains { !$0.hasStruck } }
     #endif
     return false
   }

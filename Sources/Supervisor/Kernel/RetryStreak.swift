@@ -1,6 +1,5 @@
 #if os(Linux)
 import OrreryPlatform
-import OrreryTCP
 
 /// The failures that a program has met in quick succession, as a retry loop without a pause does.
 ///
@@ -41,9 +40,7 @@ extension SimulatedKernel {
   func noteFailure(of thread: TracedThread) {
     guard !clock.isStopped else { return }
     thread.load.hasFailed = true
-    let cost: Int64 = retries.noteFailure(at: clock.now)
-    thread.load.owe(cost)
-    if cost > 0 { host?.stack.attempts.slowedUntil = clock.now + 3 * cost }
+    thread.load.owe(retries.noteFailure(at: clock.now))
   }
 }
 #endif

@@ -137,8 +137,7 @@ struct CampaignText {
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
     rows.write(RoleFaultReport(result))
     rows.write(ReachReport(review))
-    writeClients()
-    rows.write(WarningReport(review))
+    labelled("clients", sentences: ClientSummary(result).sentences)
     if let count = review.testsRun {
       labelled(
         "tests",
@@ -165,12 +164,6 @@ struct CampaignText {
           + coverage.table(width: width - 12))
     }
     writeGaps(isExplained: isExplained)
-  }
-
-  private func writeClients() {
-    let summary: ClientSummary = ClientSummary(result)
-    labelled("clients", sentences: summary.sentences)
-    labelled("waived", sentences: summary.waived)
   }
 
   private func writeGaps(isExplained: Bool) {
