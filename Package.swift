@@ -35,6 +35,10 @@ let inner: Set<String> = [
 let thin: Set<String> = ["OrreryCommands", "Catalog"]
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
+/// Large modules in which campaigns spend little time: they are optimised for size.
+let cold: Set<String> = ["OrreryServers", "OrreryImages", "Reporting", "CheckerAudit"]
+let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+
 /// Backtraces need lines; the variables that debuggers show take a tenth of a build.
 let lines: [SwiftSetting] = [
   .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
@@ -57,6 +61,7 @@ let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unch
 /// How a layer is optimised in release.
 func optimization(of layer: String) -> [SwiftSetting] {
   if ["OrreryConcurrency", "OrreryExhaustion"].contains(layer) { return scheduling }
+  if cold.contains(layer) { return copies + small }
   return thin.contains(layer) ? unoptimized : copies + (inner.contains(layer) ? specialized : [])
 }
 

@@ -33,6 +33,8 @@ package final class CapturedFlow {
   /// That of the client, and that of the server.
   private var streams: [Stream] = [Stream(), Stream()]
   private var datagrams: [(bytes: [UInt8], sent: Moment, received: Moment?)] = []
+  /// The connection on which a TLS terminator relays this one.
+  private var relayed: CapturedFlow?
 
   init(_ key: Key, in capture: RunCapture) { (self.key, self.capture) = (key, capture) }
 
@@ -41,7 +43,9 @@ package final class CapturedFlow {
     let side: Int = byServer ? 1 : 0
     streams[side].bytes += bytes
     // A header and a body that are written one after the other are one message of an unknown protocol.
-    if let last = streams[side].writes.last?.moment, last.serial + 1 == moment.serial,
+    // A terminator's closing alert stays apart from the reply, since clients need not read it.
+    if relayed == nil, let last = streams[side].writes.last?.moment,
+      last.serial + 1 == moment.serial,
       (last.event, last.time) == (moment.event, moment.time)
     {
       streams[side].writes.removeLast()
@@ -68,7 +72,36 @@ package final class CapturedFlow {
     if let place { datagrams[place].received = capture?.stamp() }
   }
 
+  /// The flow for the connection on which a TLS terminator relays this one, whose messages it then supplies.
+  package func plaintext(in capture: RunCapture) -> CapturedFlow {
+    let flow: CapturedFlow = relayed ?? CapturedFlow(key, in: capture)
+    relayed = flow
+    return flow
+  }
+
+  /// A relayed flow with the client's writes and reads in place of the terminator's.
+  private func endToEnd(_ relayed: CapturedFlow, in capture: RunCapture) -> CapturedFlow {
+    let whole: CapturedFlow = CapturedFlow(key, in: capture)
+    whole.streams = relayed.streams
+    var (writes, reads) = (streams[0].writes[...], streams[0].reads[...])
+    whole.streams[0].writes = relayed.streams[0].writes.map { mark -> Stream.Mark in
+      while let next = reads.dropFirst().first, next.moment < mark.moment { reads.removeFirst() }
+      let end: Int = reads.first?.end ?? 0
+      writes = writes.drop { $0.end < end }
+      return (mark.end, writes.first?.moment ?? mark.moment)
+    }
+    (writes, reads) = (streams[1].writes[...], streams[1].reads[...])
+    whole.streams[1].reads = relayed.streams[1].reads.compactMap { mark -> Stream.Mark? in
+      writes = writes.drop { $0.moment < mark.moment }
+      guard let end = writes.first?.end else { return nil }
+      reads = reads.drop { $0.end < end }
+      return reads.first.map { (mark.end, $0.moment) }
+    }
+    return whole
+  }
+
   package var messages: [CapturedMessage] {
+    if let relayed, let capture { return endToEnd(relayed, in: capture).messages }
     guard key.token != nil else {
       return datagrams.map { plain, sent, received in
         let bytes: [UInt8] = capture?.secrets.masking(plain) ?? plain

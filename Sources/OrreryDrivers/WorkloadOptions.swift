@@ -43,6 +43,8 @@ package struct WorkloadOptions: ValidatedConfiguration {
   /// Whether drivers keep their `rate`, or have it only around faults and recoveries.
   package enum Pacing: String, CaseIterable {
     case steady, bursts
+    /// As `steady`, until nothing has changed for half a minute.
+    case tapering
   }
 
   /// For how long final operations may begin.

@@ -20,6 +20,9 @@
   {"servers/app/test_app.py", (const unsigned char[]){
 #embed "../../examples/servers/app/test_app.py" suffix(,)
   0}},
+  {"servers/app/test_provider.py", (const unsigned char[]){
+#embed "../../examples/servers/app/test_provider.py" suffix(,)
+  0}},
   {"servers/celery/README.md", (const unsigned char[]){
 #embed "../../examples/servers/celery/README.md" suffix(,)
   0}},

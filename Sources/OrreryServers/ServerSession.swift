@@ -63,13 +63,17 @@ extension ServerSession: Hosts, LoggingHosts {
   }
 
   func stopPrograms(of id: NodeID) {
+    booted(id)?.rollout.killOldInstance("too")
     guard let node = booted(id), node.state != .finished else { return }
     node.stop(as: .stopped)
   }
 
   func startPrograms(of id: NodeID, release: Int) -> Bool {
     guard let node = booted(id), node.state == .stopped else { return false }
-    (node.state, node.release) = (.due(at: 0), release)
+    node.state = .due(at: 0)
+    if release != node.installedRelease {
+      (node.release, node.installedRelease) = (release, release)
+    }
     return !node.isSpare
   }
 

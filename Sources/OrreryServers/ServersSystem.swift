@@ -15,7 +15,7 @@ extension System {
     System(
       Scenario.serversProtocol, of: ServerMachine.self,
       summary: "Unmodified servers and their clients, on a simulated network and disk.",
-      workloads: WorkloadOptions.Name.allCases.map(\.rawValue),
+      workloads: StrictObject.workloadNames,
       judges: Judge.maelstrom + Judge.ofDrivers
     ) { (scenario, _) throws(ScenarioError) in try scenario.serversSetup() }
   }
@@ -40,10 +40,11 @@ extension Scenario {
       [programs] seed, context in
       let bootSeed: UInt64 = programs.bootSeed(of: seed)
       return ServerSession(
-        of: Cluster(options, seed: seed, bootSeed: bootSeed, in: RunContext(context)))
+        of: Cluster(
+          Rehearsal.backdating(options), seed: seed, bootSeed: bootSeed, in: RunContext(context)))
     }
     var setup = Setup<ServerMachine>(
-      deployment, judges: options.clients.judges, waitingFunctions: [])
+      deployment, judges: options.clients.judges, waitingFunctions: options.clients.reportFunctions)
     let grace: Nanoseconds = options.programs.compactMap(\.grace).reduce(longestGrace, max)
     setup.overtime = (options.overtime + grace + grace / 8).count
     setup.judgesProgress = false

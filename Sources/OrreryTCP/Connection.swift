@@ -43,20 +43,21 @@ package final class Connection {
   private(set) var lastHeard: Int64
   private(set) var lastData: (sent: Int64, received: Int64)
   var dialogue: Dialogue
+  var proxy: HTTPProxy?
   private(set) var acknowledged: Int = 0
 
-  private var sent: Int = 0
+  private(set) var sent: Int = 0
   /// Where the bytes that the program has written end.
-  private var written: Int = 0
+  private(set) var written: Int = 0
   /// Up to where the peer takes bytes.
   private var peerLimit: Int = 0
   /// What the peer has been told: what has arrived, and up to where we take bytes.
   private var told: (received: Int, limit: Int) = (0, 0)
-  private var ackDeadline: Int64 = .max
+  private(set) var ackDeadline: Int64 = .max
   /// When the program closed it, or the peer last acknowledged something new.
-  private var lastProgress: Int64 = 0
-  private var keepAliveCount: Int64 = 0
-  private var lastProbe: Int64 = 0
+  private(set) var lastProgress: Int64 = 0
+  private(set) var keepAliveCount: Int64 = 0
+  private(set) var lastProbe: Int64 = 0
   private var owesReset: Bool = false
   private var wasFull: Bool = false
 
@@ -76,28 +77,28 @@ package final class Connection {
     dialogue = Dialogue(isServer: state == .synReceived)
   }
 
-  package var unsentCount: Int { state == .closed ? 0 : max(0, written - sent) }
-  var isAllAcknowledged: Bool { acknowledged == written + (isWriteShut ? 1 : 0) }
-
-  /// When `transmit` has something to do without further input.
-  var deadline: Int64? {
-    guard state != .closed else { return nil }
-    let next: Int64 = min(ackDeadline, flight.deadline, timerDeadline)
-    return next == .max ? nil : next
-  }
-
   /// Takes as many bytes as fit.
   package func write(_ bytes: [UInt8], wantsMore: Bool) {
     precondition(bytes.count <= room && !isWriteShut)
-    if !isLocal { dialogue.write(bytes, at: written) }
+    if let proxy { proxy.send(bytes) } else { enqueue(bytes) }
+    wasFull = wasFull || wantsMore || !isWritable
+  }
+
+  func enqueue(_ bytes: [UInt8]) {
+    if hasDialogue { dialogue.write(bytes, at: written) }
     outgoing.append(bytes[...])
     written += bytes.count
-    wasFull = wasFull || wantsMore || !isWritable
+  }
+
+  /// Lets the program read what the proxy has passed.
+  func admit(_ bytes: ArraySlice<UInt8>) {
+    inflow.bytes.append(bytes)
+    if !bytes.isEmpty { wakeUps.input += 1 }
   }
 
   /// Removes what the program has read, and tells the peer if its window can double.
   package func consume(_ count: Int, at now: Int64) {
-    if !isLocal { dialogue.read(count, of: incoming, at: now) }
+    if hasDialogue { dialogue.read(count, of: incoming, at: now) }
     inflow.consume(count, at: now, roundTrip: flight.roundTrip.smoothed)
     let (free, left): (Int, Int) = (capacity - incoming.count, told.limit - inflow.received)
     if free - left >= max(left, min(capacity / 2, 65_536)) { ackDeadline = 0 }
@@ -124,7 +125,8 @@ package final class Connection {
   func close(at now: Int64) {
     isOrphan = true
     lastProgress = now
-    guard state == .established, incoming.isEmpty, !options.resetsOnClose else { return abort() }
+    let isOrderly: Bool = incoming.isEmpty && !options.resetsOnClose || proxy?.hasEnded == true
+    guard state == .established, isOrderly else { return abort() }
     if !isWriteShut {
       isWriteShut = true
       closesFirst = !hasFin
@@ -167,11 +169,14 @@ package final class Connection {
     if segment.kind != .data { ackDeadline = 0 }
     guard !segment.range.isEmpty else { return }
     let before: Int = inflow.received
-    guard !isOrphan || segment.payload.isEmpty || segment.range.upperBound <= before else {
+    let takesData: Bool = !isOrphan || proxy?.hasEnded == true
+    guard takesData || segment.payload.isEmpty || segment.range.upperBound <= before else {
       return abort()
     }
     let (isInOrder, hadFin): (Bool, Bool) = (segment.sequence == before && !inflow.hasGap, hasFin)
+    let unread: Int = incoming.count
     inflow.add(segment)
+    if let proxy, !proxy.isForeign { proxy.receive(inflow.bytes.take(after: unread)) }
     lastData.received = now
     if inflow.received > before { wakeUps.input += 1 }
     if hasFin, !hadFin { wakeUps.state += 1 }
@@ -214,7 +219,7 @@ package final class Connection {
     if segments.count == before, isProbing || ackDeadline <= now {
       segments.append(segment(isProbing ? .probe : .data))
     }
-    guard hasFin, isWriteShut, isAllAcknowledged else { return }
+    guard hasFin, isWriteShut, sendsFin, isAllAcknowledged else { return }
     entersTimeWait = closesFirst
     end(with: 0)
   }
@@ -231,19 +236,11 @@ package final class Connection {
       segments.append(segment(carrying: piece))
       sent = piece.range.upperBound
     }
-    if isWriteShut, sent == written, !flight.isStalled {
+    if sendsFin, sent == written, !flight.isStalled {
       segments.append(segment(carrying: flight.add(sent..<sent + 1, at: now)))
       sent += 1
     }
     retry = retry ?? RetryTimer(after: flight.roundTrip.timeout, at: now)
-  }
-
-  /// When it retries or gives up, an orphan stops waiting for the peer's FIN, or a keep-alive probe is due.
-  private var timerDeadline: Int64 {
-    if let retry { return min(retry.deadline, limit(of: retry)) }
-    guard !isOrphan else { return isAllAcknowledged ? lastProgress + options.orphanTimeout : .max }
-    guard let keepAlive = options.keepAlive else { return .max }
-    return keepAliveCount == 0 ? lastHeard + keepAlive.idle : lastProbe + keepAlive.interval
   }
 
   /// Lets the timer act if it is due; returns whether something is to be sent again, or a probe.

@@ -24,10 +24,13 @@ struct Dialogue {
   private var request: [UInt8] = []
   private var answered: [UInt8] = []
   private var time: Int64 = 0
+  /// Nil unless this end has answered a ClientHello; requests and replies are then only application data.
+  private(set) var tls: TLSRecords?
   /// Those that the middlebox has yet to see.
   var exchanges: [Exchange] = []
   /// Nil unless the run is captured.
   var flow: CapturedFlow?
+  var use: ConnectionUse = ConnectionUse()
 
   init(isServer: Bool) { self.isServer = isServer }
 
@@ -40,7 +43,9 @@ struct Dialogue {
     guard count > 0 else { return }
     flow?.read(count, byServer: isServer)
     guard isServer else { return closeRequest() }
-    request += queue.bytes(atMost: min(count, Self.kept.request - request.count))
+    let room: Int = Self.kept.request - request.count
+    let data: [UInt8]? = tls?.read(queue.bytes(atMost: count))
+    request += (data ?? queue.bytes(atMost: min(count, room))).prefix(room)
     time = now
   }
 
@@ -48,7 +53,12 @@ struct Dialogue {
   mutating func write(_ bytes: [UInt8], at place: Int) {
     flow?.write(bytes, byServer: isServer)
     guard isServer else { return request += bytes.prefix(Self.kept.head - request.count) }
-    guard awaitsReply, !bytes.isEmpty, !Self.isInterim(bytes) else { return }
+    guard !bytes.isEmpty else { return }
+    if tls == nil, awaitsReply {
+      tls = TLSRecords(openedBy: request)
+      if tls != nil || TLSRecords.isPrelude(request) { closeRequest() }
+    }
+    guard tls?.write(bytes) ?? !Self.isInterim(bytes), awaitsReply else { return }
     let reply: [UInt8] = Array(bytes.prefix(Self.kept.reply))
     exchanges.append(Exchange(request: request, reply: reply, place: place, time: time))
     closeRequest()

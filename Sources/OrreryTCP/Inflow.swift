@@ -4,7 +4,7 @@ struct Inflow {
   static let firstBuffer: Int = 131_072
   private static let largestBuffer: Int = 6 << 20
 
-  private(set) var bytes: ByteQueue = ByteQueue()
+  var bytes: ByteQueue = ByteQueue()
   /// The first place of the stream that is missing.
   private(set) var received: Int = 0
   private(set) var hasFin: Bool = false

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -75,6 +76,26 @@ extension NetworkStack {
       }
     }
     return nil
+  }
+
+  /// The socket of the newest instance that matches best; a group with `SO_REUSEPORT` shares by a hash of the sender.
+  func receiver(of segment: Segment) -> Socket? {
+    let isStream: Bool = segment.kind != .datagram && segment.kind != .unreachable
+    let matching: [Socket] = sockets.filter { socket in
+      socket.isStream == isStream && socket.covers(segment.destination)
+        && (isStream ? socket.backlog != nil : socket.peer ?? segment.source == segment.source)
+        && (socket.options.instance == instance || !isOwn(segment.source))
+    }
+    guard matching.count > 1 else { return matching.first }
+    let rank = { (socket: Socket) -> Int in
+      let fit: Int = (socket.local.address == 0 ? 0 : 4) + (socket.peer == nil ? 0 : 2)
+      return 8 * socket.options.instance + fit + (socket.family == AF_INET ? 1 : 0)
+    }
+    let highest: Int? = matching.map(rank).max()
+    let best: [Socket] = matching.filter { rank($0) == highest }
+    guard best.allSatisfy(\.options.sharesPort) else { return best.last }
+    let sender: UInt64 = UInt64(segment.source.address) << 16 | UInt64(segment.source.port)
+    return randomness.draw(.nodeChoice, 1, sender).element(of: best)
   }
 
   package func listen(_ socket: Socket, backlog: Int) -> Int32 {

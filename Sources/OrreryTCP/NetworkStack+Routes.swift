@@ -5,6 +5,14 @@ import OrreryLinux
 extension NetworkStack {
   package func isOwn(_ endpoint: Endpoint) -> Bool {
     endpoint.isLoopback || endpoint.address == address
+      || endpoint.isPublic && endpoint.address & 0xffff == address & 0xffff && isOfNode(endpoint)
+  }
+
+  /// Only a mock has its public address.
+  private func isOfNode(_ endpoint: Endpoint) -> Bool {
+    guard let node = endpoint.node, node < nodeCount else { return false }
+    return !endpoint.isPublic
+      || resolver.services.contains { $0.isPublic && $0.nodes.contains(node) }
   }
 
   /// The two ends of the way to an address, after binding the socket; nil if there is none.
@@ -21,7 +29,7 @@ extension NetworkStack {
     // A socket of IPv6 that is connected anew may change its family.
     if local.isIPv6 != remote.isIPv6 { local = socket.chosenAddress }
     guard remote.isIPv6 ? local.isIPv6 : !socket.options.isIPv6Only,
-      remote.isLoopback || remote.node ?? .max < nodeCount || mayLeave && !remote.isIPv6,
+      remote.isLoopback || isOfNode(remote) || mayLeave && !remote.isIPv6,
       !local.isLoopback || isOwn(remote), local.address == 0 || isOwn(local),
       socket.local.port != 0 || bindForSending(socket)
     else { return nil }

@@ -15,10 +15,12 @@ package final class NetworkStack {
   let address: UInt32
   /// The node's monotonic clock.
   package var now: Int64 = 0
+  /// The instance of the node's program that acts; each has ports and a loopback of its own, like a pod.
+  package var instance: Int = 0
   let resolver: Resolver
   package let control: ControlService = ControlService()
   let nodeCount: Int
-  private let randomness: Randomness
+  let randomness: Randomness
   private var drawCount: UInt64 = 0
   /// Those that have a port, in the order of binding.
   var sockets: [Socket] = []
@@ -30,8 +32,12 @@ package final class NetworkStack {
   private(set) var timeWait: TimeWait = TimeWait()
   private var outbox: [Segment] = []
   package var capture: RunCapture?
+  weak var middlebox: Middlebox?
   var lastPort: UInt16 = 0
   var rejections: [PortSurvey.Rejection] = []
+  package let attempts: AttemptLog = AttemptLog()
+  package var limits: [ConnectionLimit] = []
+  package var limitHits: [ConnectionLimit.Hit] = []
 
   init(node: Int, among nodeCount: Int, seed: UInt64, resolver: Resolver = Resolver()) {
     self.resolver = resolver
@@ -59,7 +65,10 @@ package final class NetworkStack {
   private var retiredChanges: Int = 0
 
   package func isListening(on port: UInt16) -> Bool {
-    sockets.contains { $0.local.port == port && ($0.backlog != nil || !$0.isStream) }
+    sockets.contains {
+      $0.local.port == port && $0.options.instance == instance
+        && ($0.backlog != nil || !$0.isStream)
+    }
   }
 
   private func draw() -> Draw {
@@ -70,6 +79,7 @@ package final class NetworkStack {
   package func connect(_ socket: Socket, to wanted: Endpoint) -> Int32 {
     // Programs learn their address by connecting a UDP socket to one in the world outside.
     guard let (local, remote) = route(socket, to: wanted, mayLeave: !socket.isStream) else {
+      if socket.isStream { attempts.note(.server(wanted), error: "no route", at: now) }
       return ENETUNREACH
     }
     guard socket.isStream else {
@@ -89,6 +99,7 @@ package final class NetworkStack {
     socket.connection = connection
     socket.isConnecting = true
     connection.family = socket.family
+    attempts.noteConnect(of: connection, at: now)
     connections.append(connection)
     push(connection)
     return 0
@@ -116,6 +127,7 @@ package final class NetworkStack {
   package func open(_ socket: Socket) {
     lastInode += 1
     socket.inode = lastInode
+    if socket.options.instance != instance { socket.options.instance = instance }
     openSockets.append(socket)
   }
 
@@ -128,6 +140,7 @@ package final class NetworkStack {
     // What was written has left already, even if the close aborts the connection.
     socket.connection.map(transmit)
     socket.connection?.close(at: now)
+    if let connection = socket.connection { attempts.follow(connection, at: now) }
     socket.connection.map(push)
   }
 
@@ -186,6 +199,7 @@ package final class NetworkStack {
     for connection in connections { transmit(connection) }
     for connection in connections where connection.state == .closed {
       retiredChanges += connection.wakeUps.total
+      attempts.follow(connection, at: now)
       guard connection.entersTimeWait, !connection.local.isOfService else { continue }
       let claim = PortClaim(on: connection.local, with: connection.options)
       timeWait.add(claim, on: connection.local.port, at: now)
@@ -225,8 +239,11 @@ package final class NetworkStack {
       return nil
     }
     connection.receive(segment, at: now)
+    attempts.follow(connection, at: now)
     guard wasOpening, connection.state == .established else { return connection }
-    if let listener {
+    if listener != nil, denies(segment, as: .closed) {
+      connection.close(at: now)
+    } else if let listener {
       listener.waiting.append(connection)
       listener.wakeUps.input += 1
     } else {
@@ -238,46 +255,32 @@ package final class NetworkStack {
   private func open(by segment: Segment) -> Connection? {
     let isQuestion: Bool = segment.destination.isOfService
     guard segment.kind == .syn,
-      let listener = isQuestion ? Socket(isStream: true) : receiver(of: segment)
+      let listener = isQuestion ? Socket(isStream: true) : receiver(of: segment),
+      !denies(segment, as: .refused)
     else {
       if segment.kind == .syn { noteRejection(of: segment) }
       if segment.kind != .reset { emit([segment.answered(with: .reset)]) }
       return nil
     }
+    guard !denies(segment, as: .timeout) else { return nil }
     guard listener.waiting.count <= listener.backlog ?? 0 else { return nil }
     let connection = Connection(
       .synReceived, from: segment.destination, to: segment.source, token: segment.connection,
       options: listener.options, at: now)
     connection.acceptance = UInt32(truncatingIfNeeded: draw().bits) | 1
     connection.family = listener.family
+    connection.proxy = middlebox?.proxy(for: connection, in: self)
     connection.dialogue.flow = capturedFlow(
       from: segment.source, to: segment.destination, token: connection.token)
     connections.append(connection)
     return connection
   }
 
-  /// The socket that matches best; a group with `SO_REUSEPORT` shares by a hash of the sender.
-  private func receiver(of segment: Segment) -> Socket? {
-    let isStream: Bool = segment.kind != .datagram && segment.kind != .unreachable
-    let matching: [Socket] = sockets.filter { socket in
-      socket.isStream == isStream && socket.covers(segment.destination)
-        && (isStream ? socket.backlog != nil : socket.peer ?? segment.source == segment.source)
-    }
-    guard matching.count > 1 else { return matching.first }
-    let rank = { (socket: Socket) -> Int in
-      (socket.local.address == 0 ? 0 : 4) + (socket.peer == nil ? 0 : 2)
-        + (socket.family == AF_INET ? 1 : 0)
-    }
-    let highest: Int? = matching.map(rank).max()
-    let best: [Socket] = matching.filter { rank($0) == highest }
-    guard best.allSatisfy(\.options.sharesPort) else { return best.last }
-    let sender: UInt64 = UInt64(segment.source.address) << 16 | UInt64(segment.source.port)
-    return randomness.draw(.nodeChoice, 1, sender).element(of: best)
-  }
-
   private func deliver(datagram: Segment) {
     guard datagram.destination != Resolver.endpoint else {
-      return emit(resolver.answer(datagram).map { [$0] } ?? [])
+      guard let answer = resolver.answer(datagram) else { return }
+      attempts.note(answerToLookup: answer.payload, at: now)
+      return emit([answer])
     }
     let socket: Socket? = receiver(of: datagram)
     if datagram.kind == .unreachable {

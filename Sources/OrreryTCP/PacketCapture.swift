@@ -1,7 +1,5 @@
 /// Segments as a pcap file of raw IPv4 packets, with times in nanoseconds.
 package struct PacketCapture: Sendable {
-  /// The seconds of the wall clock at which every run starts.
-  private static let epoch: Int64 = 1_767_225_600
   private static let windowShift: UInt8 = 7
 
   package private(set) var bytes: [UInt8] = []
@@ -11,10 +9,10 @@ package struct PacketCapture: Sendable {
     bytes = [0xa1b2_3c4d, 0x0002_0004, 0, 0, 65_535, 101].flatMap { Self.field($0, size: 4) }
   }
 
-  package mutating func add(_ segment: Segment, at time: Int64) {
+  package mutating func add(_ segment: Segment, at time: Int64, since epoch: Int64) {
     let packet: [UInt8] = Self.packet(of: segment)
-    let (seconds, rest) = time.quotientAndRemainder(dividingBy: 1_000_000_000)
-    let header: [Int] = [Int(Self.epoch + seconds), Int(rest), packet.count, packet.count]
+    let (seconds, rest) = (epoch + time).quotientAndRemainder(dividingBy: 1_000_000_000)
+    let header: [Int] = [Int(seconds), Int(rest), packet.count, packet.count]
     bytes += header.flatMap { Self.field($0, size: 4) } + packet
   }
 

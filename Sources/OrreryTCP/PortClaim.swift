@@ -9,6 +9,7 @@ struct PortClaim: Equatable {
   let reusesAddress: Bool
   let sharesPort: Bool
   let isListening: Bool
+  let instance: Int
 
   init(on local: Endpoint, with options: SocketOptions, isListening: Bool = false) {
     let isDual: Bool = local.isIPv6 && local.address == 0 && !options.isIPv6Only
@@ -17,11 +18,13 @@ struct PortClaim: Equatable {
     self.isListening = isListening
     reusesAddress = options.reusesAddress
     sharesPort = options.sharesPort
+    instance = options.instance
   }
 
   /// Whether it keeps a new claim from the same port; an option helps only if both have it.
   func excludes(_ new: PortClaim) -> Bool {
     (Self.overlap(ipv4, with: new.ipv4) || Self.overlap(ipv6, with: new.ipv6))
+      && instance == new.instance
       && !(sharesPort && new.sharesPort) && !(reusesAddress && new.reusesAddress && !isListening)
   }
 

@@ -42,6 +42,7 @@ extension NetworkStack {
   /// The sockets of a UDP client have ports too, but not of its choice.
   private var openPorts: [PortSurvey.Listener] {
     let open: [Socket] = sockets.filter { $0.isStream ? $0.backlog != nil : $0.hasChosenPort }
+      .filter { $0.options.instance == instance }
     let numbers: [UInt16] = open.map(\.local.port).sorted().reduce(into: []) {
       if $0.last != $1 { $0.append($1) }
     }

@@ -25,7 +25,9 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
   /// The place of the node that would have this address.
   package var node: Int? {
     let place: Int = Int(address >> 8 & 0xff) * 250 + Int(address & 0xff) - 1
-    return place >= 0 && Self.address(ofNode: place) == address ? place : nil
+    guard place >= 0 else { return nil }
+    let own: UInt32 = isPublic ? Self.publicAddress(ofNode: place) : Self.address(ofNode: place)
+    return own == address ? place : nil
   }
 
   /// An address with dots.
@@ -113,6 +115,12 @@ package struct ByteQueue {
   }
 
   mutating func append(_ bytes: ArraySlice<UInt8>) { storage += bytes }
+
+  /// Removes and returns all but the first bytes.
+  mutating func take(after count: Int) -> [UInt8] {
+    defer { storage.removeSubrange((start + count)...) }
+    return bytes(from: count, atMost: .max)
+  }
 
   mutating func removeFirst(_ count: Int) {
     start += count

@@ -37,6 +37,8 @@ package final class Socket {
   package private(set) var datagrams: [Segment] = []
   /// What the datagrams take of the receive buffer.
   private(set) var queuedBytes: Int = 0
+  /// The other end of the last connection whose end a call has reported.
+  var lostPeer: Endpoint?
   private var ownError: Int32 = 0
 
   package init(isStream: Bool, family: Int32 = AF_INET) {
@@ -96,6 +98,7 @@ package final class Socket {
 
   /// The pending error, which is reported once.
   package func takeError() -> Int32 {
+    if connection?.state == .closed { noteReportedEnd() }
     defer {
       ownError = 0
       connection?.error = 0

@@ -16,6 +16,8 @@ package struct SocketOptions {
   private(set) var userTimeout: Int64?
   private(set) var sendBuffer: Int?
   private(set) var receiveBuffer: Int?
+  /// The `NetworkStack.instance` that owns the socket; its connections inherit that like an option.
+  var instance: Int = 0
 
   /// Nil for an option that cannot be read.
   package subscript(level: Int32, name: Int32) -> [UInt8]? {

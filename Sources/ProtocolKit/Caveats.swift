@@ -83,6 +83,7 @@ public struct Caveats: Hashable, Sendable {
   }
 
   package var claims: [Claim] = []
+  package var warnings: [RunWarning] = []
   /// How the drivers of real servers have fared; nil if there is nothing to tell.
   package var clients: ClientTroubles?
   /// What the test programs of real servers have reported.
@@ -176,6 +177,7 @@ public struct Caveats: Hashable, Sendable {
     both.metrics += right.metrics
     both.remarks += right.remarks
     both.claims += right.claims
+    both.warnings += right.warnings
     both.tests += right.tests
     both.nodeDigests += right.nodeDigests
     both.reach = left.reach ?? right.reach

@@ -21,11 +21,13 @@ package struct ClientTroubles: Codable, Hashable, Sendable {
   package var commonestError: CommonError?
   /// The servers whose final reads were not all made; nil if there are none.
   package var unreadServers: [String]?
+  /// What the verdict has excused of servers, as sentences that are alike in all runs; nil if nothing.
+  package var waived: [String]?
 
   package init() {}
 
   private enum CodingKeys: String, CodingKey {
-    case kills
+    case kills, waived
     case neverSucceeded = "never_succeeded"
     case lateAnswers = "late_answers"
     case commonestError = "commonest_error"

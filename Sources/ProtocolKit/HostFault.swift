@@ -19,13 +19,42 @@ package enum HostFault: Hashable, Sendable {
     case servfail, nxdomain, timeout
   }
 
+  package typealias PerMillion = UInt64
+
+  /// What becomes of an HTTP request.
+  package enum HTTPFailure: Hashable, Sendable {
+    /// `retryAfter` is in seconds.
+    case error(status: Int, isAfter: Bool, retryAfter: Int64?)
+    case delay(nanoseconds: Int64)
+    case truncation
+  }
+
+  /// What becomes of a connection beyond a limit.
+  package enum Denial: String, Hashable, Sendable, CaseIterable {
+    case closed, refused, timeout
+  }
+
+  /// What a node can run out of.
+  package enum Resource: Hashable, Sendable {
+    case descriptors
+    /// Those to a port; nil for all ports.
+    case connections(port: UInt16?, Denial)
+  }
+
   /// Kills one process, whose command line has the text if there is one.
   case killProcess(matching: String?, pick: UInt64)
   case command([String])
+  case exhaust(Resource)
+  case pauseProcesses
+  /// Starts a new instance of the program beside the old one, which then has so many nanoseconds to stop.
+  case deploy(grace: Int64)
   case resetConnection(Connections)
   case dropConnection(Connections)
   /// Breaks a connection before the answer to one request, which has the text if there is one.
   case loseReply(Connections, request: String?)
+  /// Hits a share of the requests that the node serves; nil for only one.
+  case failHTTP(Connections, request: String?, share: PerMillion?, with: HTTPFailure)
+  case loseDatagrams(Connections, loss: PerMillion, reordering: PerMillion, duplication: PerMillion)
   /// Moves a host name to the node; nil for each name that it can have.
   case moveName(String?)
   /// Fails the node's lookups of a name; nil for all names.
@@ -43,6 +72,14 @@ package enum HostEffect: String, CaseIterable, Sendable {
   case movedNamesResolved = "moved-names-resolved"
   case lookupsFailed = "lookups-failed"
   case segmentsThrottled = "segments-throttled"
+  case processPauses = "process-pauses"
+  case deployments
+  case descriptorsDenied = "descriptor-limits-hit"
+  case connectionsDenied = "connection-limits-hit"
+  case httpErrors = "http-errors"
+  case httpDelays = "http-delays"
+  case httpTruncations = "http-truncations"
+  case datagramsDisturbed = "datagrams-disturbed"
 
   /// The name that reports use.
   package var name: String { rawValue }
@@ -72,12 +109,16 @@ package protocol StrikableHosts: Hosts {
   func stopGracefully(_ node: NodeID, withinNanoseconds grace: Int64)
   /// Whether the programs of a node are still in their grace period.
   func isStopping(_ node: NodeID) -> Bool
+  /// Tells that the machine of a node is paused, until its next event.
+  func notePause(of node: NodeID)
   /// Tells the lowest limit that faults put on one direction of a link; nil for none.
   func limit(from: NodeID, to: NodeID, bytesPerSecond: Int64?)
   /// Lets a fault strike, or wait for its chance.
   func begin(_ fault: HostFault, at node: NodeID)
   /// Takes back one fault that has begun, whether or not it has struck; the heal does that for all.
   func end(_ fault: HostFault, at node: NodeID)
+  /// Ends the delays of HTTP responses, which outlast their faults; returns the nodes that had any.
+  func releaseResponses() -> [NodeID]
   /// What faults have done since this was asked last: after the calls above, and after a handler with a mark.
   func takeStrikes() -> [HostStrike]
   /// Tells the number and the true time of each event of a run that is recorded.

@@ -101,6 +101,8 @@ public struct RunReport: Encodable, Hashable, Sendable {
   public var further_findings: [FindingReport]?
   /// What went wrong for the drivers of real servers; absent if nothing.
   private var clients: ClientTroubles?
+  /// The retry storms and leaks that are no findings; absent if there are none.
+  private var warnings: [RunWarning]?
   /// How the violation came about, or null; only some commands tell it.
   public var story: Story?
 
@@ -136,6 +138,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
     finding = outcome.finding.map(FindingReport.init)
     further_findings = outcome.furtherFindings?.map(FindingReport.init)
     clients = outcome.clientTroubles
+    warnings = outcome.runWarnings.isEmpty ? nil : outcome.runWarnings
   }
 
   /// A seed as people and reports write it.
@@ -146,7 +149,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
   private enum CodingKeys: String, CodingKey {
     case schema, scenario, seed, digest, verdict, properties, operations, faults, marks, events
     case virtual_ns, stopped_early_of_ns, varied, losses, longest_outage_ns, metrics, finding, story
-    case faults_by_role, duplicates, reorderings, further_findings, clients
+    case faults_by_role, duplicates, reorderings, further_findings, clients, warnings
   }
 
   /// Writes every key, a missing finding or story as null.
@@ -174,6 +177,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
     try container.encode(finding, forKey: .finding)
     try container.encodeIfPresent(further_findings, forKey: .further_findings)
     try container.encodeIfPresent(clients, forKey: .clients)
+    try container.encodeIfPresent(warnings, forKey: .warnings)
     try container.encode(story, forKey: .story)
   }
 }

@@ -21,6 +21,7 @@ enum AdversarialPreset {
     let document: JSON5Value =
       written.setting("system", to: system.filling("options", with: options + settling))
       .filling("phases", with: [("chaos", .text("30s")), ("quiet", .text("5s"))])
+    guard !Scenario.needsNoClients(document[["clients"]]) else { return document }
     // Jobs are judged by how long they wait, so they keep their steady rate.
     guard let workload = document[["clients", "workload"]] else { return document }
     let others: [JSON5Value] =

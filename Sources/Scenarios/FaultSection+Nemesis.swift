@@ -7,9 +7,16 @@ extension FaultSection {
   /// Tells the profile what other sections say about it.
   mutating func complete(
     with contract: FaultContract?, for system: Scenario.System, in document: JSON5Value
-  ) {
+  ) throws(ScenarioError) {
     (profile.contract, profile.hasHosts) = (contract, system.isOfServers)
     profile.adversarialKinds = AdversarialPreset.kinds(of: profile, in: document)
+    profile.productionKinds = ProductionPreset.kinds(of: profile, in: document)
+    guard let mix else { return }
+    profile.mix = try mix.choice(of: ProductionPreset.mixKey, as: FaultMix.self)
+    guard profile.productionKinds == nil, profile.mix != .any else { return }
+    throw mix.failure(
+      "only real servers under the preset production have a mix, and only without nemesis",
+      hint: "remove mix")
   }
 
   /// Reads `nemesis` and `restart_all`, which both need faults that the profile has already.

@@ -8,6 +8,8 @@ struct FaultSection {
   var profile: FaultProfile = FaultProfile()
   var script: FaultPlan = FaultPlan()
   var steps: [Reconfiguration] = []
+  /// `complete` reads it, since it depends on the system.
+  var mix: StrictValue?
 
   static func decode(
     _ section: inout StrictObject, in cluster: ClusterShape, chaos: Instant, disk: DiskModel,
@@ -36,7 +38,7 @@ struct FaultSection {
         })
     }
     try readNemesis(&section, into: &profile, in: cluster)
-    var faults = FaultSection(profile: profile)
+    var faults = FaultSection(profile: profile, mix: section.optional(ProductionPreset.mixKey))
     _ = try section.optional("script")?.list { (value) throws(ScenarioError) in
       if Reconfiguration.describes(value.value) {
         faults.steps.append(try Reconfiguration(value, in: cluster, chaos: chaos))

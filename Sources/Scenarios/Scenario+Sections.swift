@@ -38,13 +38,15 @@ extension Scenario {
     if let written, value[["count"]] != nil { return written }
     // A test program is one client.
     let usual: Int = system.isOfServers && value[["workload"]] == nil ? 1 : defaultClientCount
-    let count = JSON5Value(.integer(written == nil ? 0 : Int128(usual)), at: value.span)
+    let hasNone: Bool = written == nil || system.isOfServers && needsNoClients(value)
+    let count = JSON5Value(.integer(hasNone ? 0 : Int128(usual)), at: value.span)
     return StrictValue(
       value.setting("count", to: count), label: written?.label ?? "clients", in: source)
   }
 
   /// Throws an error at its place if there are no clients to run a workload.
   package func requireClients() throws(ScenarioError) {
+    if system.isOfServers, Self.needsNoClients(clients.value) { return }
     guard clients.value[["count"]]?.kind == .integer(0) else { return }
     var file = try StrictValue(document, label: "a scenario", in: source).peek()
     var section = try file.required("clients", example: Self.clientsExample).peek()

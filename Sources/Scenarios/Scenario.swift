@@ -185,6 +185,7 @@ extension Scenario {
       (file) throws(ScenarioError) in try Scenario(file: &file, document: document, source: source)
     }.stressed()
     if isLegacy { legacyDocument = written }
+    variations = ProductionPreset.variations(of: self, written: written) + variations
   }
 
   private init(
@@ -211,7 +212,7 @@ extension Scenario {
         try FaultSection.decode(
           &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract)
       } ?? FaultSection()
-    planned.complete(with: contract, for: system, in: document)
+    try planned.complete(with: contract, for: system, in: document)
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)
     interventions = try InterventionSection.decode(&file, in: nodes, disk: disk)
     let check = file.optional("check")

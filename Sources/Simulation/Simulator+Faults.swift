@@ -140,6 +140,7 @@ extension Simulator: FaultTarget {
 
   mutating func pause(_ node: NodeID) {
     evidence[.pauses] += 1
+    strikable?.notePause(of: node)
     atEachCopy(of: node) { $0.nodes[node].process.pauses += 1 }
   }
 

@@ -31,6 +31,7 @@ extension Simulator {
 
   mutating func endHostFaults() {
     for (fault, node) in hostFaults { end(fault, at: node) }
+    for node in strikable?.releaseResponses() ?? [] { alert(node) }
     for limit in network.throttles {
       unthrottle(from: limit.from, to: limit.to, at: limit.bytesPerSecond)
     }

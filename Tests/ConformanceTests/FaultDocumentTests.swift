@@ -14,7 +14,11 @@ import Testing
   }
 
   private func catalogue() throws -> String {
-    try ["faults", "network-faults", "disk-faults", "clock-faults", "application-faults"].map {
+    try [
+      "faults", "network-faults", "disk-faults", "clock-faults", "application-faults",
+      "http-faults",
+      "process-faults", "storms-and-leaks",
+    ].map {
       try Repository.text("docs/reference/\($0).md")
     }
     .joined(separator: "\n")

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryDrivers
 import ProtocolKit
 import Scenarios
 import Simulation
@@ -59,8 +60,9 @@ struct AdversarialPresetTests {
     #expect(2 * (cast[.quorum].count + 1) > count && 2 * cast[.quorum].count <= count)
   }
 
-  @Test func aFaultEndsASlowPace() {
-    let (pacer, client) = (Pacer(seed: 1, chaos: .seconds(25), serverCount: 3), NodeID(3))
+  @Test func aFaultEndsASlowPace() throws {
+    let pacer = try #require(Pacer(.bursts, seed: 1, chaos: .seconds(25), serverCount: 3))
+    let client = NodeID(3)
     let gaps = (0..<100).map { _ in pacer.gap(of: client, atFullRate: .milliseconds(10)) }
     #expect(gaps == gaps.sorted() && gaps[0] == .milliseconds(10) && gaps[99] == .seconds(1))
     #expect(pacer.follow(activeFaults: [], hasHealed: false).isEmpty)

@@ -138,6 +138,12 @@ struct WireDecoderTests {
     }
   }
 
+  @Test func `a body that is cut short says so`() {
+    let reply = Self.bytes("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
+    let messages = play([(Self.bytes("GET /c HTTP/1.1\r\n\r\n"), reply, "")])
+    #expect(exchanges(messages) == ["GET /c -> 200 (3 of 9 bytes) abc"])
+  }
+
   @Test func `a decoder that keeps failing is given up, and nesting has a bound`() {
     let endless: [Turn] = Array(repeating: (Self.bytes("*1\r\n"), [], ""), count: 5_000)
     #expect(play(endless + [Self.resp[1]]).filter(\.isRequest).allSatisfy { $0.role == .opaque })

@@ -22,6 +22,8 @@ def run(job, flaw):
 
 
 def work(flaw, has_restarted):
+    if flaw == "backs-off" and has_restarted:
+        time.sleep(40)
     while not (flaw == "stalls" and has_restarted):
         time.sleep(3 if flaw == "polls" and has_restarted else 0.1)
         for number in sorted(int(name) for name in os.listdir("queue")):

@@ -42,6 +42,8 @@ if sys.argv[1] == "serve":
 elif sys.argv[1] == "drive":
     drive()
 else:
+    if os.environ["ORRERY_NODE"] == os.environ.get("UNABLE"):
+        sys.exit(1)
     if sys.argv[1] == "expel":
         call(sys.argv[2], b"!")
     sys.exit(int(os.environ.get("STATUS", 0)))

@@ -22,10 +22,11 @@ import Testing
     return names
   }
 
-  /// Leaves out what running or building an example puts beside it.
+  /// Leaves out what running or building an example puts beside it, and the date, which is renewed.
   private func expectSame(_ written: String, as example: String) throws {
     let difference = try bench.shell(
-      "diff -r -x '.*' -x __pycache__ -x Package.resolved \(written) '\(Self.examples)/\(example)'")
+      "diff -r -x '.*' -x __pycache__ -x Package.resolved -I '^ *date: ' \(written) '\(Self.examples)/\(example)'"
+    )
     #expect(difference.output + difference.errors == "", Self.advice)
   }
 

@@ -19,11 +19,15 @@ struct PinnedRunTests {
 
   /// What every run of a scenario must show, as faults that hit or marks that are reached.
   private static let evidence: [String: [String]] = [
+    "server-http": ["http-errors", "http-delays", "http-truncations", "datagrams-disturbed"],
     "server-connections": [
       "connections-reset", "connections-dropped", "replies-lost", "segments-throttled",
       "moved-names-resolved", "lookups-failed",
     ],
-    "server-processes": ["graceful-stops", "processes-killed", "commands-run"],
+    "server-processes": [
+      "graceful-stops", "processes-killed", "commands-run", "process-pauses", "deployments",
+    ],
+    "server-shortages": ["descriptor-limits-hit", "connection-limits-hit"],
     "server-failpoints": [
       "committing", "rare-function", "file-write", "file-sync", "aimed-crashes", "power-losses",
     ],

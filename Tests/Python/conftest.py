@@ -69,7 +69,8 @@ class Lab:
     def orrery(self, line, code=0, **variables):
         done = subprocess.run(
             [os.environ.get("ORRERY_PROGRAM") or shutil.which("orrery"), *shlex.split(line)], cwd=self.folder,
-            env={"PATH": f"{self.folder}/tools", "XDG_CACHE_HOME": f"{self.folder}/ca,che", **variables},
+            env={"PATH": f"{self.folder}/tools", "XDG_CACHE_HOME": f"{self.folder}/ca,che",
+                 "SOURCE_DATE_EPOCH": "1767139200", **variables},
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         assert done.returncode == code, done.stdout
         return " ".join(done.stdout.split())

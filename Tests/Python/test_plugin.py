@@ -228,3 +228,15 @@ def test_the_seeds_are_named_however_orrery_ends(run, lab, monkeypatch, code, re
     monkeypatch.setenv("ORRERY_PROGRAM", str(lab.folder / "ends"))
     output = run('@pytest.mark.orrery("shop.json5")\ndef test_a(): pass')
     assert "= 1 failed" in output and words in output, output
+
+
+def test_a_retry_storm_is_a_warning_of_a_test_that_passes(run):
+    output = run("""
+@pytest.mark.orrery("shop.json5", runs=1)
+def test_storm(cluster, ask):
+    cluster.inject("connection-limit", "db", lasts=1, error="refused")
+    while True:
+        try: ask(); break
+        except ConnectionRefusedError: pass
+""", "-Werror::UserWarning")
+    assert "1 passed" in output and re.search(r"retry-storm in seed 0x\w+: n2 .* \d+ times a second", output), output

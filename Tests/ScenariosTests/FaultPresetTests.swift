@@ -28,18 +28,30 @@ import Text
     scenario.profile.entries.first { $0.parameters.kind == kind }
   }
 
-  @Test func `the preset alone draws each of its kinds, also for roles of one node`() throws {
-    let scenario = try scenario(#"preset: "production""#)
+  @Test func `a run places the kinds of the preset, but not one with its own rate`() throws {
+    let scenario = try scenario(
+      #"preset: "production", crash: { every: "5s" }, pause: { victims: "db" }"#)
     #expect(scenario.world.chaos == .seconds(60) && scenario.profile.isSwarm)
     let entries = (UInt64(1)...20).flatMap { plan(of: scenario, seed: $0) }
-    #expect(
-      Set(entries.map(\.fault.kind)) == [
-        .cut, .crash, .pause, .gracefulStop, .processKill, .connectionReset,
-        .connectionDrop, .lostReply, .dnsFailure, .throttle,
-      ])
-    // Power losses wait for unsynced data, so only a run places them.
-    #expect(entry(.powerLoss, in: scenario) != nil && scenario.profile.placesFaults)
-    #expect(entries.contains { $0.fault.kind == .cut && $0.lasts > .seconds(30) })
+    #expect(Set(entries.map(\.fault.kind)) == [.crash])
+    #expect(scenario.profile.productionKinds?.contains(.pause) == true)
+  }
+
+  @Test func `only an outage lengthens the chaos phase, unless the file gives that`() throws {
+    let open = try scenario(#"preset: "production""#)
+    let given = try scenario(#"preset: "production""#, rest: #"phases: { chaos: "60s" },"#)
+    let runs = try (UInt64(1)...30).map { try (open.varied(for: $0), given.varied(for: $0)) }
+    #expect(Set(runs.map(\.0.profile.mix)) == [.dependencies, .restarts, .outage, .any])
+    #expect(runs.allSatisfy { ($0.0.world.chaos > .seconds(200)) == ($0.0.profile.mix == .outage) })
+    #expect(runs.allSatisfy { $0.1.world.chaos == .seconds(60) })
+  }
+
+  @Test func `a job is no victim, and does not lower max_down`() throws {
+    let scenario = try scenario(
+      #"preset: "production""#, roles: "db: 5, job: 1",
+      options: "programs: { job: { ready: { exit: true } } }")
+    #expect(scenario.profile.maxDown == .minority)
+    #expect(!scenario.profile.entries.contains { $0.victims.contains(NodeID(5)) })
   }
 
   @Test func `roles decide about deployments and failovers`() throws {
@@ -66,7 +78,7 @@ import Text
   @Test(arguments: UInt64(1)...5)
   func `a seed of the preset is written down as the same faults`(seed: UInt64) throws {
     let scenario = try scenario(
-      #"preset: "production", command: { every: "9s", command: ["kill", "-HUP", "1"] }"#,
+      #"preset: "production", swarm: false, command: { every: "9s", command: ["kill", "-HUP", "1"] }"#,
       roles: "app: 3, db: 1", options: #"hostnames: { main: { nodes: "app" } }"#)
     let draft = try scenario.draft(for: seed, placed: [])
     let written = try Scenario(SourceText(draft.text, file: "b"))
@@ -94,6 +106,7 @@ import Text
 
   @Test(arguments: [
     (#"preset: "prod""#, "production"),
+    (#"preset: "adversarial", mix: "outage""#, "remove mix"),
     (#"preset: "production", command: { every: "1s", command: [] }"#, "must not be empty"),
     (#"preset: "production", throttle: { bytes_per_second: 0 }"#, "bytes_per_second"),
   ])

@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import warnings
 import zlib
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -136,7 +137,19 @@ class Campaign:
             reports = self.kept_reports(seed) if seed else list(filter(Path.exists, [junit]))
             if output.code == 0:
                 self.require_run(reports)
+        self.warn(output)
         self.judge(output, seed)
+
+    def warn(self, output: Output) -> None:
+        run = output.first("run")
+        found = [(run["seed"], each) for each in run.get("warnings", [])]
+        found += [(each["seed"], each["first"]) for each in output.first("summary").get("warnings", [])]
+        with warnings.catch_warnings():
+            # Only the scenario's `severity` makes a failure of it, and no filter of the project.
+            warnings.simplefilter("always")
+            for seed, warning in found:
+                text = f"{warning['name']} in seed {seed}: {warning['detail']}\nreplay  {self.replay} {seed}"
+                self.item.warn(pytest.PytestWarning(text))
 
     def judge(self, output: Output, seed: str | None) -> None:
         # Orrery names a scenario with its overrides, which here include the whole command of the test program.

@@ -19,6 +19,10 @@ class Fault(NamedTuple):
     reason: str | None
 
 
+def _duration(span: str | float | None) -> str | None:
+    return span if span is None or isinstance(span, str) else f"{round(span * 1e6)}us"
+
+
 class Cluster:
     """The cluster in which this test runs.
 
@@ -41,8 +45,7 @@ class Cluster:
 
     def inject(self, kind: str, node: str | None = None, lasts: str | float | None = None, **keys: Any) -> Fault:
         """Injects any fault that `orrery list faults` has, with the keys of an entry of `faults.script`."""
-        duration = lasts if lasts is None or isinstance(lasts, str) else f"{round(lasts * 1e6)}us"
-        entry = {"do": kind, "node": node, "for": duration, **keys}
+        entry = {"do": kind, "node": node, "for": _duration(lasts), **keys}
         answer = json.loads(self._call("/faults", {key: value for key, value in entry.items() if value is not None}))
         return Fault(answer["outcome"], answer.get("nodes", []), answer.get("reason"))
 
@@ -58,6 +61,14 @@ class Cluster:
         """Suspends the node like a virtual machine."""
         return self.inject("pause", node, lasts)
 
+    def pause_processes(self, node: str, lasts: str | float | None = None) -> Fault:
+        """Stops the node's processes while its kernel goes on, as in a GC pause."""
+        return self.inject("process-pause", node, lasts)
+
+    def deploy(self, node: str, **keys: Any) -> Fault:
+        """Starts a new instance of the server, and stops the old one once that is ready."""
+        return self.inject("deployment", node, None, **keys)
+
     def stop(self, node: str, lasts: str | float | None = None) -> Fault:
         """Sends the role's stop signal, and SIGKILL after the grace period."""
         return self.inject("graceful-stop", node, lasts)
@@ -65,6 +76,22 @@ class Cluster:
     def partition(self, group: str | Sequence[str], lasts: str | float | None = None, **keys: Any) -> Fault:
         """Cuts some nodes off from all others."""
         return self.inject("partition", None, lasts, group=[group] if isinstance(group, str) else list(group), **keys)
+
+    def http_error(self, node: str, status: int | None = None, **keys: Any) -> Fault:
+        """Fails the next request that the node serves; with `share=1, lasts="20s"`, all for that long.
+
+        With `when="after"` the request takes effect first.
+        """
+        return self.inject("http-error", node, status=status, retry_after=_duration(keys.pop("retry_after", None)),
+                           **keys)
+
+    def http_delay(self, node: str, delay: str | float | None = None, **keys: Any) -> Fault:
+        """Holds the node's next response back, after its request has taken effect."""
+        return self.inject("http-delay", node, delay=_duration(delay), **keys)
+
+    def http_truncation(self, node: str, **keys: Any) -> Fault:
+        """Closes the connection in the middle of the node's next response body."""
+        return self.inject("http-truncation", node, **keys)
 
     def heal(self) -> None:
         """Ends all faults, and the scenario's own for good."""

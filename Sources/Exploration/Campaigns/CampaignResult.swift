@@ -185,7 +185,7 @@ public struct CampaignResult: Codable, Sendable {
     updateTally(of: outcome.scenario) { $0.add(outcome, ordinal: ordinal) }
     if let place = place(of: outcome.scenario) { judged[place].reached?.add(outcome) }
     Self.settle(&owedGoals, by: outcome.marks, of: outcome.scenario)
-    Self.settle(&owedEvidence, by: outcome.faults, of: outcome.scenario)
+    Self.settle(&owedEvidence, by: PresetEvidence.completing(outcome), of: outcome.scenario)
     if outcome.verdict == .unknown { countUnknown(outcome, ordinal: ordinal) }
     return outcome.findings.compactMap { add(Group($0, of: outcome, ordinal: ordinal)) }.first
   }

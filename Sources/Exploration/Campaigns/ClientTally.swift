@@ -21,6 +21,8 @@ package struct ClientTally: Codable, Hashable, Sendable {
   package private(set) var lateAnswers: Int = 0
   package private(set) var unserved: Unserved?
   package private(set) var unread: Unread?
+  /// In how many runs each thing was waived.
+  package private(set) var waived: [Outcome.NamedCount]?
   /// The commonest errors of the runs, in the order of their words.
   private var errors: [ClientTroubles.CommonError] = []
 
@@ -28,6 +30,7 @@ package struct ClientTally: Codable, Hashable, Sendable {
     (kills, lateAnswers) = (run.kills, run.lateAnswers)
     errors = run.commonestError.map { [$0] } ?? []
     unread = run.unreadServers.map { Unread(runs: 1, servers: $0.sorted()) }
+    waived = run.waived?.sorted().map { Outcome.NamedCount(name: $0, count: 1) }
     guard !run.neverSucceeded.isEmpty else { return }
     unserved = Unserved(runs: 1, clients: run.neverSucceeded, seed: seed, ordinal: ordinal)
   }
@@ -49,6 +52,7 @@ package struct ClientTally: Codable, Hashable, Sendable {
         runs: more.runs.saturatingSum(with: unread?.runs ?? 0),
         servers: (more.servers + (unread?.servers ?? [])).sortedDistinct)
     }
+    if let more = other.waived { both.waived = ReachTally.sums(of: more + (waived ?? [])) }
     var byWords: SortedMap<String, ClientTroubles.CommonError> = SortedMap()
     for error in errors + other.errors {
       let words: String = error.text.filter(\.isLetter)

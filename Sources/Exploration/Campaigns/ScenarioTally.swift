@@ -66,6 +66,8 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   package private(set) var clients: ClientTally?
   /// The tests of its test programs; nil if they have reported none.
   package private(set) var tests: [TestTally]?
+  /// Nil if no run had one.
+  package private(set) var warnings: [WarningTally]?
 
   /// The runs with an anomaly that their settings allow, if there are any.
   public private(set) subscript(kind: DataAnomaly) -> Loss? {
@@ -83,6 +85,10 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   mutating func add(_ outcome: Outcome, ordinal: UInt64) {
     runs += 1
     faultsByRole?.add(outcome.faultsByRole)
+    for warning in outcome.runWarnings {
+      let run: WarningTally = WarningTally(first: warning, seed: outcome.seed, ordinal: ordinal)
+      warnings = WarningTally.merged((warnings ?? []) + [run])
+    }
     if let troubles = outcome.clients {
       clients = ClientTally(troubles, seed: outcome.seed, ordinal: ordinal).merged(with: clients)
     }
@@ -114,6 +120,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   /// Takes in the runs of another part of the campaign.
   mutating func merge(_ other: ScenarioTally) {
     runs += other.runs
+    warnings = WarningTally.merged((warnings ?? []) + (other.warnings ?? []))
     clients = other.clients?.merged(with: clients) ?? clients
     if let tallies = other.tests { note(tallies) }
     if let hits = other.faultsByRole { faultsByRole?.add(hits) } else { faultsByRole = nil }

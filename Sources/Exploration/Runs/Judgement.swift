@@ -35,6 +35,7 @@ struct Judgement {
   let remarks: [String]
   private let clients: (troubles: ClientTroubles?, tests: [TestResult])
   private let nodeDigests: [NodeDigest]
+  private let warnings: [RunWarning]
   private let reach: [Caveats.Reached]?
 
   init(
@@ -49,7 +50,7 @@ struct Judgement {
     (self.scenario, self.seed) = (scenario, seed)
     let caveats = world.caveats
     let judges = judges.waiving(by: caveats.historyWaiver)
-    (metrics, remarks) = (caveats.metrics, caveats.remarks)
+    (metrics, remarks, warnings) = (caveats.metrics, caveats.remarks, caveats.warnings)
     clients = (caveats.clients, caveats.tests)
     (nodeDigests, reach) = (caveats.nodeDigests, caveats.reach)
     explainsAll = judges.focus != nil || world.deployment.programs != nil
@@ -104,6 +105,7 @@ struct Judgement {
       answers: answers, outageCircumstances: outageCircumstances,
       furtherFindings: findings.count > 1 ? findings.dropFirst().map(\.finding) : nil,
       clients: clients.troubles, tests: clients.tests.isEmpty ? nil : clients.tests,
+      warnings: warnings.isEmpty ? nil : warnings,
       nodeDigests: nodeDigests.isEmpty ? nil : nodeDigests,
       reach: reach?.map { Outcome.NamedCount(name: $0.name, count: $0.count) })
   }

@@ -131,6 +131,8 @@ public struct Outcome: Codable, Hashable, Sendable {
   var clients: ClientTroubles?
   /// What its test programs have reported; nil if nothing.
   var tests: [TestResult]?
+  /// The retry storms and leaks that are no findings; nil if there are none.
+  var warnings: [RunWarning]?
   /// What each node of real servers has written and sent; nil for any other system.
   var nodeDigests: [NodeDigest]?
   /// What real servers have reached, likewise.

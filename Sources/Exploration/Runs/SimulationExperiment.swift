@@ -48,7 +48,7 @@ public struct SimulationExperiment: Sendable {
   public var owedEvidence: [String] {
     let kinds = FaultKind.allCases.filter { kind in
       profile.entries.contains { $0.parameters.kind == kind }
-        && profile.adversarialKinds?.contains(kind) != true
+        && profile.kindsOfNemesis?.contains(kind) != true
         || script.entries.contains { $0.fault.kind == kind }
     }
     // Clocks that run fast or slow must move timers.
@@ -60,7 +60,7 @@ public struct SimulationExperiment: Sendable {
       profile.isPreset && $0 == .powerLoss ? FaultEvidence.Effect.powerLosses.name : $0.evidence
     }
     let owed =
-      ofKinds + adversarialEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence
+      ofKinds + presetEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence
       + drifts + domains
     guard deployment.programs?.areServers == false else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
@@ -69,11 +69,12 @@ public struct SimulationExperiment: Sendable {
       .map { $0 == cut.name ? FaultEvidence.Effect.linksCut.name : $0 }
   }
 
-  /// The preset cannot know which of its kinds can hit, so it owes only restarts and partitions, or else all.
-  private var adversarialEvidence: [String] {
-    let kinds: [FaultKind] = (profile.adversarialKinds ?? []).filter {
+  /// A preset cannot know which of its kinds can hit; `adversarial` owes restarts and partitions, or else all.
+  private var presetEvidence: [String] {
+    let kinds: [FaultKind] = (profile.kindsOfNemesis ?? []).filter {
       profile.contract?.kinds.contains($0) ?? true
     }
+    guard profile.productionKinds == nil else { return PresetEvidence.owed(for: kinds) }
     let restarts: Bool = kinds.contains(.crash) || kinds.contains(.powerLoss)
     let hasReplicas: Bool = world.cluster.roles.contains {
       $0.name != ClusterShape.clientRole && $0.nodes.count > 1

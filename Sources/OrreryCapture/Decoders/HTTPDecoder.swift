@@ -27,6 +27,11 @@ struct HTTPDecoder: WireDecoder {
       ["204", "304"].contains(head) || cursor.rest.isEmpty
       || cursor.rest.starts(with: "HTTP/1.".utf8)
     if !readsRequests, lacksBody { return Decoded(head) }
+    if !readsRequests, !isChunked, let length, case let count = cursor.rest.count, count < length {
+      return cursor.take(count).map {
+        Decoded("\(head) (\(count) of \(length) bytes) \(Decoded(opaque: $0).text)")
+      }
+    }
     let body: ArraySlice<UInt8>? =
       isChunked
       ? chunks(from: &cursor) : cursor.take(length ?? (readsRequests ? 0 : cursor.rest.count))

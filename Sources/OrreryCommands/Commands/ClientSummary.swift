@@ -7,10 +7,12 @@ import Terminal
 /// What went wrong for the drivers of real servers, which a verdict alone does not show.
 struct ClientSummary {
   private(set) var sentences: [String] = []
+  private(set) var waived: [String] = []
 
   /// Summarises one run.
   init(_ outcome: Outcome) {
     guard let troubles = outcome.clientTroubles else { return }
+    waived = troubles.waived ?? []
     let names: [String] = troubles.neverSucceeded
     sentences =
       (names.isEmpty ? [] : ["\(Self.list(names)) never succeeded"])
@@ -38,6 +40,9 @@ struct ClientSummary {
         + Self.words(kills: tally.kills, lateAnswers: tally.lateAnswers)
         + Self.words(for: tally.commonestError, counting: "at least ")
       sentences += all.map { result.words($0, about: judged) }
+      waived += (tally.waived ?? []).map {
+        result.words("in \(TextLayout.counted($0.count, noun: "run")) \($0.name)", about: judged)
+      }
     }
   }
 

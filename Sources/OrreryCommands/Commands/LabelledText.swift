@@ -46,6 +46,13 @@ struct LabelledText {
     write("exempt", sentences: TextLayout.first(12, of: roles.exemptionLines))
   }
 
+  func write(_ warnings: WarningReport) {
+    let lines: [String] = warnings.items.flatMap { item -> [String] in
+      TextLayout.wrap(item.text, width: width) + (item.replay.map { [$0] } ?? [])
+    }
+    write("warning", lines: lines, style: .caution)
+  }
+
   func write(_ reach: ReachReport) {
     write("reached", lines: TextLayout.wrap(items: reach.totals, width: width))
     write("per CPU-min", lines: TextLayout.wrap(items: reach.rates, width: width))

@@ -81,6 +81,8 @@ struct RunText {
         "peak concurrency \(counts.mostOpen)",
       ])
     rows.write("clients", sentences: ClientSummary(outcome).sentences)
+    rows.write("waived", sentences: ClientSummary(outcome).waived)
+    rows.write(WarningReport(outcome))
     let metrics = (outcome.metrics ?? []).filter { $0.count > 0 || context.wantsEveryProperty }
     for (place, metric) in metrics.enumerated() {
       line(place == 0 ? "metrics" : "", items: ["\(metric.name): \(metric.words)"])

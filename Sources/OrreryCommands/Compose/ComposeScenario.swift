@@ -67,6 +67,8 @@ struct ComposeScenario {
             variables: \(JSON5Writer.line(.list(project.variableFiles.map(JSON5Value.text)))),
             // The time for all services to start, and to recover after the faults.
             ready_within: \(JSON5Writer.line(.duration(min(patience, .seconds(600)) + delay))),
+            // The day on the nodes' clocks; a certificate made later is not yet valid there.
+            date: "\(TemplateDate.day)",
             // Switch threads between system calls too, and spare idle Go programs their shortest sleeps.
             preemption: true, timer_slack: true,
             // A campaign boots once for so many runs, which begin at a snapshot.
@@ -79,7 +81,7 @@ struct ComposeScenario {
         // Crashes, restarts, partitions, lost replies and more. `"dns-failure": false` removes a kind.
         // To test a database or a consensus system itself, use the preset "adversarial".
         faults: { preset: "production"\(victims) },
-        // A test meets only the faults that come before its end.
+        // A test meets only the faults that come before its end. Without `phases`, some runs have an outage of minutes.
         phases: { chaos: "60s", quiet: "10s" },
       }
 

@@ -55,7 +55,7 @@ struct NewCommand {
     }
     try requireAbsence(of: name)
     for file in files {
-      try write(file, below: name)
+      try write(TemplateDate.renewed(in: file), below: name)
       if file.text.hasPrefix("#!") { chmod("\(name)/\(file.path)", 0o755) }
     }
     context.print("wrote \(name)/: a driver, scenarios and what starts the servers")

@@ -39,7 +39,8 @@ package enum HTTPClient {
                 signal.setitimer(signal.ITIMER_REAL, 0)
             if len(data) > MOST or response.length:
                 raise ValueError("the body is cut short, or longer than 8 MiB")
-            return {"status": response.status, "body": data.decode(errors="replace"), "has_length": has_length}
+            return {"status": response.status, "body": data.decode(errors="replace"), "has_length": has_length,
+                    "is_injected": "Orrery-Fault" in response.headers}
         except (OSError, ValueError, Expired, http.client.HTTPException) as error:
             return {"type": "error", "code": code, "text": str(error) or type(error).__name__}
         finally:

@@ -89,6 +89,8 @@ package struct HTTPTranslator {
     let excerpt: String = body.clipped(to: 150).split(whereSeparator: \.isWhitespace)
       .joined(separator: " ")
     var (outcome, value): (HTTPRoute.Outcome, JSON?) = (route.outcome(of: status), nil)
+    // What the service promises of a status does not hold for one that a fault has made.
+    if answer["is_injected"]?.line == "true" { outcome = .unknown }
     if outcome == .ok, let selector = route.selector {
       // A body without a length ends where the connection does, so a crash may have cut it short.
       let mayBeCut: Bool = answer["has_length"]?.line != "true"

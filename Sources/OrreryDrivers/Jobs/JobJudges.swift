@@ -57,7 +57,7 @@ private struct JobJudge {
   let records: JobRecords
   let options: WorkloadOptions
 
-  /// The deadline does not run while a worker is in its grace period.
+  /// The deadline does not run while a worker is in its grace period, or may be backing off.
   private var heal: Nanoseconds { max(options.heal, records.lastStop) }
 
   var assessment: Assessment {

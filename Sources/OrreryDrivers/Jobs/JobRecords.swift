@@ -61,7 +61,7 @@ struct JobRecords {
   private(set) var unreadable: String?
   /// When the run stopped waiting for unfinished jobs, and why those may be nobody's fault.
   private(set) var givenUp: (time: Nanoseconds, excuse: String?)?
-  /// When the last graceful stop ended that outlasted the heal.
+  /// When the last graceful stop or backoff ended that outlasted the heal.
   private(set) var lastStop: Nanoseconds = .zero
 
   init(_ history: History) {
@@ -73,7 +73,8 @@ struct JobRecords {
       let text: String? = JSON.scalar(invocation.input).string
       switch (JobEvent(rawValue: invocation.function), invocation.key) {
       case (.unreadable, _): unreadable = unreadable ?? text
-      case (.stopEnds, _): lastStop = time
+      case (.stopEnds, _): lastStop = max(lastStop, time)
+      case (.aftermath, .integer(let end)): lastStop = max(lastStop, Nanoseconds(end))
       case (.giveUp, _): givenUp = (time, text)
       case (let event?, .integer(let number)):
         jobs[number, default: Job(number: number, isInvented: true)].reports.append(

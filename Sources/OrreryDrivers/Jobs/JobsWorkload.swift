@@ -54,6 +54,8 @@ package enum JobEvent: String {
   case giveUp = "give-up"
   /// A graceful stop has ended after the heal.
   case stopEnds = "stop-ends"
+  /// Faults may have held up a correct worker beyond the heal, until the time in the key.
+  case aftermath
 
   /// Reads a line such as `done 17`; nil if it is empty.
   package static func read(_ line: String, of node: String) -> (JobEvent, key: Value, input: Value)?

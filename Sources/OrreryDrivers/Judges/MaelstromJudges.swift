@@ -44,6 +44,7 @@ extension WorkloadOptions {
 
   private var workloadJudge: HistoryJudge {
     switch workload {
+    case .echo where isOfDrivers: HistoryJudge(.echo, by: "echo")
     case .echo: HistoryJudge(.echo, by: "echo").amending(Self.demandAnswers)
     case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
     case .watch: .watch

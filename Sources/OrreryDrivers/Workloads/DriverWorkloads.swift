@@ -129,7 +129,8 @@ extension System.Judge {
 
   /// The properties of the workloads that Maelstrom lacks.
   package static let ofDrivers: [Self] = [
-    .watch, .queue, .queueDuplicates, .bank, .lock, .jobs, .jobDuplicates,
+    .watch, .queue, .queueDuplicates, .bank, .lock, .jobs, .jobDuplicates, .oneLeader,
+    .leaderElected, .scheduleRuns, .scheduleRunsOnce,
   ]
 }
 
@@ -184,9 +185,22 @@ extension HistoryJudge {
     guard case .unknown = assessment.outcome,
       assessment.anomalies.contains(where: { $0.name == "lost" })
     else { return }
+    let count = { [facts = assessment.facts] (name: String) -> Int64 in
+      facts.first { $0.name == name }.flatMap { JSON.scalar($0.value).integer } ?? 0
+    }
+    guard count("undrained-count") == 0 else { return }
+    // A correct queue gives one element to each dequeue whose reply is lost; a drain would explain any loss.
+    let unknown: Int = history.operations.count {
+      $0.invocation.function == "dequeue" && $0.completion == .info
+    }
+    guard count("lost-count") > Int64(unknown) else {
+      assessment.anomalies.removeAll { $0.name == "lost" }
+      assessment.facts.removeAll { $0.name == "lost-count" }
+      return assessment.outcome = .valid
+    }
     assessment.outcome = .unknown(
-      advice: "elements are missing, but dequeues or drains with unknown outcomes may have taken "
-        + "them; let the driver report a definite error where it has taken nothing")
+      advice: "elements are missing, but a drain with an unknown outcome may have taken them; "
+        + "let the driver report a definite error where it has taken nothing")
   }
 }
 

@@ -8,7 +8,7 @@ extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
     forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
-    unsyncedFollower, failingQuorum,
+    unsyncedFollower, failingQuorum, stuckLeader,
   ]
 
   /// Clients still reach the old leader, and so hear it contradict its successor.
@@ -27,6 +27,16 @@ extension Combination {
     // A leader that resumes while it is cut off cannot learn of its successor before it answers.
     return onset + dice.pick([.hold(.delay, .leader)], [.hold(.delay, .leader)], []) + failover
       + [.resume, .wait(.time, .all, .brief)]
+  }
+
+  /// Its timers go on firing, and what they decide takes effect under its successor.
+  private static let stuckLeader: Combination = Combination(
+    name: "stuck-leader", weights: (4, 0), needs: [.stall]
+  ) { _ in
+    [
+      .hold(.stall, .leader), .wait(.time, .all, .longLease), .end(.leader),
+      .wait(.time, .all, .brief),
+    ]
   }
 
   /// While the disks of a bare majority's followers are stalled, a correct leader acknowledges nothing.

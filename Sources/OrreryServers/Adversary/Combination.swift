@@ -59,6 +59,8 @@ struct Combination: Sendable {
     case long, failover
     /// Up to a third of the chaos phase, to outlast sessions and leases.
     case lease
+    /// At least a quarter of it, to outlast a failover and then a lease.
+    case longLease
     /// Long enough for clients to give up on a server that lost power.
     case service
   }

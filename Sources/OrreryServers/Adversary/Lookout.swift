@@ -30,6 +30,8 @@ final class Lookout {
   private(set) var acknowledgements: Int = 0
   /// The servers that were killed, and have not been ready at an acknowledgement since.
   var killed: [HostedNode] = []
+  /// Nil unless the preset is `production`.
+  var moments: MomentWatch?
   private let serverCount: Int
   /// Without drivers, any data that a client receives counts as an acknowledgement.
   private let hasDrivers: Bool

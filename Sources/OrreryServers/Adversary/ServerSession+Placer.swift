@@ -6,9 +6,12 @@ extension ServerSession: PlacingHosts {
       serverCount: scope.cluster.serverCount, nodeCount: scope.cluster.nodeCount,
       hasDrivers: clients is DriverPool)
     cluster.lookout = lookout
-    guard scope.profile.adversarialKinds != nil else {
-      return WaitingPowerLosses(in: cluster, watchedBy: lookout, within: scope)
+    guard scope.profile.adversarialKinds == nil else {
+      return Adversary(in: cluster, watchedBy: lookout, within: scope)
     }
-    return Adversary(in: cluster, watchedBy: lookout, within: scope)
+    let losses: WaitingPowerLosses = WaitingPowerLosses(
+      in: cluster, watchedBy: lookout, within: scope)
+    guard scope.profile.productionKinds != nil else { return losses }
+    return ProductionNemesis(in: cluster, with: losses, within: scope)
   }
 }

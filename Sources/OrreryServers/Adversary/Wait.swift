@@ -55,6 +55,7 @@ struct WaitLimits {
     case .long: min(failover / 2, span / 10)
     case .failover: failover
     case .service: span / 6
+    case .longLease: dice.next().between(span / 4, span / 3)
     case .lease: dice.next().between(span / 30, span / dice.pick(3, 8))
     }
   }

@@ -34,13 +34,20 @@ final class WaitingPowerLosses: FaultPlacer, @unchecked Sendable {
     (dice, future) = (Dice(scope.draw), scope.waiting[...])
   }
 
+  /// The times in which those that have not begun may keep their servers down.
+  var pending: [FaultPlan.Entry] { future + due.map(reservation) }
+
+  func add(_ drawn: FaultPlan.Entry, at now: Instant, in plan: FaultPlan) {
+    due.append(Loss(drawn: drawn, since: now, latest: latest(for: drawn, in: plan)))
+  }
+
   func place(at now: Instant, in plan: FaultPlan) -> Placement? {
     let sightings: [Sighting] = lookout.takeSightings()
     let begins: Instant = now + Placement.delay
     guard cluster.started != nil, now > settled, begins < scope.healsAt else { return nil }
     while let drawn = future.first, drawn.begins <= now {
       future.removeFirst()
-      due.append(Loss(drawn: drawn, since: now, latest: latest(for: drawn, in: plan)))
+      add(drawn, at: now, in: plan)
     }
     for place in due.indices where !cluster[due[place].server].hasProgram { due[place].since = now }
     var placement: Placement = Placement()
@@ -60,13 +67,13 @@ final class WaitingPowerLosses: FaultPlacer, @unchecked Sendable {
 
   /// How long it can wait without exceeding `max_down` or `first`, or reaching beyond the heal.
   private func latest(for drawn: FaultPlan.Entry, in plan: FaultPlan) -> Instant {
-    let others: [FaultPlan.Entry] = plan.entries + future
+    let others: [FaultPlan.Entry] = plan.entries + pending
     let most: Nanoseconds = max(.zero, scope.healsAt - drawn.begins - drawn.lasts) * 7 / 8
     let delay: Nanoseconds? = (0..<8).lazy.map { min(most, self.patience * 8) / (1 << Int64($0)) }
       .first { delay in
         let whole: FaultPlan.Entry = FaultPlan.Entry(
           begins: drawn.begins, lasts: drawn.lasts + delay, fault: drawn.fault)
-        return scope.admits(whole, beside: others + due.map(reservation), isExempt: false)
+        return scope.admits(whole, beside: others, isExempt: false)
       }
     let latest: Instant = drawn.begins + (delay ?? .zero)
     guard let first = scope.entry(of: .powerLoss)?.rhythm.first, drawn.begins <= .start + first

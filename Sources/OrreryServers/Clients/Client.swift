@@ -74,6 +74,10 @@ protocol ClientGroup: AnyObject {
   func takeReports(from lines: inout [String]) -> [String]
   /// Called with those lines after each step of any node, from time zero on.
   func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>)
+  /// Called before the first step of a node after its wall clock has jumped.
+  func record(clockStep: Nanoseconds, of node: HostedNode, with effects: inout Effects<Frame>)
+  /// Lets a group without members use the timer `end` of a node: called when that begins, and at the timer.
+  func keepTime(on node: HostedNode, with effects: inout Effects<Frame>)
   func addFigures(to caveats: inout Caveats)
 }
 
@@ -84,6 +88,10 @@ extension ClientGroup {
   func takeReports(from lines: inout [String]) -> [String] { [] }
 
   func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {}
+
+  func record(clockStep: Nanoseconds, of node: HostedNode, with effects: inout Effects<Frame>) {}
+
+  func keepTime(on node: HostedNode, with effects: inout Effects<Frame>) {}
 
   func addFigures(to caveats: inout Caveats) {}
 }

@@ -57,6 +57,15 @@ struct Boot {
     cluster.endBoot(after: now)
   }
 
+  /// Starts only the servers; returns how long they take, unless one fails.
+  mutating func runServers() -> Int64? {
+    for node in cluster.servers where verdicts.failure == nil {
+      Installer(cluster: cluster).installFiles(of: node)
+    }
+    start(Array(cluster.servers), by: options.patience.count)
+    return verdicts.failure == nil ? now : nil
+  }
+
   private mutating func start(_ nodes: [HostedNode], by deadline: Int64) {
     while verdicts.failure == nil, let late = nodes.first(where: isAwaited) {
       planStarts(of: nodes)

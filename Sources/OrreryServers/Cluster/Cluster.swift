@@ -21,6 +21,7 @@ final class Cluster {
   let log: ClusterLog
   let verdicts: Verdicts
   let heal: Heal
+  let aftermath: Aftermath = Aftermath()
   /// That of the boot's seed until the boot is over.
   private(set) var randomness: Randomness
   /// The servers and then the clients; empty if the hosts could not be made.
@@ -55,7 +56,9 @@ final class Cluster {
       self.head = head
       nodes = ids.map { HostedNode($0, on: TapedHost($0.denseIndex, of: head), under: options) }
       log.recording?.hosts = head.hosts
+      log.recording?.epoch = options.plan.epoch
       verdicts.nodes = nodes
+      Terminator.requireCertificates(in: self)
     } catch {
       var violation: InvariantViolation = ServerRule.starts.broken(
         "a node could not be made", detail: "a node \(error); none of your programs has run")
@@ -79,8 +82,8 @@ final class Cluster {
   /// When the last graceful stop was over, or will be at the latest.
   var endOfStops: LocalTime { localTime(nodes.map { $0.faults.endOfStop }.max() ?? 0) }
 
-  /// How far graceful stops reach beyond the quiet phase; `ready_within` begins that much later.
-  var overrun: Nanoseconds { max(.zero, endOfStops - options.end) }
+  /// How far graceful stops and backoffs reach beyond the quiet phase; `ready_within` begins that much later.
+  var overrun: Nanoseconds { max(.zero, max(endOfStops, aftermath.end) - options.end) }
 
   /// In a branch, this process may become a snapshot here; the call then never returns.
   func beginStep(at now: Int64) {
@@ -116,15 +119,25 @@ final class Cluster {
     servers.allSatisfy {
       !$0.owesReadiness
         || $0.isUp && !$0.reassessment.isPending && !$0.commands.all.contains(where: \.isDuty)
+          && !$0.rollout.isUnderWay
     }
   }
 
-  /// Judges readiness anew at a heal; returns the servers that need a step for that.
+  /// Whether a deployment or a change of members is still under way.
+  func isChanging(at now: LocalTime) -> Bool {
+    servers.contains { $0.rollout.isUnderWay } || !unsettledNodes(at: now).isEmpty
+  }
+
+  /// Judges readiness anew at a heal; returns the nodes that need a step for that.
   func reassessServers() -> [NodeID] {
     // A health check may ask for a peer that is gone for good.
     let isWhole: Bool = !servers.contains { $0.isGone }
-    return servers.filter { (isWhole || !$0.program.readiness.hasCheck) && $0.reassessment.begin() }
-      .map { $0.id }
+    return nodes.filter { node in
+      let startsSooner: Bool = node.endBackoff()
+      guard !node.isClient else { return startsSooner }
+      return (isWhole || !node.program.readiness.hasCheck) && node.reassessment.begin()
+        || startsSooner || nodesInDoubt.contains { $0.role == node.role }
+    }.map { $0.id }
   }
 
   /// A server that is not ready; nil once one has refused its files, since the others may be waiting for it.
@@ -153,6 +166,7 @@ final class Cluster {
     for node in nodes { verdicts.judgeUnendedAssertion(of: node) }
     guard verdicts.failure == nil else { return }
     doubtUnjudgedChecks()
+    for node in nodes { node.leaks.sample(at: latest, in: self) }
     ending = .clientsDone
     effects.endRun()
   }

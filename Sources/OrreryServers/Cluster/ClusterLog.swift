@@ -20,6 +20,7 @@ final class ClusterLog {
   /// How often each of those had started by then.
   private var livesOfLeaders: SortedMap<Int, UInt64> = SortedMap()
   let reach: Reach = Reach()
+  private(set) var certificateError: CertificateError?
   private var isBooting: Bool = true
   private var marks: [String] = []
   /// What a nemesis has not been shown yet; nil unless one has asked.
@@ -60,6 +61,7 @@ final class ClusterLog {
         match(step.program.unmasked(line), of: node)
       }
     }
+    noteCertificateErrors(in: lines + step.program.output, of: node)
     for hit in step.program.failpoints { add(mark: hit.mark, of: node, kind: hit.kind) }
   }
 
@@ -70,6 +72,12 @@ final class ClusterLog {
       details.add(line: text, of: node.id.denseIndex, isError: Severity(of: text) >= .error)
     }
     noteShape(of: line)
+  }
+
+  func noteCertificateErrors(in lines: [String], of node: HostedNode) {
+    for line in lines where certificateError?.isCertain != true {
+      certificateError = CertificateError(in: line, of: node.id) ?? certificateError
+    }
   }
 
   /// Looks for the texts that the node's role awaits.

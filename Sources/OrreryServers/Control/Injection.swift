@@ -19,7 +19,7 @@ struct Injection {
   static let patience: Nanoseconds = .seconds(5)
   /// The kinds that have nothing left to do once they have hit.
   private static let singleStrikes: [FaultKind] = [
-    .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
+    .processKill, .command, .connectionReset, .connectionDrop, .lostReply, .deployment,
   ]
   /// What shows at once that a fault is in force, although its evidence comes later.
   private static let signs: [FaultEvidence.Effect] = [
@@ -27,6 +27,7 @@ struct Injection {
   ]
 
   let kind: FaultKind
+  let strikesOnce: Bool
   private let begins: Instant
   private let hasLength: Bool
   /// Its places in `FaultPlan.asked`.
@@ -43,6 +44,7 @@ struct Injection {
   private(set) var hasHit: Bool = false
   /// Evidence is counted for the whole run, so the hit may be that of another fault of its kind.
   private var hasWaitingOrder: Bool = false
+  private var holdsResponse: Bool = false
   /// Whether it has ended, or is for ever; nothing waits for it then.
   private(set) var isOver: Bool = false
 
@@ -51,6 +53,9 @@ struct Injection {
     among nodes: [HostedNode]
   ) {
     (kind, hasLength, begins, self.caller) = (request.kind, request.hasLength, state.now, caller)
+    strikesOnce =
+      Self.singleStrikes.contains(request.kind)
+      || request.entries.contains { $0.fault.hitsOneRequest }
     ordinals = count..<count + request.entries.count
     let down: [NodeID] = nodes.filter { [.stopped, .finished].contains($0.state) }.map(\.id)
     before = (state.evidence, down, nodes.map(\.diskErrorCount))
@@ -61,10 +66,10 @@ struct Injection {
     now >= begins + (commands.contains(where: \.isRunning) ? Self.patience : Self.settling)
   }
 
-  var strikesOnce: Bool { Self.singleStrikes.contains(kind) }
-
-  /// Whether it waits for its one chance.
-  var isPoised: Bool { strikesOnce && fate == .armed && (!hasHit || hasWaitingOrder) && !isOver }
+  /// Whether it waits for its one chance, or for the end of a delay, which a heal would cut short.
+  var isPoised: Bool {
+    (strikesOnce && fate == .armed && (!hasHit || hasWaitingOrder) || holdsResponse) && !isOver
+  }
 
   /// Whether only a heal ends it.
   var awaitsHeal: Bool { !isOver && !hasLength && !strikesOnce && kind != .nameMove }
@@ -94,11 +99,15 @@ struct Injection {
       node.host.hasArmedFault
         || node.faults.orders.contains { $0.command == nil && !$0.hasStruck }
     }
+    holdsResponse =
+      kind == .httpDelay && victims.contains { nodes[$0.denseIndex].host.holdsResponse }
     isOver =
       kind.isPermanent || state.hasHealed
-      || !happening.contains {
-        state.active.contains($0) || state.plan.entries[$0].begins >= state.now && faults.count > 1
-      }
+      || !holdsResponse
+        && !happening.contains {
+          state.active.contains($0)
+            || state.plan.entries[$0].begins >= state.now && faults.count > 1
+        }
   }
 
   /// The same evidence counts as for a fault of the scenario.

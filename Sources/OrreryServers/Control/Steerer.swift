@@ -102,6 +102,7 @@ final class Steerer {
       orders += options.cluster.clients.map { .alert($0) }
     }
     if state.isChaosOver { cluster.lookout = nil }
+    cluster.aftermath.follow(state)
     if let pacer = cluster.pacer {
       orders += pacer.follow(activeFaults: state.active, hasHealed: state.hasHealed)
         .map { .alert($0) }

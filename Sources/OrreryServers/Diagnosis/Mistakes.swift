@@ -116,6 +116,8 @@ struct Mistakes {
   }
 
   private static func missingPart(in line: String) -> String? {
+    // The loader also says "cannot open" of EMFILE.
+    guard !line.has(": Error 24"), !line.has("Too many open files") else { return nil }
     if let name = line.before(": cannot open shared object file")?.split(separator: " ").last {
       return "the shared library \(name) is missing: \(libraries)"
     }

@@ -18,6 +18,8 @@ final class ClusterNetwork {
   private var duties: [Duty] = []
   /// The limits of faults, by sender and recipient.
   private var throttles: SortedMap<Int, Int64> = SortedMap()
+  /// Where TLS has hidden requests from a fault, as sentences with the remedy.
+  var blindSpots: [String] = []
 
   init(of cluster: Cluster) {
     (self.cluster, owners) = (cluster, cluster.options.hostnames.map { $0.nodes[0] })

@@ -79,7 +79,7 @@ final class ProcessFaults {
 
   var isStopping: Bool { shutdown != nil }
   /// When the last graceful stop was over, or will be at the latest.
-  var endOfStop: Int64 { shutdown?.span?.deadline ?? lastShutdown }
+  var endOfStop: Int64 { max(shutdown?.span?.deadline ?? lastShutdown, node.rollout.end) }
   /// The last kill since the program started, as a noun; it is known after the program's end too.
   var killInLastLife: String? { lostProcess?.life == node.lives ? lostProcess?.words : nil }
 
@@ -92,6 +92,22 @@ final class ProcessFaults {
     shutdown = shutdown ?? Shutdown()
     shutdown?.unsent.append(node.program.grace?.count ?? grace)
     node.state = .stopped
+  }
+
+  /// A program cannot use its grace period while its processes are paused.
+  func extendGrace(by span: Int64) {
+    guard let (start, deadline) = shutdown?.span else { return }
+    shutdown?.span = (start + span, deadline + span)
+  }
+
+  /// The grace period of a deployment that waits, which thereby has struck.
+  func takeDeployment() -> Int64? {
+    for (place, order) in orders.enumerated() where !order.hasStruck {
+      guard case .deploy(let grace) = order.fault else { continue }
+      orders[place].hasStruck = true
+      return grace
+    }
+    return nil
   }
 
   func begin(_ fault: HostFault, command: NodeCommand? = nil) {
@@ -107,6 +123,7 @@ final class ProcessFaults {
       let wanted: String = text.map { " with \"\($0)\" in its command line" } ?? ""
       node.tell("had no process\(wanted) to kill")
     }
+    if case .deploy = fault, !order.hasStruck { node.tell("had no ready server to deploy anew") }
     return true
   }
 
@@ -203,6 +220,7 @@ final class ProcessFaults {
 
   /// Called when the node's program is gone.
   func forgetProgram() {
+    node.pause.lift()
     node.commands.finishRunning(as: .cutOff)
     shutdown = nil
     lastKill = nil

@@ -13,10 +13,11 @@ extension Scenario {
 
   /// By how much a graceful stop can outlast the heal.
   var longestGrace: Nanoseconds {
-    faultValues(named: "grace").compactMap {
+    let said: [Nanoseconds] = faultValues(named: "grace").compactMap {
       if case .duration(let span) = $0 { span } else { nil }
     }
-    .max() ?? .zero
+    // A test may inject a deployment with its default.
+    return said.reduce(.seconds(30), max)
   }
 
   private func faultValues(named name: String) -> [ParameterValue] {

@@ -6,7 +6,9 @@ extension ServerSession: StrikableHosts {
   func begin(_ fault: HostFault, at id: NodeID) {
     guard let node = booted(id) else { return }
     switch fault {
-    case .killProcess: node.faults.begin(fault)
+    case .killProcess, .deploy: node.faults.begin(fault)
+    case .pauseProcesses: node.pause.begin()
+    case .exhaust(let resource): node.shortages.begin(resource)
     case .command(let words):
       if let action = node.program.actions.action(with: words) {
         return node.faults.begin(fault, command: cluster.queue(action, on: node))
@@ -18,7 +20,8 @@ extension ServerSession: StrikableHosts {
         if outcome.isSuccess { node.strikes.append(HostStrike(.commandsRun, at: id, text: nil)) }
       }
       node.faults.begin(fault, command: command)
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+      .loseDatagrams:
       begin(networkFault: fault, at: node)
     }
   }
@@ -26,15 +29,23 @@ extension ServerSession: StrikableHosts {
   func end(_ fault: HostFault, at id: NodeID) {
     guard let node = booted(id) else { return }
     switch fault {
-    case .killProcess, .command: if node.faults.end(fault) { collectStrikes(of: node) }
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups:
+    case .pauseProcesses: node.pause.end()
+    case .exhaust(let resource): node.shortages.end(resource)
+    case .killProcess, .command, .deploy: if node.faults.end(fault) { collectStrikes(of: node) }
+    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+      .loseDatagrams:
       end(networkFault: fault, at: node)
     }
   }
 
   func stopGracefully(_ id: NodeID, withinNanoseconds grace: Int64) {
-    guard let node = booted(id), !node.host.processes.isEmpty else { return stopPrograms(of: id) }
+    guard let node = booted(id), node.state != .finished else { return }
+    guard !node.host.processes.isEmpty else { return node.stop(as: .stopped) }
     node.faults.stopGracefully(within: grace)
+  }
+
+  func notePause(of id: NodeID) {
+    if !cluster.isBooting { booted(id)?.pause.isOfMachine = true }
   }
 
   func isStopping(_ id: NodeID) -> Bool { booted(id)?.faults.isStopping == true }

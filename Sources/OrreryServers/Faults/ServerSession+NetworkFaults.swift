@@ -7,6 +7,7 @@ import Supervisor
 extension ServerSession {
   func begin(networkFault fault: HostFault, at node: HostedNode) {
     if let fault = ConnectionFault(fault) { node.host.begin(fault) }
+    for (peer, fault) in counterparts(of: fault, at: node) { peer.host.begin(fault) }
     if let fault = NameFault(fault) { node.host.begin(fault) }
     guard case .moveName(let name) = fault else { return }
     strikes += network.move(name, to: node.id).map { HostStrike(nil, at: node.id, text: $0) }
@@ -14,7 +15,29 @@ extension ServerSession {
 
   func end(networkFault fault: HostFault, at node: HostedNode) {
     if let fault = ConnectionFault(fault) { node.host.end(fault) }
+    for (peer, fault) in counterparts(of: fault, at: node) { peer.host.end(fault) }
     if let fault = NameFault(fault) { node.host.end(fault) }
+  }
+
+  /// Datagrams are lost where they arrive, so the peers lose those that the victim sends.
+  private func counterparts(of fault: HostFault, at node: HostedNode)
+    -> [(HostedNode, ConnectionFault)]
+  {
+    guard case .loseDatagrams(let which, let loss, let reordering, let duplication) = fault else {
+      return []
+    }
+    let reverse: ConnectionFault = ConnectionFault(
+      .datagramLoss(loss: loss, reordering: reordering, duplication: duplication),
+      peers: [node.id.denseIndex], port: which.port, pick: which.pick)
+    return cluster.nodes.filter { $0 !== node && which.peers?.contains($0.id) != false }
+      .map { ($0, reverse) }
+  }
+
+  func releaseResponses() -> [NodeID] {
+    guard !cluster.isBooting else { return [] }
+    let holders: [HostedNode] = cluster.nodes.filter { booted($0.id)?.host.holdsResponse == true }
+    for node in holders { node.host.releaseResponses() }
+    return holders.map(\.id)
   }
 
   func limit(from: NodeID, to: NodeID, bytesPerSecond: Int64?) {
@@ -25,15 +48,24 @@ extension ServerSession {
   /// Called after each step of a node.
   func takeNetworkStrikes(of node: HostedNode) {
     for strike in node.host.takeNetworkStrikes() {
-      let effect: HostEffect =
+      if strike.kind == .hiddenByTLS {
+        if !network.blindSpots.contains(strike.text) { network.blindSpots.append(strike.text) }
+        continue
+      }
+      let effect: HostEffect? =
         switch strike.kind {
         case .connection(.reset): .connectionsReset
         case .connection(.drop): .connectionsDropped
         case .connection(.lostReply): .repliesLost
+        case .connection(.httpError): .httpErrors
+        case .connection(.httpDelay): .httpDelays
+        case .connection(.httpTruncation): .httpTruncations
+        case .connection(.datagramLoss): .datagramsDisturbed
+        case .sequel, .hiddenByTLS: nil
         case .failedLookup: .lookupsFailed
         case .newAddress: .movedNamesResolved
         }
-      strikes.append(HostStrike(effect, at: node.id, text: strike.text))
+      strikes.append(HostStrike(effect, at: node.id, text: strike.text.isEmpty ? nil : strike.text))
     }
   }
 }
@@ -44,14 +76,33 @@ extension ConnectionFault {
     case .resetConnection(let which): self.init(.reset, of: which, request: nil)
     case .dropConnection(let which): self.init(.drop, of: which, request: nil)
     case .loseReply(let which, let request): self.init(.lostReply, of: which, request: request)
+    case .pauseProcesses, .deploy, .exhaust: return nil
+    case .failHTTP(let which, let request, let share, let failure):
+      self.init(Kind(failure), of: which, request: request, share: share)
+    case .loseDatagrams(let which, let loss, let reordering, let duplication):
+      let kind: Kind = .datagramLoss(loss: loss, reordering: reordering, duplication: duplication)
+      self.init(kind, of: which, request: nil)
     case .killProcess, .command, .moveName, .failLookups: return nil
     }
   }
 
-  private init(_ kind: Kind, of which: HostFault.Connections, request: String?) {
+  private init(
+    _ kind: Kind, of which: HostFault.Connections, request: String?, share: PerMillion? = nil
+  ) {
     self.init(
       kind, peers: which.peers?.map(\.denseIndex), port: which.port, request: request,
-      pick: which.pick)
+      share: share, pick: which.pick)
+  }
+}
+
+extension ConnectionFault.Kind {
+  fileprivate init(_ failure: HostFault.HTTPFailure) {
+    switch failure {
+    case .error(let status, let isAfter, let retryAfter):
+      self = .httpError(HTTPError(status: status, isAfter: isAfter, retryAfter: retryAfter))
+    case .delay(let span): self = .httpDelay(nanoseconds: span)
+    case .truncation: self = .httpTruncation
+    }
   }
 }
 

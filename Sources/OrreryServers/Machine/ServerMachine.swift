@@ -79,13 +79,18 @@ struct ServerMachine: StateMachine {
     if timer == .alert, !hasBegun {
       hasBegun = true
       node.client?.begin(with: &effects)
+      session.clients.keepTime(on: node, with: &effects)
     }
+    if timer == .end { session.clients.keepTime(on: node, with: &effects) }
     node.client?.timerFired(timer, with: &effects)
     run(with: &effects)
   }
 
   /// Lets the node do what it can at this instant.
   private mutating func run(with effects: inout Effects<Frame>) {
+    let jump: Nanoseconds? = cluster.aftermath.follow(
+      wallClock: effects.wallClock, of: id, at: effects.now, isHealed: cluster.heal.hasHappened)
+    if let jump { session.clients.record(clockStep: jump, of: node, with: &effects) }
     while !cluster.isOver {
       let now: Int64 = cluster.programTime(effects.now)
       session.network.prepare(node)
@@ -95,6 +100,7 @@ struct ServerMachine: StateMachine {
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
+      cluster.lookout?.moments?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
       guard node.client?.act(with: &effects) == true else { break }
     }

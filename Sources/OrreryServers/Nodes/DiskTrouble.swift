@@ -5,8 +5,8 @@ import Supervisor
 
 /// What `full-disk` and `fsync-error` allow a server to do.
 ///
-/// It may exit, or stay up and refuse work until it is restarted, as storage engines do that turn read-only. Either
-/// way it must then recover on a sound disk.
+/// It may exit. A data store may also refuse work until it is restarted, as storage engines do that turn read-only.
+/// Either way it must then recover on a sound disk.
 final class DiskTrouble {
   private static let grace: Nanoseconds = .seconds(10)
 
@@ -18,6 +18,7 @@ final class DiskTrouble {
   private var wasFullInThisLife: Bool = false
   private var dropsPages: Bool = false
   private var failedSyncs: Int = 0
+  private var failedSyncsAtStart: Int = 0
   /// The first life since the last power loss in which a failed sync dropped pages.
   private var lifeOfDrop: UInt64?
   /// When it was last asked whether the clients are served, and their errors until then.
@@ -31,6 +32,11 @@ final class DiskTrouble {
 
   var excusesExit: Bool { hasFailedCall || isFull || wasFullInThisLife && node.state.isStarting }
 
+  /// An application must get over a full disk by itself, and a restart would hide whatever else has jammed it.
+  private var mayNeedRestart: Bool {
+    failedSyncs > failedSyncsAtStart || wasFullInThisLife && node.habits.isOfDataStore
+  }
+
   func noteDisk(isFull: Bool, failureDropsPages: Bool?) {
     countFailedSyncs()
     (self.isFull, dropsPages) = (isFull, failureDropsPages == true)
@@ -42,6 +48,7 @@ final class DiskTrouble {
   func noteStart() {
     countFailedSyncs()
     wasFullInThisLife = isFull
+    failedSyncsAtStart = failedSyncs
   }
 
   /// A later program cannot tell dropped pages from durable ones, so their loss is damage that it did not cause.
@@ -63,7 +70,7 @@ final class DiskTrouble {
   /// Servers take turns, and `ready_within` begins anew after each stop.
   func restartIfStuck(at time: Int64, for clients: any ClientGroup, in cluster: Cluster) -> Int64? {
     guard hasBegun, cluster.heal.hasHappened, !node.isClient, node.hasProgram,
-      wasFullInThisLife || hasFailedCall, let outage = clients.outage
+      mayNeedRestart, let outage = clients.outage
     else { return nil }
     let now: LocalTime = cluster.localTime(time)
     let wait: Nanoseconds = Self.wait(under: cluster.options)
@@ -76,6 +83,7 @@ final class DiskTrouble {
       isUnready || outage.isOverdue || outage.isWaiting && outage.refusals > refusals
     else { return time + wait.count }
     node.tell("is restarted, since service has not come back after its disk error")
+    node.waive("was restarted, since service stayed away after its disk error")
     node.faults.stopGracefully(within: Self.grace.count)
     node.state = .due(at: time)
     return nil

@@ -25,6 +25,7 @@ final class Health {
   var pendingSign: String? {
     if readiness.isExit { return "exit" }
     if node.state == .ready, opensPort == true, !listensOnLikelyPort { return "listen on a port" }
+    if node.terminator?.isReady == false, closedPort == nil { return "get Orrery's TLS terminator" }
     guard !hasPassed else { return nil }
     if readiness.likelyPorts != nil { return "listen on a port" }
     return readiness.hasCheck ? "pass its health check" : nil

@@ -37,6 +37,11 @@ final class HostedNode {
   /// When its next program is due, once the delay of that start has been added.
   var delayedStart: Int64?
   var release: Int = 1
+  /// The release that the world has last installed; a deployment may have gone beyond it.
+  var installedRelease: Int = 1
+  var habits: Habits = Habits()
+  /// What it was excused, each as the rest of a sentence about it.
+  private(set) var waivers: [String] = []
   /// How often its program has started.
   private(set) var lives: UInt64 = 0
   private(set) var firstStart: Int64?
@@ -64,6 +69,7 @@ final class HostedNode {
   /// Whether it has ever sent anything to another node.
   var hasSent: Bool = false
   var hasRunTestCommand: Bool = false
+  var storms: StormWatch = StormWatch()
   var restartAttempts: RestartAttempts = RestartAttempts()
   /// That it was started before a role in its `after_start` was ready, as clauses.
   var earlyStart: String?
@@ -76,10 +82,15 @@ final class HostedNode {
   /// What may run test commands on a server; the clients own it.
   weak var composer: TestComposer?
   private(set) lazy var health: Health = Health(of: self)
+  private(set) lazy var terminator: Terminator? = Terminator(of: self)
   private(set) lazy var reassessment: Reassessment = Reassessment(of: self)
   private(set) lazy var diskTrouble: DiskTrouble = DiskTrouble(of: self)
+  private(set) lazy var shortages: Shortages = Shortages(of: self)
+  private(set) lazy var leaks: LeakWatch = LeakWatch(of: self)
   private(set) lazy var commands: CommandQueue = CommandQueue(of: self)
   private(set) lazy var faults: ProcessFaults = ProcessFaults(of: self)
+  private(set) lazy var pause: NodePause = NodePause(of: self)
+  private(set) lazy var rollout: Rollout = Rollout(of: self)
 
   init(_ id: NodeID, on host: TapedHost, under options: ServerOptions) {
     self.id = id
@@ -165,7 +176,7 @@ final class HostedNode {
 
   /// Kills its program, which is not to blame for a line that this cuts off.
   func stop(as state: State) {
-    host.stop()
+    host.perform(.killProgram)
     restartAttempts = RestartAttempts()
     faults.forgetProgram()
     self.state = state
@@ -179,6 +190,11 @@ final class HostedNode {
       $0.name == "ORRERY_SERVER" ? ServerProgram.Pair(name: $0.name, text: server.host.name) : $0
     }
     if hasProgram { stop(as: .due(at: 0)) }
+  }
+
+  /// Makes the summaries of the run and its campaign name something that is no finding.
+  func waive(_ predicate: String) {
+    if !waivers.contains(predicate) { waivers.append(predicate) }
   }
 
   /// Adds a sentence about this node to the story, and counts an effect.

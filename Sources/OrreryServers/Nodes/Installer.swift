@@ -36,6 +36,7 @@ struct Installer {
     verdicts.judgeUnendedAssertion(of: node)
     if let complaint = prepared.complaint {
       for line in prepared.lastLines { node.log.add(line) }
+      cluster.log.noteCertificateErrors(in: prepared.lastLines, of: node)
       let hint: String? = prepared.end.flatMap(
         node.mistakes(under: cluster.options, of: setup).cause)
       verdicts.fail(

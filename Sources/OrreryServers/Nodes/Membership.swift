@@ -22,6 +22,9 @@ struct Membership {
   static let pollInterval: Int64 = 50_000_000
 
   var standing: Standing
+  /// How often its change has been repeated after the heal, and when that may next happen.
+  var repeats: Int = 0
+  var nextRepeat: Int64 = 0
   private var backoff: Int64 = 0
 
   init(isSpare: Bool) {

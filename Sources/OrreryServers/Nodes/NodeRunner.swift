@@ -27,17 +27,18 @@ struct NodeRunner {
   /// Lets the program of a node do what it can at an instant; it starts first if that is due.
   func run(_ node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
     cluster.beginStep(at: now)
+    if node.pause.holdsProcesses(at: now) {
+      return runKernel(of: node, at: now, wallClock: wallClock)
+    }
     let restart: Int64? = node.diskTrouble.restartIfStuck(at: now, for: clients, in: cluster)
     node.faults.sendSignals(at: now)
     delayStart(of: node, at: now)
     if let time = node.startTime, time <= now { start(node, at: now) }
     cluster.offerStatus(at: now) { $0.text }
-    let hostStep: HostStep = node.host.run(at: now, wallClock: wallClock)
+    let hostStep: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
     let step: ProgramStep = hostStep.program
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
-    let nextCheck: Int64? =
-      node.isClient
-      ? nil : node.health.follow(step, lines: &activity.lines, at: now, patience: options.patience)
+    let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
     verdicts.note(refused: step.refusedCalls, to: node, at: now)
     node.client?.read(step, lines: &activity.lines, at: now)
     cluster.log.add(hostStep, lines: activity.lines, of: node, at: now)
@@ -49,30 +50,54 @@ struct NodeRunner {
     if !node.isClient { follow(hostStep, ofServer: node) }
     node.faults.noteRunningCommand(at: now)
     node.commands.follow(step)
-    if let end = step.failure,
-      ProgramExit(end: end, step: step, time: now, node: node, cluster: cluster).judge()
-    {
-      activity.end = end
-    }
-    var wake: Int64? = step.wake
+    activity.end = judgeEnd(in: step, of: node, at: now)
+    let rollout: Int64? = node.rollout.follow(hostStep, at: now, in: cluster)
+    let change: Int64? = cluster.repeatChanges(on: node, at: now)
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
-    for case let time? in [node.nextStartCheck(after: now), nextCheck, nextLook, test, restart] {
-      wake = min(time, wake ?? .max)
-    }
-    activity.wake = node.faults.strike(at: now, wake: wake)
+    let start: Int64? = node.nextStartCheck(after: now)
+    let wakes: [Int64?] = [step.wake, start, nextCheck, nextLook, test, restart, rollout, change]
+    activity.wake = node.faults.strike(at: now, wake: wakes.lazy.compactMap { $0 }.min())
     return activity
+  }
+
+  /// A step of a node whose processes are paused; all checks, signals and commands wait for them.
+  private func runKernel(of node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
+    let step: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
+    cluster.log.add(step, lines: [], of: node, at: now)
+    let end: ProgramFailure? = judgeEnd(in: step.program, of: node, at: now)
+    return Activity(
+      step: step, lines: [], wake: step.program.failure == nil ? step.program.wake : now, end: end)
+  }
+
+  private func judgeEnd(in step: ProgramStep, of node: HostedNode, at now: Int64) -> ProgramFailure?
+  {
+    guard let end = step.failure else { return nil }
+    return ProgramExit(end: end, step: step, time: now, node: node, cluster: cluster).judge()
+      ? end : nil
   }
 
   private func follow(_ hostStep: HostStep, ofServer node: HostedNode) {
     let step: ProgramStep = hostStep.program
     node.noteSignsOfServer(in: hostStep)
+    node.noteHabits(in: hostStep, of: cluster)
     if !node.program.restarts, node.isMember { verdicts.count(.keepsRunning) }
     guard node.state.isStarting, step.failure == nil, node.health.isReady else { return }
     node.becomeReady()
     if node.health.isProven { verdicts.refusals.noteSuccess(of: node.id) }
     verdicts.count(node.lives > 1 ? .recovers : .starts)
+  }
+
+  /// Attends to what Orrery runs beside a server; returns when to look again.
+  private func followStart(of node: HostedNode, in activity: inout Activity, at now: Int64)
+    -> Int64?
+  {
+    guard !node.isClient else { return nil }
+    let step: ProgramStep = activity.step.program
+    let check: Int64? = node.health.follow(
+      step, lines: &activity.lines, at: now, patience: options.patience)
+    return node.terminator?.follow(step, lines: &activity.lines, at: now, in: cluster) ?? check
   }
 
   private func delayStart(of node: HostedNode, at now: Int64) {

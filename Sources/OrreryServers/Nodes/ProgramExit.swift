@@ -53,6 +53,9 @@ struct ProgramExit {
       restart()
     } else if isAtLimit {
       verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
+    } else if node.shortages.excuses(self), !isSuccess || node.isClient || !isOfJob {
+      node.waive("exited for lack of descriptors")
+      restart()
     } else if let client = node.client {
       client.judge(self)
     } else if node.isMember {
@@ -69,7 +72,14 @@ struct ProgramExit {
       .starts, "\(kind) before any fault", at: node, detail: detail, hints: hints + more)
   }
 
-  func restart() { node.restart(after: end, at: time + Self.restartDelay, cause: hints.first) }
+  /// A backoff must not use up `ready_within` or a deadline, which run in the boot and after the heal.
+  private var backsOff: Bool { !cluster.isBooting && !cluster.heal.isInEffect }
+
+  func restart() {
+    let start: Int64 = node.restartAttempts.time(
+      after: time, delay: Self.restartDelay, backsOff: backsOff)
+    node.restart(after: end, at: start, cause: hints.first)
+  }
 
   /// A server may exit when its cluster does not know it yet, or any more.
   private func excuseOutsider() {
@@ -78,6 +88,8 @@ struct ProgramExit {
       verdicts.leaveUndecided(
         .keepsRunning, because: "\(node.id) \(end) while it was joining or leaving the cluster")
     }
+    node.waive(
+      "exited while it was \(node.membership.standing == .leaving ? "leaving" : "joining")")
     let delay: Int64 = node.membership.nextRestartDelay(patience: cluster.options.patience)
     node.restart(after: end, at: time + delay, cause: hints.first)
   }
@@ -85,7 +97,9 @@ struct ProgramExit {
   private func judgeServer() {
     let restarts: Bool = isSuccess ? node.program.restartsAfterSuccess : node.program.restarts
     let attempt: Int64? =
-      restarts ? node.restartAttempts.next(after: time, under: node.program.restartPolicy) : nil
+      restarts
+      ? node.restartAttempts.next(
+        after: time, under: node.program.restartPolicy, backsOff: backsOff) : nil
     let limit: [String] = restarts ? ["it had used up the max_attempts of its restart_policy"] : []
     if isSuccess, isOfJob {
       finishJob()
@@ -97,6 +111,9 @@ struct ProgramExit {
     } else if let attempt {
       node.restart(after: end, at: attempt, cause: hints.first)
     } else if node.diskTrouble.excusesExit {
+      restart()
+    } else if node.rollout.excusesExit {
+      node.waive("had a new instance exit beside the old one")
       restart()
     } else {
       let quota: String =

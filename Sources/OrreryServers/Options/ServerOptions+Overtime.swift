@@ -11,8 +11,8 @@ extension ServerOptions {
   /// How long after the quiet phase a test program may still run.
   var testOvertime: Nanoseconds { padded(patience + WorkloadOptions.finalTime) }
 
-  /// The most that the world needs.
-  var overtime: Nanoseconds { padded(clients.overtime(under: self)) }
+  /// The most that the world needs; a deployment or a change of members may go on for `ready_within`.
+  var overtime: Nanoseconds { padded(clients.overtime(under: self) + patience) }
 
   /// The end of the time for recovery, in words.
   var deadlineWords: String {

@@ -19,7 +19,7 @@ struct ServerOptions: Sendable {
   }
 
   private(set) var cluster: ClusterShape
-  /// One for each role of the cluster, the clients last.
+  /// One for each role of the cluster, the clients last; an `Observer` has none.
   var programs: [ServerProgram] = []
   var plan: HostPlan = HostPlan()
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
@@ -35,7 +35,9 @@ struct ServerOptions: Sendable {
   private(set) var servers: [NodeID] = []
   /// The refusals that no finding is to name.
   private(set) var acceptedRefusals: [String] = []
+  private(set) var severity: WarningLevels = WarningLevels()
   private(set) var hostnames: [Hostname] = []
+  private(set) var date: StartDate = StartDate()
   /// The links with a bandwidth that lasts.
   private(set) var rates: LinkRates
   private(set) var chaos: Nanoseconds
@@ -73,7 +75,10 @@ struct ServerOptions: Sendable {
       return try section.optional("folder")?.string()
     }
     try scenario.clients.object { (section) throws(ScenarioError) in
-      try read.read(clients: &section, roles: roles)
+      guard let workload = try section.observedWorkload(in: scenario) else {
+        return try read.read(clients: &section, roles: roles)
+      }
+      (read.clients, read.servers) = (.observer(workload), scenario.cluster.groups[0].nodes)
     }
     try scenario.requireFixedBoots(at: options)
     self = read
@@ -83,6 +88,7 @@ struct ServerOptions: Sendable {
     }
     findFolder(named: folder, beside: scenario.fileName)
     addNamesAndPorts()
+    try addMocks(at: options)
     try readVariables(at: options)
   }
 
@@ -106,6 +112,8 @@ struct ServerOptions: Sendable {
     variableFiles = try section.optional("variables")?.words()
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
+    date = try section.optional("date")?.startDate() ?? date
+    plan.epoch = date.time.nanoseconds
     patience = try section.optional("ready_within")?.duration() ?? patience
     settling = try section.optional("settle")?.duration() ?? settling
     plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
@@ -117,6 +125,7 @@ struct ServerOptions: Sendable {
       try section.optional("accept_refusals")?.list { (name) throws(ScenarioError) in
         try name.string()
       } ?? []
+    if let value = section.optional("severity") { severity = try WarningLevels(value) }
     try read(supervision: &section)
   }
 

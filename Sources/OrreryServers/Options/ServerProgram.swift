@@ -53,6 +53,7 @@ struct ServerProgram: Hashable, Sendable {
   /// The text of the log line by which a node becomes the leader of its role.
   var leaderLine: String?
   var actions: RoleActions = RoleActions()
+  var service: OutsideService?
 
   var image: RoleImage?
   var aliases: [String] = []
@@ -65,6 +66,8 @@ struct ServerProgram: Hashable, Sendable {
   /// What its commands and `env` refer to, if they are written as in Compose.
   var variables: ComposeVariables?
 
+  /// Whether it stands for an outside service.
+  var isMock: Bool { service != nil }
   /// All paths in the scenario's folder that are copied.
   var sources: [String] { files + layout.placements.map(\.source) }
   var commands: [[String]] {
@@ -116,6 +119,7 @@ struct ServerProgram: Hashable, Sendable {
     upgrade = (try section.optional("upgrade")?.command()).map { head + $0 }
     setup = (try section.optional("setup")?.command()).map { head.prefix(1) + $0 }
     readiness = try section.optional("ready")?.object(Readiness.init) ?? readiness
+    service = try OutsideService(in: &section, listeningOn: readiness.port)
     after = try section.optional("after")?.roles(among: roles) ?? []
     afterStart = try section.optional("after_start")?.roles(among: roles) ?? []
     let policy: RestartPolicy? = try section.optional("restart_policy")?.object(RestartPolicy.init)

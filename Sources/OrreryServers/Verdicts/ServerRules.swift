@@ -75,11 +75,16 @@ struct ServerRules: Invariants {
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
     }
     caveats.remarks =
-      (session.verdicts.hasNamedAddresses ? [] : cluster.nodes.addressMistakes)
+      (session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
+    cluster.addWarnings(to: &caveats)
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all
     clients.addFigures(to: &caveats)
+    if case let waived = cluster.waived + session.network.blindSpots, !waived.isEmpty {
+      caveats.clients = caveats.clients ?? ClientTroubles()
+      caveats.clients?.waived = waived
+    }
     caveats.metrics += session.verdicts.refusals.metrics
     return caveats
   }

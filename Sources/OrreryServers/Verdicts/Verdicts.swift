@@ -56,12 +56,17 @@ final class Verdicts {
       ? node.log.reason(ofStart: node.state != .ready || rule == .starts) : node.log.ending
     let error: String? = node.isClient && rule != .withinLimits ? nodes.errorOfServer : nil
     let race: String? = rule == .starts ? node.earlyStart : nil
-    let others: [String] = nodes.addressMistakes + [race, error].compactMap(\.self)
+    let others: [String] = connectionMistakes + [race, error].compactMap(\.self)
     let clauses: String = ([detail] + hints + others + (quotesLog ? [log] : [])).joined(
       separator: "; ")
     failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(masking(clauses))")
     hasNamedAddresses = true
     failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
+  }
+
+  /// What has kept a node from reaching another, as clauses.
+  var connectionMistakes: [String] {
+    nodes.addressMistakes + [log.certificateError?.hint(under: options)].compactMap(\.self)
   }
 
   /// Lets the run go on after a test has just failed, so that this hides no other test.

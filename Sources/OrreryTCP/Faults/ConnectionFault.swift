@@ -1,7 +1,13 @@
-/// A fault that strikes one TCP connection between a node and another.
+/// A fault that strikes the connections or datagrams between a node and others.
 package struct ConnectionFault: Hashable, Sendable {
-  package enum Kind: Sendable {
+  package typealias PerMillion = UInt64
+
+  package enum Kind: Hashable, Sendable {
     case reset, drop, lostReply
+    case httpError(HTTPError)
+    case httpDelay(nanoseconds: Int64)
+    case httpTruncation
+    case datagramLoss(loss: PerMillion, reordering: PerMillion, duplication: PerMillion)
   }
 
   let kind: Kind
@@ -9,17 +15,35 @@ package struct ConnectionFault: Hashable, Sendable {
   let peers: [Int]?
   /// The port of either end.
   let port: UInt16?
-  /// What the request of a lost reply has to contain.
+  /// What a request has to contain.
   let request: String?
+  /// How many of the HTTP requests it hits; nil for only one.
+  let share: PerMillion?
   /// The number from which each choice follows; zero makes the likeliest ones.
   let pick: UInt64
 
-  package init(_ kind: Kind, peers: [Int]?, port: UInt16?, request: String? = nil, pick: UInt64) {
+  package init(
+    _ kind: Kind, peers: [Int]?, port: UInt16?, request: String? = nil, share: PerMillion? = nil,
+    pick: UInt64
+  ) {
     self.kind = kind
     self.peers = peers
     self.port = port
     self.request = request
+    self.share = share
     self.pick = pick
+  }
+
+  /// Whether it strikes for as long as it lasts.
+  package var isRepeated: Bool { if case .datagramLoss = kind { true } else { share != nil } }
+
+  /// Whether it has to read a request to hit it.
+  var needsPlaintext: Bool {
+    switch kind {
+    case .httpError, .httpDelay, .httpTruncation: true
+    case .lostReply: request != nil
+    case .reset, .drop, .datagramLoss: false
+    }
   }
 
   func covers(peer: Int?, ports: [UInt16]) -> Bool {
@@ -48,9 +72,13 @@ package struct NetworkStrike: Sendable {
   package enum Kind: Equatable, Sendable {
     case connection(ConnectionFault.Kind)
     case failedLookup, newAddress
+    /// What follows from an earlier strike.
+    case sequel
+    /// A fault could not read a request.
+    case hiddenByTLS
   }
 
   package let kind: Kind
-  /// A sentence for the story.
+  /// A sentence for the story; empty if the strike is only counted.
   package let text: String
 }

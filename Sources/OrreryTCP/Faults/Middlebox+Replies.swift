@@ -6,7 +6,7 @@ import OrreryCapture
 /// Losing a reply.
 extension Middlebox {
   /// For so long the server notices nothing, so that it can finish a request whose reply it has only begun.
-  private static let grace: Int64 = 50_000_000
+  static let grace: Int64 = 50_000_000
   /// What the server did longer ago was not done for this reply, however long the request has waited.
   private static let memory: Int64 = 100_000_000
   /// How long a fault waits for a first request that is not dull, and for the kind of its choice.
@@ -17,7 +17,9 @@ extension Middlebox {
     for connection in stack.connections where !connection.dialogue.exchanges.isEmpty {
       let exchanges: [Dialogue.Exchange] = connection.dialogue.exchanges
       connection.dialogue.exchanges = []
-      guard passes(connection, of: stack) else { continue }
+      // Behind a terminator the proxy loses replies.
+      guard passes(connection, of: stack), !connection.local.isPublic else { continue }
+      if connection.dialogue.tls != nil { noteTLS(on: connection) }
       for exchange in exchanges {
         let start: Int64 = max(exchange.time, stack.now - Self.memory)
         let effect: RequestCensus.Effect =
@@ -29,20 +31,38 @@ extension Middlebox {
         let place: Int? = orders.firstIndex { order in
           order.fault.kind == .lostReply && !order.hasStruck
             && isTarget(connection, of: order.fault)
-            && wants(exchange, of: kind, for: order, at: stack.now)
+            && wants(exchange.request, of: kind, among: census, for: order, at: stack.now)
         }
         if let place { lose(exchange, on: connection, for: place, at: stack.now) }
       }
     }
   }
 
+  private func noteTLS(on connection: Connection) {
+    for (place, order) in orders.enumerated()
+    where order.fault.needsPlaintext && !order.hasStruck && !order.hasMetTLS
+      && isTarget(connection, of: order.fault)
+    {
+      orders[place].hasMetTLS = true
+      let server: String = "\(name(of: connection.local)):\(connection.local.port)"
+      let text: String =
+        order.fault.kind == .lostReply
+        ? "the request of a lost-reply cannot match at \(server), which speaks TLS; remove "
+          + "request, or turn TLS off there (for a mock, use stands_for)"
+        : "HTTP faults cannot hit \(server), which speaks TLS; if that is HTTPS, serve plain "
+          + "HTTP there (for a mock, use stands_for)"
+      strikes.append(NetworkStrike(kind: .hiddenByTLS, text: text))
+    }
+  }
+
   /// A fault that has lost its patience takes any reply.
-  private func wants(
-    _ exchange: Dialogue.Exchange, of kind: RequestCensus.Kind, for order: Order, at now: Int64
+  func wants(
+    _ request: [UInt8], of kind: RequestCensus.Kind, among census: RequestCensus, for order: Order,
+    at now: Int64
   ) -> Bool {
     let (fault, waited): (ConnectionFault, Int64) = (order.fault, now - (order.since ?? now))
     if let text = fault.request {
-      guard RequestText(exchange.request).contains(text) else { return false }
+      guard RequestText(request).contains(text) else { return false }
       guard fault.pick != 0 else { return true }
     }
     guard waited < Self.patience.choice else { return true }

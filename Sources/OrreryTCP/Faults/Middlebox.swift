@@ -3,7 +3,7 @@ import OrreryLinux
 import Determinism
 package import OrreryCapture
 
-/// What stands between a node and the network: it watches the node's connections, and breaks one for each fault.
+/// What stands between a node and the network: it watches the node's connections, and carries out their faults.
 ///
 /// Without a fault it changes nothing. It is not part of the node, so it outlasts a power loss.
 package final class Middlebox {
@@ -13,13 +13,28 @@ package final class Middlebox {
     /// The time of the node's first step with it.
     var since: Int64?
     package var hasStruck: Bool = false
+    var hasMetTLS: Bool = false
+    fileprivate var strikeCount: Int = 0
+    private var drawCount: UInt64 = 0
 
     package init(fault: ConnectionFault) {
       self.fault = fault
     }
 
     var draw: Draw { Randomness(seed: fault.pick).draw(.nodeChoice) }
+
+    /// A draw for one message; its time makes a scripted fault differ from seed to seed.
+    mutating func nextDraw(at now: Int64) -> Draw {
+      drawCount += 1
+      return Randomness(seed: fault.pick).draw(.message, UInt64(truncatingIfNeeded: now), drawCount)
+    }
   }
+
+  /// A response that is held, and what the story calls it.
+  typealias Delay = (connection: Connection, words: String)
+
+  /// A story tells only so many strikes of one fault.
+  private static let mostTold: Int = 5
 
   /// The names of all nodes.
   let names: [String]
@@ -28,6 +43,12 @@ package final class Middlebox {
   /// The connections of which nothing passes any more.
   var forgotten: [Flow] = []
   var census: RequestCensus = RequestCensus()
+  /// Of HTTP requests as they arrive, before any effect or reply.
+  var httpCensus: RequestCensus = RequestCensus()
+  var delays: [Delay] = []
+  package var endsDelays: Bool = false
+  /// In the order of their times.
+  var lateDatagrams: [(time: Int64, datagram: Segment)] = []
   /// When the node last wrote to its disk, waited for a sync, and talked to a server on another node.
   var lastUse: (write: Int64, sync: Int64, call: Int64) = (.min, .min, .min)
   private var wasSyncing: Bool = false
@@ -42,7 +63,28 @@ package final class Middlebox {
     self.secrets = secrets
   }
 
-  package var deadline: Int64 { severances.reduce(.max) { min($0, $1.deadline) } }
+  package var deadline: Int64 {
+    severances.reduce(lateDatagrams.first?.time ?? .max) { min($0, $1.deadline) }
+  }
+
+  package var holdsResponse: Bool { !delays.isEmpty }
+
+  /// What it has held for the node is lost with the power.
+  package func losePower() {
+    delays = []
+    lateDatagrams = []
+  }
+
+  func noteStrike(of place: Int, text: String) {
+    orders[place].hasStruck = true
+    orders[place].strikeCount += 1
+    let count: Int = orders[place].strikeCount
+    let ending: String = count == Self.mostTold ? " (further hits are not shown)" : ""
+    strikes.append(
+      NetworkStrike(
+        kind: .connection(orders[place].fault.kind),
+        text: count > Self.mostTold ? "" : text + ending))
+  }
 
   /// Whether a segment from the network reaches the node.
   package func admit(_ segment: Segment) -> Bool {
@@ -54,9 +96,10 @@ package final class Middlebox {
 
   /// Called before the node's programs run; returns whether they have something to see.
   package func act(on stack: NetworkStack) -> Bool {
+    stack.middlebox = self
     for place in orders.indices where !orders[place].hasStruck {
       orders[place].since = orders[place].since ?? stack.now
-      guard orders[place].fault.kind != .lostReply else { continue }
+      guard [.reset, .drop].contains(orders[place].fault.kind) else { continue }
       orders[place].hasStruck = breakConnection(of: stack, for: orders[place])
     }
     if !rates.isEmpty {
@@ -78,6 +121,7 @@ package final class Middlebox {
     if isSyncing || wasSyncing { lastUse.sync = stack.now }
     wasSyncing = isSyncing
     noteCalls(of: stack)
+    expireProxies(of: stack)
     inspectReplies(of: stack)
     var segments: [Segment] = stack.takeSegments()
     guard !severances.isEmpty || !forgotten.isEmpty else { return segments }
@@ -98,16 +142,22 @@ package final class Middlebox {
 
   /// Whether a connection leads to another node.
   func passes(_ connection: Connection, of stack: NetworkStack) -> Bool {
-    connection.local.address == stack.address && !stack.isOwn(connection.remote)
+    (connection.local.address == stack.address || connection.local.isPublic)
+      && !stack.isOwn(connection.remote)
       && connection.remote.node ?? .max < names.count
   }
 
   /// Whether a fault may strike a connection that passes, which none has struck before.
   func isTarget(_ connection: Connection, of fault: ConnectionFault) -> Bool {
-    let flow: Flow = Flow(of: connection)
-    return fault.covers(
+    fault.covers(
       peer: connection.remote.node, ports: [connection.local.port, connection.remote.port])
-      && !forgotten.contains(flow) && !severances.contains { $0.flow == flow }
+      && !isBroken(connection)
+  }
+
+  func isBroken(_ connection: Connection) -> Bool {
+    let flow: Flow = Flow(of: connection)
+    return connection.proxy?.hasEnded == true || forgotten.contains(flow)
+      || severances.contains { $0.flow == flow }
   }
 
   func name(of endpoint: Endpoint) -> String { endpoint.node.map { names[$0] } ?? "\(endpoint)" }

@@ -5,8 +5,11 @@ package struct NameZone {
     package let name: String
     /// Places in `names`.
     package let nodes: [Int]
+    /// Whether it is the name of an outside service, which resolves to the public addresses of its mocks.
+    let isPublic: Bool
 
-    package init(name: String, nodes: [Int]) {
+    package init(name: String, nodes: [Int], isPublic: Bool = false) {
+      self.isPublic = isPublic
       self.name = name
       self.nodes = nodes
     }
@@ -32,6 +35,16 @@ package struct NameZone {
   let names: [String]
   let services: [Service]
   let hostnames: [Hostname]
+
+  /// The host name of a node after some deployments.
+  package static func hostname(ofNode name: String, instance: Int) -> String {
+    instance == 0 ? name : "\(name)-r\(instance + 1)"
+  }
+
+  /// The node that has such a host name; nil if none has.
+  static func node(withHostname hostname: String, among names: [String]) -> String? {
+    names.first { hostname.hasPrefix("\($0)-r") && UInt(hostname.dropFirst($0.count + 2)) != nil }
+  }
 
   package init(names: [String], services: [Service], hostnames: [Hostname]) {
     self.names = names

@@ -81,6 +81,7 @@ struct Resolver {
 
   /// The code of the response to a question, unless that gets none, and its records.
   private func outcome(for name: String, of type: UInt16) -> (code: UInt8?, records: [[UInt8]]) {
+    let name: String = NameZone.node(withHostname: name, among: names) ?? name
     let isAsked = { (other: UInt16) -> Bool in other == type || type == Self.any }
     var (all, seconds): ([Record]?, Int) = (records(of: name), Self.usualSeconds)
     let wouldSucceed: Bool = all?.contains { isAsked($0.type) } == true
@@ -91,7 +92,7 @@ struct Resolver {
     case nil: break
     }
     if let found = view.lookUp(name, asksAddress: isAsked(Self.address)) {
-      all = [Self.record(ofNode: found.node)]
+      all = [Self.record(of: Endpoint.address(ofNode: found.node))]
       seconds = found.seconds
     }
     guard let all else { return (Self.unknown, []) }
@@ -103,12 +104,12 @@ struct Resolver {
     return (0, records)
   }
 
-  private static func record(ofNode place: Int) -> Record {
-    (address, [UInt8](integer: Endpoint.address(ofNode: place).bigEndian))
+  private static func record(of value: UInt32) -> Record {
+    (address, [UInt8](integer: value.bigEndian))
   }
 
   /// The name that a query asks about, in lower case, and where its question ends.
-  private static func question(in query: [UInt8]) -> (name: String, end: Int)? {
+  static func question(in query: [UInt8]) -> (name: String, end: Int)? {
     var (labels, start): ([String], Int) = ([], headerSize)
     while start < query.count, case let length = Int(query[start]), length > 0 {
       guard length < 64, start + length < query.count else { return nil }
@@ -121,10 +122,10 @@ struct Resolver {
 
   /// Nil if there is no such name.
   private func records(of name: String) -> [Record]? {
-    let places: [Int]? =
-      names.firstIndex { $0.lowercased() == name }.map { [$0] }
-      ?? services.first { $0.name.lowercased() == name }?.nodes
-    if let places { return places.map(Self.record) }
+    let addresses: [UInt32]? =
+      names.firstIndex { $0.lowercased() == name }.map { [Endpoint.address(ofNode: $0)] }
+      ?? services.first { $0.name.lowercased() == name }?.addresses
+    if let addresses { return addresses.map(Self.record) }
     let owner: Int? = names.indices.first {
       name == Endpoint.text(of: Endpoint.address(ofNode: $0).byteSwapped) + ".in-addr.arpa"
     }

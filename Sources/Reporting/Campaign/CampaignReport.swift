@@ -56,6 +56,7 @@ public enum CampaignReport {
     let faults_by_role: [String: [String: Int]]
     let exempt_roles: [RoleFaultReport.Exemption]
     let gaps: [String]
+    let warnings: [WarningReport.Entry]?
     let reached: [String: Int]?
     let untested: [ReachReport.Untested]?
     let properties: [CampaignReview.Property]
@@ -77,6 +78,8 @@ public enum CampaignReport {
       let roles = RoleFaultReport(result)
       (faults_by_role, exempt_roles) = (roles.counts, roles.exemptions)
       gaps = review.gaps
+      let entries: [WarningReport.Entry] = WarningReport(review).entries
+      warnings = entries.isEmpty ? nil : entries
       let reach: ReachReport = ReachReport(review)
       (reached, untested) = (reach.counts, reach.untested)
       properties = review.properties

@@ -17,8 +17,9 @@ struct GitHubSummary {
     let roles = RoleFaultReport(review.result)
     let faults = [roles.exemptionLines, roles.hitLines.map { "faults at \($0)" }]
       .flatMap { TextLayout.first(50, of: $0) }.map { "- \(Self.text($0))" }
+    let warnings: [String] = WarningReport(review).items.map { "- \(Self.text($0.text))" }
     let blocks = [
-      ["### \(besides)\(review.headline)"], answers, gaps, findings, faults,
+      ["### \(besides)\(review.headline)"], answers, gaps, findings, warnings, faults,
       counts.isEmpty ? [] : ["Properties:", ""] + counts, properties,
     ]
     return blocks.filter { !$0.isEmpty }.flatMap { $0 + [""] }

@@ -24,7 +24,20 @@ struct CapturedRun {
       switch function {
       case "inc": "an increment under the lock"
       case "submit", "start", "done": "\(function) job \(operation.invocation.key)"
+      case "lead", "fire", "clock-steps", "run-ends": report
       default: OperationWords(operation).request()
+      }
+    }
+
+    /// What an operation says that a server has reported.
+    var report: String {
+      let (id, key): (NodeID, Value) = (NodeID(node), operation.invocation.key)
+      return switch function {
+      case "lead": "\(id) acts as the leader" + (key == .none ? "" : " with the token \(key)")
+      case "fire": "\(id) fires the job"
+      case "clock-steps": "\(id) finds its wall clock changed"
+      case "run-ends": "the run ends"
+      default: "\(id) \(function == "done" ? "finishes" : "starts") job \(key)"
       }
     }
 

@@ -25,7 +25,8 @@ extension ServerStory {
       story.headline = "\(name) failed: \(assertion)" + (place.map { " (\($0))" } ?? "")
       story.why = ["A test must pass under every fault of its scenario."] + remarks
     }
-    for call in calls where ["inc", "submit", "start", "done"].contains(call.function) {
+    for call in calls
+    where ["inc", "submit", "start", "done"].contains(call.function) || run.isServer(call.node) {
       let place: Int? = story.clients.firstIndex {
         $0.asked_ns == call.begins.time && $0.text.hasPrefix(call.function)
       }

@@ -59,7 +59,9 @@ struct ServerStory {
     let nodes: [NodeID] = (clue?.requests ?? []).map { NodeID($0.recipient) }
     return faults.members.filter { member in
       let fault: Fault = member.fault
-      let stops: Bool = fault.isDowntime || fault.kind.isPermanent || fault.kind == .processKill
+      let stops: Bool =
+        fault.isDowntime || fault.kind.isPermanent
+        || [.processKill, .deployment].contains(fault.kind)
       return member.begins > span.upperBound.instant
         && (stops && fault.victims.contains(where: nodes.contains)
           || [.cut, .nameMove].contains(fault.kind))
@@ -86,8 +88,7 @@ struct ServerStory {
   private func steps(of call: CapturedRun.Call) -> [Step] {
     let node: NodeID = NodeID(call.node)
     guard !run.isServer(call.node) else {
-      let verb: String = call.function == "done" ? "finishes" : "starts"
-      return [(call.ends ?? call.begins, "\(node) \(verb) job \(call.operation.invocation.key)")]
+      return [(call.ends ?? call.begins, call.report)]
     }
     var steps: [Step] = [(call.begins, "\(node) invokes \(call.request)")]
     var traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
@@ -185,7 +186,7 @@ extension StoryFaults.Member {
   /// Whether it strikes once, so that its length is only how long it may wait for a chance.
   private var waits: Bool {
     [.processKill, .command, .connectionReset, .connectionDrop, .lostReply, .nameMove].contains(
-      fault.kind)
+      fault.kind) || fault.kind == .deployment || fault.hitsOneRequest
   }
 
   fileprivate var lasts: Bool {

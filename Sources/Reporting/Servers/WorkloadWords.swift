@@ -23,6 +23,14 @@ struct WorkloadWords {
       "A job that the queue has accepted must be done by its deadline after the faults have healed.",
     "jobs-run unexpected": "A job that was never accepted must not run.",
     "jobs-run-once": "A job that is done twice has its side effects twice.",
+    "one-leader two-leaders":
+      "A leader that has lost its lease or its session must notice that, and step down.",
+    "one-leader":
+      "A fencing token keeps an old leader out only if each new one has a higher token.",
+    "leader-elected":
+      "Once the faults have healed, the candidates must elect a leader without help.",
+    "schedule-runs": "A periodic job must fire in each period that no fault excuses.",
+    "schedule-runs-once": "A job that fires twice in one period has its side effects twice.",
     "bank": "A transfer keeps the total, so a read with another total has seen a part of one.",
     "unique-ids": "An ID that is handed out twice identifies nothing.",
     "echo": "Every echo must be answered with its own text.",

@@ -1,3 +1,4 @@
+import Simulation
 public import Text
 
 extension Scenario {
@@ -20,6 +21,12 @@ extension Scenario {
     var scenario = try Scenario(written, in: source, isLegacy: isLegacy)
     if !settings.isEmpty || !applied.isEmpty {
       for setting in settings { written = try scenario.changed(written, by: setting) }
+      if scenario.profile.isPreset, written[["faults", FaultPreset.key]] == nil {
+        // A setting that removes the preset keeps the phases that it has supplied.
+        let phases: [(step: String, value: JSON5Value)] =
+          scenario.document[["phases"]]?.children ?? []
+        written = written.filling("phases", with: phases.map { ($0.step, $0.value) })
+      }
       let name =
         scenario.name + "?" + (applied + settings).map(\.description).joined(separator: "&")
       let spelling = LegacySpelling(written: written, source: source)

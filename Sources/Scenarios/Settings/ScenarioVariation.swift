@@ -1,4 +1,5 @@
 import Determinism
+import Simulation
 public import Text
 
 /// A value of a scenario that differs from seed to seed.
@@ -15,6 +16,10 @@ public struct ScenarioVariation: Sendable {
   public let path: String
   /// What it may be.
   let values: [JSON5Value]
+  /// Whether a campaign begins with each of its values, and names those that it has not drawn.
+  package var isCovered: Bool = true
+  /// The only mix of faults in which it applies; nil for all.
+  var mix: FaultMix?
 
   /// Reads the section, each value by its path.
   static func all(section: inout StrictObject) throws(ScenarioError) -> [ScenarioVariation] {
@@ -112,6 +117,8 @@ extension Scenario {
     var changed = legacyDocument ?? unstressedDocument ?? document
     for variation in variations {
       guard let place = choice(variation) else { continue }
+      let mix: String? = changed[["faults", ProductionPreset.mixKey]]?.settingText
+      guard variation.mix == nil || variation.mix?.rawValue == mix else { continue }
       let value = variation.values[place]
       let setting = ScenarioSetting(name: variation.path, text: value.settingText)
       let path = variation.path.split(separator: ".").map(String.init)

@@ -37,7 +37,9 @@ package struct VariantCover {
   package init?(of scenario: Scenario, from base: UInt64) {
     randomness = Randomness(seed: base)
     runsPerBoot = scenario.runsPerBoot
-    let varying: [ScenarioVariation] = scenario.variations.filter { $0.distinctPlaces.count > 1 }
+    let varying: [ScenarioVariation] = scenario.variations.filter {
+      $0.isCovered && $0.distinctPlaces.count > 1
+    }
     guard !varying.isEmpty else { return nil }
     for variation in varying.sorted(by: { $0.distinctPlaces.count > $1.distinctPlaces.count }) {
       columns.append(column(of: variation))

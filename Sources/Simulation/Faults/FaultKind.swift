@@ -22,6 +22,8 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
     .twins, .aimedCrash,
     .gracefulStop, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
     .nameMove, .dnsFailure, .throttle,
+    .processPause, .deployment, .descriptorExhaustion, .connectionLimit,
+    .httpError, .httpDelay, .httpTruncation, .datagramLoss,
   ]
 
   /// The name that scenarios use.

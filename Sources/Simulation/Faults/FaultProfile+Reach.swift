@@ -48,7 +48,7 @@ extension FaultProfile {
   ) -> FaultObstacle? {
     let kind = entry.parameters.kind
     guard kind.hitsNodes else { return nil }
-    guard kind.isRolling || role.nodes.contains(where: entry.victims.contains) else {
+    guard rollsAll(kind) || role.nodes.contains(where: entry.victims.contains) else {
       return .victims
     }
     guard contract?.kinds.contains(kind) ?? true else { return .assumedFaults }
@@ -59,10 +59,10 @@ extension FaultProfile {
     let forbids = { (budget: DownBudget) -> Bool in
       // A rolling fault is planned whole or not at all.
       let refused = targets.count { cluster.exceeds(budget, down: $0) }
-      return kind.isRolling ? refused > 0 : refused == targets.count
+      return rollsAll(kind) ? refused > 0 : refused == targets.count
     }
     if kind.isPermanent, forbids(.minority) { return .majority }
-    let isUnbounded: Bool = restartsAll && isAdaptive(entry, in: cluster)
+    let isUnbounded: Bool = restartsAll && nemesis == .adaptive && isAdaptive(entry, in: cluster)
     switch (!isUnbounded && forbids(maxDown), contract.map { forbids($0.maxDown) } ?? false) {
     case (true, true): return .bothMaxDown
     case (true, false): return .maxDown
@@ -71,11 +71,16 @@ extension FaultProfile {
     }
   }
 
+  /// The preset `production` keeps only the steps of a rolling fault that the scenario allows.
+  private func rollsAll(_ kind: FaultKind) -> Bool {
+    kind.isRolling && productionKinds?.contains(kind) != true
+  }
+
   /// The sets of nodes that are down together in the occurrences that hit a role.
   private func targets(
     of entry: Entry, touching role: ClusterShape.Role, in cluster: ClusterShape
   ) -> [[NodeID]] {
-    guard !entry.parameters.kind.isRolling else { return cluster.servers.map { [$0] } }
+    guard !rollsAll(entry.parameters.kind) else { return cluster.servers.map { [$0] } }
     let sets =
       FaultScope(of: entry.parameters.values) == .domain
       ? domains.map { $0.filter(entry.victims.contains) } : entry.victims.map { [$0] }

@@ -60,6 +60,9 @@ public struct FaultProfile: Hashable, Sendable {
   package var hasHosts: Bool = false
   /// The kinds that only the nemesis of the preset `adversarial` places; nil without that nemesis.
   package var adversarialKinds: [FaultKind]?
+  /// Likewise for the preset `production`.
+  package var productionKinds: [FaultKind]?
+  package var mix: FaultMix = .any
 
   /// Creates the profile of a world without faults.
   public init() {}
@@ -100,13 +103,22 @@ package struct PlacerScope: Sendable {
 
   /// A fault of one node, with the scenario's parameters; nil if the node is no victim of that kind.
   package func fault(_ kind: FaultKind, at node: NodeID, by draw: Draw) -> Fault? {
-    guard let source = entry(of: kind), source.victims.contains(node) else { return nil }
+    occurrence(of: kind, at: node, from: .start, lasting: span, by: draw).first?.fault
+  }
+
+  /// The same with its time, as entries of a plan; a rolling fault has one for each server.
+  package func occurrence(
+    of kind: FaultKind, at node: NodeID, from begins: Instant, lasting lasts: Nanoseconds,
+    by draw: Draw
+  ) -> [FaultPlan.Entry] {
+    guard let source = entry(of: kind), source.victims.contains(node) else { return [] }
     let aimed: FaultProfile.Entry = FaultProfile.Entry(
       parameters: source.parameters, rhythm: source.rhythm, victims: [node])
-    let time: FaultTime = FaultTime(begins: .start, drawn: span, end: healsAt, bounds: span...span)
+    let time: FaultTime = FaultTime(
+      begins: begins, drawn: lasts, end: healsAt, bounds: lasts...lasts)
     let occasion: FaultOccasion = FaultOccasion(
       entry: aimed, cluster: cluster, domains: [[node]], time: time)
-    return kind.type.draw(occasion, by: draw).first?.fault
+    return kind.type.draw(occasion, by: draw)
   }
 
   /// The fault that a script with these keys asks for.

@@ -88,3 +88,9 @@ extension FaultParameter {
       name, as: .name(noun: name, among: []), absence: .none(absence), meaning: meaning)
   }
 }
+
+extension Ratio {
+  var perMillion: HostFault.PerMillion {
+    UInt64(UInt128(numerator) * 1_000_000 / UInt128(denominator))
+  }
+}

@@ -19,7 +19,12 @@ extension FaultKind {
 
 extension FaultProfile {
   /// Whether some faults are placed during a run, so that only the run tells its plan.
-  package var placesFaults: Bool { nemesis == .adaptive || awaitsUnsyncedData }
+  package var placesFaults: Bool { nemesis == .adaptive || hasPlacer }
+
+  /// The kinds that only the nemesis of a preset places; nil without one.
+  package var kindsOfNemesis: [FaultKind]? { adversarialKinds ?? productionKinds }
+
+  var hasPlacer: Bool { kindsOfNemesis != nil || awaitsUnsyncedData }
 
   /// Whether random power losses of servers wait for unsynced data; those of a whole domain keep their instant.
   var awaitsUnsyncedData: Bool {
@@ -34,7 +39,7 @@ extension FaultProfile {
 
   /// Whether an adaptive nemesis takes an entry over.
   package func isAdaptive(_ entry: Entry, in cluster: ClusterShape) -> Bool {
-    if let adversarialKinds { return adversarialKinds.contains(entry.parameters.kind) }
+    if let kindsOfNemesis { return kindsOfNemesis.contains(entry.parameters.kind) }
     return nemesis == .adaptive && FaultKind.adaptive.contains(entry.parameters.kind)
       && isPlaceable(entry, in: cluster)
   }

@@ -19,9 +19,7 @@ extension Simulator {
   package mutating func startNemesis(of profile: FaultProfile) {
     precondition(eventCount == 0 && configuration.hasTotalOrder && interventions.isEmpty)
     isWatched = true
-    if profile.adversarialKinds != nil || profile.awaitsUnsyncedData {
-      return startPlacer(of: profile)
-    }
+    if profile.hasPlacer { return startPlacer(of: profile) }
     nemesis = Nemesis(
       profile: profile, cluster: configuration.cluster, plan: plan, healsAt: configuration.healsAt,
       randomness: randomness)

@@ -108,7 +108,8 @@ final class SystemCall: Sendable {
     }
     (self.number, self.name, self.arguments) = (number, name, arguments)
     forNodes = nodes ?? all
-    forServers = SandboxDenial.watching(servers ?? all, of: name)
+    forServers = DescriptorLimit.guarding(
+      SandboxDenial.watching(servers ?? all, of: name), of: name)
     self.conditions =
       conditions.map { Condition.anyBit(argument: $0.argument, bits: $0.bits) }
       + [other].compactMap(\.self)

@@ -12,7 +12,9 @@ extension ServerHost {
   /// Whether a fault of a connection still waits for its chance here.
   package var hasArmedFault: Bool {
     #if os(Linux)
-    if let host = self as? Host { return host.middlebox.orders.contains { !$0.hasStruck } }
+    if let host = self as? Host {
+      return host.middlebox.orders.contains { !$0.hasStruck && !$0.fault.isRepeated }
+    }
     #endif
     return false
   }

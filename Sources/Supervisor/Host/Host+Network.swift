@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
@@ -14,6 +15,25 @@ extension Host: NetworkFaultTarget {
   func end(_ fault: ConnectionFault) {
     guard let place = middlebox.orders.firstIndex(where: { $0.fault == fault }) else { return }
     middlebox.orders.remove(at: place)
+  }
+
+  var holdsResponse: Bool { middlebox.holdsResponse }
+
+  func releaseResponses() { middlebox.endsDelays = true }
+
+  func receive(_ segment: Segment, at now: Int64) {
+    stack.now = now
+    let isDatagram: Bool = segment.kind == .datagram
+    if isDatagram ? middlebox.admit(datagram: segment, at: now) : middlebox.admit(segment) {
+      deliver(segment)
+    }
+  }
+
+  func deliver(_ segment: Segment) {
+    let before: Int = stack.changes
+    stack.deliver(segment)
+    if program != nil { capturedFlow(of: segment)?.receive(datagram: segment.payload) }
+    if stack.changes != before { wakeProgram() }
   }
 
   func begin(_ fault: NameFault) {

@@ -35,6 +35,7 @@ final class Host: ServerHost {
   let failpoints: Failpoints
   private(set) var disk: NodeDisk
   let files: NodeFiles
+  let trust: NodeTrust?
   private(set) var installedCopies: [(source: String, name: String)] = []
   /// The first file in its layer that it has synced, or else the first that it has written.
   var strayData: StrayData?
@@ -44,9 +45,12 @@ final class Host: ServerHost {
   let instruments: Instruments
   /// The branch that has restored it from a snapshot, if any.
   weak var branch: Branch?
-  private(set) var program: SupervisedProgram?
+  var program: SupervisedProgram?
   /// When the program has to run without input; zero if it has some.
-  private var programWake: Int64?
+  var programWake: Int64?
+  var instances: Instances = Instances()
+  var localState: LocalState = LocalState()
+  var descriptorLimit: DescriptorLimit = DescriptorLimit()
   private var syncs: [Sync] = []
   private var syncCount: Int = 0
   var capture: RunCapture? { didSet { attachCapture() } }
@@ -67,6 +71,7 @@ final class Host: ServerHost {
     (middlebox, nameView) = (
       Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan.zone)
     )
+    trust = NodeTrust(ofNode: place, in: plan, at: annex + "/tls")
     failpoints = Failpoints(of: place, in: plan.breakpoints, seed: own)
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
@@ -78,7 +83,7 @@ final class Host: ServerHost {
   }
 
   /// The program ends before its files are removed.
-  deinit { program?.kill() }
+  deinit { for instance in [instances.old, program] { instance?.kill() } }
 
   private static func disk(
     at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan
@@ -91,7 +96,6 @@ final class Host: ServerHost {
   /// Its user and group ID.
   var user: uid_t { credentials.users.real }
   var uncopiedPath: String? { files.uncopiedPath }
-  var hostname: String { layout.hostname ?? name }
   var image: ContainerImage? { container?.image }
   var layout: NodeLayout { files.layout }
   var doubtAboutDisk: String? { hasMetDiskFault ? strayData?.doubt : nil }
@@ -145,7 +149,9 @@ final class Host: ServerHost {
   }
 
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
-    guard AllowedCommands.all.contains(command.written) else { throw .notAllowed }
+    guard command.isOrrerysOwn || AllowedCommands.all.contains(command.written) else {
+      throw .notAllowed
+    }
     try launch(command, seed: seed)
   }
 
@@ -153,6 +159,7 @@ final class Host: ServerHost {
     precondition(program == nil, "a node runs one program at a time")
     try files.mountLayer(of: self)
     if nameView.hasFaults { hideFailingNames() }
+    trust?.noteBundles(namedIn: (image?.settings.environment ?? []) + command.environment)
     program = try SupervisedProgram(
       plannedLaunch(of: command), seed: seed, switching: plan.switching, on: self)
     programWake = 0
@@ -172,16 +179,11 @@ final class Host: ServerHost {
       container?.environment(named: hostname) ?? [
         "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
       ]
-    launch.server = (own + command.environment, command.replies)
+    let usual: [String] = (trust == nil ? [] : NodeTrust.variables) + own
+    launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
     return launch
-  }
-
-  func stop() {
-    program.take()?.kill()
-    programWake = nil
-    capture?.note(.down, of: place)
   }
 
   func endBoot(drawingFrom seed: UInt64?) {
@@ -194,26 +196,15 @@ final class Host: ServerHost {
 
   func feed(_ line: String) {
     program?.feed(line)
+    stack.attempts.noteDemand()
     programWake = 0
   }
 
   func isListening(on port: UInt16) -> Bool { stack.isListening(on: port) }
 
-  func receive(_ segment: Segment, at now: Int64) {
-    let before: Int = stack.changes
-    stack.now = now
-    if middlebox.admit(segment) { stack.deliver(segment) }
-    if program != nil { capturedFlow(of: segment)?.receive(datagram: segment.payload) }
-    if stack.changes != before { wakeProgram() }
-  }
-
-  func wakeProgram() {
-    program?.kernel.scheduler.noteChange()
-    programWake = 0
-  }
-
   func beginSync(of scope: NodeDisk.SyncScope) -> Sync {
     let (needsDevice, finish) = disk.beginSync(of: scope)
+    localState.hasSynced = true
     if needsDevice { syncCount += 1 }
     let sync: Sync = Sync(number: syncCount, finish: finish)
     if needsDevice { syncs.append(sync) } else { sync.error = finish() }
@@ -233,19 +224,21 @@ final class Host: ServerHost {
     (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
     disk.writeBack()
     nameView.now = now
+    for datagram in middlebox.takeDatagrams(at: now) { deliver(datagram) }
     if middlebox.act(on: stack) { wakeProgram() }
-    if let program, programWake ?? .max <= now {
+    if let program, !instances.arePaused, programWake ?? .max <= now {
       step.program = program.run(at: now, wallClock: wallClock)
       if !plan.secrets.isEmpty { step.program.mask(plan.secrets) }
       programWake = step.program.wake
       if stack.bufferedBytes > NetworkStack.mostBuffered { step.program.failure = .exceedsBuffers }
     }
+    runOldInstance(at: now, wallClock: wallClock, into: &step)
     // Linux sends the signal at the store; we learn of that only later.
     if disk.hasOverflowed, program != nil { step.program.failure = .killed(signal: SIGBUS) }
     if step.program.failure != nil, files.layer?.isFull == true {
       step.program.refusedCalls.append("more than \(NodeLayer.mebibytes) MiB outside of the disk")
     }
-    if step.program.failure != nil { stop() }
+    if step.program.failure != nil { stopProgram() }
     disk.hasOverflowed = false
     disk.noteClosedFiles()
     // A connection may time out, and the program then has something to see.
@@ -255,11 +248,12 @@ final class Host: ServerHost {
     for segment in step.segments { capturedFlow(of: segment)?.send(datagram: segment.payload) }
     if stack.changes != before { wakeProgram() }
     let wake: Int64 = min(
-      program == nil ? .max : programWake ?? .max, stack.deadline ?? .max,
+      processWake, stack.deadline ?? .max,
       disk.writeBackTime ?? .max, middlebox.deadline)
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
-    step.disk = DiskActivity(takingFrom: disk)
+    step.setbacks = takeSetbacks()
+    (step.disk, step.localState) = (DiskActivity(takingFrom: disk), localState)
     return step
   }
 
@@ -268,7 +262,10 @@ final class Host: ServerHost {
     stop()
     (syncs, hasMetDiskFault) = ([], true)
     nameView.forget()
+    let limits: [ConnectionLimit] = stack.limits
+    middlebox.losePower()
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
+    stack.limits = limits
     attachCapture()
     return disk.losePower(by: draw.purpose(2), tears: tears)
   }

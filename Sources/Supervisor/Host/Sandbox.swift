@@ -31,7 +31,7 @@ final class Sandbox {
   private let programs: ProgramFolder
 
   /// Prepares the root for nodes that see a folder as `/scenario`.
-  init(folder: String) throws(ProgramFailure) {
+  init(folder: String, hasMocks: Bool = false) throws(ProgramFailure) {
     // Each unsynced file costs us a descriptor.
     var limit = rlimit()
     getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
@@ -45,6 +45,9 @@ final class Sandbox {
       makeDirectories(to: path + "/")
     }
     makeDirectories(to: SearchPath.ownFolder + "/")
+    for path in [NodePaths.certificates, NodePaths.python] where hasMocks {
+      makeDirectories(to: path + "/")
+    }
     if let packages = ServerEnvironment.userPackages {
       symlink(packages, root + ServerEnvironment.packagesPath)
     }
@@ -140,6 +143,9 @@ final class Sandbox {
     mounts += [(host.disk.root, NodePaths.directory, orrery_writable)]
     mounts += host.layout.disk.map { (host.disk.real($0), $0, orrery_writable) }
     mounts += [("\(host.annex)/out", "/orrery/out", orrery_writable)]
+    for (source, target) in host.trust?.mounts ?? [] {
+      mounts.append((source, target, orrery_read_only))
+    }
     var strings: [UnsafeMutablePointer<CChar>] = []
     defer { for text in strings { free(text) } }
     let keep = { (text: String) -> UnsafePointer<CChar> in

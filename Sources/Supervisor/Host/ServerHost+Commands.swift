@@ -1,6 +1,7 @@
 import CSupervisor
 import OrreryLinux
 import OrreryPlatform
+import OrreryTCP
 
 /// What a command beside a real server has done.
 package enum CommandEvent: Sendable {
@@ -15,7 +16,10 @@ extension ServerHost {
   /// Unless it replies, it has an empty stdin, and its stdout is part of the log.
   /// It ends with the program at the latest.
   package func execute(_ command: ServerCommand) throws(ProgramFailure) -> Int {
-    guard command.isAskedByProgram || AllowedCommands.all.contains(command.written) else {
+    guard
+      command.isAskedByProgram || command.isOrrerysOwn
+        || AllowedCommands.all.contains(command.written)
+    else {
       throw .notAllowed
     }
     #if os(Linux)
@@ -32,6 +36,7 @@ extension ServerHost {
     #if os(Linux)
     guard let host = self as? Host else { return }
     host.program?.kernel.streams.feed(line, toCommand: number)
+    host.stack.attempts.noteDemand()
     host.wakeProgram()
     #endif
   }

@@ -47,6 +47,9 @@ package struct HostPlan: Hashable, Sendable {
   package var breakpoints: BreakpointPlan = BreakpointPlan()
   /// Whether short sleeps in a row grow longer.
   package var hasTimerSlack: Bool = false
+  /// What the wall clocks show when the boot begins, in nanoseconds since 1970.
+  package var epoch: Int64 = CalendarTime.usual.nanoseconds
+  package var mocks: [MockPlan] = []
 
   package init() {}
 }
@@ -64,6 +67,8 @@ package struct ServerCommand: Hashable, Sendable {
   var isSetup: Bool = false
   /// Whether an allowed program of this run has asked for it, which stands for `--allow`.
   package var isAskedByProgram: Bool = false
+  /// Whether it is a script of Orrery's, which needs no `--allow` and gets none of an image's variables.
+  var isOrrerysOwn: Bool = false
 
   package init(written: [String], words: [String], environment: [String], replies: Bool) {
     (self.written, self.words) = (written, words)
@@ -80,9 +85,13 @@ package struct HostStep: Sendable {
   /// The number of the last sync that began, if any did.
   package var sync: Int?
   package var disk: DiskActivity = DiskActivity()
+  package var setbacks: Setbacks = Setbacks()
+  package var localState: LocalState = LocalState()
+  /// Why the instance that a deployment replaces is gone, if it has ended in this step.
+  package var endOfOldInstance: ProgramFailure?
 }
 
-/// The machine of a real server: a kernel with sockets and a disk, and at most one supervised program.
+/// The machine of a real server: a kernel with sockets and a disk, and its supervised program.
 package protocol ServerHost: NetworkFaultTarget {
   var name: String { get }
   var image: ContainerImage? { get }
@@ -148,7 +157,7 @@ extension HostPlan {
         throw .unusableImage("\(name): \(error)")
       }
     }
-    let sandbox = try Sandbox(folder: MachinePath.absolute(folder))
+    let sandbox = try Sandbox(folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty)
     return names.indices.map {
       Host(
         $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,

@@ -33,6 +33,8 @@ package final class ServerRecording: @unchecked Sendable {
   package var follower: ((Line) -> Void)?
   /// The events that programs have recorded through the control interface.
   package var operations: [UInt8] = []
+  /// `HostPlan.epoch`, for the times of packets.
+  package var epoch: Int64 = CalendarTime.usual.nanoseconds
   private let book: Mutex<(nodes: [String], lead: Int64?, lines: [Line])> = Mutex(([], nil, []))
   private var refusals: [(place: Int, time: Int64, name: String)] = []
   private var capture: PacketCapture?
@@ -79,7 +81,7 @@ package final class ServerRecording: @unchecked Sendable {
     guard capture != nil else { return }
     var masked: Segment = segment
     masked.payload = secrets.withoutWords.masking(segment.payload)
-    capture?.add(masked, at: time)
+    capture?.add(masked, at: time, since: epoch)
   }
 
   /// All that the nodes sent to each other, as a pcap file.

@@ -49,7 +49,7 @@ package final class SetupResult: @unchecked Sendable {
     }
   }
 
-  private init(_ recipe: Recipe, instruments: Instruments, watcher: Watcher) {
+  init(_ recipe: Recipe, instruments: Instruments, watcher: Watcher) {
     self.recipe = recipe
     do throws(ProgramFailure) {
       let users: [String] = recipe.plan.names.indices.map { $0 == recipe.node ? recipe.user : "" }

@@ -1,5 +1,6 @@
 #if os(Linux)
 import OrreryPlatform
+import OrreryTCP
 
 /// The failures that a program has met in quick succession, as a retry loop without a pause does.
 ///
@@ -40,7 +41,9 @@ extension SimulatedKernel {
   func noteFailure(of thread: TracedThread) {
     guard !clock.isStopped else { return }
     thread.load.hasFailed = true
-    thread.load.owe(retries.noteFailure(at: clock.now))
+    let cost: Int64 = retries.noteFailure(at: clock.now)
+    thread.load.owe(cost)
+    if cost > 0 { host?.stack.attempts.slowedUntil = clock.now + 3 * cost }
   }
 }
 #endif

@@ -37,7 +37,8 @@ final class SimulatedKernel {
   /// Starts the program, which is then stopped after its exec.
   init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
     (self.host, randomness) = (host, ProgramRandomness(seed: seed))
-    clock = VirtualClock(randomness: randomness)
+    clock = VirtualClock(
+      randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds)
     memory = MemoryAccount(limits: launch.limits)
     streams = try Streams(limits: launch.limits)
     let outputs: [Inode] =

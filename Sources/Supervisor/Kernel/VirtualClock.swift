@@ -25,8 +25,8 @@ final class VirtualClock {
     var idle: Int = 0
   }
 
-  /// What the wall clock shows when a run starts: 2026-01-01T00:00:00Z.
-  static let epoch: Int64 = 1_767_225_600_000_000_000
+  /// What the wall clock shows when a run starts.
+  let epoch: Int64
   /// What the monotonic clock shows then; some runtimes take zero for "unset".
   private static let uptime: Int64 = 1_000_000_000_000
   private static let callCost: Int64 = 200
@@ -58,7 +58,9 @@ final class VirtualClock {
   /// The descriptors that those have tried.
   private var emptyFiles: Set<Int32> = []
 
-  init(randomness: ProgramRandomness) { self.randomness = randomness }
+  init(randomness: ProgramRandomness, epoch: Int64) {
+    (self.randomness, self.epoch) = (randomness, epoch)
+  }
 
   var isFarAhead: Bool { now - world > Self.computingLead }
   var maySend: Bool { now - world <= Self.sendingLead }
@@ -124,7 +126,7 @@ final class VirtualClock {
   func reading(of kind: Kind) -> Int64 {
     switch kind {
     case .monotonic: Self.uptime + now
-    case .wall: Self.epoch + now + wallOffset
+    case .wall: epoch + now + wallOffset
     case .processor: processorTime
     }
   }

@@ -41,11 +41,11 @@ enum NodeSettings {
   ///
   /// A reverse look-up takes the first line with an address, so the nodes come before the services.
   static func addresses(of plan: HostPlan) -> [(name: String, line: String)] {
-    let line = { (node: Int, name: String) -> (name: String, line: String) in
-      (name, "\(Endpoint.text(of: Endpoint.address(ofNode: node))) \(name)")
+    let line = { (address: UInt32, name: String) -> (name: String, line: String) in
+      (name, "\(Endpoint.text(of: address)) \(name)")
     }
-    return plan.names.enumerated().map { line($0.offset, $0.element) }
-      + plan.services.flatMap { service in service.nodes.map { line($0, service.name) } }
+    return plan.names.enumerated().map { line(Endpoint.address(ofNode: $0.offset), $0.element) }
+      + plan.services.flatMap { service in service.addresses.map { line($0, service.name) } }
   }
 
   private static func systemEntries(of path: String, fields: Int) -> [[Substring]] {

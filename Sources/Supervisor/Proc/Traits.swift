@@ -24,6 +24,8 @@ struct ProcessTraits {
   var loginUser: uid_t = .max
   /// The number of the command that it is, or descends from; nil for the processes of the program itself.
   var command: Int?
+  /// How many descriptors it may have while a `DescriptorLimit` is in effect.
+  var mostDescriptors: Int = 0
   /// What its `stat` last told of its memory.
   var memory: MemoryMap.Totals?
   var largeMappings: LargeMappings?

@@ -75,7 +75,7 @@ package struct TapedHost {
       on: place, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty)
   }
 
-  package func stop() { call { $0.stop() } }
+  package func perform(_ action: InstanceAction) { call(action) { $0.perform(action) } }
   package func endBoot(drawingFrom seed: UInt64?) { call(seed) { $0.endBoot(drawingFrom: seed) } }
   package func feed(_ line: String) { call(line) { $0.feed(line) } }
   package func finishSyncs(through last: Int) { call(last) { $0.finishSyncs(through: last) } }
@@ -86,10 +86,21 @@ package struct TapedHost {
   package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
   package func begin(_ fault: ConnectionFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: ConnectionFault) { call(fault) { $0.end(fault) } }
+  package var holdsResponse: Bool { call { $0.holdsResponse } }
+  package func releaseResponses() { call { $0.releaseResponses() } }
   package func begin(_ fault: NameFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: NameFault) { call(fault) { $0.end(fault) } }
   package func setRates(_ rates: [Int64?]) { call(rates) { $0.setRates(rates) } }
   package func takeNetworkStrikes() -> [NetworkStrike] { call { $0.takeNetworkStrikes() } }
+
+  package func holdings(at now: Int64) -> [Holdings] { call(now) { $0.holdings(at: now) } }
+  package func expect(_ error: HiddenError) { call(error) { $0.expect(error) } }
+
+  package func setLimits(ofConnections limits: [ConnectionLimit], lacksDescriptors: Bool) {
+    call([limits, lacksDescriptors] as [AnyHashable]) {
+      $0.setLimits(ofConnections: limits, lacksDescriptors: lacksDescriptors)
+    }
+  }
 
   package func survey(of scope: ProcessScope) -> ProgramSurvey {
     call(scope) { $0.survey(of: scope) }

@@ -14,6 +14,13 @@ extension System {
     }
     return workloads.map { name in
       var plain = JSON5Value.object(of: [("workload", .text(name)), ("count", .integer(3))])
+      if self.name == Scenario.serversProtocol, Scenario.needsNoClients(plain) {
+        plain = .object(of: [("workload", .text(name)), ("every", .text("1s"))])
+        let keys = formOfClients(example: plain, in: clusters, options: leastOptions)?.keys ?? []
+        return WorkloadReference(
+          name: name, clients: .object(keys.filter { $0.name != "count" }),
+          options: formOfOptions(example: nil, in: clusters.map { ($0, plain) }))
+      }
       if self.name == Scenario.serversProtocol {
         plain = plain.setting("command", to: Self.command)
       }

@@ -6,7 +6,7 @@ extension ReachTally {
   init(of variants: ScenarioVariants, unvaried: SimulationExperiment) {
     var values: [Value] = []
     var all: [SimulationExperiment] = []
-    for variation in variants.base.variations {
+    for variation in variants.base.variations where variation.isCovered {
       let places: [Int] = variation.distinctPlaces
       let experiments: [SimulationExperiment] = places.map { place in
         (try? variants.system.simulate(variants.base.variant(place, of: variation), defects: []))

@@ -99,6 +99,20 @@
       #expect(count >= 14)
     }
 
+    @Test(arguments: [(true, 135, false), (false, 250, false), (false, 135, true)])
+    func `the record after a handshake is a reply only if it can be no ticket`(
+      wantsTickets: Bool, length: Int, isReply: Bool
+    ) throws {
+      let hello: [UInt8] = [22, 3, 1, 0, 7, 1, 0, wantsTickets ? 45 : 44, 0, 2, 1, 1]
+      let answer: [UInt8] = [22, 3, 3, 0, 41] + [UInt8](repeating: 0, count: 39) + [0x13, 1]
+      var records = try #require(TLSRecords(openedBy: hello))
+      let (finished, request) = (Self.encrypted(53, 0), Self.encrypted(90, 0))
+      let first = records.write(answer + finished)
+      let data = records.read(finished + request)
+      let second = records.write(Self.encrypted(length, 0))
+      #expect(!first && data == request && second == isReply)
+    }
+
     @Test func `an interim answer is no reply`() throws {
       var talk = try Talk()
       talk.arm(pick: 0, request: "POST /pay")

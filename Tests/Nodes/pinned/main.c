@@ -99,6 +99,8 @@ int main(int count, char **words) {
   else if (same(mode, "peer")) serve(read_wall_clock, ticker);
   else if (same(mode, "driver")) serve(ask_store, 0);
   else if (same(mode, "resolver")) serve(ask_by_name, 0);
+  else if (same(mode, "browser")) serve(ask_web, 0);
+  else if (same(mode, "web")) web();
   else if (same(mode, "store")) store();
   else if (same(mode, "master")) master();
   else if (same(mode, "mapper")) mappings(), store();

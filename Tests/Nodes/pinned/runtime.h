@@ -101,4 +101,5 @@ void writes(void), names(void), statuses(void), see_remains(void);
 void mappings(void), copies(void), system_v(void), proc(void), terminals(void);
 void attributes(void), users(void), image(void);
 void after_exec(void), store(void), master(void), uploader(void);
-long ask_store(void), ask_by_name(void);
+void web(void);
+long ask_web(void), ask_store(void), ask_by_name(void);

@@ -9,7 +9,7 @@ import Testing
 
   private func run(
     _ flaw: String, clients: String = #"rate: 4, work: "100ms", deadline: "1s""#,
-    script: String = crash, check: String = "", flags: String = "--json"
+    script: String = crash, check: String = "", flags: String = "--json", chaos: Int = 2
   ) throws -> Workbench.Result {
     let bench = try Workbench.withNodes()
     let command = { (words: String...) in "command: \([Workbench.python, "-S", "jobs.py"] + words)"
@@ -20,7 +20,7 @@ import Testing
         system: { protocol: "programs", roles: { queue: 1 }, options: { ready_within: "4s",
           programs: { queue: { \(command("server", flaw)), ready: { port: 7000 } } } } },
         clients: { workload: "jobs", count: 1, \(command("driver")), \(clients) },
-        faults: { script: [\(script)] }, phases: { chaos: "2s", quiet: "1s" }, check: { \(check) } }
+        faults: { script: [\(script)] }, phases: { chaos: "\(chaos)s", quiet: "1s" }, check: { \(check) } }
       """, to: "s.json5")
     return try bench.orrery("run s.json5 \(flags) --allow-scenario --no-story --seed 1")
   }
@@ -55,6 +55,14 @@ import Testing
 
   @Test func `a worker that never resumes has stalled`() throws {
     try expect(run("stalls"), finds: "stalled", saying: /neither it nor any later job was done/)
+  }
+
+  @Test func `a worker may back off only after a long outage`() throws {
+    let clients: String = #"rate: 1, per: "2s", work: "10ms", deadline: "1s", max_wait: "1s""#
+    let outage: String = #"{ at: "8s", for: "55s", do: "crash", node: "n1" }"#
+    let patient = try run("backs-off", clients: clients, script: outage, chaos: 63)
+    #expect(patient.code == 0, "\(patient.output)")
+    try expect(run("backs-off"), finds: "stalled", saying: /nor any later job/)
   }
 
   @Test func `a worker that only polls misses max_wait, and a prompt one does not`() throws {

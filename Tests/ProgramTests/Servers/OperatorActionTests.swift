@@ -63,6 +63,20 @@ import Testing
     #expect(run.tells("failed starts, and was not ready") == (status == 0), "\(run.text)")
   }
 
+  @Test func `another member repeats a failed change after the heal`() throws {
+    let run = try Self.cluster(running: ["add n3"], env: #"BROKEN: "n3", UNABLE: "n1""#).narrate()
+    #expect(run.code == 1 && run.tells("n2 tries again to add n3"), "\(run.text)")
+  }
+
+  @Test(arguments: [(#"UNABLE: "n1""#, false), (#"BROKEN: "n3", STATUS: "1""#, true)])
+  func `a campaign names the doubts that remain`(env: String, remains: Bool) throws {
+    let result = try Self.cluster(running: ["add n3"], env: env)
+      .orrery("fuzz s.json5 --allow-scenario --runs 1 --jobs 1")
+    for words in ["in 1 run n3 was still joining", "in 1 run n3 exited while it was joining"] {
+      #expect(result.code != 1 && result.output.contains(words) == remains, "\(result.output)")
+    }
+  }
+
   @Test func `an action excuses no exit`() throws {
     let words = Workbench.operated("asks shutdown")
     let run = try Workbench.operating(

@@ -102,7 +102,7 @@ import Testing
     #expect(try result.code == 1 && result.value("operations.info") == 1, "\(result.output)")
   }
 
-  @Test func `a queue that cannot be drained has lost nothing`() throws {
+  @Test func `a queue that cannot be drained does not serve again`() throws {
     let bench = try Workbench.withNodes()
     try bench.write(
       #"""
@@ -122,7 +122,7 @@ import Testing
     try bench.hosting("idle", clients: #"workload: "queue", count: 1"#)
     try bench.edit("s.json5", #""hosted.py", "sleeps", "3""#, #""driver.py""#)
     let result = try bench.host()
-    #expect(result.code == 2 && result.output.contains("no drain succeeded"), "\(result.output)")
+    #expect(result.code == 1 && result.output.contains("had no drain succeed"), "\(result.output)")
   }
 
   /// The driver refuses writes for longer than both phases last.

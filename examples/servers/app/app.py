@@ -1,7 +1,9 @@
 """A small shop: orders lie in PostgreSQL, prices are cached in Redis, and a provider takes the payments."""
 import functools
+import http.client
 import json
 import os
+import ssl
 import urllib.request
 from typing import Any
 
@@ -11,6 +13,7 @@ from flask import Flask, abort, request
 
 app = Flask(__name__)
 cache = redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=1, socket_connect_timeout=1)
+tls = ssl.create_default_context()
 
 
 @functools.cache
@@ -47,9 +50,10 @@ def charge(order: int, cents: int) -> None:
     call = urllib.request.Request(os.environ["PAYMENTS_URL"] + "/charges", body, headers)
     for attempt in range(1, 4):
         try:
-            urllib.request.urlopen(call, timeout=2).close()
+            with urllib.request.urlopen(call, timeout=2, context=tls) as response:
+                response.read()
             return
-        except OSError as error:
+        except (OSError, http.client.HTTPException) as error:
             app.logger.warning("attempt %d to charge order %d failed: %s", attempt, order, error)
     abort(502)
 

@@ -7,7 +7,7 @@ from typing import Any
 
 
 def execute(statement: str, *values: object) -> list[Any]:
-    """Faults hit this node too, so a charge is on the disk before it is confirmed."""
+    """A test may crash this node too, so a charge is on the disk before it is confirmed."""
     with closing(sqlite3.connect("charges.db", timeout=60, isolation_level=None)) as database:
         database.execute("PRAGMA synchronous = EXTRA")
         return database.execute(statement, values).fetchall()

@@ -10,6 +10,8 @@ from typing import Any
 
 import pytest
 
+PAYMENTS_URL = "https://pay.example.com"
+
 
 def call(url: str, form: bytes | None = None) -> Any:
     """Tries again after an error, as a customer would, and gives up after two minutes."""
@@ -41,7 +43,7 @@ def test_each_order_is_charged_once() -> None:
         time.sleep(1)
     paid.append(buy())
 
-    charges = Counter(charge["order"] for charge in call("http://payments:9000/charges"))
+    charges = Counter(charge["order"] for charge in call(PAYMENTS_URL + "/charges"))
     for order in paid:
         assert charges[order] == 1, f"order {order} was charged {charges[order]} times"
     assert len(charges) == len(paid), "an order was charged that nobody paid"

@@ -137,7 +137,8 @@ struct CampaignText {
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
     rows.write(RoleFaultReport(result))
     rows.write(ReachReport(review))
-    labelled("clients", sentences: ClientSummary(result).sentences)
+    writeClients()
+    rows.write(WarningReport(review))
     if let count = review.testsRun {
       labelled(
         "tests",
@@ -164,6 +165,12 @@ struct CampaignText {
           + coverage.table(width: width - 12))
     }
     writeGaps(isExplained: isExplained)
+  }
+
+  private func writeClients() {
+    let summary: ClientSummary = ClientSummary(result)
+    labelled("clients", sentences: summary.sentences)
+    labelled("waived", sentences: summary.waived)
   }
 
   private func writeGaps(isExplained: Bool) {

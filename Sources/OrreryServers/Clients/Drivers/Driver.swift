@@ -61,6 +61,8 @@ final class Driver: Client {
       && node.host.ports.listeners.isEmpty
   }
 
+  private var resumedAt: LocalTime { cluster.localTime(node.pause.lastEnd) }
+
   private var mayHaveStandIn: Bool {
     !cluster.heal.hasHappened && processes.count < Self.mostProcesses && mayRunCopy
   }
@@ -177,7 +179,9 @@ final class Driver: Client {
     // A restart would cure a driver that hangs, or that never recovers by itself.
     let isIdle: Bool =
       !cluster.heal.hasHappened && pending == nil && processes.allSatisfy { $0.lateness == nil }
-    guard let server = cluster.newServer(for: node, isIdle: isIdle) else { return }
+    guard !node.pause.isInEffect, let server = cluster.newServer(for: node, isIdle: isIdle) else {
+      return
+    }
     effects.note("the driver of \(node.id) moves from \(worker.server.id) to \(server.id)")
     node.move(to: server)
     worker.startOver(with: &effects)
@@ -188,7 +192,7 @@ final class Driver: Client {
   }
 
   func act(with effects: inout Effects<Frame>) -> Bool {
-    guard !isAskedForTraceback else { return false }
+    guard !isAskedForTraceback, !node.pause.isInEffect else { return false }
     if visit?.act(with: &effects) == true { return true }
     for process in processes { takeReply(of: process, with: &effects) }
     if let process = pending, node.state != .ready || !processes.contains(where: { $0 === process })
@@ -199,7 +203,7 @@ final class Driver: Client {
     if case .starting(let since) = node.state, let first = processes.first, first.lateness == nil {
       first.askedAt = cluster.localTime(since)
       let deadline: LocalTime =
-        first.askedAt + Nanoseconds(2 * startDuration) + pool.workload.timeout
+        max(first.askedAt, resumedAt) + Nanoseconds(2 * startDuration) + pool.workload.timeout
       effects.setTimer(NodeTimer.timeout, after: max(.zero, deadline - effects.now))
     }
     guard node.state == .ready, pending == nil else { return false }
@@ -258,9 +262,17 @@ final class Driver: Client {
     guard !isAskedForTraceback,
       let process = pending ?? (node.state.isStarting ? processes.first : nil)
     else { return }
+    // The timeout begins anew after a pause.
+    let renewed: LocalTime =
+      (node.pause.isInEffect ? effects.now : resumedAt) + pool.workload.timeout
+    let wasPaused: Bool = node.pause.isInEffect || resumedAt > process.askedAt
+    if wasPaused, renewed > effects.now {
+      return effects.setTimer(NodeTimer.timeout, after: renewed - effects.now)
+    }
     guard !worker.isExcused, !hasRefusedInit else { return restart(with: &effects) }
     effects.note("the driver of \(node.id) has not answered within its timeout")
-    process.lateness = process.lateness ?? (cluster.heal.hasHappened ? .afterHeal : .duringFaults)
+    let isAfterHeal: Bool = cluster.heal.hasHappened && !wasPaused
+    process.lateness = process.lateness ?? (isAfterHeal ? .afterHeal : .duringFaults)
     guard pending != nil, mayHaveStandIn else { return }
     pending = nil
     worker.lastError = "a timeout"

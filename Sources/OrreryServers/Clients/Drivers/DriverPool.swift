@@ -15,6 +15,7 @@ final class DriverPool: ClientGroup {
   let progress: WorkloadProgress = WorkloadProgress()
   /// Nil unless the workload is `jobs`.
   let jobs: JobTracker?
+  var dequeues: DequeueBudget
   let finalRule: ServerRule = .servesAgain
   let absentRules: [ServerRule] = [.testPasses]
   private var all: [Driver] = []
@@ -30,12 +31,11 @@ final class DriverPool: ClientGroup {
     // The cluster's randomness is still that of the boot, which several runs may share.
     sizes = ValueSizes(
       for: workload, by: Randomness(seed: cluster.seed).draw(.nodeChoice, 50 << 32))
+    dequeues = DequeueBudget(by: Randomness(seed: cluster.seed).draw(.nodeChoice, 57 << 32))
     jobs = workload.workload == .jobs ? JobTracker(of: workload, in: cluster) : nil
-    if workload.pacing == .bursts {
-      cluster.pacer = Pacer(
-        seed: cluster.seed, chaos: cluster.options.chaos,
-        serverCount: cluster.options.cluster.serverCount)
-    }
+    cluster.pacer = Pacer(
+      workload.pacing, seed: cluster.seed, chaos: cluster.options.chaos,
+      serverCount: cluster.options.cluster.serverCount)
     all = cluster.nodes.filter(\.isClient).map { Driver(on: $0, in: self) }
   }
 
@@ -60,6 +60,18 @@ final class DriverPool: ClientGroup {
 
   func request(of worker: Int, by draw: Draw) -> Request {
     sizes.pad(generator.request(of: worker, by: draw), by: draw.purpose(1 << 32))
+  }
+
+  /// Whether a worker leaves out a dequeue; none does after the quiet phase, since a full queue serves no other.
+  func withholds(_ request: Request, from worker: Worker, at now: LocalTime) -> Bool {
+    dequeues.forbids(request) && cluster.aftermath.firstFault != nil && !worker.hasRecovered
+      && now < options.end
+  }
+
+  /// When clients may stop; `max_wait` needs jobs that are submitted after the time for recovery.
+  var endOfWork: LocalTime {
+    workload.maxWait == nil
+      ? options.end : max(options.end, cluster.aftermath.end + workload.probingTime)
   }
 
   /// Without one of its servers a cluster may rightly refuse some kinds, such as writes.
@@ -92,12 +104,14 @@ final class DriverPool: ClientGroup {
     effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
     guard cluster.heal.hasHappened else { return }
     let now: LocalTime = effects.now
+    delay = max(delay, endOfWork - options.end)
     let areServersDue: Bool = now - options.end >= options.patience + cluster.overrun
     // An overdue driver may hold locks or messages, which the others and the final reads would miss.
     guard drivers.allSatisfy({ $0.overdue(.duringFaults) == nil }) else {
       if areServersDue, jobs == nil { cluster.judgeLateServer(until: options.deadlineWords) }
       return noteWait(until: now)
     }
+    guard !cluster.isChanging(at: now) else { return noteWait(until: now) }
     if workload.workload.hasFinalPhase, worker.finalStart == nil {
       if !areServersDue, cluster.servers.contains(where: { $0.reassessment.isFailing }) {
         return progress.postpone(by: now - options.end)
@@ -117,18 +131,25 @@ final class DriverPool: ClientGroup {
     if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
       // Clocks differ, so one client keeps the time.
       guard worker === workers.first,
-        jobs.endWait(on: worker.node, delayedBy: delay, with: &effects)
+        jobs.endWait(on: worker.node, delayedBy: max(delay, cluster.overrun), with: &effects)
       else { return }
     }
+    end(as: worker, with: &effects)
+  }
+
+  private func end(as worker: Worker, with effects: inout Effects<Frame>) {
+    jobs?.recordAftermath(on: worker.node, with: &effects)
     // A server that runs jobs and restarts by itself may be between two lives.
     if jobs?.isAwaited != true { cluster.judgeLateServer(until: options.deadlineWords) }
     if cluster.verdicts.failure == nil {
-      ServiceJudge(pool: self, caller: worker, now: now).judge()
+      ServiceJudge(pool: self, caller: worker, now: effects.now).judge()
     }
     cluster.end(with: &effects)
   }
 
-  func takeReports(from lines: inout [String]) -> [String] { jobs?.takeReports(from: &lines) ?? [] }
+  func takeReports(from lines: inout [String]) -> [String] {
+    jobs == nil ? [] : lines.takeReports()
+  }
 
   func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {
     jobs?.record(reports, of: node, with: &effects)

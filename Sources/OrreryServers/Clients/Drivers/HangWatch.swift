@@ -7,7 +7,7 @@ import Text
 /// Judges a driver that exceeded its timeout during the faults, and has not answered since.
 final class HangWatch {
   /// TCP's longest pause between two retransmissions: a sound client may learn of the heal that late.
-  static let backoff: Nanoseconds = .seconds(120)
+  static let backoff: Nanoseconds = Aftermath.longest
 
   private unowned let pool: DriverPool
   private let node: HostedNode

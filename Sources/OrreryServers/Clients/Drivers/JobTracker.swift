@@ -9,9 +9,6 @@ import Supervisor
 ///
 /// It only decides when the run ends; a checker judges the history.
 final class JobTracker {
-  /// Far beyond those of the clients.
-  private static let firstWorkerProcess: Int64 = 1_000_000_000
-
   private let workload: WorkloadOptions
   private let cluster: Cluster
   /// From when each unfinished job may run, by the clock of its client.
@@ -42,16 +39,10 @@ final class JobTracker {
     return now - unfinished.values.reduce(lastChange?.time ?? now, max)
   }
 
-  /// Reports share a file with assertions, which no fault reaches.
-  func takeReports(from lines: inout [String]) -> [String] {
-    defer { lines.removeAll { !$0.hasPrefix("{") } }
-    // A line without its break comes again once it is whole.
-    return lines.filter { !$0.hasPrefix("{") && $0.utf8.last == UInt8(ascii: "\n") }
-  }
-
   /// Puts the lines that a node has appended to `$ORRERY_JOBS` into the history.
   func record(_ reports: [String], of node: HostedNode, with effects: inout Effects<Frame>) {
-    if cluster.heal.hasHappened, node.faults.lastShutdown == cluster.programTime(effects.now) {
+    let lastStop: Int64 = max(node.faults.lastShutdown, node.rollout.lastEnd)
+    if cluster.heal.hasHappened, lastStop == cluster.programTime(effects.now) {
       record(.stopEnds, of: node, with: &effects)
     }
     for line in reports {
@@ -69,10 +60,14 @@ final class JobTracker {
     _ event: JobEvent, of node: HostedNode, key: Value = .none, input: Value = .none,
     with effects: inout Effects<Frame>
   ) {
-    let process: ProcessID = ProcessID(Self.firstWorkerProcess + Int64(node.id.denseIndex))
-    let operation: OperationID = effects.invoke(
-      Invocation(process: process, function: event.rawValue, key: key, input: input))
-    effects.complete(operation, as: .ok(.none))
+    node.record(event.rawValue, key: key, input: input, with: &effects)
+  }
+
+  /// Called as the run ends, where one more operation splits no outage.
+  func recordAftermath(on node: HostedNode, with effects: inout Effects<Frame>) {
+    let end: LocalTime = cluster.aftermath.end
+    guard end > cluster.options.heal else { return }
+    record(.aftermath, of: node, key: .integer(end.nanoseconds), with: &effects)
   }
 
   /// Polled once the clients are done; false while the run must go on for its jobs.
@@ -85,20 +80,13 @@ final class JobTracker {
       effects.now - cluster.options.end - delay >= workload.timeForJobs(patience: patience)
     // A second copy of the last job may be running.
     if unfinished.isEmpty { return isLate || idle >= workload.work + NodeTimer.pollInterval * 2 }
-    let isIdle: Bool = idle >= workload.longestIdleTime(patience: patience)
+    let isIdle: Bool =
+      min(idle, effects.now - cluster.aftermath.end) >= workload.longestIdleTime(patience: patience)
     guard isIdle || isLate else { return false }
     let backlog: String = "the workers were still busy, so lower clients.rate or clients.work"
-    let excuse: String? = excuseOfWorkers ?? (isIdle ? nil : backlog)
+    let excuse: String? = cluster.excuseForSilence ?? (isIdle ? nil : backlog)
     record(.giveUp, of: node, input: excuse.map(Value.text) ?? .none, with: &effects)
     return true
-  }
-
-  private var excuseOfWorkers: String? {
-    let gone: ClusterShape.Role? = cluster.options.cluster.roles.first { role in
-      !role.nodes.isEmpty && role.nodes.allSatisfy { cluster[$0].isGone }
-    }
-    return cluster.verdicts.waiver
-      ?? gone.map { "every node of the role \($0.name) is gone for good" }
   }
 }
 

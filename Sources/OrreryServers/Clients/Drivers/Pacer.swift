@@ -1,12 +1,15 @@
 import Determinism
+import OrreryDrivers
 import ProtocolKit
 
-/// `clients.pacing: "bursts"`: operations come at the full rate after each fault and recovery, and then ever slower.
+/// `clients.pacing`: operations come at the full rate after each fault and recovery, and then ever slower.
 ///
 /// It follows only the events of the run, and so paces a script of faults as it paced the nemesis that placed them.
 final class Pacer {
   /// The gap of a client doubles after so many of its operations.
   private let burst: Int
+  /// For about so long it keeps the full rate first.
+  private let steadyTime: Nanoseconds
   private let longestGap: Nanoseconds
   /// The operations that each client has planned since the last change.
   private var counts: SortedMap<NodeID, Int> = SortedMap()
@@ -16,19 +19,25 @@ final class Pacer {
   private var activeFaults: [Int] = []
   private var hasHealed: Bool = false
 
-  init(seed: UInt64, chaos: Nanoseconds, serverCount: Int) {
-    // An operation costs less where it is not replicated.
-    let bursts: [Int] = serverCount == 1 ? [4, 8, 16, 24] : [2, 3, 4, 8]
-    burst = Randomness(seed: seed).draw(.nodeChoice, 40 << 32).element(of: bursts) ?? 1
-    longestGap = min(chaos / 25, .seconds(2))
+  /// Nil for a steady rate.
+  init?(_ pacing: WorkloadOptions.Pacing, seed: UInt64, chaos: Nanoseconds, serverCount: Int) {
+    switch pacing {
+    case .steady: return nil
+    case .tapering: (burst, steadyTime, longestGap) = (2, .seconds(30), .seconds(20))
+    case .bursts:
+      // An operation costs less where it is not replicated.
+      let bursts: [Int] = serverCount == 1 ? [4, 8, 16, 24] : [2, 3, 4, 8]
+      burst = Randomness(seed: seed).draw(.nodeChoice, 40 << 32).element(of: bursts) ?? 1
+      (steadyTime, longestGap) = (.zero, min(chaos / 25, .seconds(2)))
+    }
   }
 
   /// The mean gap before a client's next operation, given that at the full rate.
   func gap(of client: NodeID, atFullRate usual: Nanoseconds) -> Nanoseconds {
-    let count: Int = counts[client] ?? 0
+    let count: Int = counts[client] ?? -Int(steadyTime.count / max(usual.count, 1))
     counts[client] = count + 1
     late.removeAll { $0 == client }
-    guard usual < longestGap else { return usual }
+    guard count > 0, usual < longestGap else { return usual }
     return min(usual * (1 << Int64(min(count / burst, 20))), longestGap)
   }
 

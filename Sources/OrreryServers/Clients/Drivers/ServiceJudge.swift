@@ -127,7 +127,8 @@ struct ServiceJudge {
     guard let client = unfinished.first(where: { !$0.isExcused }) ?? unfinished.first else {
       return nil
     }
-    let lack: String = isOwedByAll ? "had no final read succeed" : "had a final read keep failing"
+    let read: String = pool.workload.workload == .queue ? "drain" : "final read"
+    let lack: String = isOwedByAll ? "had no \(read) succeed" : "had a final read keep failing"
     let detail: String = "\(lack) until \(options.deadlineWords)"
     // Only that server may have had the key.
     let lost: HostedNode? = pool.cluster.servers.first { $0.isGone || $0.damage != nil }

@@ -54,7 +54,8 @@ final class Worker {
 
   /// Ends its work if it has shown all that a workload without final reads asks of it.
   func leaveIfDone(at now: LocalTime) {
-    guard open == nil, !workload.hasFinalPhase, cluster.heal.hasHappened, now >= options.end else {
+    guard open == nil, !workload.hasFinalPhase, cluster.heal.hasHappened, now >= pool.endOfWork
+    else {
       return
     }
     if finalStart == nil, !pool.needsEvidence(from: self) { isDone = true }
@@ -100,7 +101,7 @@ final class Worker {
     hasReadAll = next == nil
     let limit: Nanoseconds = workload.hasSweep ? options.patience / 2 : WorkloadOptions.finalTime
     guard let start = finalStart, let (request, delay) = next,
-      finalCount == 0 || effects.now + delay < start + limit
+      finalCount == 0 || workload == .queue || effects.now + delay < start + limit
     else { return isDone = true }
     finalCount += 1
     nextFinal = request
@@ -117,6 +118,7 @@ final class Worker {
     guard nextFinal != nil || !rests else { return }
     guard nextFinal != nil || node.state == .ready else { return planOperation(with: &effects) }
     let request: Request = nextFinal.take() ?? pool.request(of: number, by: effects.choose())
+    if pool.withholds(request, from: self, at: effects.now) { return planOperation(with: &effects) }
     if !request.isReadOnly { diskErrors = cluster.diskErrorCount }
     let operation: OperationID = effects.invoke(
       Invocation(
@@ -249,6 +251,7 @@ final class Worker {
       progress.postpone(by: effects.now - options.heal)
     }
     progress.observe(completion, of: request, isFinal: finalStart != nil)
+    pool.dequeues.observe(completion, of: request)
     pool.jobs?.observe(completion, of: request, at: effects.now)
     if completion == .info {
       generation += 1

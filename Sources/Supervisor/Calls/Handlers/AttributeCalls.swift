@@ -11,7 +11,7 @@ struct AttributeCalls: ServerCallHandler {
   let call: CallContext
 
   /// Like Linux's, the clock of files is coarser than the one that programs read.
-  private var now: Int64 { VirtualClock.epoch + host.disk.time.wall }
+  private var now: Int64 { kernel.clock.epoch + host.disk.time.wall }
 
   private var ownIdentity: FileAttributes.Owner {
     let own: Credentials = UserCalls(call).credentials
@@ -30,10 +30,10 @@ struct AttributeCalls: ServerCallHandler {
         }
       let installed: Int64 = FileAttributes.time(
         seconds: Int64(real.st_mtim.tv_sec), nanoseconds: Int64(real.st_mtim.tv_nsec))
-      return FileAttributes(time: isInstalled ? installed : VirtualClock.epoch)
+      return FileAttributes(time: isInstalled ? installed : kernel.clock.epoch)
     }
     // The disk notes writes by itself.
-    let modified: Int64 = VirtualClock.epoch + file.modified
+    let modified: Int64 = kernel.clock.epoch + file.modified
     var known: FileAttributes = file.attributes ?? FileAttributes(time: modified)
     if known.modified != modified { known.changed = max(known.changed, modified) }
     known.modified = modified
@@ -68,7 +68,7 @@ struct AttributeCalls: ServerCallHandler {
     guard let file = host.disk[target.status] else {
       return record(of: target).attributes = attributes
     }
-    (file.attributes, file.modified) = (attributes, attributes.modified - VirtualClock.epoch)
+    (file.attributes, file.modified) = (attributes, attributes.modified - kernel.clock.epoch)
   }
 
   /// Notes a change of a file's inode.

@@ -87,6 +87,7 @@ struct DescriptorCalls: CallHandler {
   /// A lock belongs to the open file, so we can take it through our copy, without waiting.
   func lock(_ number: Int32, operation: Int32) -> Treatment {
     guard let copy = try? process.copy(of: number) else { return .execute }
+    kernel.host?.localState.note(locking: call.location(of: number).whole)
     guard flock(copy.number, operation | LOCK_NB) != 0 else {
       if kernel.table.threads.contains(where: { $0.isIn(.lockFile) && $0 !== thread }) {
         kernel.scheduler.noteChange()

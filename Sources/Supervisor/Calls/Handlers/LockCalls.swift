@@ -34,6 +34,9 @@ struct LockCalls: ServerCallHandler {
 
   /// `fcntl`; nil for a command about something else.
   func control(command: Int32, lock: Pointer<pid_t>) -> Treatment? {
+    if [F_SETLK, F_SETLKW, Self.setOfFile, Self.awaitOfFile].contains(command) {
+      host.localState.note(locking: call.location(of: call[0]).whole)
+    }
     switch command {
     case F_SETLK, Self.setOfFile: return release()
     case F_SETLKW, Self.awaitOfFile:

@@ -18,6 +18,7 @@ struct NameCalls: ServerCallHandler {
     guard (3...128).contains(length), let bytes = thread.read(Int(length), at: address),
       bytes[0] == AF_UNIX, bytes[2] != 0
     else { return .execute }
+    host.localState.hasFiles = true
     return make(
       Location(FileName.text(of: bytes[2...].prefix { $0 != 0 }), follows: false, in: call))
   }

@@ -63,8 +63,12 @@ struct OpenCalls: CallHandler {
     let layer: LayerCalls = LayerCalls(call)
     // With `O_PATH`, Linux ignores the flags that would change anything.
     guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & Linux.pathOnly == 0 else {
+      if let place, flags & Linux.pathOnly == 0, let copy = call.host.trust?.substitute(for: path) {
+        return thread.opening(copy, asArgument: place - 1)
+      }
       return layer.read(path, arguments: arguments)
     }
+    call.host.localState.note(writingTo: path.resolved)
     let noted: Treatment = .rewrite(arguments: arguments) {
       layer.noting($0, ofOpening: path, flags: flags)
     }

@@ -29,6 +29,7 @@ struct SocketTransfers: ServerCallHandler {
       }
       done += bytes.count
       guard flags & MSG_PEEK == 0 else { break }
+      file.stack.attempts.note(reading: bytes, from: connection)
       connection.consume(bytes.count, at: file.stack.now)
       if connection.isLocal { kernel.scheduler.noteChange() }
       file.stack.push(connection)
@@ -60,7 +61,10 @@ struct SocketTransfers: ServerCallHandler {
     let socket: Socket = file.socket
     let isAtEnd: Bool =
       socket.events & Socket.peerHasClosed != 0 && (socket.isStream || mayWait)
-    guard socket.connection?.hasFin != true else { return .answer(0) }
+    guard socket.connection?.hasFin != true else {
+      socket.noteReportedEnd()
+      return .answer(0)
+    }
     if case let error = socket.takeError(), error != 0 { return .failure(error) }
     guard socket.connection != nil || !socket.isStream else { return .failure(ENOTCONN) }
     guard !isAtEnd, room > 0 || !socket.isStream else { return .answer(0) }
@@ -155,6 +159,7 @@ struct SocketTransfers: ServerCallHandler {
     noteUse(of: file.socket, for: .sending)
     while connection.state == .established {
       guard let (bytes, hasMore) = take(done, connection.room) else { return .failure(EFAULT) }
+      file.stack.attempts.note(writing: bytes, to: connection, at: file.stack.now)
       connection.write(bytes, wantsMore: hasMore)
       if !bytes.isEmpty { thread.load.noteSend() }
       done += bytes.count

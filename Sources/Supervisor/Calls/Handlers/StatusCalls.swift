@@ -17,6 +17,11 @@ struct StatusCalls: ServerCallHandler {
     if case .outside(let socket?) = path.walk?.end {
       return give(ProcCalls(call).status(ofSocket: socket))
     }
+    if let copy = host.trust?.substitute(for: path),
+      let file = Location(copy, follows: true, in: call).file
+    {
+      return give(disguised(file.status, at: file.location))
+    }
     return path.decide {
       give(ProcCalls(call).status(of: $0))
     } atTerminal: {

@@ -40,7 +40,7 @@ struct TerminalCalls: ServerCallHandler {
   func status(of device: Device) -> stat {
     var status = stat()
     (status.st_dev, status.st_nlink, status.st_blksize) = (3, 1, 1_024)
-    let time: timespec = FileAttributes.parts(of: VirtualClock.epoch)
+    let time: timespec = FileAttributes.parts(of: kernel.clock.epoch)
     (status.st_atim, status.st_mtim, status.st_ctim) = (time, time, time)
     switch device {
     case .controlling: (status.st_ino, status.st_rdev, status.st_mode) = (1, 0x500, S_IFCHR | 0o666)

@@ -19,6 +19,7 @@ final class FrozenHost {
     _ host: Host, own: [(number: Int32, inode: Inode)], within budget: inout SnapshotBudget
   ) throws(SnapshotObstacle) {
     (self.host, descriptors) = (host, FrozenDescriptors(in: nil, among: []))
+    try SnapshotObstacle.unless(host.instances.old == nil, "a deployment is under way")
     if let kernel { try survey(kernel) }
     for root in [host.disk.root, host.annex] + mounts.map({ "/proc/self/fd/\($0.number)" }) {
       folders.append(try FrozenFolder(root, within: &budget))

@@ -1,5 +1,3 @@
-import Determinism
-
 extension Nanoseconds {
   /// The span in the unit that suits its size, to two or three digits: `8.9 ms`, `236 ms`, `41.2 s`, `17 min`.
   package var rounded: String {

@@ -1,0 +1,48 @@
+import ProtocolKit
+import Supervisor
+
+/// Whether the processes of a node stand still, by `process-pause` or with their machine.
+final class NodePause {
+  /// When they last went on.
+  private(set) var lastEnd: Int64 = 0
+  /// Set by the fault `pause`, which is over by the node's next step.
+  var isOfMachine: Bool = false
+  private unowned let node: HostedNode
+  /// The faults `process-pause` that have begun and not ended, and how many of them have yet to strike.
+  private var orders: Int = 0
+  private var waiting: Int = 0
+  private var since: Int64?
+
+  init(of node: HostedNode) {
+    self.node = node
+  }
+
+  var isInEffect: Bool { since != nil || isOfMachine }
+
+  func begin() { (orders, waiting) = (orders + 1, waiting + 1) }
+
+  func end() { (orders, waiting) = (orders - 1, min(waiting, orders - 1)) }
+
+  /// Called before each step; true if only the kernel runs in it.
+  func holdsProcesses(at now: Int64) -> Bool {
+    if isOfMachine { (isOfMachine, lastEnd) = (false, now) }
+    if waiting > 0, case let count = node.host.processes.count, count > 0 {
+      (waiting, since) = (0, since ?? now)
+      node.host.perform(.pause)
+      let what: String = count == 1 ? "its process" : "its \(count) processes"
+      node.tell("has \(what) stopped, while its kernel goes on", counting: .processPauses)
+    }
+    guard let start = since, orders == 0 else { return since != nil }
+    node.tell("continues after \(ProcessFaults.words(for: now - start))")
+    node.faults.extendGrace(by: now - start)
+    node.rollout.postpone(by: now - start)
+    lastEnd = now
+    lift()
+    return false
+  }
+
+  /// Also called when the program is gone, since the next one was never stopped.
+  func lift() {
+    if since.take() != nil { node.host.perform(.resume) }
+  }
+}

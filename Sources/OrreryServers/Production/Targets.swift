@@ -1,0 +1,80 @@
+import Determinism
+import OrreryDrivers
+import ProtocolKit
+import Simulation
+
+/// Fits the preset `production` to the programs: how well each kind of fault suits each node at present.
+struct Targets {
+  /// The weight of a node that gets a kind at its full rate.
+  static let full: UInt64 = 4
+  /// The kinds after which a program has forgotten what was stuck.
+  static let restarts: [FaultKind] = [
+    .crash, .powerLoss, .gracefulStop, .processKill, .deployment, .rollingRestart, .rollingUpgrade,
+  ]
+  static let ofHTTP: [FaultKind] = [.httpError, .httpDelay, .httpTruncation]
+  private static let ofMocks: [FaultKind] =
+    ofHTTP + [.lostReply, .connectionReset, .connectionDrop, .connectionLimit, .cut, .throttle]
+
+  let cluster: Cluster
+  let watch: MomentWatch
+  let scope: PlacerScope
+
+  func isDependency(_ node: HostedNode) -> Bool {
+    node.program.isMock || watch.graph.isDependency(node.role, in: cluster)
+  }
+
+  /// Whether the scenario lets a kind hit a node, and the node has a part in the run.
+  func allows(_ kind: FaultKind, at node: HostedNode) -> Bool {
+    scope.entry(of: kind)?.victims.contains(node.id) == true && !node.isGone && !node.isDoneJob
+      && node.state != .finished && !node.isSpare && !isBuiltInDriver(node)
+      && (!node.program.isMock || Self.ofMocks.contains(kind))
+  }
+
+  /// Zero if the kind cannot apply.
+  func weight(of kind: FaultKind, at node: HostedNode) -> UInt64 {
+    guard allows(kind, at: node), node.hasProgram || node.faults.isStopping else { return 0 }
+    let graph: CallGraph = watch.graph
+    // The bugs are sought in applications, and a database is slow to start.
+    let usual: UInt64 = isDependency(node) ? Self.full / 2 : Self.full
+    switch kind {
+    case .deployment: return node.canOverlap && !isDependency(node) ? Self.full : 0
+    case .gracefulStop: return node.faults.isStopping ? 0 : usual
+    case .fullDisk: return watch.writers.contains(node.id) ? usual : 0
+    case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
+    case .httpError, .httpDelay, .httpTruncation:
+      return httpCallers(of: node).isEmpty && !node.program.isMock ? 0 : Self.full
+    case .lostReply, .connectionLimit:
+      return weight(of: graph.links.filter { $0.server == node.id })
+    case .connectionReset, .connectionDrop:
+      // A connection may have been idle since the boot.
+      return max(1, weight(of: graph.links.filter { [$0.caller, $0.server].contains(node.id) }))
+    case .dnsFailure: return graph.calls(node.id) ? Self.full : 0
+    // A test is the judge, and needs its clock and its files.
+    case .clockStep, .descriptorExhaustion: return isTest(node) ? 0 : usual
+    case .pause, .processPause: return node.isClient ? Self.full / 2 : Self.full
+    default: return Self.restarts.contains(kind) ? usual : Self.full
+    }
+  }
+
+  /// A test would take an injected error for its server's own.
+  func httpCallers(of node: HostedNode) -> [NodeID] {
+    cluster.nodes.filter { caller in
+      !isTest(caller) && !isBuiltInDriver(caller)
+        && watch.graph.httpLinks.contains { $0.caller == caller.id && $0.server == node.id }
+    }.map { $0.id }
+  }
+
+  /// The built-in driver has no retry, and no bug to find.
+  private func weight(of links: [CallGraph.Link]) -> UInt64 {
+    links.map { isBuiltInDriver(cluster[$0.caller]) ? 1 : Self.full }.max() ?? 0
+  }
+
+  private func isTest(_ node: HostedNode) -> Bool {
+    node.isClient && cluster.options.clients.maySteer
+  }
+
+  private func isBuiltInDriver(_ node: HostedNode) -> Bool {
+    guard node.isClient, case .drivers(let workload) = cluster.options.clients else { return false }
+    return workload.http != nil
+  }
+}

@@ -1,0 +1,31 @@
+import Determinism
+import ProtocolKit
+
+/// The processes of a node stand still while its kernel works.
+struct ProcessPauseFault: HostFaultType {
+  static let name: String = "process-pause"
+  static let key: UInt64 = 80
+  static let evidence: HostEffect = .processPauses
+  static let usualLength: Nanoseconds? = nil
+  static let keys: [FaultParameter] = []
+  static let guide: FaultGuide = FaultGuide(
+    summary:
+      "A node's processes stop while its kernel keeps working, as in a GC pause or under SIGSTOP.",
+    semantics:
+      "The kernel accepts connections up to the backlog, buffers and acknowledges data, and "
+      + "answers keep-alives. Clocks keep running, so timers fire late. On a node that is down the "
+      + "fault waits for a program until it ends. A crash ends it.")
+
+  let node: NodeID
+  let values: ParameterValues
+
+  var action: HostFault { .pauseProcesses }
+  var description: String { "pause of the processes of \(node)" }
+  var predicate: String? { "pauses the processes of \(node)" }
+  var isPause: Bool { true }
+}
+
+extension FaultKind {
+  /// The processes of a node stand still while its kernel works.
+  public static let processPause: FaultKind = FaultKind(ProcessPauseFault.self)
+}

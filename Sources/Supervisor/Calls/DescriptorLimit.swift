@@ -1,0 +1,87 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Keeps the processes of a node's programs at the number of descriptors that they had.
+///
+/// The real `RLIMIT_NOFILE` would not do: it limits numbers rather than counts, and a program can raise it.
+struct DescriptorLimit {
+  private static let makers: [Substring] = """
+    open openat creat socket accept accept4 dup fcntl epoll_create epoll_create1 eventfd eventfd2 timerfd_create
+    signalfd signalfd4 inotify_init inotify_init1 memfd_create pidfd_open pipe pipe2 socketpair
+    """.split(whereSeparator: \.isWhitespace)
+  /// So many failures in a row, none later than the gap after the last, are a busy loop.
+  private static let spin: (failures: Int, gap: Int64) = (300, 50_000_000)
+
+  var isInEffect: Bool = false
+  /// What the host has yet to take: the first call that has failed, and whether a thread spins.
+  var failedCall: String?
+  var isSpinning: Bool = false
+  private var streak: (count: Int, until: Int64) = (0, 0)
+
+  /// A server's handling of a call, which also obeys the limit if the call makes descriptors.
+  static func guarding(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
+    guard makers.contains(name[...]) else { return handling }
+    let action: SystemCall.Handling.Action
+    switch handling.action {
+    case .answer: return handling
+    case .allow: action = .trap(.immediate) { denial(of: $0) ?? .execute }
+    case .trap(let timing, let handler): action = .trap(timing) { denial(of: $0) ?? handler($0) }
+    }
+    return SystemCall.Handling(support: handling.support, action: action)
+  }
+
+  private static func need(of call: CallContext) -> Int {
+    switch call.name {
+    case "pipe", "pipe2", "socketpair": 2
+    case "fcntl": [F_DUPFD, F_DUPFD_CLOEXEC].contains(call[1] as Int32) ? 1 : 0
+    case "signalfd", "signalfd4": (call[0] as Int32) == -1 ? 1 : 0
+    default: 1
+    }
+  }
+
+  /// No fault reaches the file of assertions and reports, since a missing line would be a false verdict.
+  private static func opensReports(_ call: CallContext) -> Bool {
+    guard call.name.hasPrefix("open") else { return false }
+    let path: Pointer<UInt8> = call[call.name == "open" ? 0 : 1]
+    return call.thread.text(at: path)?.starts(with: NodePaths.output.utf8) == true
+  }
+
+  private static func denial(of call: CallContext) -> Treatment? {
+    let process: TracedProcess = call.thread.process
+    guard let host = call.kernel.host, host.descriptorLimit.isInEffect,
+      process.traits.command == nil, call.thread.call?.hasWaited != true, need(of: call) > 0,
+      call.kernel.descriptorsInUse(by: call.thread) + need(of: call)
+        > process.traits.mostDescriptors, !opensReports(call)
+    else { return nil }
+    host.descriptorLimit.noteFailure(of: call)
+    return .failure(EMFILE)
+  }
+
+  /// A queued connection keeps its listener readable, so many event loops spin; that must take virtual time.
+  private mutating func noteFailure(of call: CallContext) {
+    let now: Int64 = call.kernel.clock.now
+    failedCall = failedCall ?? call.name
+    guard call.name.hasPrefix("accept") else { return }
+    streak = (now > streak.until ? 1 : streak.count + 1, now + Self.spin.gap)
+    guard streak.count > Self.spin.failures else { return }
+    isSpinning = true
+    call.thread.load.owe(ThreadLoad.highestCost)
+  }
+}
+
+extension SimulatedKernel {
+  /// Those of a thread's process; Linux reserves the descriptor of an `accept` before that waits.
+  func descriptorsInUse(by thread: TracedThread) -> Int {
+    let reserved: Int = table.threads.count { other in
+      guard other.process === thread.process, let call = other.call else { return false }
+      return call.hasWaited && call.row.name.hasPrefix("accept")
+    }
+    return thread.descriptorCount + reserved
+  }
+}
+
+extension TracedThread {
+  var descriptorCount: Int { FileTree.names(in: "/proc/\(identifier)/fd").count }
+}
+#endif

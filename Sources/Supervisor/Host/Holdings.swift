@@ -1,0 +1,77 @@
+import Determinism
+import OrreryLinux
+package import OrreryTCP
+
+/// What one process of a node's program holds at an instant.
+package struct Holdings: Sendable {
+  package enum Kind: Int, CaseIterable, Sendable {
+    case brokenSockets, abandonedConnections, outgoingConnections, acceptedConnections
+    /// All but those of TCP connections.
+    case descriptors
+    /// Those of the threads that are in a short sleep, as in a loop of heartbeats; an idle worker waits otherwise.
+    case sleepingThreads
+    case threads
+    /// Zombies included.
+    case children
+  }
+
+  /// What its own `getpid` returns.
+  package let process: Int32
+  /// By the raw values of the kinds.
+  package fileprivate(set) var counts: [Int] = Array(repeating: 0, count: Kind.allCases.count)
+  /// The other ends of its sockets, each once for a kind; a client has port zero.
+  package fileprivate(set) var peers: [(kind: Kind, end: Endpoint)] = []
+}
+
+extension ServerHost {
+  /// Of each living process, without those of commands.
+  func holdings(at now: Int64) -> [Holdings] {
+    #if os(Linux)
+    if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {
+      return kernel.table.oneThreadOfEachProcess.filter { $0.process.traits.command == nil }
+        .map { Holdings(seenBy: $0, in: kernel.table, at: now) }
+    }
+    #endif
+    return []
+  }
+}
+
+#if os(Linux)
+extension Holdings {
+  private static let longestSleep: Int64 = 5_000_000_000
+
+  fileprivate init(seenBy thread: TracedThread, in table: ProcessTable, at now: Int64) {
+    let own: TracedProcess = thread.process
+    self.init(process: own.virtualIdentifier)
+    for case let file as SocketFile in own.files.all.values {
+      guard let (standing, peer) = file.socket.standing(at: now) else { continue }
+      let kind: Kind =
+        switch standing {
+        case .broken: .brokenSockets
+        case .abandoned: .abandonedConnections
+        case .outgoing: .outgoingConnections
+        case .accepted: .acceptedConnections
+        }
+      counts[kind.rawValue] += 1
+      if !peers.contains(where: { $0.kind == kind && $0.end == peer }) {
+        peers.append((kind, peer))
+      }
+    }
+    let sockets: Int = counts.reduce(0, +)
+    counts[Kind.descriptors.rawValue] = thread.descriptorCount - sockets
+    counts[Kind.children.rawValue] = table.processes.count { $0.parent === own && table.exists($0) }
+    for other in table.threads where other.process === own {
+      counts[Kind.threads.rawValue] += 1
+      guard let call = other.call, call.deadline ?? .max <= now + Self.longestSleep else {
+        continue
+      }
+      let isEmptySelect: Bool =
+        ["select", "pselect6"].contains(call.row.name)
+        && Int32(truncatingIfNeeded: other.registers[0]) == 0
+      if isEmptySelect || call.row.name.hasSuffix("nanosleep") {
+        counts[Kind.sleepingThreads.rawValue] += 1
+      }
+    }
+  }
+}
+#endif

@@ -1,0 +1,100 @@
+#if os(Linux)
+import Determinism
+import OrreryCapture
+import OrreryLinux
+import OrreryPlatform
+import OrreryTCP
+
+/// The instances of a node's program; there are two during a deployment.
+struct Instances {
+  /// How many deployments came before the host's `program`.
+  var number: Int = 0
+  var old: SupervisedProgram?
+  /// When that has to run without input.
+  var oldWake: Int64?
+  /// When both next try the file locks for which they wait.
+  var nextLockPoll: Int64 = 0
+  var arePaused: Bool = false
+}
+
+extension Host {
+  /// Neither kernel hears when the other instance releases a file lock.
+  private static let lockPollInterval: Int64 = 20_000_000
+
+  var hostname: String {
+    layout.hostname ?? NameZone.hostname(ofNode: name, instance: instances.number)
+  }
+
+  /// When a process has to run without input.
+  var processWake: Int64 {
+    guard !instances.arePaused else { return .max }
+    let own: Int64 = program == nil ? .max : programWake ?? .max
+    guard instances.old != nil else { return own }
+    return min(own, instances.oldWake ?? .max, localState.hasLocked ? instances.nextLockPoll : .max)
+  }
+
+  func wakeProgram() {
+    program?.kernel.scheduler.noteChange()
+    instances.old?.kernel.scheduler.noteChange()
+    (programWake, instances.oldWake) = (0, 0)
+  }
+
+  func stop() {
+    instances.old.take()?.kill()
+    stopProgram()
+  }
+
+  func stopProgram() {
+    program.take()?.kill()
+    programWake = nil
+    capture?.note(.down, of: place)
+  }
+
+  /// Makes the program the old instance, so that another can start.
+  func retireProgram() {
+    precondition(instances.old == nil, "a node has at most two instances")
+    (instances.old, instances.oldWake) = (program.take(), programWake.take())
+    instances.number += 1
+    stack.instance += 1
+    guard let path = files.layer?.place(ofSetting: "hostname"),
+      FileTree.status(of: path)?.isRegular == true,
+      let file = Descriptor.open(path, flags: O_RDWR | O_NOFOLLOW)
+    else { return }
+    let line: [UInt8] = Array("\(hostname)\n".utf8)
+    if file.put(line, at: 0) { ftruncate(file.number, line.count) }
+  }
+
+  /// Lets some work see the old instance as the host's program, with its host name and ports.
+  func asOldInstance<Result>(_ work: () -> Result) -> Result {
+    func exchange(by step: Int) {
+      (program, instances.old) = (instances.old, program)
+      instances.number += step
+      stack.instance += step
+    }
+    exchange(by: -1)
+    defer { exchange(by: 1) }
+    return work()
+  }
+
+  /// Runs the old instance, whose output joins that of the program.
+  func runOldInstance(at now: Int64, wallClock: Int64, into step: inout HostStep) {
+    guard let old = instances.old, !instances.arePaused else { return }
+    if localState.hasLocked, instances.nextLockPoll <= now {
+      instances.nextLockPoll = now + Self.lockPollInterval
+      wakeProgram()
+    }
+    guard instances.oldWake ?? .max <= now else { return }
+    var own: ProgramStep = asOldInstance { old.run(at: now, wallClock: wallClock) }
+    if !plan.secrets.isEmpty { own.mask(plan.secrets) }
+    instances.oldWake = own.wake
+    step.program.errors += own.errors
+    step.program.assertions += own.assertions
+    step.program.refusedCalls += own.refusedCalls
+    step.program.failpoints += own.failpoints
+    step.program.unmaskedLines.merge(own.unmaskedLines) { $0 + $1 }
+    if own.checksum != Digest().value { step.program.digest.absorb(own.checksum) }
+    step.endOfOldInstance = own.failure
+    if own.failure != nil { perform(.killOldInstance) }
+  }
+}
+#endif

@@ -1,0 +1,28 @@
+/// What a fault does to whole instances of a node's program.
+package enum InstanceAction: Hashable, Sendable {
+  /// Stops or continues all processes; the kernel goes on.
+  case pause, resume
+  /// Makes the program the old instance, beside which another can start.
+  case retireProgram
+  /// Spares the old instance.
+  case killProgram
+  case signalOldInstance(StopSignal)
+  case killOldInstance
+}
+
+extension ServerHost {
+  func perform(_ action: InstanceAction) {
+    #if os(Linux)
+    guard let host = self as? Host else { return }
+    switch action {
+    case .pause, .resume: host.instances.arePaused = action == .pause
+    case .retireProgram: host.retireProgram()
+    case .killProgram: host.stopProgram()
+    case .signalOldInstance(let signal): host.asOldInstance { send(signal) }
+    case .killOldInstance:
+      host.instances.old.take()?.kill()
+      host.wakeProgram()
+    }
+    #endif
+  }
+}

@@ -1,0 +1,78 @@
+"""The preset `production` aims its faults, spares applications, has long outages, and fits itself to a scenario."""
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+PROGRAM = ["/usr/bin/python3", "-S", "claiming.py"]
+IDLE = {"command": ["/bin/sleep", "9999"]}
+RESTARTS = {"crash", "power-loss", "graceful-stop", "process-kill", "deployment", "rolling-restart"}
+
+
+def scenario(lab, programs, test="/bin/sleep 65", faults=None, **changes):
+    lab.write("claiming.py", (Path(__file__).parents[1] / "Nodes/claiming.py").read_text())
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "faults": {"preset": "production", **(faults or {})},
+        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1), "options": {"programs": programs}},
+        "clients": {"command": ["/bin/sh", "-c", test]}, **changes}))
+
+
+def queue(lab, **changes):
+    broker = {"command": [*PROGRAM, "serve"], "ready": {"port": 7000}, "marks": {"orphan": "orphaned"}}
+    worker = {"command": [*PROGRAM, "work"], "after": "broker", "restart": True}
+    scenario(lab, {"broker": broker, "worker": worker}, **changes)
+
+
+def faults_by_role(lab, runs):
+    summary = lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --runs {runs} --jobs 1 --json -q")
+    return json.loads(summary)["faults_by_role"]
+
+
+def test_a_crash_falls_between_two_requests_of_a_job(lab):
+    # The two are about a millisecond apart, once in two seconds.
+    queue(lab, faults={"mix": "restarts", "victims": "worker"}, assumes={"faults": ["crash"], "max_down": 1},
+          check={"never": ["orphan"]})
+    assert "orphan" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 8 --max-failures 1 --no-story", 1)
+
+
+def test_an_application_is_spared_while_its_dependency_restarts(lab):
+    queue(lab, faults={"mix": "dependencies"})
+    hits = faults_by_role(lab, 3)
+    assert RESTARTS & set(hits["broker"]) and not RESTARTS & set(hits["worker"])
+
+
+def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
+    scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
+    hits = faults_by_role(lab, 8)
+    assert "crash" in hits["app"] and not hits.get("job")
+    assert not {"full-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"} & set(hits["app"])
+
+
+def test_a_test_that_ends_before_any_fault_is_no_pass(lab):
+    scenario(lab, {"app": IDLE}, test="true")
+    assert "any fault of the preset" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 4", 2)
+
+
+def test_an_outage_lasts_for_minutes(lab):
+    lab.write("wait.py", "import socket, time\nseen = start = time.monotonic()\n"
+                         "while time.monotonic() - start < 235:\n"
+                         "    try:\n"
+                         "        with socket.create_connection(('broker', 7000), 1) as peer:\n"
+                         "            peer.send(b'PING'), peer.recv(9)\n"
+                         "        seen = time.monotonic()\n"
+                         "    except OSError:\n"
+                         "        assert time.monotonic() - seen < 180, 'gave up'\n"
+                         "    time.sleep(2)\n")
+    scenario(lab, {"broker": {"command": [*PROGRAM, "serve"], "ready": {"port": 7000}}},
+             test="exec /usr/bin/python3 -S wait.py", faults={"mix": "outage"})
+    assert "gave up" in lab.orrery("run s.json5 --allow-scenario --no-story", 1)
+
+
+@pytest.mark.parametrize("mix", ["all", "outage", "one-fault"])
+def test_the_script_of_a_capsule_gives_the_same_run(lab, mix):
+    queue(lab, test="/bin/sleep 65; exit 1", faults={"mix": mix})
+    digest = re.search(r"digest (\w+)", lab.orrery("run s.json5 --allow-scenario --no-story", 1))[1]
+    capsule = lab.orrery("shrink s.json5@0x1 --allow-scenario --for 1ms --jobs 1")
+    assert f'digest: "{digest}"' in capsule and "preset" not in capsule
+    assert capsule.count(" do: ") in {"all": range(10, 100), "outage": range(1, 40), "one-fault": [1]}[mix]
