@@ -60,12 +60,14 @@ package final class DataFile {
   }
 
   /// Logs a write; returns the bytes that the log grows by.
-  func recordWrite(to range: Range<Int>, over old: Saved, at stamp: DiskStamp) -> Int {
+  func recordWrite(to range: Range<Int>, over old: Saved, at stamp: DiskStamp, isDirect: Bool)
+    -> Int
+  {
     handle = old.handle
     inodeChange = stamp
     isWritten = true
     defer { noteWritten(range) }
-    return record(.write, of: range, replacing: old.extents, at: stamp)
+    return record(.write, of: range, replacing: old.extents, at: stamp, isDirect: isDirect)
   }
 
   /// Logs a new size, and reserves the blocks of a range; returns the bytes that the log grows by.
@@ -88,12 +90,12 @@ package final class DataFile {
 
   private func record(
     _ kind: UndoLog.Change.Kind, of range: Range<Int>, replacing old: [Descriptor.Extent],
-    at stamp: DiskStamp
+    at stamp: DiskStamp, isDirect: Bool = false
   ) -> Int {
     let isJournaled: Bool = range.isEmpty || range.upperBound > size || !blocks.isWritten(range)
     let change: UndoLog.Change = UndoLog.Change(
       kind: kind, stamp: stamp, size: size, range: range, old: old, isJournaled: isJournaled,
-      blocks: range.isEmpty ? blocks : nil)
+      blocks: range.isEmpty ? blocks : nil, isDirect: isDirect)
     if handle != nil { log.append(change) }
     if isJournaled { blocks.write(range) }
     size = max(size, range.upperBound)
@@ -131,10 +133,16 @@ package final class DataFile {
     if !isDirty { handle = nil }
   }
 
-  /// Marks the changes of a range up to one as clean without writing them.
-  func drop(_ range: Range<Int>, through sequence: Int) {
-    if let handle { log.drop(range, through: sequence, of: handle) }
-    if !isDirty { handle = nil }
+  /// Marks the changes of a range up to one as clean without writing them; returns whether they had grown it.
+  func drop(_ range: Range<Int>, through sequence: Int) -> Bool {
+    defer { if !isDirty { handle = nil } }
+    return handle.map { log.drop(range, through: sequence, of: $0) } ?? false
+  }
+
+  /// Makes its direct writes up to one durable, as far as their extents are committed; returns them.
+  func flush(through sequence: Int, committed: Int) -> [UndoLog.Change] {
+    defer { if !isDirty { handle = nil } }
+    return log.flush(through: sequence, committed: committed)
   }
 
   /// Undoes what a power loss does not spare; its sizes up to the sequence `committed` are durable.

@@ -12,7 +12,7 @@ struct Journal {
     case removed(String, aside: String?, mode: mode_t, file: DataFile?)
     /// A part of an inode, such as its mode.
     case changed(String, from: NodeDisk.SavedInode)
-    /// The file's own log undoes it.
+    /// A new size or extent; the file's own log undoes it.
     case resized
     /// The kernel has begun to write a file back, and the commit waits for that (`auto_da_alloc`).
     case flushed(DataFile)

@@ -29,17 +29,15 @@ extension NodeDisk {
     let (sequence, committed) = (sequence, beginCommit(for: scope))
     let commits: Bool =
       if case .contents = scope { committed > journal.committed } else { !journal.entries.isEmpty }
-    let writes: Bool = parts.contains { !$0.file.log.changes.isEmpty }
+    let writes: Bool =
+      parts.contains { !$0.file.log.changes.isEmpty } || dirty.contains { $0.log.hasDirectWrite }
     let name: String = if case .contents = scope { parts.first?.file.name ?? "" } else { "" }
     note(.beginSync, of: name)
     let finish: () -> Int32 = { [self, parts] in
       defer { dirty.removeAll { !$0.isDirty } }
       note(.endSync, of: name)
       if let dropsPages = failureDropsPages {
-        for (file, range) in parts where dropsPages {
-          file.drop(range, through: sequence)
-          capture({ .lost($0) }, of: file, in: range, through: sequence)
-        }
+        for (file, range) in parts where dropsPages { drop(range, of: file, through: sequence) }
         errors.failed += 1
         hasFailedCall = true
         return EIO
@@ -49,9 +47,28 @@ extension NodeDisk {
         capture({ .synced($0) }, of: file, in: range, through: sequence)
       }
       journal.commit(through: committed)
+      flushDevice(through: sequence)
       return 0
     }
     return (commits || writes || failureDropsPages != nil, finish)
+  }
+
+  /// A failed sync commits nothing, so a size that the dropped pages have given the file waits for the next commit.
+  private func drop(_ range: Range<Int>, of file: DataFile, through sequence: Int) {
+    capture({ .lost($0) }, of: file, in: range, through: sequence)
+    guard file.drop(range, through: sequence), isExt4 else { return }
+    let stamp: DiskStamp = stamp()
+    (file.inodeChange, file.layoutChange) = (stamp, stamp)
+    journal.append(.resized, at: stamp)
+  }
+
+  /// Every sync ends by flushing the device's cache, which holds the direct writes of all files.
+  private func flushDevice(through sequence: Int) {
+    for file in dirty where file.log.hasDirectWrite {
+      for write in file.flush(through: sequence, committed: isExt4 ? journal.committed : 0) {
+        capture({ .synced($0) }, of: file, in: write.range, through: write.stamp.sequence)
+      }
+    }
   }
 
   /// The sequence up to which a sync commits the journal.

@@ -195,9 +195,9 @@ package final class NodeDisk {
   }
 
   /// Begins a write to as much of a range as fits; nil if nothing does.
-  package func beginWrite(to file: DataFile, range: Range<Int>, through copy: Descriptor)
-    -> DiskChange?
-  {
+  package func beginWrite(
+    to file: DataFile, range: Range<Int>, through copy: Descriptor, isDirect: Bool = false
+  ) -> DiskChange? {
     findStores(in: file, range: range)
     let part: Range<Int> = fit(range, of: file)
     guard !part.isEmpty else { return nil }
@@ -208,7 +208,11 @@ package final class NodeDisk {
       file.writer = copy
       let written: Range<Int> = part.prefix(count)
       let kind: DiskOperation.Kind = written.upperBound > file.size ? .append : .overwrite
-      change(file) { file.recordWrite(to: written, over: old, at: stamp) }
+      change(file) { file.recordWrite(to: written, over: old, at: stamp, isDirect: isDirect) }
+      // A direct write allocates at once, in the running transaction.
+      if isDirect, isExt4, file.log.changes.last?.isJournaled == true {
+        journal.append(.resized, at: stamp)
+      }
       note(kind, of: file.name, crossesPage: FileBlocks.covering(written).count > FileBlocks.size)
     }
   }

@@ -33,6 +33,8 @@ package struct UndoLog {
     let blocks: FileBlocks?
     /// The pages that a sync of a range has made durable.
     var synced: RangeSet<Int> = RangeSet()
+    /// Whether it went past the page cache, and so waits only in the device's cache.
+    var isDirect: Bool = false
 
     var bytes: Int { old.reduce(64) { $0 + $1.bytes.count } }
     var grows: Bool { range.upperBound > size }
@@ -71,15 +73,17 @@ package struct UndoLog {
   /// The sequences of the last write that grew the file, and of the last other one that spans sectors.
   private var lastAppend: Int = 0
   private var lastWideOverwrite: Int = 0
+  private var lastDirectWrite: Int = 0
 
   /// What it takes of our memory.
   var bytes: Int { changes.reduce(0) { $0 + $1.bytes } }
 
   var isEmpty: Bool { changes.isEmpty && dropped.isEmpty }
 
-  /// Both may still be true after a sync of only that write's range.
+  /// These may still be true after a sync of only that write's range.
   var hasAppend: Bool { lastAppend >= firstWrite }
   var hasWideOverwrite: Bool { lastWideOverwrite >= firstWrite }
+  var hasDirectWrite: Bool { lastDirectWrite >= firstWrite }
 
   private var firstWrite: Int { changes.first { !$0.range.isEmpty }?.stamp.sequence ?? .max }
 
@@ -95,6 +99,7 @@ package struct UndoLog {
 
   mutating func append(_ change: Change) {
     changes.append(change)
+    if change.isDirect { lastDirectWrite = change.stamp.sequence }
     if change.grows {
       lastAppend = change.stamp.sequence
     } else if change.spans(Survival.sector) {
@@ -118,6 +123,32 @@ package struct UndoLog {
     changes = Self.needed(of: changes[..<count].drop { $0.isSynced }) + changes[count...]
   }
 
+  /// Makes durable what a flush of the device does: the direct writes up to one, unless their extents are uncommitted.
+  ///
+  /// Returns those writes. Each has written back what was dirty in its pages.
+  mutating func flush(through sequence: Int, committed: Int) -> [Change] {
+    let count: Int = changes.prefix { $0.stamp.sequence <= sequence }.count
+    var (flushed, pages): ([Change], RangeSet<Int>) = ([], RangeSet())
+    for place in (0..<count).reversed() {
+      let change: Change = changes[place]
+      if change.isDirect, !change.isSynced,
+        !change.isJournaled || change.stamp.sequence <= committed
+      {
+        flushed.append(change)
+        pages.insert(contentsOf: FileBlocks.covering(change.range))
+      }
+      // An earlier write that needs extents keeps waiting for them.
+      guard !change.isJournaled || change.stamp.sequence <= committed else { continue }
+      changes[place].synced.formUnion(pages.intersection(RangeSet(FileBlocks.covering(change.range))))
+    }
+    guard !flushed.isEmpty else { return [] }
+    let rest: ArraySlice<Change> = changes[..<count].drop {
+      $0.range.isEmpty ? $0.stamp.sequence <= committed : $0.isSynced
+    }
+    changes = Self.needed(of: rest) + changes[count...]
+    return flushed
+  }
+
   /// A synced write stays only while it may set the size, because an earlier change may be lost.
   private static func needed(of changes: ArraySlice<Change>) -> [Change] {
     let least: Int = changes.map(\.size).min() ?? 0
@@ -131,7 +162,9 @@ package struct UndoLog {
   }
 
   /// Marks the pages of a range as clean without writing them, as ext4 and XFS do after a failed write-back.
-  mutating func drop(_ range: Range<Int>, through sequence: Int, of file: Descriptor) {
+  ///
+  /// Returns whether they had grown the file: that size is left to the journal.
+  mutating func drop(_ range: Range<Int>, through sequence: Int, of file: Descriptor) -> Bool {
     let pages: Range<Int> = FileBlocks.covering(range)
     let early: ArraySlice<Change> = changes.prefix { $0.stamp.sequence <= sequence }
     // A page that was written to during the sync is dirty again.
@@ -148,7 +181,24 @@ package struct UndoLog {
         dropped[page] = bytes
       }
     }
+    let before: Int = sizesSynced
     sync(range, through: sequence)
+    guard changes.first.map({ $0.stamp.sequence > sequence }) ?? true,
+      let growth = Self.growth(by: early)
+    else { return false }
+    changes.insert(growth, at: 0)
+    sizesSynced = before
+    return true
+  }
+
+  /// The size that the writes since the last durable size have given the file, as a change of its own.
+  private static func growth(by changes: ArraySlice<Change>) -> Change? {
+    let writes: ArraySlice<Change> = changes[
+      (changes.lastIndex(where: \.isSynced).map { $0 + 1 } ?? changes.startIndex)...]
+    guard let first = writes.first, let last = writes.last(where: \.grows) else { return nil }
+    return Change(
+      kind: .resize(to: last.range.upperBound), stamp: last.stamp, size: first.size, range: 0..<0,
+      old: [], isJournaled: true, blocks: nil)
   }
 
   /// Takes a file back to what a power loss spares, which includes its sizes up to the sequence `committed`.

@@ -31,7 +31,9 @@ struct ProductionPreset {
     }
     let hasDrivers: Bool =
       document[["clients", "workload"]] != nil && !Scenario.needsNoClients(document[["clients"]])
-    let pacing: Members = hasDrivers ? [("pacing", .text("tapering"))] : []
+    // Fewer operations during the outage would flatter the share that succeeds.
+    let tapers: Bool = hasDrivers && document[["clients", "availability"]] == nil
+    let pacing: Members = tapers ? [("pacing", .text("tapering"))] : []
     return document.filling("clients", with: pacing)
       .filling("limits", with: [("events", .integer(20_000_000))])
   }
@@ -110,9 +112,10 @@ struct ProductionPreset {
     let skew: Members = [("step", .text("2s")), ("drift_ppb", .integer(500_000))]
     return [
       (.deployment, rhythm(every: 20, lasts: (5, 5))),
-      (.clockStep, rhythm(every: 40, lasts: (1, 1)) + [("step", .text("1h"))] + everyone),
+      (.clockStep, rhythm(every: 24, lasts: (1, 1)) + [("step", .text("1h"))] + everyone),
       (.clock, rhythm(every: 120, lasts: (10, 60)) + skew),
       (.fullDisk, rhythm(every: 40, lasts: (1, 15))),
+      (.stalledDisk, rhythm(every: 40, lasts: (2, 40))),
       (.descriptorExhaustion, rhythm(every: 60, lasts: (1, 10)) + everyone),
       (.connectionLimit, rhythm(every: 50, lasts: (1, 20))),
       (.httpError, rhythm(every: 8)), (.httpDelay, rhythm(every: 20)),

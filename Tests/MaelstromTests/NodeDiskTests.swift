@@ -30,10 +30,13 @@
         return (try #require(disk[copy.status]), copy)
       }
 
-      func write(_ bytes: [UInt8], to name: String, at start: Int = 0) throws -> Int {
+      func write(_ bytes: [UInt8], to name: String, at start: Int = 0, isDirect: Bool = false)
+        throws -> Int
+      {
         let (file, copy) = try make(name)
         guard
-          let change = disk.beginWrite(to: file, range: start..<start + bytes.count, through: copy)
+          let change = disk.beginWrite(
+            to: file, range: start..<start + bytes.count, through: copy, isDirect: isDirect)
         else { return 0 }
         change.finish(pwrite(copy.number, bytes, change.range.count, start))
         return change.range.count

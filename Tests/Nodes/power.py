@@ -236,6 +236,15 @@ def truncation_of_a_file_that_has_lost_a_name():
     os.truncate(f"/proc/self/fd/{file}", PAGE)
 
 
+@loses(log="noo")
+def direct_and_buffered_overwrites_and_fdatasync_of_another_file():
+    page = mmap.mmap(-1, PAGE)
+    page[0] = ord("n")
+    os.pwrite(os.open("log", os.O_RDWR | os.O_DIRECT), page, 0)
+    overwrite(page=1)
+    os.fdatasync(overwrite("cur"))
+
+
 def files():
     """The first byte of each page of each file."""
     names = set(os.listdir()) - {"lost+found"}

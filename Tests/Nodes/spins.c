@@ -70,6 +70,25 @@ __attribute__((target("rdrnd,rdseed"))) static void draw(void) {
   printf("drew %llx %x %llx\n", wide, narrow, seed);
 }
 
+static long long nanoseconds(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000000000ll + now.tv_nsec;
+}
+
+// Measures the counter's rate over 10 ms until two measurements agree to five digits, as clock libraries do.
+static void calibrate(void) {
+  int rounds = 0;
+  for (double rate = 1, last = 0; (rate > last ? rate - last : last - rate) > rate / 1e5; rounds++) {
+    long long start = nanoseconds(), first = __rdtsc(), end, ticks;
+    do end = nanoseconds(), ticks = __rdtsc() - first;
+    while (end - start < 10000000);
+    last = rate;
+    rate = (double)ticks / (end - start);
+  }
+  printf("rounds %d\n", rounds);
+}
+
 int main(int count, char **words) {
   mode = count > 1 ? words[1] : "";
   done = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -87,6 +106,7 @@ int main(int count, char **words) {
   else if (fork() == 0) _exit(finish_later(0) != 0);
   if (is("draws")) draw();
   else if (is("computes")) compute();
+  else if (is("calibrates")) calibrate();
   else spin();
   clock_gettime(CLOCK_MONOTONIC, &end);
   // Single steps must have left no trace.

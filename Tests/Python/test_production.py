@@ -25,8 +25,8 @@ def queue(lab, **changes):
 
 
 def faults_by_role(lab, runs):
-    summary = lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --runs {runs} --jobs 1 --json -q")
-    return json.loads(summary)["faults_by_role"]
+    records = lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --runs {runs} --jobs 1 --json -q")
+    return json.JSONDecoder().raw_decode(records.split('"faults_by_role":')[-1])[0]
 
 
 def test_a_crash_falls_between_two_requests_of_a_job(lab):
@@ -46,7 +46,7 @@ def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
     scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
     hits = faults_by_role(lab, 8)
     assert "crash" in hits["app"] and not hits.get("job")
-    assert not {"full-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"} & set(hits["app"])
+    assert not {"full-disk", "stalled-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"} & set(hits["app"])
 
 
 def test_a_test_that_ends_before_any_fault_is_no_pass(lab):

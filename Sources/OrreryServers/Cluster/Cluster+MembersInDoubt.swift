@@ -40,9 +40,13 @@ extension Cluster {
   }
 
   /// What the verdict has excused, as sentences.
-  var waived: [String] {
-    let open: [HostedNode] = ending == .clientsDone ? nodesInDoubt : []
-    return nodes.flatMap { node in node.waivers.map { "\(node.id) \($0)" } }
-      + open.map { "\($0.id) was still \($0.membership.standing) at the end, and was not judged" }
+  var waived: [String] { nodes.flatMap { node in node.waivers.map { "\(node.id) \($0)" } } }
+
+  /// Nothing is expected of a node in doubt, so a run that ends with one is no pass.
+  var doubtAboutMembers: String? {
+    guard ending == .clientsDone, let node = nodesInDoubt.first else { return nil }
+    let key: String = node.membership.standing == .joining ? "add" : "remove"
+    return "\(node.id) was still \(node.membership.standing) at the end, and was not judged; "
+      + "members.\(key) must exit with 0 once the change is certain"
   }
 }

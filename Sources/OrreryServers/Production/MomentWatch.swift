@@ -19,8 +19,9 @@ final class MomentWatch {
   private static let linesPerStep: Int = 2
 
   private(set) var graph: CallGraph = CallGraph()
-  /// The nodes that have written to their disks.
+  /// The nodes that have written to their disks, and those that have synced.
   private(set) var writers: [NodeID] = []
+  private(set) var syncers: [NodeID] = []
   private let nodeCount: Int
   private var moments: [Moment] = []
   /// The last request of each connection, by the caller's node and port.
@@ -45,6 +46,7 @@ final class MomentWatch {
     for line in activity.lines.suffix(Self.linesPerStep) {
       add([LogShape.of(line)], weighing: 2, at: node, on: nil)
     }
+    if activity.step.sync != nil, !syncers.contains(node.id) { syncers.append(node.id) }
     guard let change = activity.step.disk.signature else { return }
     if !writers.contains(node.id) { writers.append(node.id) }
     add([change], weighing: 2, at: node, on: nil)

@@ -9,11 +9,12 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   /// The kinds whose instant matters; lost replies, HTTP faults and power losses wait for theirs.
   private static let aimed: [FaultKind] = [
     .crash, .gracefulStop, .processKill, .processPause, .pause, .cut, .connectionReset,
-    .connectionDrop, .fullDisk, .descriptorExhaustion,
+    .connectionDrop, .fullDisk, .stalledDisk, .descriptorExhaustion,
   ]
   /// While one of these lasts, little happens that another could hit.
   private static let blocking: [FaultKind] = [
-    .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .descriptorExhaustion,
+    .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .stalledDisk,
+    .descriptorExhaustion,
   ]
   /// How many handlers may run during an outage; programs that are busy all through it make it dear.
   private static let outageBudget: Int = 100_000

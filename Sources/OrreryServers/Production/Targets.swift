@@ -40,6 +40,7 @@ struct Targets {
     case .deployment: return node.canOverlap && !isDependency(node) ? Self.full : 0
     case .gracefulStop: return node.faults.isStopping ? 0 : usual
     case .fullDisk: return watch.writers.contains(node.id) ? usual : 0
+    case .stalledDisk: return watch.syncers.contains(node.id) ? Self.full : 0
     case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
     case .httpError, .httpDelay, .httpTruncation:
       return httpCallers(of: node).isEmpty && !node.program.isMock ? 0 : Self.full

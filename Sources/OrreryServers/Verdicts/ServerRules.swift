@@ -70,6 +70,7 @@ struct ServerRules: Invariants {
     caveats.absent = absent.map(\.rule.slug)
     let doubts: [(ServerRule, String?)] = [
       (clients.finalRule, doubtAboutEnd), (.recovers, doubtAboutDisks), (.starts, doubtAboutMarks),
+      (.recovers, cluster.doubtAboutMembers),
     ]
     for case (let rule, let reason?) in doubts {
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))

@@ -22,8 +22,9 @@ enum TimeStampTrap {
     thread.transferRegisters(.getRegisters)
     let code: [UInt8] = thread.read(3, at: Pointer(thread.registers.instruction)) ?? []
     guard let length = Instruction.lengthOfTimeStampRead(code) else { return false }
-    thread.chargeWithinTurn(by: clock, isPolling: true)
+    // The charge varies, and must not come between a reading of the clock and this one: programs calibrate by such pairs.
     thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: length)
+    thread.chargeWithinTurn(by: clock, isPolling: true)
     thread.transferRegisters(.setRegisters)
     return true
   }

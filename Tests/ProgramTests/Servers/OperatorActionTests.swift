@@ -51,7 +51,7 @@ import Testing
 
   @Test func `a node whose removal is in doubt is restarted and not blamed`() throws {
     let run = try Self.cluster(running: ["expel n2"], fewest: 1, env: #"STATUS: "1""#).narrate()
-    #expect(run.code == 0 && run.tells("n5 moves from n2 to n1"), "\(run.text)")
+    #expect(run.code == 2 && run.tells("n5 moves from n2 to n1"), "\(run.text)")
     #expect(run.tells("n2 exited with code 0", "n2 exited with code 1"), "\(run.text)")
   }
 
@@ -59,7 +59,7 @@ import Testing
   func `a spare must become ready only if its addition has succeeded`(status: Int) throws {
     let run = try Self.cluster(running: ["add n3"], env: #"BROKEN: "n3", STATUS: "\#(status)""#)
       .narrate()
-    #expect(run.code == 1 - status && run.count("n3 exited with code 1") > 1, "\(run.text)")
+    #expect(run.code == 1 + status && run.count("n3 exited with code 1") > 1, "\(run.text)")
     #expect(run.tells("failed starts, and was not ready") == (status == 0), "\(run.text)")
   }
 
@@ -72,9 +72,10 @@ import Testing
   func `a campaign names the doubts that remain`(env: String, remains: Bool) throws {
     let result = try Self.cluster(running: ["add n3"], env: env)
       .orrery("fuzz s.json5 --allow-scenario --runs 1 --jobs 1")
-    for words in ["in 1 run n3 was still joining", "in 1 run n3 exited while it was joining"] {
-      #expect(result.code != 1 && result.output.contains(words) == remains, "\(result.output)")
+    for words in ["n3 was still joining", "in 1 run n3 exited while it was joining"] {
+      #expect(result.output.contains(words) == remains, "\(result.output)")
     }
+    #expect(result.code == (remains ? 2 : 0), "\(result.output)")
   }
 
   @Test func `an action excuses no exit`() throws {

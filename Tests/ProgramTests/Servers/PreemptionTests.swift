@@ -49,6 +49,10 @@ import Testing
     #expect(time < 50_000)
   }
 
+  @Test func `a calibration of rdtsc against the clock converges`() throws {
+    #expect(try #require(Int(try printed("rounds", in: try bench("calibrates")))) <= 5)
+  }
+
   @Test(arguments: ["-O0", "-O2", "-O2 -static"])
   func `the seed decides rdrand and rdseed`(flags: String) throws {
     let bench = try bench("draws", flags: flags)

@@ -62,9 +62,17 @@ struct DescriptorCalls: CallHandler {
     if command == F_SETFL, let file = simulated(SocketFile.self, number) {
       file.isBlocking = argument & O_NONBLOCK == 0
     }
-    // As at `open`, the disk ignores `O_DIRECT`: the buffers of our own writes are not aligned.
-    if command == F_SETFL, argument & Architecture.directFlag != 0, file(number) is DiskFile {
-      return .rewrite(arguments: [2: Int(argument & ~Architecture.directFlag)])
+    let direct: Int32 = Architecture.directFlag
+    let known: DiskFile? = process.files[number] as? DiskFile
+    if command == F_GETFL, known?.isDirect == true {
+      return .rewrite { $0 < 0 ? $0 : $0 | Int(direct) }
+    }
+    if command == F_SETFL, argument & direct != 0 || known?.isDirect == true,
+      let file = file(number) as? DiskFile
+    {
+      return Treatment.rewrite(arguments: [2: Int(argument & ~direct)]).onSuccess { _ in
+        file.isDirect = argument & direct != 0
+      }
     }
     return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
   }

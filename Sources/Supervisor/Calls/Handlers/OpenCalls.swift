@@ -45,8 +45,9 @@ struct OpenCalls: CallHandler {
       isDirectory = isDirectory || existing?.isDirectory == true
       return open(existing, at: path, flags: flags, place: place)
     }
-    // A directory has state of its own, so the table must know it before any `dup` or `fork`.
-    return isDirectory ? treatment.onSuccess { _ = file(Int32($0)) } : treatment
+    // A directory has state of its own, so the table must know it before any `dup` or `fork`; so has a direct file.
+    guard isDirectory || flags & Architecture.directFlag != 0 else { return treatment }
+    return treatment.onSuccess { (file(Int32($0)) as? DiskFile)?.isDirect = true }
   }
 
   private func open(_ existing: stat?, at path: Location, flags: Int32, place: Int?) -> Treatment {

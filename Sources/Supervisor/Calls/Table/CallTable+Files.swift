@@ -86,7 +86,7 @@ extension CallTable {
   )
 
   private static let openNote: String =
-    "A server's `O_DIRECT` is ignored and its `O_TMPFILE` fails. "
+    "A server's `O_DIRECT` needs no alignment, and its `O_TMPFILE` fails. "
     + "Its `/dev/ptmx`, `/dev/pts/N` and `/dev/tty` are simulated, and appear in no listing."
 
   static let disk: Section = Section(

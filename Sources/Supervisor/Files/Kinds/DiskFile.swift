@@ -7,6 +7,8 @@ import OrreryPlatform
 final class DiskFile: OpenFile, @unchecked Sendable {
   let data: DataFile
   let copy: Descriptor
+  /// `O_DIRECT`, which the real file lacks: the buffers of our own writes are not aligned.
+  var isDirect: Bool = false
 
   init(_ copy: Descriptor, of data: DataFile) {
     self.copy = copy
@@ -64,9 +66,10 @@ final class DiskFile: OpenFile, @unchecked Sendable {
   /// Nil if the disk is full.
   private func beginWrite(of count: Int, at start: Int, in call: CallContext) -> DiskChange? {
     let range: Range<Int> = start..<min(start + count, DiskCalls.largestFile)
-    guard let change = call.host.disk.beginWrite(to: data, range: range, through: copy) else {
-      return nil
-    }
+    guard
+      let change = call.host.disk.beginWrite(
+        to: data, range: range, through: copy, isDirect: isDirect)
+    else { return nil }
     return DiskChange(range: change.range) { [data] result in
       change.finish(result)
       if result > 0 { call.kernel.reach("file-write", by: "has written \(data.name)") }
