@@ -139,7 +139,8 @@ package struct UndoLog {
       }
       // An earlier write that needs extents keeps waiting for them.
       guard !change.isJournaled || change.stamp.sequence <= committed else { continue }
-      changes[place].synced.formUnion(pages.intersection(RangeSet(FileBlocks.covering(change.range))))
+      changes[place].synced.formUnion(
+        pages.intersection(RangeSet(FileBlocks.covering(change.range))))
     }
     guard !flushed.isEmpty else { return [] }
     let rest: ArraySlice<Change> = changes[..<count].drop {

@@ -17,7 +17,7 @@ extension Connection {
   /// Unless the program sets it, it grows with the congestion window, up to the maximum of `tcp_wmem`.
   var sendBuffer: Int { options.sendBuffer ?? min(flight.window.peak * (isLocal ? 4 : 6), 4 << 20) }
   var receiveBuffer: Int { options.receiveBuffer ?? inflow.tunedBuffer }
-  package var room: Int { max(0, sendBuffer - outgoing.count - (proxy?.heldCount ?? 0)) }
+  package var room: Int { max(0, sendBuffer - outgoing.count - (proxy?.excess ?? 0)) }
   var isWritable: Bool { room >= sendBuffer / 3 }
   /// What the receive buffer holds of data, beside Linux's bookkeeping.
   var capacity: Int { max(receiveBuffer / 2, receiveBuffer - 4_096) }

@@ -229,3 +229,7 @@ public enum StableJSON {
     try? JSONDecoder().decode(type, from: Data(line.utf8))
   }
 }
+
+extension Outcome {
+  package var warningReport: WarningReport { WarningReport(self) }
+}

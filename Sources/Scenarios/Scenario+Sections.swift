@@ -44,6 +44,11 @@ extension Scenario {
       value.setting("count", to: count), label: written?.label ?? "clients", in: source)
   }
 
+  /// Whether a section `clients` of real servers names a workload that only observes them.
+  package static func needsNoClients(_ section: JSON5Value?) -> Bool {
+    ["leader-election", "scheduled-jobs"].contains { section?[["workload"]]?.kind == .string($0) }
+  }
+
   /// Throws an error at its place if there are no clients to run a workload.
   package func requireClients() throws(ScenarioError) {
     if system.isOfServers, Self.needsNoClients(clients.value) { return }

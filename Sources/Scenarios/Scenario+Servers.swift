@@ -1,5 +1,5 @@
 import Simulation
-package import Text
+import Text
 
 /// Where a scenario of real servers is read differently.
 extension Scenario {
@@ -8,11 +8,6 @@ extension Scenario {
 
   /// Whether the file says how long an fsync takes.
   package var namesSyncLatency: Bool { document[["disk", "sync"]] != nil }
-
-  /// Whether a section `clients` of real servers names a workload that only observes them.
-  package static func needsNoClients(_ section: JSON5Value?) -> Bool {
-    ["leader-election", "scheduled-jobs"].contains { section?[["workload"]]?.kind == .string($0) }
-  }
 
   /// Real servers are seldom listed, so they need none.
   static func summary(in file: inout StrictObject, of document: JSON5Value) throws(ScenarioError)

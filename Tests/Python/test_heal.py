@@ -16,6 +16,15 @@ def test_the_last_command_of_a_template_waits(lab):
     assert log.index("RECOVERED") < log.index("JUDGED")
 
 
+def test_a_test_waits_for_the_backoff_after_a_long_outage(lab):
+    lab.image()
+    script = """read -r start _ </proc/uptime
+        wget -qO- --post-data '{"do": "pause", "node": "db", "for": "70s"}' $ORRERY_CONTROL/faults
+        wget -qO- $ORRERY_CONTROL/healed; read -r end _ </proc/uptime
+        sleep 30; echo WAITED $((${end%.*} - ${start%.*}))"""
+    assert "WAITED 140" in lab.run(sh(script))
+
+
 def test_final_reads_wait(lab):
     lab.image({"driver": r"""
         while read -r line; do

@@ -111,6 +111,19 @@ for kind, keys in ("crash", {"for": "1s"}), ("process-kill", {}), ("deployment",
 """)
 
 
+def test_faults_hit_a_mock_at_its_own_port_and_a_delay_outlasts_the_wait_for_the_heal(lab):
+    run(lab, """
+def send(host, path="/"):
+    connection = http.client.HTTPConnection(host)
+    connection.request("GET", path, headers={"Upgrade": "TLS/1.2"})
+    return connection
+inject("http-error", status=429); assert send("api.example.com:8080").getresponse().status == 429
+inject("http-delay", delay="45s"); start, held = time.monotonic(), send("api.example.com:8080")
+send(os.environ["ORRERY_CONTROL"].split("/")[2], "/healed").getresponse()
+assert held.getresponse().status == 200 and time.monotonic() - start > 45
+""", mock={"stands_for": "http://api.example.com:8080", "env": {"HOST": "0.0.0.0"}})
+
+
 def test_a_story_shows_the_plain_text(lab):
     output = run(lab, 'assert get("/orders/7") is None', code=1)
     assert "n2 sends n1:443 `GET /orders/7` -> `200 call 1`." in output and "listening" not in output, output

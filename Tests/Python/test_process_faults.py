@@ -166,14 +166,13 @@ def test_a_crash_loop_backs_off_until_the_heal(lab):
 
 
 @pytest.mark.parametrize("start, reaction, code, words", [
-    ("", "sys.exit(1)", 0, "EXIT"),
+    ("", "sys.exit(1)", 0, "waived n1 exited after a disk error"),
     ("", "is_stuck = True", 1, "never served again"),
     ("os.fsync(data)", "is_stuck = True", 0, "waived n1 was restarted"),
     ("assert os.fstat(data).st_size % 5000 == 0", "sys.exit(1)", 1, "at its restart"),
 ])
 def test_what_a_full_disk_excuses(lab, start, reaction, code, words):
     text = f"""
-import atexit; atexit.register(print, "EXIT")
 data = os.open("data", os.O_WRONLY | os.O_CREAT | os.O_APPEND); is_stuck = False
 {start}
 listener = listen()

@@ -130,6 +130,19 @@ def test_the_key_fails_only_a_leak(lab, handler, kind, code):
     assert '"no-leak"' in reconnecting(lab, handler, kind, code=code, severity={"leak": "fail"})
 
 
+def test_a_pool_that_keeps_its_broken_sockets_for_a_while_does_not_leak(lab):
+    work = """
+pool = [connect() for _ in range(8)]
+def work():
+    for connection in pool:
+        try: ask(connection)
+        except OSError: pass
+    return True"""
+    script = [fault("connection-reset", 1 + 2 * number, 1, "n2") for number in range(6)]
+    output = run(lab, server(lab, SERVER), driver(lab, work), *script, chaos=16, verb=JSON)
+    assert [warning["kind"] for warning in warnings(output)] == ["client leaks sockets"]
+
+
 PROBE = """
 import fcntl, resource, select
 def errno(call):

@@ -82,7 +82,7 @@ struct RunText {
       ])
     rows.write("clients", sentences: ClientSummary(outcome).sentences)
     rows.write("waived", sentences: ClientSummary(outcome).waived)
-    rows.write(WarningReport(outcome))
+    rows.write(outcome.warningReport)
     let metrics = (outcome.metrics ?? []).filter { $0.count > 0 || context.wantsEveryProperty }
     for (place, metric) in metrics.enumerated() {
       line(place == 0 ? "metrics" : "", items: ["\(metric.name): \(metric.words)"])

@@ -58,6 +58,7 @@ enum ClientKind: Sendable {
     }
     guard case .drivers(let workload) = self else {
       return options.patience + options.testOvertime + TestDeadline.tracebackTime
+        + Aftermath.longest
     }
     let patience: Nanoseconds = options.patience
     let postponement: Nanoseconds =

@@ -36,7 +36,8 @@ final class Aftermath {
     for entry in state.active where !outages.contains(where: { $0.entry == entry }) {
       let kind: FaultKind = state.plan.entries[entry].fault.kind
       guard !kind.isPermanent, !kind.isAimed, !Self.brief.contains(kind) else { continue }
-      outages.append((entry, state.now))
+      // Faults that overlap are one outage to a program that retries.
+      outages.append((entry, outages.map(\.start).min() ?? state.now))
     }
   }
 

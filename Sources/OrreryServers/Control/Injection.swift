@@ -76,7 +76,8 @@ struct Injection {
 
   /// Whether it ends by itself, or soon has had its chance.
   func isUnderWay(at now: Instant) -> Bool {
-    !isOver && hasLength || isPoised && now < begins + Self.patience
+    !isOver && (hasLength || holdsResponse && strikesOnce)
+      || isPoised && now < begins + Self.patience
   }
 
   mutating func observe(_ state: ChaosState, among nodes: [HostedNode]) {

@@ -29,6 +29,8 @@ final class Steerer {
   private var hasRefused: Bool = false
   /// When the last fault of the scenario has ended; nil until somebody waits for that.
   private var ownFaultsEnd: Instant?
+  /// The end of the aftermath while that lasts, and the one for which a look has been ordered.
+  private var aftermath: (end: Instant?, awaited: Instant?)
 
   init(of cluster: Cluster) {
     self.cluster = cluster
@@ -108,6 +110,12 @@ final class Steerer {
         .map { .alert($0) }
     }
     waiters.removeAll { !$0.call.isAwaited }
+    let end: Instant = .start + Nanoseconds(cluster.aftermath.end.nanoseconds)
+    aftermath.end = state.now < end ? end : nil
+    if !waiters.isEmpty, heal.isInEffect, aftermath.end != nil, aftermath.awaited != end {
+      aftermath.awaited = end
+      orders.append(.look(at: end))
+    }
     for place in injections.indices {
       injections[place].observe(state, among: verdicts.nodes)
       guard let caller = injections[place].caller, injections[place].isSettled(at: state.now)
@@ -174,10 +182,10 @@ final class Steerer {
     return ends.max().map { world.chaosEndsWithTest ? $0 : world.healsAt } ?? .start
   }
 
-  /// The answer for those who wait, once the faults have healed; nil while a server is not ready yet.
+  /// The answer for those who wait, once the faults have healed; nil while a server is not ready yet, or may be in a backoff.
   private var readiness: HTTPResponse? {
     if let waiver = verdicts.waiver { return HTTPResponse(.unavailable, text: waiver) }
-    return cluster.areServersReady ? HTTPResponse(json: "{}") : nil
+    return cluster.areServersReady && aftermath.end == nil ? HTTPResponse(json: "{}") : nil
   }
 
   /// For each kind, how often it has hit; a campaign owes that as it does for the faults of a scenario.

@@ -93,7 +93,7 @@ extension ServerOptions {
             "\(role.name) stands for \(name), but that name is taken",
             hint: "remove it from aliases, hostnames, or the other role's stands_for")
         }
-        plan.services.append(HostPlan.Service(name: name, nodes: nodes, isPublic: true))
+        plan.services.append(HostPlan.Service(name: name, nodes: nodes, mockPort: service.port))
       }
       guard !service.forwarded.isEmpty else { continue }
       let end: CalendarTime =

@@ -10,7 +10,7 @@ struct Habits {
   /// Whether it has talked with another node of its role, as the members of a cluster do.
   fileprivate var hasPeers: Bool = false
 
-  var isOfDataStore: Bool { hasPeers || localState.hasSynced && !hasBackend }
+  var isOfDataStore: Bool { hasPeers || localState.hasSynced }
 }
 
 extension HostedNode {

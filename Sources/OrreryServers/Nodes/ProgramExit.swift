@@ -111,6 +111,7 @@ struct ProgramExit {
     } else if let attempt {
       node.restart(after: end, at: attempt, cause: hints.first)
     } else if node.diskTrouble.excusesExit {
+      node.waive("exited after a disk error")
       restart()
     } else if node.rollout.excusesExit {
       node.waive("had a new instance exit beside the old one")

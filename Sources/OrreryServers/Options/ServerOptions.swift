@@ -74,12 +74,7 @@ struct ServerOptions: Sendable {
       try read.read(options: &section, roles: roles)
       return try section.optional("folder")?.string()
     }
-    try scenario.clients.object { (section) throws(ScenarioError) in
-      guard let workload = try section.observedWorkload(in: scenario) else {
-        return try read.read(clients: &section, roles: roles)
-      }
-      (read.clients, read.servers) = (.observer(workload), scenario.cluster.groups[0].nodes)
-    }
+    try read.readClients(of: scenario, roles: roles)
     try scenario.requireFixedBoots(at: options)
     self = read
     plan.layouts = (0..<cluster.nodeCount).map { read.programs[read.role(of: NodeID($0))].layout }
@@ -90,6 +85,15 @@ struct ServerOptions: Sendable {
     addNamesAndPorts()
     try addMocks(at: options)
     try readVariables(at: options)
+  }
+
+  private mutating func readClients(of scenario: Scenario, roles: [String]) throws(ScenarioError) {
+    try scenario.clients.object { (section) throws(ScenarioError) in
+      guard let workload = try section.observedWorkload(in: scenario) else {
+        return try read(clients: &section, roles: roles)
+      }
+      (clients, servers) = (.observer(workload), scenario.cluster.groups[0].nodes)
+    }
   }
 
   private mutating func read(options section: inout StrictObject, roles: [String])

@@ -74,7 +74,26 @@ struct Incidents {
     return dice.next().weighted(options.map(\.weight)).map { options[$0].fault }
   }
 
-  private func members(of node: HostedNode) -> [NodeID] { scope.cluster.roles[node.role].nodes }
+  /// Steps last until the heal, and their sum must stay as small as one of them may be.
+  static func keepsClockInBounds(_ entry: FaultPlan.Entry, after others: [FaultPlan.Entry]) -> Bool
+  {
+    guard let new = step(of: entry) else { return true }
+    let earlier: [Nanoseconds] = others.filter { $0.fault.victims == entry.fault.victims }
+      .compactMap(step(of:))
+    let isSecondLeap: Bool = ([new] + earlier).count { $0 < .zero - smallStep } > 1
+    return !isSecondLeap && (earlier.filter { $0 > .zero } + [new]).reduce(.zero, +) <= smallStep
+  }
+
+  private static func step(of entry: FaultPlan.Entry) -> Nanoseconds? {
+    guard entry.fault.kind == .clockStep,
+      case .duration(let step)? = entry.scripted.first(where: { $0.name == "step" })?.value
+    else { return nil }
+    return step
+  }
+
+  private func members(of node: HostedNode) -> [NodeID] {
+    scope.cluster.roles[node.role].nodes.filter { targets.allows(.cut, at: targets.cluster[$0]) }
+  }
 
   private func isolation(of group: [NodeID], isOneWay: Bool) -> Fault? {
     let others: [NodeID] = targets.cluster.nodes.map { $0.id }.filter { !group.contains($0) }
@@ -89,14 +108,15 @@ struct Incidents {
     -> Keys
   {
     let kind: FaultKind = entry.fault.kind
-    if let drawn = entry.fault.as(ClockStepFault.self)?.step {
+    if let drawn = Self.step(of: entry) {
       return [("step", .duration(step(within: max(drawn, .zero - drawn), at: node)))]
     }
     if Targets.ofHTTP.contains(kind) {
       // Some errors last, and so meet the retries too.
       let share: Keys =
         kind == .httpError ? dice.pick([("share", .ratio(.percent(100)))], [], []) : []
-      return share + (node.program.isMock ? [] : [("peer", .nodes(targets.httpCallers(of: node)))])
+      let callers: [NodeID] = targets.httpCallers(of: node)
+      return share + (callers.isEmpty ? [] : [("peer", .nodes(callers))])
     }
     guard [.connectionReset, .connectionDrop].contains(kind), let link else { return [] }
     let peer: NodeID = link.server == node.id ? link.caller : link.server

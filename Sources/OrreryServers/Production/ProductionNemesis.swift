@@ -147,7 +147,9 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   }
 
   private func admits(_ entry: FaultPlan.Entry, in plan: FaultPlan) -> Bool {
-    scope.admits(entry, beside: plan.happening.map(\.entry) + powerLosses.pending, isExempt: false)
+    let others: [FaultPlan.Entry] = plan.happening.map(\.entry) + powerLosses.pending
+    return scope.admits(entry, beside: others, isExempt: false)
+      && Incidents.keepsClockInBounds(entry, after: others)
   }
 
   /// It is tried again at the next tick if `max_down` forbids it.
@@ -167,6 +169,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       handlers > Self.outageBudget || cluster.nodes.contains(where: { $0.isInRetryStorm })
     else { return [] }
     outage = nil
+    cluster.servers.first?.waive("saw an outage end early, since programs stayed busy through it")
     return [number]
   }
 }

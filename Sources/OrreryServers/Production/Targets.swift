@@ -2,6 +2,7 @@ import Determinism
 import OrreryDrivers
 import ProtocolKit
 import Simulation
+import Supervisor
 
 /// Fits the preset `production` to the programs: how well each kind of fault suits each node at present.
 struct Targets {
@@ -39,7 +40,8 @@ struct Targets {
     switch kind {
     case .deployment: return node.canOverlap && !isDependency(node) ? Self.full : 0
     case .gracefulStop: return node.faults.isStopping ? 0 : usual
-    case .fullDisk: return watch.writers.contains(node.id) ? usual : 0
+    case .fullDisk: return watch.writers.contains(node.id) && !hasStrayData(node) ? usual : 0
+    case .powerLoss: return hasStrayData(node) ? 0 : usual
     case .stalledDisk: return watch.syncers.contains(node.id) ? Self.full : 0
     case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
     case .httpError, .httpDelay, .httpTruncation:
@@ -57,17 +59,24 @@ struct Targets {
     }
   }
 
-  /// A test would take an injected error for its server's own.
+  /// A test would take an injected error for its server's own; a mock's callers speak TLS, and may be yet to come.
   func httpCallers(of node: HostedNode) -> [NodeID] {
     cluster.nodes.filter { caller in
       !isTest(caller) && !isBuiltInDriver(caller)
-        && watch.graph.httpLinks.contains { $0.caller == caller.id && $0.server == node.id }
+        && (node.program.isMock
+          ? !caller.program.isMock
+          : watch.graph.httpLinks.contains { $0.caller == caller.id && $0.server == node.id })
     }.map { $0.id }
   }
 
   /// The built-in driver has no retry, and no bug to find.
   private func weight(of links: [CallGraph.Link]) -> UInt64 {
     links.map { isBuiltInDriver(cluster[$0.caller]) ? 1 : Self.full }.max() ?? 0
+  }
+
+  /// A disk fault would leave the run undecided; for a dependency that is wanted, since its disk is misplaced.
+  private func hasStrayData(_ node: HostedNode) -> Bool {
+    node.habits.localState.hasStrayData && !isDependency(node)
   }
 
   private func isTest(_ node: HostedNode) -> Bool {

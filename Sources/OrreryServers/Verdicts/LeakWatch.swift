@@ -11,6 +11,16 @@ final class LeakWatch {
     /// The number of the first disruption in its life.
     let firstDisruption: Int
     var growths: [Growth] = Holdings.Kind.allCases.map { _ in Growth() }
+    var sockets: Growth = Growth()
+
+    /// Otherwise its broken sockets are a fixed number that it has inherited, or slots of a pool.
+    var hasReplacedBrokenSockets: Bool {
+      let rises: ArraySlice<Growth.Step> =
+        growths[Holdings.Kind.brokenSockets.rawValue].steps.dropFirst()
+      let start: Int64 = rises.first?.time ?? .max
+      let before: Growth.Step? = sockets.steps.last { $0.time < start } ?? sockets.steps.first
+      return 2 * ((sockets.steps.last?.count ?? 0) - (before?.count ?? 0)) >= rises.count
+    }
   }
 
   private static let interval: Int64 = 500_000_000
@@ -56,6 +66,7 @@ final class LeakWatch {
       for (place, count) in holdings.counts.enumerated() {
         record.growths[place].add(Growth.Step(count: count, time: now, disruption: cause))
       }
+      record.sockets.add(Growth.Step(count: holdings.socketCount, time: now, disruption: cause))
       living[holdings.process] = record
       connections += holdings.counts[Holdings.Kind.acceptedConnections.rawValue]
     }
@@ -74,10 +85,11 @@ final class LeakWatch {
         guard let evidence = growth.evidence(of: kind, over: span),
           kind == .brokenSockets || 2 * accepted.total < growth.steps.count - 1
         else { continue }
-        let hasSettled: Bool =
-          kind == .brokenSockets || disruptions.latest <= last.time - Self.settling
+        let isCertain: Bool =
+          kind == .brokenSockets
+          ? record.hasReplacedBrokenSockets : disruptions.latest <= last.time - Self.settling
         let warning: RunWarning = warning(about: kind, of: record, among: span.count, in: cluster)
-        leaks.append((warning, evidence == .strong && last.isHealed && hasSettled))
+        leaks.append((warning, evidence == .strong && last.isHealed && isCertain))
       }
     }
     return leaks

@@ -102,8 +102,9 @@ struct HTTPFramer {
       length = size
     case "transfer-encoding": isChunked = Self.word(value).hasSuffix("chunked")
     case "expect": expectsContinue = true
-    // Java's client offers h2c with every request, and most servers ignore that.
-    case "upgrade": asksForUpgrade = Self.word(value) != "h2c"
+    // Java's client offers h2c with every request, Apache's offers TLS, and most servers ignore both.
+    case "upgrade":
+      asksForUpgrade = Self.word(value) != "h2c" && !Self.word(value).hasPrefix("tls/")
     default: break
     }
     return true

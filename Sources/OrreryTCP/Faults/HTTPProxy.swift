@@ -64,6 +64,8 @@ final class HTTPProxy {
 
   /// What the program has written and TCP has yet to get.
   var heldCount: Int { delayed.count + (outbound?.bytes.count ?? 0) }
+  /// What of that takes room in the send buffer; a delay must not block the server's writes.
+  var excess: Int { max(0, heldCount - Self.limits.bytes) }
 
   /// Takes what has arrived in order from the client.
   func receive(_ bytes: [UInt8]) {
@@ -104,7 +106,9 @@ final class HTTPProxy {
 
   private func decideRequest() {
     guard let bytes = inbound.take()?.bytes else { return }
-    guard let first = open.first, !isForeign, let error = box.refusal(of: first, at: self) else {
+    guard let first = open.first, !isForeign, !connection.isWriteShut,
+      let error = box.refusal(of: first, at: self)
+    else {
       return connection.admit(bytes[...])
     }
     // A story pairs a response only with a request that was read.

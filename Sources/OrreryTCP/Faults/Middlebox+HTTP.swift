@@ -10,12 +10,28 @@ extension Middlebox {
   /// A terminator listens on the public address, and the faults act behind it, where the bytes are plain.
   func proxy(for connection: Connection, in stack: NetworkStack) -> HTTPProxy? {
     let client: Endpoint = connection.remote.relayedClient ?? connection.remote
-    let outer: Connection? =
-      connection.isLocal
-      ? stack.connections.last { $0.remote.address == client.address && $0.local.isPublic }
-      : connection
-    guard let outer, passes(outer, of: stack), !connection.local.isPublic else { return nil }
+    let outer: Connection? = connection.isLocal ? terminated(from: client, in: stack) : connection
+    guard let outer, passes(outer, of: stack), !isOfTerminator(connection, in: stack) else {
+      return nil
+    }
     return HTTPProxy(on: connection, from: client, to: outer.local, for: self, in: stack)
+  }
+
+  /// A URL that has the mock's own port leads straight to the mock.
+  func isOfTerminator(_ connection: Connection, in stack: NetworkStack) -> Bool {
+    let end: Endpoint = connection.local
+    return end.isPublic
+      && !stack.resolver.services.contains {
+        $0.mockPort == end.port && $0.nodes.contains(end.node ?? -1)
+      }
+  }
+
+  /// The terminator relays from the client's own port, unless that is taken.
+  private func terminated(from client: Endpoint, in stack: NetworkStack) -> Connection? {
+    let all: [Connection] = stack.connections.filter {
+      $0.remote.address == client.address && isOfTerminator($0, in: stack)
+    }
+    return all.last { $0.remote == client } ?? all.last
   }
 
   /// Runs the timers of the proxies, and tells of each delay that has ended.

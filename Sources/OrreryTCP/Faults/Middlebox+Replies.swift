@@ -18,7 +18,7 @@ extension Middlebox {
       let exchanges: [Dialogue.Exchange] = connection.dialogue.exchanges
       connection.dialogue.exchanges = []
       // Behind a terminator the proxy loses replies.
-      guard passes(connection, of: stack), !connection.local.isPublic else { continue }
+      guard passes(connection, of: stack), !isOfTerminator(connection, in: stack) else { continue }
       if connection.dialogue.tls != nil { noteTLS(on: connection) }
       for exchange in exchanges {
         let start: Int64 = max(exchange.time, stack.now - Self.memory)

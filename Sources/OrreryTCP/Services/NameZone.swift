@@ -5,11 +5,14 @@ package struct NameZone {
     package let name: String
     /// Places in `names`.
     package let nodes: [Int]
-    /// Whether it is the name of an outside service, which resolves to the public addresses of its mocks.
-    let isPublic: Bool
+    /// Where the mocks of an outside service speak plain HTTP; nil for any other name.
+    let mockPort: UInt16?
 
-    package init(name: String, nodes: [Int], isPublic: Bool = false) {
-      self.isPublic = isPublic
+    /// The name of an outside service resolves to the public addresses of its mocks.
+    var isPublic: Bool { mockPort != nil }
+
+    package init(name: String, nodes: [Int], mockPort: UInt16? = nil) {
+      self.mockPort = mockPort
       self.name = name
       self.nodes = nodes
     }

@@ -1,4 +1,4 @@
-package import Exploration
+import Exploration
 import ProtocolKit
 import Terminal
 
@@ -18,7 +18,7 @@ package struct WarningReport {
   /// Sentences for people, some with the command that repeats their run.
   package private(set) var items: [(text: String, replay: String?)] = []
 
-  package init(_ outcome: Outcome) {
+  init(_ outcome: Outcome) {
     for warning in outcome.runWarnings {
       add(warning, seenIn: "seed \(RunReport.seedText(outcome.seed))", replay: nil)
     }

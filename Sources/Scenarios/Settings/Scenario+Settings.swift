@@ -21,12 +21,7 @@ extension Scenario {
     var scenario = try Scenario(written, in: source, isLegacy: isLegacy)
     if !settings.isEmpty || !applied.isEmpty {
       for setting in settings { written = try scenario.changed(written, by: setting) }
-      if scenario.profile.isPreset, written[["faults", FaultPreset.key]] == nil {
-        // A setting that removes the preset keeps the phases that it has supplied.
-        let phases: [(step: String, value: JSON5Value)] =
-          scenario.document[["phases"]]?.children ?? []
-        written = written.filling("phases", with: phases.map { ($0.step, $0.value) })
-      }
+      written = scenario.keepingPhases(in: written)
       let name =
         scenario.name + "?" + (applied + settings).map(\.description).joined(separator: "&")
       let spelling = LegacySpelling(written: written, source: source)
@@ -53,6 +48,13 @@ extension Scenario {
         .warning(migratedTo: scenario.unstressedDocument ?? scenario.document)
     }
     self = scenario
+  }
+
+  /// A setting that removes the preset keeps the phases that it has supplied.
+  private func keepingPhases(in changed: JSON5Value) -> JSON5Value {
+    guard profile.isPreset, changed[["faults", FaultPreset.key]] == nil else { return changed }
+    let phases: [(step: String, value: JSON5Value)] = document[["phases"]]?.children ?? []
+    return changed.filling("phases", with: phases.map { ($0.step, $0.value) })
   }
 
   private func changed(

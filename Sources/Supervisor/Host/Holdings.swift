@@ -21,6 +21,8 @@ package struct Holdings: Sendable {
   package fileprivate(set) var counts: [Int] = Array(repeating: 0, count: Kind.allCases.count)
   /// The other ends of its sockets, each once for a kind; a client has port zero.
   package fileprivate(set) var peers: [(kind: Kind, end: Endpoint)] = []
+
+  package var socketCount: Int { counts[..<Kind.descriptors.rawValue].reduce(0, +) }
 }
 
 extension ServerHost {
@@ -57,8 +59,7 @@ extension Holdings {
         peers.append((kind, peer))
       }
     }
-    let sockets: Int = counts.reduce(0, +)
-    counts[Kind.descriptors.rawValue] = thread.descriptorCount - sockets
+    counts[Kind.descriptors.rawValue] = thread.descriptorCount - socketCount
     counts[Kind.children.rawValue] = table.processes.count { $0.parent === own && table.exists($0) }
     for other in table.threads where other.process === own {
       counts[Kind.threads.rawValue] += 1

@@ -9,6 +9,8 @@ package struct LocalState: Sendable {
   private(set) var hasLocked: Bool = false
   /// Whether there is a data file, a pid file or a Unix socket.
   var hasFiles: Bool = false
+  /// Whether there is `StrayData`.
+  package internal(set) var hasStrayData: Bool = false
 
   package init() {}
 

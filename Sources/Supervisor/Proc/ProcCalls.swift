@@ -136,7 +136,8 @@ struct ProcCalls: ServerCallHandler {
 
   /// `access` and its kin, which are native elsewhere.
   func check(_ path: Location, for wanted: Int32) -> Treatment {
-    path.decide { place in
+    if wanted & ~R_OK == 0, call.host.trust?.substitute(for: path) != nil { return .answer(0) }
+    return path.decide { place in
       guard wanted & ~7 == 0 else { return .failure(EINVAL) }
       return wanted & ~Int32(place.entry.mode >> 6) == 0 ? .answer(0) : .failure(EACCES)
     }

@@ -12,7 +12,9 @@ struct DequeueBudget {
 
   func forbids(_ request: Request) -> Bool { left <= 0 && request.function == "dequeue" }
 
-  mutating func observe(_ completion: Completion, of request: Request) {
-    if completion == .info, request.function == "dequeue" { left -= 1 }
+  mutating func observe(_ completion: Completion, of request: Request, on node: HostedNode) {
+    guard completion == .info, request.function == "dequeue" else { return }
+    left -= 1
+    node.waive("had a dequeue with an unknown outcome, which can hide a lost element")
   }
 }

@@ -251,7 +251,7 @@ final class Worker {
       progress.postpone(by: effects.now - options.heal)
     }
     progress.observe(completion, of: request, isFinal: finalStart != nil)
-    pool.dequeues.observe(completion, of: request)
+    pool.dequeues.observe(completion, of: request, on: node)
     pool.jobs?.observe(completion, of: request, at: effects.now)
     if completion == .info {
       generation += 1

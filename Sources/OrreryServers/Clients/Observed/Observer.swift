@@ -24,8 +24,8 @@ final class Observer: ClientGroup {
   /// How many reports there were at the last look, and since when.
   private var lastChange: (count: Int, time: LocalTime)?
   private var isSilent: Bool = false
-  /// When the wall clocks will have made up for all their steps back.
-  private var endOfRest: LocalTime = LocalTime(nanoseconds: 0)
+  /// When each wall clock will have made up for all its steps back.
+  private var endsOfRest: SortedMap<NodeID, LocalTime> = SortedMap()
 
   init(of workload: ObservedWorkload, in cluster: Cluster) {
     self.workload = workload
@@ -58,7 +58,11 @@ final class Observer: ClientGroup {
 
   func record(clockStep: Nanoseconds, of node: HostedNode, with effects: inout Effects<Frame>) {
     guard workload.name == .schedule else { return }
-    if clockStep < .zero { endOfRest = max(endOfRest, effects.now) + (.zero - clockStep) }
+    if clockStep < .zero {
+      let start: LocalTime = max(endsOfRest[node.id] ?? effects.now, effects.now)
+      endsOfRest[node.id] = start + (.zero - clockStep)
+    }
+    node.waive("had a clock step, so the guarantee was not judged until the deadline")
     node.record(
       ObservedEvent.clockSteps.rawValue, key: .integer(clockStep.count), input: .text("\(node.id)"),
       with: &effects)
@@ -74,7 +78,8 @@ final class Observer: ClientGroup {
     effects.setTimer(NodeTimer.end, after: max(workload.every, NodeTimer.pollInterval))
     if lastChange?.count != reportCount { lastChange = (reportCount, now) }
     isSilent = now - (lastChange?.time ?? now) > workload.longestSilence
-    let isResting: Bool = workload.waitsForClock && isSilent && now < endOfRest
+    let isResting: Bool =
+      workload.waitsForClock && isSilent && endsOfRest.values.contains { now < $0 }
     if isResting, now - options.end < Self.longestRest { recoveryStart = now }
     let start: LocalTime = max(recoveryStart ?? now, cluster.endOfStops, cluster.aftermath.end)
     recoveryStart = start

@@ -26,6 +26,8 @@ final class TestDeadline {
   private var lastHeal: (number: Int, time: LocalTime)?
   /// What the deadline includes of `settling`.
   private var granted: Nanoseconds = .zero
+  /// The end of the aftermath that it includes.
+  private var aftermath: LocalTime = LocalTime(nanoseconds: 0)
 
   init(of node: HostedNode, in cluster: Cluster) {
     self.node = node
@@ -56,9 +58,9 @@ final class TestDeadline {
   func schedule(with effects: inout Effects<Frame>) {
     guard let heal = healTime(at: effects.now) else { return effects.cancelTimer(NodeTimer.end) }
     let quietStart: LocalTime = options.control.chaosEndsWithTest ? heal : max(heal, options.heal)
-    granted = settling
+    (granted, aftermath) = (settling, cluster.aftermath.end)
     let deadline: LocalTime =
-      quietStart + granted + (options.end - options.heal) + options.testOvertime
+      max(quietStart, aftermath) + granted + (options.end - options.heal) + options.testOvertime
     effects.setTimer(NodeTimer.end, after: max(.zero, deadline - effects.now - options.patience))
   }
 
@@ -84,7 +86,8 @@ final class TestDeadline {
     case .distant where effects.now < cluster.endOfStops:
       // The test may be waiting for a server that is still in its grace period.
       effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
-    case .distant where settling > granted: schedule(with: &effects)
+    case .distant where settling > granted || cluster.aftermath.end > aftermath:
+      schedule(with: &effects)
     case .distant:
       stage = .watching(TestWatch(from: node.host.survey))
       effects.setTimer(NodeTimer.end, after: options.patience)

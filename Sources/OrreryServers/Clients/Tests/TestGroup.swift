@@ -40,7 +40,7 @@ final class TestGroup: ClientGroup {
     guard isDone else { return }
     if verdicts.failure == nil { judgeRecordedHistory() }
     if let heal = test.deadline.healTime(at: effects.now),
-      effects.now - max(heal, cluster.endOfStops) >= options.patience
+      effects.now - max(heal, cluster.endOfStops, cluster.aftermath.end) >= options.patience
     {
       cluster.judgeLateServer(
         until: "\(DurationText.format(options.patience)) after the heal (ready_within)")

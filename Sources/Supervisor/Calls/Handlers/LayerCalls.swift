@@ -53,6 +53,7 @@ struct LayerCalls: ServerCallHandler {
     else { return }
     if isSynced || host.strayData == nil {
       host.strayData = StrayData(at: path, isSynced: isSynced)
+      host.localState.hasStrayData = host.strayData != nil
     }
   }
 
