@@ -5,6 +5,7 @@ from typing import Any
 import redis.asyncio
 
 from driver import MISMATCH, MISSING, Body, serve
+from jobs import log
 
 SWAP = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1"
 loop: asyncio.AbstractEventLoop = asyncio.new_event_loop()
@@ -23,4 +24,14 @@ async def perform(request: Body) -> Body:
     return {}
 
 
-serve(lambda request: loop.run_until_complete(asyncio.wait_for(perform(request), 1)))
+def answer(request: Body) -> Body:
+    try:
+        return loop.run_until_complete(asyncio.wait_for(perform(request), 1))
+    except TimeoutError:
+        # This tells the bug from a read that Redis itself takes back after a kill and a power loss. It judges nothing.
+        if any(connection.is_connected for connection in client.connection_pool._available_connections):
+            log("a cancelled request has left its connection open")
+        raise
+
+
+serve(answer)
