@@ -121,7 +121,7 @@ inject("http-error", status=429); assert send("api.example.com:8080").getrespons
 inject("http-delay", delay="45s"); start, held = time.monotonic(), send("api.example.com:8080")
 send(os.environ["ORRERY_CONTROL"].split("/")[2], "/healed").getresponse()
 assert held.getresponse().status == 200 and time.monotonic() - start > 45
-""", mock={"stands_for": "http://api.example.com:8080", "env": {"HOST": "0.0.0.0"}})
+""", mock={"stands_for": ["https://api.example.com", "http://api.example.com:8080"], "env": {"HOST": "0.0.0.0"}})
 
 
 def test_a_story_shows_the_plain_text(lab):

@@ -45,7 +45,7 @@ def test_an_application_is_spared_while_its_dependency_restarts(lab):
 def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
     scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
     hits = faults_by_role(lab, 8)
-    assert "crash" in hits["app"] and not hits.get("job")
+    assert RESTARTS & set(hits["app"]) and not hits.get("job")
     assert not {"full-disk", "stalled-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"} & set(hits["app"])
 
 
@@ -65,7 +65,7 @@ def test_an_outage_lasts_for_minutes(lab):
                          "        assert time.monotonic() - seen < 180, 'gave up'\n"
                          "    time.sleep(2)\n")
     scenario(lab, {"broker": {"command": [*PROGRAM, "serve"], "ready": {"port": 7000}}},
-             test="exec /usr/bin/python3 -S wait.py", faults={"mix": "outage"})
+             test="exec /usr/bin/python3 -S $ORRERY_FOLDER/wait.py", faults={"mix": "outage"})
     assert "gave up" in lab.orrery("run s.json5 --allow-scenario --no-story", 1)
 
 
