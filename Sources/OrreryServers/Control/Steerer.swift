@@ -182,7 +182,7 @@ final class Steerer {
     return ends.max().map { world.chaosEndsWithTest ? $0 : world.healsAt } ?? .start
   }
 
-  /// The answer for those who wait, once the faults have healed; nil while a server is not ready yet, or may be in a backoff.
+  /// The answer for those who wait, once the faults have healed; nil until the servers are ready and past any backoff.
   private var readiness: HTTPResponse? {
     if let waiver = verdicts.waiver { return HTTPResponse(.unavailable, text: waiver) }
     return cluster.areServersReady && aftermath.end == nil ? HTTPResponse(json: "{}") : nil

@@ -54,7 +54,7 @@ struct Incidents {
     return entries(of: .connectionReset, at: targets.cluster[link.server], on: link, from: begins)
   }
 
-  /// A role that refuses connections, is unreachable or hangs: mostly a dependency, and else one node of an application.
+  /// A node that refuses connections or hangs, or a role that is unreachable; mostly it is a dependency.
   func outage(among kinds: [FaultKind]) -> Fault? {
     var options: [(fault: Fault, weight: UInt64)] = []
     for node in targets.cluster.servers {

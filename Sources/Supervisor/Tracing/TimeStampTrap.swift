@@ -22,7 +22,7 @@ enum TimeStampTrap {
     thread.transferRegisters(.getRegisters)
     let code: [UInt8] = thread.read(3, at: Pointer(thread.registers.instruction)) ?? []
     guard let length = Instruction.lengthOfTimeStampRead(code) else { return false }
-    // The charge varies, and must not come between a reading of the clock and this one: programs calibrate by such pairs.
+    // Programs calibrate by a reading of the clock and this one, so the varying charge must not come between them.
     thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: length)
     thread.chargeWithinTurn(by: clock, isPolling: true)
     thread.transferRegisters(.setRegisters)
