@@ -46,7 +46,8 @@ def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
     scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
     hits = faults_by_role(lab, 8)
     assert RESTARTS & set(hits["app"]) and not hits.get("job")
-    assert not {"full-disk", "stalled-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"} & set(hits["app"])
+    unfit = {"full-disk", "stalled-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"}
+    assert not unfit & set(hits["app"])
 
 
 def test_a_test_that_ends_before_any_fault_is_no_pass(lab):
