@@ -44,8 +44,8 @@ def test_an_application_is_spared_while_its_dependency_restarts(lab):
 
 def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
     scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
-    hits = faults_by_role(lab, 8)
-    assert RESTARTS & set(hits["app"]) and not hits.get("job")
+    hits = faults_by_role(lab, 24)
+    assert "crash" in hits["app"] and not hits.get("job")
     unfit = {"full-disk", "stalled-disk", "lost-reply", "dns-failure", "http-error", "datagram-loss"}
     assert not unfit & set(hits["app"])
 
