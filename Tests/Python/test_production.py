@@ -77,3 +77,32 @@ def test_the_script_of_a_capsule_gives_the_same_run(lab, mix):
     capsule = lab.orrery("shrink s.json5@0x1 --allow-scenario --for 1ms --jobs 1")
     assert f'digest: "{digest}"' in capsule and "preset" not in capsule
     assert capsule.count(" do: ") in {"all": range(10, 100), "outage": range(1, 40), "one-fault": [1]}[mix]
+
+
+def test_a_child_at_work_is_killed(lab):
+    # Each job takes 20 ms, once in two seconds.
+    lab.write("pool.py", "import os, time\n"
+                         "while True:\n"
+                         "    time.sleep(2)\n"
+                         "    if not os.fork():\n"
+                         "        print('working', flush=True), time.sleep(0.02), os._exit(0)\n"
+                         "    if os.wait()[1]:\n"
+                         "        print('child lost', flush=True)\n")
+    pool = {"command": ["/usr/bin/python3", "-S", "pool.py"], "marks": {"lost": "child lost"}}
+    scenario(lab, {"pool": pool}, faults={"mix": "restarts", "swarm": False})
+    assert lab.orrery("logs s.json5@0x1 --allow-scenario").count("child lost") >= 5
+
+
+def test_a_crash_loop_ends_its_fault_and_is_not_repeated(lab):
+    lab.write("frail.py", "import socket, time\nprint('begins', flush=True)\n"
+                          "with socket.create_connection(('broker', 7000)) as peer:\n"
+                          "    print('connected', flush=True)\n"
+                          "    while peer.send(b'PING') and peer.recv(9):\n"
+                          "        time.sleep(0.5)\n"
+                          "exit(1)\n")
+    frail = {"command": ["/usr/bin/python3", "-S", "frail.py"], "after": "broker", "restart": True,
+             "ready": {"log": "connected"}}
+    scenario(lab, {"broker": {"command": [*PROGRAM, "serve"], "ready": {"port": 7000}}, "frail": frail},
+             faults={"mix": "dependencies", "swarm": False}, assumes={"faults": ["crash"], "max_down": 1})
+    starts = [lab.orrery(f"logs s.json5@{seed} --allow-scenario").count("begins") for seed in range(1, 7)]
+    assert 2 < max(starts) <= 7, starts

@@ -21,12 +21,16 @@ extension [ProcessSummary] {
 }
 
 extension ProcessSummary {
+  private static let second: Int64 = 1_000_000_000
+
+  var isAtWork: Bool { !isMain && isOccupied && idleTime < Self.second }
+
   /// A crash covers the death of the main process, and that of an idle child seldom loses anything.
   ///
   /// A helper that only sleeps in a loop is occupied too, but has had no input for long.
   fileprivate var weight: UInt64 {
-    let second: Int64 = 1_000_000_000
-    let recency: UInt64 = idleTime < second ? 4 : idleTime < 60 * second && isOccupied ? 2 : 1
+    let recency: UInt64 =
+      idleTime < Self.second ? 4 : idleTime < 60 * Self.second && isOccupied ? 2 : 1
     return isMain ? recency : 6 * recency * (isOccupied ? 6 : 1)
   }
 }

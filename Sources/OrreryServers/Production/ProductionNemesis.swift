@@ -11,11 +11,8 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
     .crash, .gracefulStop, .processKill, .processPause, .pause, .cut, .connectionReset,
     .connectionDrop, .fullDisk, .stalledDisk, .descriptorExhaustion,
   ]
-  /// While one of these lasts, little happens that another could hit.
-  private static let blocking: [FaultKind] = [
-    .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .stalledDisk,
-    .descriptorExhaustion,
-  ]
+  /// How much likelier a kill is while a child is at work; the application goes on, so that costs no start.
+  private static let childKills: Int64 = 4
   /// How many handlers may run during an outage; programs that are busy all through it make it dear.
   private static let outageBudget: Int = 100_000
 
@@ -28,6 +25,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   private let minute: Nanoseconds
   private var mix: RunMix
   private var shares: MomentShares
+  private var fallout: Fallout = Fallout()
   private var nextTick: Instant = .start
   private var settled: Instant = .start
   private var isOutageDue: Bool
@@ -57,9 +55,17 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   func place(at now: Instant, in plan: FaultPlan) -> Placement? {
     let moments: [Moment] = targets.watch.takeMoments()
     guard cluster.started != nil, !cluster.isOver else { return nil }
-    if let loss = powerLosses.place(at: now, in: plan) { return loss }
+    if let loss = powerLosses.place(at: now, in: plan) {
+      fallout.note(loss.entries, addedTo: plan)
+      return loss
+    }
     guard now + Placement.delay * 3 < scope.healsAt else { return nil }
     var placement: Placement = Placement()
+    if now >= nextTick {
+      let applications: [HostedNode] = cluster.servers.filter { !targets.isDependency($0) }
+      fallout.watch(applications.filter { mix.spares($0, among: targets, at: now) }, at: now)
+      placement.ended = fallout.endCrashLoop(among: targets, at: now)
+    }
     for moment in moments where now < mix.period.upperBound {
       let share: Nanoseconds = shares.share(of: moment, at: now)
       placement.entries += strike(at: moment, standingFor: share, now: now, in: plan)
@@ -72,7 +78,8 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       nextTick = now + dice.next().between(tick / 2, tick * 3 / 2)
       placement.wake = nextTick
     }
-    placement.ended = endCostlyOutage(at: now)
+    if outage == nil { fallout.note(placement.entries, addedTo: plan) }
+    placement.ended += endCostlyOutage(at: now)
     return placement
   }
 
@@ -89,13 +96,28 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       // The first draw is for the greatest intensity, since the true one is dearer to compute.
       let (usual, most): (UInt64, UInt64) = RunMix.intensities
       guard dice.next().between(.zero, every) < part * Int64(most / usual),
-        dice.next().below(most) < mix.intensity(of: kind),
+        dice.next().below(most) < intensity(of: kind),
         let victim = victim(of: kind, at: moment, now: now),
         !isBlocked(kind, at: now, in: plan) || dice.next().below(4) == 0
       else { continue }
       return entries(of: kind, at: victim, on: moment?.link, now: now, in: plan)
     }
-    return []
+    return moment.map { killChild(of: cluster[$0.node], within: time, now: now, in: plan) } ?? []
+  }
+
+  private func intensity(of kind: FaultKind) -> UInt64 {
+    fallout.damped(mix.intensity(of: kind, among: targets), of: kind)
+  }
+
+  private func killChild(
+    of node: HostedNode, within time: Nanoseconds, now: Instant, in plan: FaultPlan
+  ) -> [FaultPlan.Entry] {
+    let (usual, most): (UInt64, UInt64) = RunMix.intensities
+    guard let every = kinds.first(where: { $0.kind == .processKill })?.every,
+      dice.next().between(.zero, every) < time * Self.childKills * Int64(most / usual),
+      dice.next().below(most) < intensity(of: .processKill), targets.hasChildAtWork(node)
+    else { return [] }
+    return entries(of: .processKill, at: node, on: nil, now: now, in: plan)
   }
 
   /// Nil as often as it takes to give the best candidate its weight's part of the rate.
@@ -114,10 +136,10 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   }
 
   private func isBlocked(_ kind: FaultKind, at now: Instant, in plan: FaultPlan) -> Bool {
-    Self.blocking.contains(kind)
+    Targets.blocking.contains(kind)
       && plan.entries.contains {
         $0.begins <= now && now < $0.begins + $0.lasts
-          && ($0.fault.isDowntime || Self.blocking.contains($0.fault.kind))
+          && ($0.fault.isDowntime || Targets.blocking.contains($0.fault.kind))
       }
   }
 

@@ -44,19 +44,31 @@ struct RunMix {
   }
 
   /// A swarm leaves out some kinds, and has others twice as often.
-  func intensity(of kind: FaultKind) -> UInt64 {
+  func intensity(of kind: FaultKind, among targets: Targets) -> UInt64 {
     let usual: UInt64 = Self.intensities.usual
     if let onlyKind { return kind == onlyKind ? Self.intensities.most : 0 }
     let lot: UInt64 = draw.purpose(Digest(of: Array(kind.rawValue.utf8)).value).below(12)
     let isOff: Bool = isSwarm && lot < (Self.masking.contains(kind) ? 5 : 3)
     let drawn: UInt64 = isOff ? 0 : isSwarm && lot >= 10 ? 2 * usual : usual
     guard mix == .restarts else { return drawn }
+    if isOfApplications(among: targets) {
+      return !Targets.restarts.contains(kind) ? 0 : Self.masking.contains(kind) ? drawn : usual
+    }
     return Targets.restarts.contains(kind) ? drawn * 3 / 2 : drawn / 4
+  }
+
+  /// Whether applications restart and nothing else happens, so that no stall or hang hides what that loses.
+  private func isOfApplications(among targets: Targets) -> Bool {
+    mix == .restarts && isSwarm && draw.purpose(.max).below(4) != 0
+      && targets.cluster.servers.contains {
+        !targets.isDependency($0) && targets.allows(.crash, at: $0)
+      }
   }
 
   /// Whether a node must keep its processes; a service that other servers call is spared in half of the runs.
   func spares(_ node: HostedNode, among targets: Targets, at now: Instant) -> Bool {
-    guard now >= sparesFrom, !targets.isDependency(node) else { return false }
+    guard !targets.isDependency(node) else { return isOfApplications(among: targets) }
+    guard now >= sparesFrom else { return false }
     let isService: Bool = targets.watch.graph.links.contains { link in
       let caller: HostedNode = targets.cluster[link.caller]
       return targets.cluster[link.server].role == node.role && caller.role != node.role

@@ -12,6 +12,11 @@ struct Targets {
   static let restarts: [FaultKind] = [
     .crash, .powerLoss, .gracefulStop, .processKill, .deployment, .rollingRestart, .rollingUpgrade,
   ]
+  /// While one of these lasts, little happens that another could hit.
+  static let blocking: [FaultKind] = [
+    .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .stalledDisk,
+    .descriptorExhaustion,
+  ]
   static let ofHTTP: [FaultKind] = [.httpError, .httpDelay, .httpTruncation]
   private static let ofMocks: [FaultKind] =
     ofHTTP + [.lostReply, .connectionReset, .connectionDrop, .connectionLimit, .cut, .throttle]
@@ -36,7 +41,7 @@ struct Targets {
     guard allows(kind, at: node), node.hasProgram || node.faults.isStopping else { return 0 }
     let graph: CallGraph = watch.graph
     // The bugs are sought in applications, and a database is slow to start.
-    let usual: UInt64 = isDependency(node) ? Self.full / 2 : Self.full
+    let usual: UInt64 = isDependency(node) && !isOnlyReplicas ? Self.full / 2 : Self.full
     switch kind {
     case .deployment: return node.canOverlap && !isDependency(node) ? Self.full : 0
     case .gracefulStop: return node.faults.isStopping ? 0 : usual
@@ -57,6 +62,16 @@ struct Targets {
     case .pause, .processPause: return node.isClient ? Self.full / 2 : Self.full
     default: return Self.restarts.contains(kind) ? usual : Self.full
     }
+  }
+
+  /// Whether a worker of an application's pool has just been given something to do.
+  func hasChildAtWork(_ node: HostedNode) -> Bool {
+    node.state == .ready && !isDependency(node) && node.host.processes.contains(where: \.isAtWork)
+  }
+
+  /// Whether the servers are one replicated role, which is then under test as much as its clients.
+  private var isOnlyReplicas: Bool {
+    cluster.servers.count > 1 && cluster.servers.allSatisfy { $0.role == cluster.servers[0].role }
   }
 
   /// A test would take an injected error for its server's own; a mock's callers speak TLS, and may be yet to come.
