@@ -4,9 +4,9 @@
 /// and what a partition holds back counts as sent and not received.
 package final class CapturedFlow {
   package struct Key: Hashable {
-    let client: Int
-    let server: Int
-    let ports: [UInt16]
+    package let client: Int
+    package let server: Int
+    package let ports: [UInt16]
     /// Tells connections between the same ports apart; nil for datagrams.
     let token: UInt32?
 
@@ -28,15 +28,19 @@ package final class CapturedFlow {
     var reads: [Mark] = []
   }
 
-  let key: Key
-  private weak var capture: RunCapture?
+  package let key: Key
+  /// Its place among the flows of its run.
+  package let number: Int
+  private(set) weak var capture: RunCapture?
   /// That of the client, and that of the server.
-  private var streams: [Stream] = [Stream(), Stream()]
-  private var datagrams: [(bytes: [UInt8], sent: Moment, received: Moment?)] = []
+  var streams: [Stream] = [Stream(), Stream()]
+  private(set) var datagrams: [(bytes: [UInt8], sent: Moment, received: Moment?)] = []
   /// The connection on which a TLS terminator relays this one.
   private var relayed: CapturedFlow?
 
-  init(_ key: Key, in capture: RunCapture) { (self.key, self.capture) = (key, capture) }
+  init(_ key: Key, number: Int, in capture: RunCapture) {
+    (self.key, self.number, self.capture) = (key, number, capture)
+  }
 
   package func write(_ bytes: [UInt8], byServer: Bool) {
     guard !bytes.isEmpty, let moment = capture?.stamp(keeping: bytes.count) else { return }
@@ -74,14 +78,20 @@ package final class CapturedFlow {
 
   /// The flow for the connection on which a TLS terminator relays this one, whose messages it then supplies.
   package func plaintext(in capture: RunCapture) -> CapturedFlow {
-    let flow: CapturedFlow = relayed ?? CapturedFlow(key, in: capture)
+    let flow: CapturedFlow = relayed ?? CapturedFlow(key, number: number, in: capture)
     relayed = flow
     return flow
   }
 
+  /// The same flow with the plain text of its TLS; nil if it has none, or that is not known.
+  var readable: CapturedFlow? {
+    guard let relayed, let capture else { return nil }
+    return endToEnd(relayed, in: capture)
+  }
+
   /// A relayed flow with the client's writes and reads in place of the terminator's.
   private func endToEnd(_ relayed: CapturedFlow, in capture: RunCapture) -> CapturedFlow {
-    let whole: CapturedFlow = CapturedFlow(key, in: capture)
+    let whole: CapturedFlow = CapturedFlow(key, number: number, in: capture)
     whole.streams = relayed.streams
     var (writes, reads) = (streams[0].writes[...], streams[0].reads[...])
     whole.streams[0].writes = relayed.streams[0].writes.map { mark -> Stream.Mark in
@@ -98,84 +108,5 @@ package final class CapturedFlow {
       return reads.first.map { (mark.end, $0.moment) }
     }
     return whole
-  }
-
-  package var messages: [CapturedMessage] {
-    if let relayed, let capture { return endToEnd(relayed, in: capture).messages }
-    guard key.token != nil else {
-      return datagrams.map { plain, sent, received in
-        let bytes: [UInt8] = capture?.secrets.masking(plain) ?? plain
-        return CapturedMessage(
-          Decoded(opaque: bytes[...]), bytes: bytes[...], of: key, isRequest: true,
-          times: (sent, received))
-      }
-    }
-    let wire: WireProtocol? = WireProtocol(requests: streams[0].bytes, replies: streams[1].bytes)
-    let (requests, replies) = (messages(of: 0, in: wire), messages(of: 1, in: wire))
-    Self.pair(requests[...], with: replies[...])
-    return requests + replies
-  }
-
-  private func messages(of side: Int, in wire: WireProtocol?) -> [CapturedMessage] {
-    let secrets: Secrets = capture?.secrets ?? Secrets()
-    var stream: Stream = streams[side]
-    // A secret may span writes, and a decoder may cut it; but a short word may be part of the framing.
-    stream.bytes = secrets.withoutWords.masking(stream.bytes)
-    var (writes, reads) = (stream.writes[...], stream.reads[...])
-    return stream.split(by: wire?.decoder(ofRequests: side == 0)).map { range, decoded in
-      writes = writes.drop { $0.end <= range.lowerBound }
-      reads = reads.drop { $0.end <= range.lowerBound }
-      let message: CapturedMessage = CapturedMessage(
-        Decoded(secrets.masking(decoded.text), as: decoded.role), bytes: stream.bytes[range],
-        of: key, isRequest: side == 0,
-        times: (
-          writes[writes.startIndex].moment, reads.first { $0.end >= range.upperBound }?.moment
-        ))
-      message.opened = reads.first?.moment
-      return message
-    }
-  }
-
-  /// A reply answers the oldest request that its server has begun to read and not answered.
-  private static func pair(
-    _ requests: ArraySlice<CapturedMessage>, with replies: ArraySlice<CapturedMessage>
-  ) {
-    var open: ArraySlice<CapturedMessage> = requests.filter { $0.role != .oneWay }[...]
-    for reply in replies where reply.role != .oneWay {
-      let isRead = { (request: CapturedMessage) in request.opened.map { $0 < reply.sent } ?? false
-      }
-      // Only a decoder can tell a pipeline from requests without replies.
-      while open.first?.role == .opaque, open.dropFirst().first.map(isRead) == true {
-        open.removeFirst()
-      }
-      guard let request = open.first, isRead(request) else { continue }
-      (request.reply, reply.request) = (reply, request)
-      open.removeFirst()
-    }
-  }
-}
-
-extension CapturedFlow.Stream {
-  /// A failed attempt may read all that is left, so this keeps the cost linear.
-  private static let mostFailures: Int = 16
-
-  /// Cuts all bytes into messages; what does not decode is opaque up to the end of its write.
-  func split(by decoder: (any WireDecoder)?) -> [(Range<Int>, Decoded)] {
-    var (decoder, parts): ((any WireDecoder)?, [(Range<Int>, Decoded)]) = (decoder, [])
-    var (start, failures, writes) = (0, 0, writes[...])
-    while start < bytes.count {
-      var cursor: ByteCursor = ByteCursor(bytes[start...])
-      if failures < Self.mostFailures, let decoded = decoder?.next(from: &cursor) {
-        precondition(cursor.rest.startIndex > start, "a message has at least one byte")
-        parts.append((start..<cursor.rest.startIndex, decoded))
-      } else {
-        writes = writes.drop { $0.end <= start }
-        let range: Range<Int> = start..<writes[writes.startIndex].end
-        parts.append((range, Decoded(opaque: bytes[range])))
-        failures += 1
-      }
-      start = parts[parts.count - 1].0.upperBound
-    }
-    return parts
   }
 }

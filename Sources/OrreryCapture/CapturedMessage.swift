@@ -13,6 +13,8 @@ package final class CapturedMessage {
   package let text: String
   package let role: Role
   package let bytes: ArraySlice<UInt8>
+  /// The number of its flow.
+  package let flow: Int
   package let sender: Int
   package let recipient: Int
   /// That of the end which accepted the connection.
@@ -28,11 +30,12 @@ package final class CapturedMessage {
   package internal(set) weak var request: CapturedMessage?
 
   init(
-    _ decoded: Decoded, bytes: ArraySlice<UInt8>, of flow: CapturedFlow.Key, isRequest: Bool,
+    _ decoded: Decoded, bytes: ArraySlice<UInt8>, of flow: CapturedFlow, isRequest: Bool,
     times: (sent: Moment, received: Moment?)
   ) {
     (text, role, self.bytes, self.isRequest) = (decoded.text, decoded.role, bytes, isRequest)
-    (sender, recipient) = isRequest ? (flow.client, flow.server) : (flow.server, flow.client)
-    (port, sent, received) = (flow.ports[1], times.sent, times.received)
+    let key: CapturedFlow.Key = flow.key
+    (sender, recipient) = isRequest ? (key.client, key.server) : (key.server, key.client)
+    (self.flow, port, sent, received) = (flow.number, key.ports[1], times.sent, times.received)
   }
 }

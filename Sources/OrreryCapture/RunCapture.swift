@@ -49,6 +49,7 @@ package final class RunCapture: @unchecked Sendable {
   private var bootTime: Int64 = 0
   package var secrets: Secrets = Secrets()
   package var failedTest: TestFailure?
+  package var failedTests: [FailedTestRecord] = []
   private var present: (event: Int, time: Int64) = (0, 0)
   /// Set while the cluster boots, which takes one event of the world.
   package var timeOfBoot: Int64?
@@ -66,7 +67,7 @@ package final class RunCapture: @unchecked Sendable {
   /// Nanoseconds since the boot ended, which are negative during it.
   package func time(of moment: Moment) -> Int64 { moment.time - (moment.event == 0 ? bootTime : 0) }
 
-  func stamp() -> Moment {
+  package func stamp() -> Moment {
     serial += 1
     return timeOfBoot.map { Moment(event: 0, time: $0, serial: serial) }
       ?? Moment(event: present.event, time: present.time, serial: serial)
@@ -94,7 +95,7 @@ package final class RunCapture: @unchecked Sendable {
   package func flow(_ key: CapturedFlow.Key) -> CapturedFlow {
     if let place = places[key] { return flows[place] }
     places[key] = flows.count
-    flows.append(CapturedFlow(key, in: self))
+    flows.append(CapturedFlow(key, number: flows.count, in: self))
     return flows[flows.count - 1]
   }
 
