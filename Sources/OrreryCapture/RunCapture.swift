@@ -27,6 +27,10 @@ package final class RunCapture: @unchecked Sendable {
     package let text: String
     /// Whether its level is that of an error, or worse.
     package let isError: Bool
+    /// Whether it is a warning by its level, or has the words of a complaint; never an error too.
+    package let isComplaint: Bool
+    /// Whether it is a line of a stack trace other than the error's message; then it is neither.
+    package let isFrame: Bool
   }
 
   package enum NodeState: String, Sendable {
@@ -81,8 +85,13 @@ package final class RunCapture: @unchecked Sendable {
     return overflow == nil ? stamp() : nil
   }
 
-  package func add(line text: String, of node: Int, isError: Bool) {
-    lines.append(Line(node: node, moment: stamp(), text: text, isError: isError))
+  package func add(
+    line text: String, of node: Int, isError: Bool, isComplaint: Bool = false, isFrame: Bool = false
+  ) {
+    lines.append(
+      Line(
+        node: node, moment: stamp(), text: text, isError: isError, isComplaint: isComplaint,
+        isFrame: isFrame))
   }
 
   package func note(_ state: NodeState, of node: Int) {
