@@ -26,8 +26,8 @@ extension CapturedFlow {
       writes = writes.drop { $0.end <= range.lowerBound }
       reads = reads.drop { $0.end <= range.lowerBound }
       let message: CapturedMessage = CapturedMessage(
-        Decoded(secrets.masking(decoded.text), as: decoded.role), bytes: stream.bytes[range],
-        of: self, isRequest: side == 0,
+        Decoded(secrets.masking(decoded.text), as: decoded.role, isError: decoded.isError),
+        bytes: stream.bytes[range], of: self, isRequest: side == 0,
         times: (
           writes[writes.startIndex].moment, reads.first { $0.end >= range.upperBound }?.moment
         ))

@@ -12,6 +12,8 @@ package final class CapturedMessage {
 
   package let text: String
   package let role: Role
+  /// Whether it is a reply that is an error in its protocol.
+  package let isError: Bool
   package let bytes: ArraySlice<UInt8>
   /// The number of its flow.
   package let flow: Int
@@ -34,6 +36,7 @@ package final class CapturedMessage {
     times: (sent: Moment, received: Moment?)
   ) {
     (text, role, self.bytes, self.isRequest) = (decoded.text, decoded.role, bytes, isRequest)
+    isError = decoded.isError
     let key: CapturedFlow.Key = flow.key
     (sender, recipient) = isRequest ? (key.client, key.server) : (key.server, key.client)
     (self.flow, port, sent, received) = (flow.number, key.ports[1], times.sent, times.received)

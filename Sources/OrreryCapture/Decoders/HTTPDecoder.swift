@@ -26,16 +26,20 @@ struct HTTPDecoder: WireDecoder {
     let lacksBody: Bool =
       ["204", "304"].contains(head) || cursor.rest.isEmpty
       || cursor.rest.starts(with: "HTTP/1.".utf8)
-    if !readsRequests, lacksBody { return Decoded(head) }
+    let isError: Bool = !readsRequests && (Int(head) ?? 0) >= 400
+    if !readsRequests, lacksBody { return Decoded(head, isError: isError) }
     if !readsRequests, !isChunked, let length, case let count = cursor.rest.count, count < length {
       return cursor.take(count).map {
-        Decoded("\(head) (\(count) of \(length) bytes) \(Decoded(opaque: $0).text)")
+        Decoded(
+          "\(head) (\(count) of \(length) bytes) \(Decoded(opaque: $0).text)", isError: isError)
       }
     }
     let body: ArraySlice<UInt8>? =
       isChunked
       ? chunks(from: &cursor) : cursor.take(length ?? (readsRequests ? 0 : cursor.rest.count))
-    return body.map { Decoded($0.isEmpty ? head : "\(head) \(Decoded(opaque: $0).text)") }
+    return body.map {
+      Decoded($0.isEmpty ? head : "\(head) \(Decoded(opaque: $0).text)", isError: isError)
+    }
   }
 
   private static func headers(from cursor: inout ByteCursor) -> (length: Int?, isChunked: Bool)? {

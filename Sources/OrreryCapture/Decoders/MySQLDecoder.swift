@@ -45,7 +45,7 @@ struct MySQLReplies: WireDecoder {
       (cursor, sequence) = (ahead, number)
       others.append(body)
     }
-    if let error = (others.last ?? first).mysqlError { return Decoded(error) }
+    if let error = (others.last ?? first).mysqlError { return Decoded(error, isError: true) }
     guard !isLogin else { return Decoded("OK", as: .handshake) }
     guard let columns = first.lengthEncoded() else { return nil }
     guard columns > 0 else {

@@ -18,12 +18,13 @@ struct RESPDecoder: WireDecoder {
     if awaitsSnapshot { return snapshot(from: &cursor) }
     if readsRequests || isReplicating { return command(from: &cursor) }
     let isPushed: Bool = cursor.letter == ">"
+    let isError: Bool = cursor.letter == "-"
     guard let text = Self.value(from: &cursor, depth: 0) else { return nil }
     awaitsSnapshot = text.hasPrefix("FULLRESYNC ")
     isReplicating = awaitsSnapshot || text.hasPrefix("CONTINUE")
     let isPublished: Bool = ["[message ", "[pmessage ", "[smessage "].contains(
       where: text.hasPrefix)
-    return Decoded(text, as: isPushed || isPublished ? .oneWay : .ordinary)
+    return Decoded(text, as: isPushed || isPublished ? .oneWay : .ordinary, isError: isError)
   }
 
   private func command(from cursor: inout ByteCursor) -> Decoded? {

@@ -3,12 +3,13 @@ struct Decoded {
   /// How many characters of a message are kept.
   static let longest: Int = 240
 
-  let text: String
-  let role: CapturedMessage.Role
+  var text: String
+  var role: CapturedMessage.Role
+  var isError: Bool
 
-  init(_ text: String, as role: CapturedMessage.Role = .ordinary) {
+  init(_ text: String, as role: CapturedMessage.Role = .ordinary, isError: Bool = false) {
     self.text = text.utf8.count > Self.longest ? text.prefix(Self.longest - 3) + "..." : text
-    self.role = role
+    (self.role, self.isError) = (role, isError)
   }
 
   /// Text as it is; of anything else the size and the words, as `strings` finds them.
