@@ -16,6 +16,8 @@ public struct Finding: Codable, Hashable, Sendable {
   ///
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
+  /// That of a failed test without its error, which is how releases before 0.4 knew it.
+  package let formerSignature: String?
 
   /// Why the seed does not repeat the run; nil if it does, or if that was not tried.
   public internal(set) var replayObstacle: ReplayObstacle?
@@ -30,6 +32,9 @@ public struct Finding: Codable, Hashable, Sendable {
 
   /// With a signature after it, the last setting in the name of a scenario that puts that finding first.
   package static let focus: String = "check.focus="
+
+  /// In the kind of a failed test, what parts its name from its error.
+  package static let testError: String = " with the error "
 
   /// Creates a finding of a scenario.
   public init(
@@ -47,9 +52,16 @@ public struct Finding: Codable, Hashable, Sendable {
     let stop = Self.earlyStop
     digest.absorb(scenario.hasSuffix(stop) ? String(scenario.dropLast(stop.count + 1)) : scenario)
     digest.absorb(property)
-    digest.absorb(kind)
-    if breach != nil { digest.absorb("outside") }
-    signature = "F-\(digest.description.prefix(8))"
+    let sign = { (kind: String) -> String in
+      var digest: Digest = digest
+      digest.absorb(kind)
+      if breach != nil { digest.absorb("outside") }
+      return "F-\(digest.description.prefix(8))"
+    }
+    signature = sign(kind)
+    let error: Range<String.Index>? =
+      property == "test-passes" ? kind.firstRange(of: Self.testError) : nil
+    formerSignature = error.map { sign(String(kind[..<$0.lowerBound])) }
   }
 
   /// A scenario's name or reference without that setting, which changes neither a run nor a signature.
@@ -67,7 +79,15 @@ public struct Finding: Codable, Hashable, Sendable {
   package var isFailedStart: Bool { property == Self.startProperty }
 
   /// Whether it is the violation of a property in a certain way, whatever the names and values are.
+  ///
+  /// The kind of a failed test that names no error stands for any failure of that test.
   public func shows(_ property: String, by kind: String) -> Bool {
-    self.property == property && self.kind == kind
+    self.property == property
+      && (self.kind == kind || formerSignature != nil && self.kind.hasPrefix(kind + Self.testError))
+  }
+
+  /// Whether one of some signatures, which an earlier release may have stored, stands for it.
+  package func isAmong(_ signatures: [String]) -> Bool {
+    signatures.contains { $0 == signature || $0 == formerSignature }
   }
 }

@@ -82,7 +82,7 @@ public struct CampaignReview {
 
   /// Whether the baseline has a finding; nil without a baseline.
   func isKnown(_ group: CampaignResult.Group) -> Bool? {
-    baseline?.contains(group.example.signature)
+    baseline.map(group.example.isAmong)
   }
 
   /// Whether a finding is reported without failing the campaign.

@@ -32,7 +32,7 @@ extension JUnitReport {
         : .init(.skipped, message: "skipped in every run")
     }
     let own: [CampaignResult.Group] = groups.filter {
-      "\($0.example.kind) ".contains("\(test.name) ")
+      "\($0.example.kind.split(separator: Finding.testError)[0]) ".contains("\(test.name) ")
     }
     let isKnown: Bool =
       !own.isEmpty && own.allSatisfy(review.isTolerated)

@@ -44,7 +44,7 @@ struct Baseline {
 
   /// Whether the earlier campaign knew nothing like this.
   func isNew(_ group: CampaignResult.Group) -> Bool {
-    !signatures.contains(group.example.signature)
+    !group.example.isAmong(signatures)
   }
 
   /// What a campaign with only known findings has not judged, so that it cannot say that nothing is new.
@@ -74,7 +74,8 @@ struct Baseline {
 
   /// Says which findings are new, which are still there and which were not seen again.
   func show(_ result: CampaignResult, in context: CommandContext) {
-    let found = result.groups.map(\.example.signature)
+    let found: [String?] =
+      result.groups.map(\.example.signature) + result.groups.map(\.example.formerSignature)
     let states =
       result.groups.map { ($0.example.signature, isNew($0) ? "new" : "ongoing") }
       + signatures.filter { !found.contains($0) }.map { ($0, "not-seen") }
@@ -91,9 +92,7 @@ struct Baseline {
     let clause: String? = revisions.sorted().lazy.compactMap {
       ProgramChanges.clause(forRevision: $0, present: KernelRevision.current)
     }.first
-    guard let clause, !AllowedCommands.all.isEmpty, !signatures.allSatisfy(found.contains) else {
-      return
-    }
+    guard let clause, !AllowedCommands.all.isEmpty, states.last?.1 == "not-seen" else { return }
     StandardError.write(
       "\(Program.name): a finding of \(path) that was not seen again need not be fixed\n  \(clause)\n"
     )

@@ -58,7 +58,7 @@ struct CampaignExtent {
     // Shrinking counts towards the time of the campaign, and gets at most half of it.
     let reserve = min(secondsToShrink * Double(result.groups.count), (limits.seconds ?? 0) / 2)
     if let deadline, now + reserve >= deadline { return "the rest of its time is for shrinking" }
-    let failures: Int = result.groups.count { !tolerated.contains($0.example.signature) }
+    let failures: Int = result.groups.count { !$0.example.isAmong(tolerated) }
     if failures >= mostFailures { return "enough distinct failures" }
     guard let patience = limits.quiet_seconds, now.timeIntervalSince(known.since) >= patience else {
       return nil
