@@ -27,6 +27,8 @@ package struct ProgramStep: Sendable {
   package var output: [String] = []
   /// The lines of stderr, each with the time at which it was completed.
   package var errors: [(time: Int64, text: String)] = []
+  /// How many bytes it has written to stderr since the last line break.
+  package var unendedLength: Int = 0
   /// The lines that a real server has written to its file of assertions, each with its line break.
   ///
   /// A last one without is not finished; it comes again when it has grown.

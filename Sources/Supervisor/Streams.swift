@@ -145,7 +145,7 @@ struct Streams {
     // Real time decides how much it writes before its memory is measured.
     if failure == .exceedsMemory { step.digest = Digest() }
     if let failure { step.digest.absorb(failure.fingerprint) }
-    (step.failure, hasNewAssertions) = (failure, false)
+    (step.failure, step.unendedLength, hasNewAssertions) = (failure, partialLines[1].count, false)
     defer { step = ProgramStep() }
     return step
   }
