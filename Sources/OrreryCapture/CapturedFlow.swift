@@ -8,7 +8,7 @@ package final class CapturedFlow {
     package let server: Int
     package let ports: [UInt16]
     /// Tells connections between the same ports apart; nil for datagrams.
-    let token: UInt32?
+    package let token: UInt32?
 
     package init(
       client: (node: Int, port: UInt16), server: (node: Int, port: UInt16), token: UInt32?
@@ -31,6 +31,7 @@ package final class CapturedFlow {
   package let key: Key
   /// Its place among the flows of its run.
   package let number: Int
+  package internal(set) var history: FlowHistory
   private(set) weak var capture: RunCapture?
   /// That of the client, and that of the server.
   var streams: [Stream] = [Stream(), Stream()]
@@ -40,6 +41,7 @@ package final class CapturedFlow {
 
   init(_ key: Key, number: Int, in capture: RunCapture) {
     (self.key, self.number, self.capture) = (key, number, capture)
+    history = FlowHistory(opened: capture.stamp())
   }
 
   package func write(_ bytes: [UInt8], byServer: Bool) {
@@ -85,7 +87,7 @@ package final class CapturedFlow {
 
   /// The same flow with the plain text of its TLS; nil if it has none, or that is not known.
   var readable: CapturedFlow? {
-    guard let relayed, let capture else { return nil }
+    guard let relayed, let capture else { return decrypted }
     return endToEnd(relayed, in: capture)
   }
 

@@ -51,7 +51,12 @@ package final class RunCapture: @unchecked Sendable {
   package private(set) var overflow: Moment?
   /// How long the boot took.
   private var bootTime: Int64 = 0
+  package var strikes: [CapturedStrike] = []
+  package var waits: [CapturedWaits] = []
   package var secrets: Secrets = Secrets()
+  package var tls: TLSTraffic = TLSTraffic()
+  /// One decryption serves all flows.
+  private(set) lazy var plainRecords: [Int: [TLSTraffic.Record]] = tls.records(of: flows)
   package var failedTest: TestFailure?
   package var failedTests: [FailedTestRecord] = []
   private var present: (event: Int, time: Int64) = (0, 0)

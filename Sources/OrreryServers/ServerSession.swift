@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryCapture
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -50,7 +51,9 @@ extension ServerSession: TestControl {
 }
 
 extension ServerSession: Hosts, LoggingHosts {
+  /// The world asks when it has ended, so a capture then learns what the programs are left waiting for.
   var outputDigest: Digest {
+    for node in cluster.nodes where node.host.capture != nil { _ = node.host.survey }
     var digest: Digest = log.digest
     digest.absorb(Digest(of: verdicts.operations.bytes).value)
     return digest
@@ -107,6 +110,8 @@ extension ServerSession: Hosts, LoggingHosts {
     guard let node = booted(id) else { return (0, 0) }
     let (all, counted) = (node.host.diskErrors, node.countedErrors)
     node.countedErrors = all
+    if all.full > counted.full { capture(FaultKind.fullDisk.evidence, on: id, text: nil) }
+    if all.failed > counted.failed { capture(FaultKind.syncError.evidence, on: id, text: nil) }
     return (all.full - counted.full, all.failed - counted.failed)
   }
 

@@ -124,6 +124,7 @@ package final class Connection {
   /// The last descriptor is closed: a FIN follows the data, unless some is unread or the linger time is zero.
   func close(at now: Int64) {
     isOrphan = true
+    noteEnd(with: 0)
     lastProgress = now
     let isOrderly: Bool = incoming.isEmpty && !options.resetsOnClose || proxy?.hasEnded == true
     guard state == .established, isOrderly else { return abort() }
@@ -142,6 +143,7 @@ package final class Connection {
     guard state != .closed else { return }
     state = .closed
     self.error = error
+    noteEnd(with: error)
     outgoing = ByteQueue()
     wakeUps.state += 1
   }

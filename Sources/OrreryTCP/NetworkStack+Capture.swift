@@ -18,4 +18,36 @@ extension NetworkStack {
       CapturedFlow.Key(client: (from, client.port), server: (to, server.port), token: token))
   }
 }
+
+extension Connection {
+  /// Nil unless the run is captured, and the connection is open and leads to another node.
+  package func captured(at now: Int64) -> CapturedWaits.Connection? {
+    guard let flow = dialogue.flow, state != .closed, !isLocal else { return nil }
+    let silence: Int64? = options.keepAlive.map {
+      lastHeard + (options.userTimeout ?? $0.idle + $0.interval * $0.count)
+    }
+    return (flow.number, (retry.map(limit(of:)) ?? silence).map { max(0, $0 - now) })
+  }
+
+  func noteEnd(with error: Int32) {
+    if !dialogue.isServer, !isLocal { dialogue.flow?.noteEnd(ofClientWith: error) }
+  }
+}
+
+extension Middlebox.Order {
+  /// Tells the capture, if there is one, which connection it has struck.
+  func noteStrike(on connection: Connection?, at now: Int64, text: String) {
+    let effect: String =
+      switch fault.kind {
+      case .reset: "connections-reset"
+      case .drop: "connections-dropped"
+      case .lostReply: "replies-lost"
+      case .httpError: "http-errors"
+      case .httpDelay: "http-delays"
+      case .httpTruncation: "http-truncations"
+      case .datagramLoss: "datagrams-disturbed"
+      }
+    connection?.dialogue.flow?.noteStrike(effect, after: now - (since ?? now), text: text)
+  }
+}
 #endif

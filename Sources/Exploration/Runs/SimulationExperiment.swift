@@ -17,7 +17,7 @@ public struct SimulationExperiment: Sendable {
   /// What is judged besides the machine's own rules.
   public internal(set) var judges: ScenarioJudges
   /// What the adaptive nemesis adds to the plan of one seed, if that is known.
-  private var pinned: (seed: UInt64, additions: FaultPlan)?
+  var pinned: (seed: UInt64, additions: FaultPlan)?
 
   /// Creates the experiment.
   public init(
@@ -108,9 +108,7 @@ public struct SimulationExperiment: Sendable {
     let first: Int = world.plan.entries.count
     // A violation ends the run, and so the plan.
     try? world.run(until: world.configuration.healsAt)
-    var added: FaultPlan = FaultPlan(Array(world.plan.entries.dropFirst(first)))
-    added.asked = world.plan.asked.map { $0 - first }
-    return added
+    return world.plan.dropping(first)
   }
 
   /// The same experiment, which need not find out the nemesis's faults again for each changed run of a seed.

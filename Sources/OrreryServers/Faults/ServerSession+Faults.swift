@@ -61,6 +61,13 @@ extension ServerSession: StrikableHosts {
 
   func takeStrikes() -> [HostStrike] {
     defer { strikes = [] }
+    for strike in strikes { capture(strike.effect?.name, on: strike.node, text: strike.text) }
     return strikes
+  }
+
+  func capture(_ effect: String?, on id: NodeID, text: String?) {
+    guard let capture = log.recording?.details else { return }
+    capture.strikes.append(
+      CapturedStrike(effect, on: id.denseIndex, at: capture.stamp(), text: text))
   }
 }

@@ -23,10 +23,9 @@ extension Middlebox {
       forgotten.append(Flow(of: connection))
     }
     let fate: String = isReset ? "is reset" : "is silently dropped"
-    strikes.append(
-      NetworkStrike(
-        kind: .connection(order.fault.kind),
-        text: "\(words(for: connection)) \(fate)\(circumstances(of: connection))"))
+    let text: String = "\(words(for: connection)) \(fate)\(circumstances(of: connection))"
+    strikes.append(NetworkStrike(kind: .connection(order.fault.kind), text: text))
+    order.noteStrike(on: connection, at: stack.now, text: text)
     return true
   }
 

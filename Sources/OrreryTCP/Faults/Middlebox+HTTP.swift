@@ -104,7 +104,9 @@ extension Middlebox {
     ending: String
   ) {
     let server: String = "\(name(of: proxy.server)):\(proxy.server.port)"
-    noteStrike(of: place, text: "\(server) \(verb) \(words(for: request, at: proxy)), \(ending)")
+    let text: String = "\(server) \(verb) \(words(for: request, at: proxy)), \(ending)"
+    noteStrike(of: place, text: text)
+    orders[place].noteStrike(on: proxy.connection, at: proxy.now, text: text)
   }
 
   /// The error for a request that the server is not to see.

@@ -91,6 +91,7 @@ extension Middlebox {
       + "lost and the connection is \(isClosed ? "closed" : "reset")"
     strikes.append(
       NetworkStrike(kind: .connection(.lostReply), text: text))
+    orders[place].noteStrike(on: connection, at: now, text: text)
   }
 }
 #endif

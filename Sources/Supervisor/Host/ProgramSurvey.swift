@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
@@ -36,7 +37,10 @@ extension ServerHost {
 
   package func survey(of scope: ProcessScope) -> ProgramSurvey {
     #if os(Linux)
-    if let kernel = (self as? Host)?.program?.kernel { return ProgramSurvey(of: scope, in: kernel) }
+    if let host = self as? Host, let kernel = host.program?.kernel {
+      host.captureWaits(of: scope, in: kernel)
+      return ProgramSurvey(of: scope, in: kernel)
+    }
     #endif
     return ProgramSurvey()
   }
@@ -79,14 +83,35 @@ extension ProgramSurvey {
   }
 }
 
+extension Host {
+  fileprivate func captureWaits(of scope: ProcessScope, in kernel: SimulatedKernel) {
+    guard let capture else { return }
+    var waits: CapturedWaits = CapturedWaits(of: place, at: capture.stamp())
+    for process in kernel.table.processes where scope.covers(command: process.traits.command) {
+      for case let file as SocketFile in process.files.all.values {
+        waits.connections += [file.socket.connection?.captured(at: stack.now)].compactMap(\.self)
+      }
+    }
+    for thread in kernel.table.threads where scope.covers(command: thread.process.traits.command) {
+      guard !thread.isRunning, let call = thread.call else { continue }
+      let flow: Int? = thread.namedConnection?.captured(at: stack.now)?.flow
+      waits.threads.append((call.row.name, flow, call.deadline != nil))
+    }
+    capture.waits.append(waits)
+  }
+}
+
 extension TracedThread {
   fileprivate var awaitedConnection: String {
+    namedConnection.map { " on its connection to \($0.remote)" } ?? ""
+  }
+
+  fileprivate var namedConnection: Connection? {
     let prefixes: [String] = ["read", "recv", "write", "send", "connect"]
     guard let name = call?.row.name, prefixes.contains(where: name.hasPrefix),
-      let file = process.files[Int32(truncatingIfNeeded: registers[0])] as? SocketFile,
-      let peer = file.socket.connection?.remote
-    else { return "" }
-    return " on its connection to \(peer)"
+      let file = process.files[Int32(truncatingIfNeeded: registers[0])] as? SocketFile
+    else { return nil }
+    return file.socket.connection
   }
 }
 
