@@ -25,6 +25,8 @@ final class ClusterLog {
   private var marks: [String] = []
   /// What a nemesis has not been shown yet; nil unless one has asked.
   private var shapes: [UInt64]?
+  /// Of each node's log; only a captured run uses them.
+  private var readers: [LogReader]
   private let heal: Heal
 
   private enum Stream: Int, CaseIterable {
@@ -43,6 +45,7 @@ final class ClusterLog {
     nodeDigests = nodes.flatMap { node in
       Stream.allCases.map { NodeDigest(name: "\($0.words) \(node)") }
     }
+    readers = nodes.map { _ in LogReader() }
     self.recording = recording
     self.heal = heal
   }
@@ -69,7 +72,10 @@ final class ClusterLog {
     node.log.add(line, at: now)
     if let details = recording?.details, !line.trimmed.isEmpty {
       let text: String = line.readableLogLine
-      details.add(line: text, of: node.id.denseIndex, isError: Severity(of: text) >= .error)
+      let severity: Severity = readers[node.id.denseIndex].read(text)
+      details.add(
+        line: text, of: node.id.denseIndex, isError: severity >= .error,
+        isComplaint: severity == .warning || severity == .complaint, isFrame: severity == .frame)
     }
     noteShape(of: line)
   }

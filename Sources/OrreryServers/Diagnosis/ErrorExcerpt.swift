@@ -1,69 +1,61 @@
 import OrreryDrivers
 
-/// The few lines of a log that say why a program gave up.
+/// The few lines of a log that say why a program gave up: each distinct error once.
 ///
-/// A server goes on logging while it shuts down, and survives many errors. So the first fatal line counts, or
-/// else the errors that led up to its last words, or else the first error.
+/// A server goes on logging while it shuts down, and survives many errors. So the main one is the first fatal
+/// line, or else the error that led up to its last words, or else the first error.
 struct ErrorExcerpt {
   /// Errors with no more lines between them belong to one failure.
   private static let widestGap: Int = 15
-  private static let context: (before: Int, after: Int) = (2, 3)
+  private static let mostErrors: (first: Int, last: Int) = (3, 4)
   private static let longestLine: Int = 300
 
   private let lines: [String]
-  /// The place of the line that the excerpt is about.
-  private let first: Int
-  /// Those of further lines that are quoted without context.
-  private var others: [Int] = []
+  private let severities: [Severity]
+  /// The place of the main error.
+  private let main: Int
   let severity: Severity
 
   /// Nil if no line tells of an error.
   init?(of lines: [String]) {
-    let all: [Severity] = lines.map(Severity.init)
-    guard let worst = all.max(), worst > .harmless, var place = all.firstIndex(of: worst) else {
-      return nil
-    }
-    if worst == .ending {
-      // Python programs log the tracebacks of errors that they survive.
-      let last: Int = lines.lastIndex(where: \.beginsTraceback) ?? place
-      if lines[place].beginsTraceback { place = Self.rootTraceback(of: last, in: lines) }
-      let errors: [Int] = (0..<place).filter { all[$0] == .error }
-      others = [place] + errors.suffix(1)
-      for error in errors.reversed() {
-        guard error == errors.last || place - error <= Self.widestGap else { break }
-        place = error
+    let all: [Severity] = LogReader.severities(of: lines)
+    guard let worst = all.max(), worst >= .complaint, let first = all.firstIndex(of: worst),
+      let last = all.lastIndex(of: worst)
+    else { return nil }
+    // Most servers complain of something at every start.
+    var place: Int = worst == .complaint ? last : first
+    if worst == .ending, first > 0, all[first - 1] == .frame {
+      // Python programs log the tracebacks of errors that they survive; a chain begins with its cause.
+      place = last
+      while let cause = all[..<place].lastIndex(of: worst), lines[cause + 1].has("above exception")
+      {
+        place = cause
       }
-    } else if worst == .error {
-      others = [all.lastIndex(of: worst) ?? place]
-    } else if worst == .complaint {
-      // Most servers complain of something at every start, so the last complaint gets the context.
-      (others, place) = ([place], all.lastIndex(of: worst) ?? place)
+    } else if worst == .ending {
+      for error in (0..<first).reversed() where all[error] == .error {
+        if place == first || place - error <= Self.widestGap { place = error }
+      }
     }
-    (self.lines, first, severity) = (lines, place, worst)
+    (self.lines, severities, main, severity) = (lines, all, place, worst)
   }
 
-  /// The first of the tracebacks that Python has chained to one.
-  private static func rootTraceback(of place: Int, in lines: [String]) -> Int {
-    guard place > 0, lines[place - 1].has("above exception"),
-      let earlier = lines[..<place].lastIndex(where: \.beginsTraceback)
-    else { return place }
-    return rootTraceback(of: earlier, in: lines)
-  }
+  /// The line that names the main error.
+  var headline: String { lines[main].trimmed.clipped(to: Self.longestLine) }
 
-  /// The line that names the error.
-  var headline: String {
-    let place: Int = lines[first].beginsTraceback ? trace(from: first).last ?? first : first
-    return lines[place].trimmed.clipped(to: Self.longestLine)
-  }
-
-  /// The lines in their order, with `...` for those in between; the last line of the log is among them.
+  /// The lines in their order, with `...` for those in between.
   var quoted: [String] {
-    let around: [Int] =
-      lines[first].beginsTraceback
-      ? [first] : Array(first - Self.context.before...first + Self.context.after)
-    let wanted: [Int] = around + others + ([first] + others).flatMap(trace) + [lines.count - 1]
+    let reach: Int = severity == .complaint ? Self.widestGap : 2
+    let errors: [Int] = distinct(
+      lines.indices.filter {
+        severities[$0] >= .error
+          || severities[$0] == .complaint && abs($0 - main) <= reach
+      })
+    // The last line tells how far the program got.
+    let end: [Int] = lines.indices.suffix(1).filter { severities[$0] != .frame }
+    let some: [Int] =
+      Array(errors.prefix(Self.mostErrors.first)) + errors.suffix(Self.mostErrors.last)
     var (quoted, previous): ([String], Int?) = ([], nil)
-    for place in wanted.sorted() where lines.indices.contains(place) && place != previous {
+    for place in (distinct([main] + some + end) + context).sorted() where place != previous {
       if let previous, place > previous + 1 { quoted.append("...") }
       quoted.append(lines[place].trimmed.clipped(to: Self.longestLine))
       previous = place
@@ -71,27 +63,28 @@ struct ErrorExcerpt {
     return quoted
   }
 
-  /// What matters in a stack trace that begins at a line.
-  private func trace(from place: Int) -> [Int] {
-    let rest: Range<Int> = place + 1..<lines.count
-    let isIndented = { (place: Int) -> Bool in lines[place].first?.isWhitespace == true }
-    if lines[place].beginsTraceback {
-      // Python has the innermost frame and the exception last.
-      let end: Int = rest.first { !isIndented($0) } ?? lines.count - 1
-      let frame: Int? = (place..<end).last { lines[$0].trimmed.hasPrefix("File \"") }
-      return (frame.map { [$0, $0 + 1] } ?? []) + [end]
+  /// Lines are alike if they differ only in words with digits, such as times, addresses and IDs.
+  private func distinct(_ places: [Int]) -> [Int] {
+    var seen: Set<[Substring]> = []
+    return places.filter { place in
+      let words: [Substring] = lines[place].prefix(Self.longestLine)
+        .split { !$0.isLetter && !$0.isNumber }.filter { !$0.contains(where: \.isNumber) }
+      return seen.insert(words).inserted
     }
-    if ["panic: ", "fatal error: "].contains(where: lines[place].hasPrefix) {
-      return rest.first { lines[$0].hasPrefix("main.") }.map { [$0, $0 + 1] } ?? []
-    }
-    // Java has the root cause last; a logger puts the exception on the line after its message.
-    let causes: [Int] = rest.prefix {
-      $0 == place + 1 || isIndented($0) || lines[$0].hasPrefix("Caused by: ")
-    }.filter { lines[$0].hasPrefix("Caused by: ") }
-    return causes.suffix(1)
   }
-}
 
-extension String {
-  fileprivate var beginsTraceback: Bool { has("Traceback (most recent call last)") }
+  /// Where the main error was raised, or else the lines that go on with its message.
+  private var context: [Int] {
+    let rest: Range<Int> = main + 1..<lines.count
+    let frames: [Int] = (0..<main).reversed().prefix { severities[$0] == .frame }
+    if let frame = frames.first(where: { lines[$0].trimmed.hasPrefix("File \"") }) {
+      return [frame, frame + 1]
+    }
+    if let frame = rest.dropLast().first(where: { lines[$0].hasPrefix("main.") }) {
+      return [frame, frame + 1]
+    }
+    return rest.prefix(3).prefix {
+      severities[$0] != .frame && Severity.level(of: lines[$0]) == nil
+    }
+  }
 }

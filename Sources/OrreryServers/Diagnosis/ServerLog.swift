@@ -29,14 +29,24 @@ struct ServerLog {
       .filter { !$0.trimmed.isEmpty }
   }
 
-  /// The end of the log, as a clause.
+  /// The end of the log, as a clause; if that is a stack trace, with the error that it belongs to.
   var ending: String {
+    let lines: [String] = lines(ofStart: false)
     var tail: StandardErrorLog = StandardErrorLog()
-    for line in lines(ofStart: false) { tail.add(line) }
-    return tail.words(calling: "log")
+    for line in lines { tail.add(line) }
+    let (words, all): (String, [Severity]) = (
+      tail.words(calling: "log"), LogReader.severities(of: lines)
+    )
+    let others: [Int] = all.indices.filter { all[$0] != .frame }.suffix(Self.short)
+    guard all.suffix(Self.short).contains(.frame),
+      let error = others.last(where: { all[$0] >= .error }),
+      !words.has(String(lines[error].trimmed.prefix(100)))
+    else { return words }
+    let told: [String] = others.drop { $0 < error }.map { lines[$0].trimmed.clipped(to: 300) }
+    return "its log ends with [\(told.joined(separator: " | "))] and a stack trace"
   }
 
-  /// Its first error with some context, or else its end, as a clause.
+  /// Its errors, or else its end, as a clause.
   func reason(ofStart isOfStart: Bool) -> String {
     let lines: [String] = lines(ofStart: isOfStart)
     guard lines.count > Self.short, let excerpt = ErrorExcerpt(of: lines) else { return ending }
