@@ -23,6 +23,16 @@ import Testing
     }
   }
 
+  @Test func `a failed test without its error stands for each failure of that test alone`() {
+    let (property, kind): (String, String) = ("test-passes", "client failed the test a")
+    let old: Finding = finding(property: property, kind: kind)
+    let new: Finding = finding(property: property, kind: kind + " with the error KeyError")
+    #expect(new.signature != old.signature && new.isAmong([old.signature]))
+    #expect(new.shows(property, by: kind) && !old.shows(property, by: new.kind))
+    let other: Finding = finding(property: property, kind: kind + "b with the error KeyError")
+    #expect(!other.shows(property, by: kind) && !other.isAmong([old.signature, new.signature]))
+  }
+
   @Test func `a signature is F and eight hexadecimal digits, for ever the same`() {
     #expect(finding().signature.wholeMatch(of: /F-[0-9a-f]{8}/) != nil)
   }

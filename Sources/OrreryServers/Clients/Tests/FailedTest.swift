@@ -1,5 +1,32 @@
-/// How test runners report a test that has failed.
-enum FailedTest {
+import Exploration
+import OrreryCapture
+import ProtocolKit
+import Supervisor
+
+/// A test that has failed, and how test runners report one.
+struct FailedTest {
+  let name: String
+  let assertion: TestAssertion?
+  let span: ClosedRange<OrreryCapture.Moment>?
+
+  /// Released capsules and baselines know only the part before the error.
+  var kind: String {
+    "failed the test \(name)" + (assertion?.error.map { Finding.testError + $0 + phase } ?? "")
+  }
+
+  var detail: String {
+    "failed the test \(name)\(phase)" + (assertion.map { ": \($0.text)" } ?? "")
+  }
+
+  private var phase: String { assertion?.fixturePhase.map { " in a fixture's \($0)" } ?? "" }
+
+  func record(on node: HostedNode) {
+    var record: FailedTestRecord = FailedTestRecord(name: name, node: node.id.denseIndex)
+    (record.kind, record.span, record.fixturePhase) = (kind, span, assertion?.fixturePhase)
+    (record.assertion, record.place) = (assertion?.message, assertion?.place)
+    node.host.capture?.failedTests.append(record)
+  }
+
   /// The test's name without durations and counters; nil for any other line.
   static func name(in line: String) -> String? {
     for read in [pytest, unittest, native, java, script] {

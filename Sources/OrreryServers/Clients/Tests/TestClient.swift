@@ -21,11 +21,14 @@ extension TestClient {
 
   func programDidStart() {
     deadline.output = TestOutput(hiding: cluster.options.plan.secrets)
+    deadline.output.timeline = node.host.capture.map { TestTimeline(from: $0.stamp()) }
     node.host.capture?.note(.ready, of: node.id.denseIndex)
   }
 
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
+    if let capture = node.host.capture { deadline.output.timeline?.step(to: capture.stamp()) }
     for line in step.unmasked(lines) { deadline.output.add(line) }
+    deadline.output.timeline?.note(unended: step.unendedLength)
   }
 
   /// A test may fail long after it has lost a process.

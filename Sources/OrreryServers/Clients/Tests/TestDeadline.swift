@@ -95,7 +95,7 @@ final class TestDeadline {
       let survey: ProgramSurvey = node.host.survey
       stage = .askedForTraceback(watch, survey)
       node.log.add(options.plan.secrets.masking(survey.unendedLine))
-      output.forgetLines()
+      output.expectTraceback()
       node.unendedAssertion = nil
       effects.note("\(node.id) has run out of time, and is asked for a traceback")
       node.host.askForTracebacks()
@@ -117,7 +117,6 @@ final class TestDeadline {
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
     let head: String = "had not ended \(overtime) after the quiet phase"
     let place: String = (traceback.words.map { "it is in \($0); " } ?? "") + survey.words
-    let failed: [String] = output.failedTests.map { "failed the test \($0.name)" }
     if let sign = watch.signOfLife(until: survey, given: traceback) {
       let reason: String =
         "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(place); "
@@ -129,6 +128,9 @@ final class TestDeadline {
         .testPasses, "hung\(traceback.function.map { " in \($0)" } ?? "")", at: node,
         detail: "\(head), and made no progress in the last \(silence) (ready_within); \(place)")
     }
-    for kind in failed { verdicts.alsoFail(.testPasses, kind, at: node, detail: kind) }
+    for test in output.failedTests {
+      test.record(on: node)
+      verdicts.alsoFail(.testPasses, test.kind, at: node, detail: test.detail)
+    }
   }
 }

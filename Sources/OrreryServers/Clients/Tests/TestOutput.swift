@@ -8,8 +8,8 @@ import OrreryDrivers
 struct TestOutput {
   /// The tests beyond so many share one finding.
   private static let mostNamed: Int = 100
-  /// Enough for the threads of a Java program, or the goroutines of a Go test.
-  private static let keptLines: Int = 2_000
+  /// Enough for pytest's reports of that many, since a signature rests on them.
+  private static let keptLines: Int = 50_000
 
   private var names: SortedMap<String, Bool> = SortedMap()
   /// The names behind each masked one; tests that differ only in a secret are numbered, to stay distinct.
@@ -19,12 +19,18 @@ struct TestOutput {
   /// Whether the lines follow Cargo's `failures:`.
   private var isInList: Bool = false
   private var lines: [String] = []
+  /// How many of those came after the request for a traceback; nil before it.
+  private var linesOfTraceback: Int?
   private var counter: TestCounter = TestCounter()
   private let secrets: Secrets
+  /// Only a captured run has one.
+  var timeline: TestTimeline?
 
   init(hiding secrets: Secrets = Secrets()) { self.secrets = secrets }
 
-  var maskedLines: [String] { lines.map { secrets.masking($0) } }
+  var maskedLines: [String] {
+    lines.suffix(linesOfTraceback ?? lines.count).map { secrets.masking($0) }
+  }
   var count: TestCount? { counter.count }
   var skipReason: String? { counter.skipReason.map { secrets.masking($0) } }
   var emptyExitCode: Int32 { counter.emptyExitCode }
@@ -35,6 +41,9 @@ struct TestOutput {
     counter.add(text.clipped(to: 1_000).withoutColors.trimmed)
     if lines.count == 2 * Self.keptLines { lines.removeFirst(Self.keptLines) }
     lines.append(line)
+    linesOfTraceback? += 1
+    var failed: String?
+    defer { timeline?.add(text, failing: failed) }
     let isListed: Bool = isInList && line.hasPrefix("    ") && !line.trimmed.contains(" ")
     isInList = isListed || line == "failures:"
     if let name = isListed ? line.trimmed : FailedTest.name(in: line.trimmed), !name.isEmpty {
@@ -42,19 +51,26 @@ struct TestOutput {
       let raw: String = text.withoutColors.trimmed
       let plain: String = masked.contains("*") ? FailedTest.name(in: raw) ?? name : masked
       let alike: [String] = spellings[masked] ?? []
-      guard !alike.contains(plain) else { return }
+      let number: Int = alike.firstIndex(of: plain) ?? alike.count
+      let key: String = name.clipped(to: 200) + (number == 0 ? "" : " (\(number + 1))")
+      failed = key
+      guard number == alike.count else { return }
       spellings[masked] = alike + [plain]
-      names[name.clipped(to: 200) + (alike.isEmpty ? "" : " (\(alike.count + 1))")] = true
+      names[key] = true
     } else if line.hasPrefix("___"), let title = line.after("_ ")?.before(" _"), title.has("test") {
       titles[title.clipped(to: 200)] = true
     }
   }
 
-  /// Makes room for a traceback.
-  mutating func forgetLines() { lines = [] }
+  mutating func expectTraceback() { linesOfTraceback = 0 }
 
-  var failedTests: [(name: String, assertion: TestAssertion?)] {
-    failedNames.map { (secrets.masking($0), TestAssertion(of: $0, in: lines, hiding: secrets)) }
+  var failedTests: [FailedTest] {
+    failedNames.map { name in
+      let assertion: TestAssertion? = TestAssertion(of: name, in: lines, hiding: secrets)
+      return FailedTest(
+        name: secrets.masking(name), assertion: assertion,
+        span: timeline?.span(of: name, failingIn: assertion?.fixturePhase))
+    }
   }
 
   /// In alphabetical order, since tests may run in parallel.

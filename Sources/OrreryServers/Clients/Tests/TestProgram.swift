@@ -69,14 +69,12 @@ final class TestProgram: TestClient {
   /// Each test that has failed is a finding of its own, so that a known one hides no other.
   private func fail(at exit: ProgramExit, hasReport: Bool) {
     guard verdicts.failure == nil else { return }
-    let failed: [(name: String, assertion: TestAssertion?)] = deadline.output.failedTests
-    let (tests, assertions): ([String], [TestAssertion?]) = (
-      failed.map(\.name), failed.map(\.assertion)
-    )
-    var kinds: [String] = tests.map { "failed the test \($0)" }
-    var details: [String] = zip(kinds, assertions).map { $0 + ($1.map { ": \($0.text)" } ?? "") }
-    for (test, assertion) in zip(tests, assertions) where !hasReport {
-      group.results.append(TestResult(test, status: .failed, message: assertion?.text ?? ""))
+    let tests: [FailedTest] = deadline.output.failedTests
+    var (kinds, details): ([String], [String]) = (tests.map(\.kind), tests.map(\.detail))
+    for test in tests { test.record(on: node) }
+    for test in tests where !hasReport {
+      group.results.append(
+        TestResult(test.name, status: .failed, message: test.assertion?.text ?? ""))
     }
     // A runner that has died may not have come to its other tests.
     let hasExited: Bool = if case .exited = exit.end { true } else { false }
@@ -85,8 +83,8 @@ final class TestProgram: TestClient {
         "failed its test: it \(exit.end)\(deadline.output.lastError.map { " after \($0)" } ?? "")")
       details += kinds.suffix(1)
     }
-    let first: TestAssertion? = assertions.first ?? nil
-    if let first { node.host.capture?.failedTest = (tests[0], first.message, first.place) }
+    let first: TestAssertion? = tests.first?.assertion
+    if let first { node.host.capture?.failedTest = (tests[0].name, first.message, first.place) }
     let named: String = tests.isEmpty ? "" : "\(details[0]), and "
     verdicts.fail(
       .testPasses, kinds[0], at: node, detail: named + exit.end.description,
