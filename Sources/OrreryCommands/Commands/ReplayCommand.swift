@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import Foundation
 import OrreryCapture
 import Reporting
 import Scenarios
@@ -48,7 +49,9 @@ struct ReplayCommand {
       try files.run(seed: seed, level: level, calls: calls)
     }
     // A trap cannot be caught, so the other process goes first; real servers cannot trap ours, and are slow.
+    let start: Date = Date()
     let early: RunRecord? = file.runsServers ? try ownRun() : nil
+    let seconds: TimeInterval = Date().timeIntervalSince(start)
     if let early { announce(early.outcome) }
     var worker = try SoleWorker(in: ProcessWorkers([file]))
     let reply = try RunProgress.during("in another process", of: file, in: context) {
@@ -66,7 +69,7 @@ struct ReplayCommand {
       let other = try worker.event(position, of: 0, seed: seed).answer
       return tell(Divergence(event: position, other: other), file: file, seed: seed)
     }
-    return try compare(record, with: recorded, at: golden, files: files)
+    return try compare(record, with: recorded, at: golden, files: files, taking: seconds)
   }
 
   /// The verdict about real servers does not wait for the other process.
@@ -77,7 +80,8 @@ struct ReplayCommand {
 
   /// Holds a run on which two processes agree against what the user or a golden run expects.
   private func compare(
-    _ record: RunRecord, with recorded: GoldenTrace?, at golden: GoldenFile, files: ServerFiles
+    _ record: RunRecord, with recorded: GoldenTrace?, at golden: GoldenFile, files: ServerFiles,
+    taking seconds: TimeInterval
   ) throws(CommandFailure) -> ExitCode {
     let (file, seed, digests) = (files.file, record.outcome.seed, record.recorder.digests)
     if context.arguments.has(.record) { return try write(digests, to: golden) }
@@ -88,7 +92,7 @@ struct ReplayCommand {
     if let position = recorded?.firstDivergence(from: digests) {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
-    return try show(record, files: files, hasGolden: recorded != nil)
+    return try show(record, files: files, hasGolden: recorded != nil, taking: seconds)
   }
 
   private func write(_ digests: ChunkedLog<UInt64>, to golden: GoldenFile) throws(CommandFailure)
@@ -185,7 +189,7 @@ struct ReplayCommand {
   }
 
   private func show(
-    _ record: RunRecord, files: ServerFiles, hasGolden: Bool
+    _ record: RunRecord, files: ServerFiles, hasGolden: Bool, taking seconds: TimeInterval
   ) throws(CommandFailure) -> ExitCode {
     let (file, outcome): (ScenarioFile, Outcome) = (files.file, record.outcome)
     file.warnIfMoved(outcome)
@@ -193,12 +197,20 @@ struct ReplayCommand {
     let telling = StoryTelling(context)
     let isCaptured: Bool = files.details != nil && outcome.finding?.hasStory == true
     var story: Story? =
-      isCaptured
-      ? Story(record, capture: files.details)
-      : telling.comesLast(for: file) ? nil : try telling.story(of: outcome, in: file)
+      telling.comesLast(for: file)
+      ? nil
+      : isCaptured
+        ? Story(record, capture: files.details) : try telling.story(of: outcome, in: file)
     let code = show(outcome, of: file, story: story, partner: partner)
     try files.keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
-    if telling.comesLast(for: file), !isCaptured { story = try telling.tell(outcome, in: file) }
+    if telling.comesLast(for: file), isCaptured {
+      story =
+        try FaultChecking(record: record, capture: files.details, seconds: seconds)
+        .story(in: file, for: context) ?? Story(record, capture: files.details)
+      story.map { telling.show($0, seed: outcome.seed) }
+    } else if telling.comesLast(for: file) {
+      story = try telling.tell(outcome, in: file)
+    }
     files.tellWhere(seed: outcome.seed, hasFailed: outcome.finding != nil)
     if let story { telling.end(outcome, story: story, in: file) }
     return code

@@ -73,11 +73,16 @@ struct RunCommand {
     let wantsStory: Bool = StoryTelling(context).isWanted
     guard !file.runsPrograms else {
       return try RunProgress.during("repeating the failure", of: file, in: context) {
+        () throws(CommandFailure) in
         let rerun: ServerRerun? =
           file.runsServers && wantsStory ? ServerRerun(of: outcome.seed, in: file) : nil
         let verified: Outcome = file.experiment.verifyingReplay(
           of: outcome, by: rerun?.record.outcome)
-        return (verified, verified.finding?.hasStory == true ? rerun?.story : nil)
+        guard verified.finding?.hasStory == true, let rerun else { return (verified, nil) }
+        // Output for programs has no verdict before the story, and so does not wait for a check.
+        let checked: Story? =
+          context.options.wantsJSON ? nil : try rerun.checking().story(in: file, for: context)
+        return (verified, checked ?? rerun.story)
       }
     }
     // A story is told from a rerun, which must be the same run.

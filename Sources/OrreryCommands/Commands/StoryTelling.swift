@@ -140,7 +140,7 @@ extension Finding {
   var hasStory: Bool { replayObstacle == nil && !isFailedStart }
 
   /// Each rerun would run into the same limit, or end before its first fault.
-  fileprivate var isWorthAblation: Bool {
+  var isWorthAblation: Bool {
     property != ReplayObstacle.limitsProperty && !isFailedStart
   }
 }

@@ -50,8 +50,11 @@ struct CapturedRun {
   private(set) var calls: [Call] = []
   /// The requests of each node in order, without handshakes.
   private(set) var requests: [[CapturedMessage]]
+  private var messagesOfFlows: [[CapturedMessage]]
 
   init(_ record: RunRecord, capture: RunCapture) {
+    messagesOfFlows = Array(repeating: [], count: capture.flows.count)
+    for message in capture.messages { messagesOfFlows[message.flow].append(message) }
     (self.record, self.capture) = (record, capture)
     requests = Array(repeating: [], count: record.world.cluster.nodeCount)
     for message in capture.messages where message.isRequest && message.role != .handshake {
@@ -79,6 +82,20 @@ struct CapturedRun {
 
   func role(of node: Int) -> String {
     record.world.cluster.roles.first { $0.nodes.contains(NodeID(node)) }?.name ?? ""
+  }
+
+  func messages(on flow: CapturedFlow) -> [CapturedMessage] { messagesOfFlows[flow.number] }
+
+  /// Until its client has closed it; a power loss closes nothing, and ends it all the same.
+  func life(of flow: CapturedFlow) -> ClosedRange<Instant> {
+    let opened: Moment = flow.history.opened
+    let close: Moment? =
+      flow.history.end?.moment
+      ?? capture.states.first {
+        $0.node == flow.key.client && $0.state == .down && opened < $0.moment
+      }?
+      .moment
+    return opened.instant...max(opened, close ?? end).instant
   }
 
   /// What a client has sent while one of its operations was open.

@@ -26,6 +26,10 @@ struct DatumTrail {
 
   var server: Int { datum.carrier.recipient }
 
+  var hasLostWrite: Bool {
+    writes.contains { if case .lost = $0.write.fate { true } else { false } }
+  }
+
   /// Nil if its request reached no server.
   init?(of datum: Datum, in run: CapturedRun, until end: Moment) {
     guard let arrival = datum.carrier.received else { return nil }

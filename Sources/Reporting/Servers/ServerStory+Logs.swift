@@ -6,7 +6,7 @@ import Terminal
 
 /// The log lines that have a part in a story.
 extension ServerStory {
-  private static let mostLines: (ofDatum: Int, ofTurns: Int, errors: Int) = (4, 6, 4)
+  private typealias Line = RunCapture.Line
 
   /// What servers say when they discard data, change their role, or recover; one line of each group is enough.
   private static let turns: [[String]] = [
@@ -17,59 +17,125 @@ extension ServerStory {
     ["replicaof", "demot", "stepping down", "stepped down"], ["lease expired", "expiring session"],
     ["recovered", "redo done", "loaded from", "crash recovery"],
   ]
+  /// How long after a fault, or before a failure, a line is taken to be about it.
+  private static let reach: Nanoseconds = .seconds(15)
 
-  var logSteps: [Step] {
-    // A failover that a fault has set off may be over before the first operation.
-    let start: Int64 = faults.named.map { Int64($0.begins.nanosecondsSinceStart) }.reduce(
-      span.lowerBound.time, min)
-    let all: [RunCapture.Line] = run.capture.lines.filter {
-      $0.moment.event > 0 && start <= $0.moment.time && run.isServer($0.node)
-    }
-    let lines: [RunCapture.Line] = all.filter { $0.moment < span.upperBound }
-    let chosen: [RunCapture.Line] =
-      about(datumIn: lines.filter { span.contains($0.moment) })
-      + (faults.named.isEmpty ? [] : turns(in: lines))
-      + (calls.isEmpty ? errors(in: lines.contains(where: \.isError) ? lines : all) : [])
-    return chosen.map {
-      ($0.moment, "\(NodeID($0.node)) logs: \(TextLayout.truncated($0.message, to: 150))")
+  private func step(_ line: Line, ending: String = "") -> Step {
+    (
+      line.moment,
+      "\(NodeID(line.node)) logs: \(TextLayout.truncated(line.message, to: 200))\(ending)"
+    )
+  }
+
+  private var lines: [Line] {
+    let span: ClosedRange<Moment> = span
+    return run.capture.lines.filter {
+      $0.moment.event > 0 && span.contains($0.moment) && !$0.isFrame
     }
   }
 
-  private func about(datumIn lines: [RunCapture.Line]) -> [RunCapture.Line] {
-    let isAboutIt = { (line: RunCapture.Line) -> Bool in
-      guard let datum = trail?.datum else { return clue?.isIn(line.text) ?? false }
-      return !datum.isFaint && datum.place(in: ArraySlice(line.text.utf8)) != nil
-        || TestClue.names(datum.name, in: line.text)
+  /// The last lines about the datum, or the first about what a test's assertion names.
+  var datumLogSteps: [Step] {
+    guard let datum = trail?.datum else {
+      return lines.filter { run.isServer($0.node) && clue?.isIn($0.text) == true }.map { step($0) }
     }
-    return Array(lines.lazy.filter(isAboutIt).prefix(Self.mostLines.ofDatum))
+    return lines.reversed().filter {
+      run.isServer($0.node)
+        && (!datum.isFaint && datum.place(in: ArraySlice($0.text.utf8)) != nil
+          || TestClue.names(datum.name, in: $0.text))
+    }.map { step($0) }
   }
 
-  /// Of each group the first line at the datum's server, or else at any.
-  private func turns(in lines: [RunCapture.Line]) -> [RunCapture.Line] {
+  /// Of each group the first line after the deciding fault at the datum's server, or else at any.
+  var turnSteps: [Step] {
+    guard let start = named.map(\.impact.moment).min(), !failure.isSilence else { return [] }
+    let lines: [Line] = lines.filter { run.isServer($0.node) && start <= $0.moment }
     let texts: [ArraySlice<UInt8>] = lines.map { ArraySlice($0.text.prefix(200).lowercased().utf8) }
-    let found: [RunCapture.Line] = Self.turns.compactMap { group in
+    return Self.turns.compactMap { group in
       let words: [[UInt8]] = group.map { Array($0.utf8) }
-      let all: [RunCapture.Line] = zip(lines, texts)
+      let all: [Line] = zip(lines, texts)
         .filter { _, text in words.contains { text.place(of: $0) != nil } }.map(\.0)
-      return all.first { $0.node == trail?.server } ?? all.first
+      return (all.first { $0.node == trail?.server } ?? all.first).map { step($0) }
     }
-    return Array(found.prefix(Self.mostLines.ofTurns))
   }
 
-  /// The last errors that differ, or else the last words of the server that the violation names.
-  private func errors(in lines: [RunCapture.Line]) -> [RunCapture.Line] {
-    var known: Set<String> = []
-    let errors: [RunCapture.Line] = lines.reversed().filter {
-      $0.isError && !$0.text.hasPrefix("Traceback")
-        && known.insert(Highlights.template(of: $0.text)).inserted
+  /// Each distinct error once: what followed the deciding fault and what led up to the failure, in turns.
+  ///
+  /// A complaint counts where there is no error, unless the boot has it too.
+  var errorSteps: [Step] {
+    let routine: Set<String> = Set(
+      run.capture.lines.filter { $0.moment.event == 0 && $0.isComplaint }.map(\.shape))
+    // A test's runner repeats its errors in a report, which the headline quotes.
+    let all: [Line] = run.capture.lines.filter {
+      $0.moment.event > 0 && $0.moment <= end && $0.node != failure.test?.node
+        && ($0.isError || $0.isComplaint && !routine.contains($0.shape))
     }
-    guard errors.isEmpty else { return Array(errors.prefix(Self.mostLines.errors)) }
-    let culprit: Substring? = run.record.evidence?.detail.text.prefix { $0 != " " }
-    return lines.filter { "\(NodeID($0.node))"[...] == culprit }.suffix(2)
+    let (first, last): ([Line], [Line]) = (errors(afterFaultIn: all), errors(beforeFailureIn: all))
+    let (one, other): ([Line], [Line]) =
+      failure.isSilence || !calls.isEmpty ? (first, last) : (last, first)
+    var known: Set<String> = []
+    let chosen: [Line] = (0..<max(one.count, other.count))
+      .flatMap { one.dropFirst($0).prefix(1) + other.dropFirst($0).prefix(1) }
+      .filter { known.insert($0.shape).inserted }
+    guard !chosen.isEmpty || !calls.isEmpty || failure.isSilence else {
+      return lines.filter { failure.nodes.contains($0.node) && run.isServer($0.node) }.suffix(2).map
+      { step($0) }
+    }
+    let (since, shapes): (Moment, [String]) = (span.lowerBound, all.map(\.shape))
+    return chosen.prefix(5).map { line in
+      let shape: String = line.shape
+      let alike: [Line] = zip(all, shapes).filter { $1 == shape && since <= $0.moment }.map(\.0)
+      return step(line, ending: repeats(alike.map(\.moment)))
+    }
+  }
+
+  private func errors(afterFaultIn all: [Line]) -> [Line] {
+    guard let impact = named.first?.impact else { return [] }
+    let flow: CapturedFlow? = telling(hitOf: impact)?.flow.map { run.capture.flows[$0] }
+    let nodes: [Int] =
+      failure.nodes + (flow.map { [$0.key.client, $0.key.server] } ?? impact.nodes)
+    // What follows another fault at the same nodes may be about that one.
+    let next: Impact? = earlier.first { other in
+      impact.period.upperBound < other.moment.instant && !other.isOfClock
+        && failure.nodes.contains { other.meets($0, in: run) }
+    }
+    let limit: Instant = min(
+      impact.period.upperBound + Self.reach, next?.moment.instant ?? end.instant)
+    return distinct(
+      all.filter {
+        nodes.contains($0.node) && impact.moment <= $0.moment && $0.moment.instant <= limit
+      })
+  }
+
+  /// Those of the failing nodes and of the servers; a lost datum has no time at which it failed.
+  private func errors(beforeFailureIn all: [Line]) -> [Line] {
+    guard trail == nil || failure.isSilence else { return [] }
+    let isOwnOnly: Bool = failure.isSilence || failure.nodes.contains(where: run.isServer)
+    let start: Instant = failure.period.lowerBound
+    return distinct(
+      all.reversed().filter {
+        failure.nodes.contains($0.node)
+          ? start <= $0.moment.instant
+            && (failure.isSilence || end.instant <= $0.moment.instant + Self.reach)
+          : !isOwnOnly && run.isServer($0.node) && start <= $0.moment.instant
+            && ($0.isError || end.instant <= $0.moment.instant + Self.reach)
+      })
+  }
+
+  /// Errors come before complaints, and of each the failing nodes' own come first.
+  private func distinct(_ lines: [Line]) -> [Line] {
+    var known: Set<String> = []
+    let rank = { (line: Line) -> Int in
+      (line.isError ? 0 : 2) + (failure.nodes.contains(line.node) ? 0 : 1)
+    }
+    return lines.filter { known.insert($0.shape).inserted }.sorted { rank($0) < rank($1) }
   }
 }
 
 extension RunCapture.Line {
+  /// The same for the repeats of one error on one node.
+  fileprivate var shape: String { "\(node) \(Highlights.template(of: String(text.prefix(200))))" }
+
   /// Its text after the time of day, since a step has a time of its own.
   fileprivate var message: String {
     guard

@@ -8,13 +8,21 @@ import Simulation
 
 /// The way of a datum in words.
 extension ServerStory {
+  /// Where the way breaks comes first.
   func steps(of trail: DatumTrail) -> [Step] {
     let arrival: Step = (
       trail.service.lowerBound, "\(NodeID(trail.server)) receives \(trail.datum.name)"
     )
-    return [arrival] + trail.messages.map { ($0.sent, words(for: $0, on: trail)) }
-      + trail.writes.flatMap { steps(of: $0, on: trail) } + powerLosses(on: trail)
-      + silence(on: trail)
+    let messages: [Step] = trail.messages.map { ($0.sent, words(for: $0, on: trail)) }
+    let unread: [Step] = zip(trail.messages, messages).filter { $0.0.received == nil }.map(\.1)
+    let writes: [[Step]] = trail.writes.map { steps(of: $0, on: trail) }
+    let breaks: [Step] = writes.filter { $0.count > 1 }.flatMap(\.self) + unread.prefix(2)
+    let known: [Step] = trail.isByTime.network ? [] : messages.suffix(2) + messages.prefix(2)
+    var told: Set<String> = []
+    return
+      (breaks + silence(on: trail) + known + writes.prefix(1).joined() + [arrival]
+      + powerLosses(on: trail) + messages + writes.joined())
+      .filter { told.insert("\($0.moment.event) \($0.text)").inserted }
   }
 
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {
@@ -114,7 +122,7 @@ extension ServerStory {
         "Traffic and writes after \(time(overflow)) are missing here, since they exceed 256 MiB."
       ]
     }
-    guard let trail else { return [] }
+    guard let trail, !failure.isSilence else { return [] }
     let guesses: [String] =
       (trail.isByTime.network && !trail.messages.isEmpty ? ["messages between servers"] : [])
       + (trail.isByTime.disk && trail.busiestFile != nil ? ["disk writes"] : [])

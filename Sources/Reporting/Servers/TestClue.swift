@@ -1,4 +1,3 @@
-import Exploration
 import OrreryCapture
 
 /// What the assertion of a failed test names, such as `order 7`, and the requests that name it too.
@@ -7,16 +6,13 @@ struct TestClue {
   /// How many characters may stand between the word and the number, as in `orders SET paid WHERE id = 7`.
   private static let reach: Int = 48
 
-  private let name: String
+  let name: String
   let requests: [CapturedMessage]
   /// From the first of those to the last reply.
   let span: ClosedRange<Moment>
 
-  init?(in run: CapturedRun) {
-    guard run.record.outcome.finding?.property == "test-passes" else { return nil }
-    let words: [Substring] = (run.capture.failedTest?.assertion ?? "").split {
-      !$0.isLetter && !$0.isNumber
-    }
+  init?(of assertion: String, in run: CapturedRun) {
+    let words: [Substring] = assertion.split { !$0.isLetter && !$0.isNumber }
     for (word, number) in zip(words, words.dropFirst())
     where word.count > 2 && word.allSatisfy(\.isLetter) && Int(number) != nil {
       let name: String = "\(word.lowercased()) \(number)"

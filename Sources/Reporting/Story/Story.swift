@@ -72,6 +72,18 @@ public struct Story: Codable, Hashable, Sendable {
     public var entry: Int
   }
 
+  /// The fault that decided a run of real servers.
+  public struct Cause: Codable, Hashable, Sendable {
+    /// Its name in this story; null if no fault is suspected.
+    public var fault: String?
+    /// Whether reruns have shown that it is needed; otherwise it is only suspected.
+    public var is_needed: Bool
+    /// How many reruns have checked it, apart from an ablation.
+    public var reruns: Int
+    /// The same in sentences, with the number of faults that the story leaves out.
+    public var text: String
+  }
+
   /// What is wrong, in one sentence.
   public var headline: String
   /// The violated property.
@@ -96,6 +108,8 @@ public struct Story: Codable, Hashable, Sendable {
   public var roles: [Role]?
   /// The dependency cycle that shows an isolation anomaly, in order; otherwise null.
   public var cycle: [Dependency]?
+  /// The deciding fault; null except for real servers with faults.
+  public var cause: Cause?
 }
 
 extension Story {
@@ -107,6 +121,7 @@ extension Story {
       return ["client", "\(seen.asked_ns)", "\(seen.node) \(seen.text) -> \(seen.answer)\(mark)"]
     }
     records += happened.map { ["happened", "\($0.ns)", $0.text] }
+    records += cause.map { [["cause", "", $0.text]] } ?? []
     records += why.map { ["why", "", $0] }
     records += needed?.records ?? []
     return records.map { $0.map { $0.onOneLine } }

@@ -42,7 +42,11 @@ struct StoryFaults {
   }
 
   /// The faults that have a name, in order of name.
-  var named: [Member] { members.filter { !$0.name.isEmpty } }
+  var named: [Member] {
+    members.filter { !$0.name.isEmpty }.sorted {
+      ($0.name.count, $0.name) < ($1.name.count, $1.name)
+    }
+  }
 
   /// Gives names to the faults that matter most.
   ///
@@ -72,7 +76,15 @@ struct StoryFaults {
     }
   }
 
-  /// Names every fault that overlaps a span, and the blamed ones: no cause can be traced through real servers.
+  /// Names some entries in their order.
+  mutating func name(_ entries: [Int]) {
+    for index in members.indices {
+      let number: Int? = entries.firstIndex(of: members[index].entry)
+      members[index].name = number.map { "F\($0 + 1)" } ?? ""
+    }
+  }
+
+  /// Names every fault that overlaps a span, and the blamed ones: without a capture no cause can be traced.
   mutating func nameAll(within span: ClosedRange<Instant>, and blamed: [Int]) {
     let chosen: [Int] = members.indices.filter {
       blamed.contains(members[$0].entry)

@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryCapture
 import ProtocolKit
 import Simulation
 
@@ -67,7 +68,12 @@ extension StoryTeller {
   }
 
   private var lossRows: [Diagram.Row] {
-    losses.filter { isDrawn($0.to, sender: $0.from) }.prefix(Self.mostLosses).map { loss in
+    if let servers {
+      return servers.lostReplies.filter { row in
+        [row.from, row.node].allSatisfy { name in nodes.contains { $0.description == name } }
+      }
+    }
+    return losses.filter { isDrawn($0.to, sender: $0.from) }.prefix(Self.mostLosses).map { loss in
       var row = Diagram.Row(kind: .lost, ns: loss.at.nanosecondsSinceStart)
       row.node = loss.to.description
       row.from = loss.from.description
@@ -81,9 +87,16 @@ extension StoryTeller {
   private var faultRows: [Diagram.Row] {
     guard let first = slice.places.first, let last = slice.places.last else { return [] }
     let span = events[first].instant...events[last].instant
-    let begins = faults.named.map { ($0, $0.begins, "begins") }
-    let ends = faults.named.filter { span.contains($0.ends) && !$0.fault.kind.isPermanent }
-      .map { ($0, $0.ends, "ends") }
+    let strike = { (member: StoryFaults.Member) -> Instant? in
+      servers?.impacts.first { $0.entry == member.entry && $0.isOfInstant }?.moment.instant
+    }
+    let begins = faults.named.map {
+      ($0, strike($0) ?? $0.begins, strike($0) == nil ? "begins" : "strikes")
+    }
+    let ends = faults.named.filter {
+      span.contains($0.ends) && !$0.fault.kind.isPermanent && strike($0) == nil
+    }
+    .map { ($0, $0.ends, "ends") }
     let rows = (begins + ends).map { member, instant, word in
       var row = Diagram.Row(kind: .fault, ns: instant.nanosecondsSinceStart)
       row.node = member.fault.victims.first { nodes.contains($0) }?.description

@@ -20,10 +20,11 @@ extension Story {
   /// The same with what the programs of real servers sent, wrote and logged.
   package init?(
     _ record: RunRecord, capture: RunCapture?,
-    ablation: (_ since: Instant) -> Ablation? = { _ in nil }
+    ablation: (_ since: Instant) -> Ablation? = { _ in nil },
+    checkingBy rerun: FaultCheck.Rerun? = nil
   ) {
     guard let finding = record.outcome.finding, record.evidence != nil,
-      let teller = StoryTeller(record, capture: capture, ablation: ablation)
+      let teller = StoryTeller(record, capture: capture, checkingBy: rerun, ablation: ablation)
     else { return nil }
     self = teller.story(of: finding)
     var servers: ServerStory? = teller.servers
@@ -50,7 +51,10 @@ struct StoryTeller {
   /// The most nodes that a diagram has room for.
   static let mostNodes = 8
 
-  init?(_ record: RunRecord, capture: RunCapture? = nil, ablation: (Instant) -> Ablation?) {
+  init?(
+    _ record: RunRecord, capture: RunCapture? = nil, checkingBy rerun: FaultCheck.Rerun? = nil,
+    ablation: (Instant) -> Ablation?
+  ) {
     self.record = record
     servers = capture.map { ServerStory(of: CapturedRun(record, capture: $0)) }
     slice = CausalSlice(of: record, along: servers?.drawnPlaces)
@@ -63,7 +67,9 @@ struct StoryTeller {
     let begin = slice.places.first { !record.recorder.events[$0].kind.isOfWorld } ?? first
     let isAboutAll = record.evidence?.instant == nil
     self.ablation = ablation(isAboutAll ? .start : events[begin].instant)
-    let all = Self.nodes(of: slice.places.map { record.recorder.events[$0] })
+    servers?.nameFaults(given: self.ablation, checkingBy: rerun)
+    let drawn: [NodeID] = Self.nodes(of: slice.places.map { record.recorder.events[$0] })
+    let all: [NodeID] = drawn + (servers?.struckNodes ?? []).filter { !drawn.contains($0) }
     nodes = Array(all.prefix(Self.mostNodes))
     omittedNodes = Array(all.dropFirst(Self.mostNodes))
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
@@ -75,10 +81,8 @@ struct StoryTeller {
       chooseFaults(within: span)
       return
     }
-    faults.nameAll(
-      within: servers.map { $0.span.lowerBound.instant...$0.span.upperBound.instant } ?? span,
-      and: (self.ablation?.blamedEntries(of: record.plan) ?? []) + (servers?.laterFaults ?? []))
-    servers?.faults = faults
+    faults.nameAll(within: span, and: self.ablation?.blamedEntries(of: record.plan) ?? [])
+    faults = servers?.faults ?? faults
   }
 
   private mutating func chooseFaults(within span: ClosedRange<Instant>) {

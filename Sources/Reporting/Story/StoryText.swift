@@ -24,7 +24,8 @@ public struct StoryText {
   /// The lines from the headline to the legend of the picture.
   public var lines: [StyledLine] {
     let sections =
-      [headline, roles, cycle, clients, happened, why, needed] + (hasDiagram ? [picture] : [])
+      [headline, roles, cycle, clients, cause, happened, why, needed]
+      + (hasDiagram ? [picture] : [])
     let lines = sections.filter { !$0.isEmpty }.joined(separator: [StyledLine(text: "")])
     return lines.map { line in
       let text = line.text.onOneLine
@@ -114,6 +115,14 @@ public struct StoryText {
       + hanging(TextLayout.padded("", to: column + 6), text: outcome)
   }
 
+  /// After an ablation its table gives the verdict.
+  private var cause: [StyledLine] {
+    guard let cause = story.cause, story.needed == nil else { return [] }
+    let remark: String =
+      cause.reruns > 0 ? "tested in \(StoryWords.count(cause.reruns, noun: "rerun"))" : "not tested"
+    return [heading("DECIDING FAULT", remark: remark)] + plain(hanging("  ", text: cause.text))
+  }
+
   private var happened: [StyledLine] {
     var lines = [heading("WHAT HAPPENED")]
     if story.is_cut {
@@ -127,6 +136,9 @@ public struct StoryText {
         TextLayout.paddedLeft("\(number + 1).", to: 5)
         + (story.diagram.is_untimed == true ? " " : " \(time)  ")
       lines += plain(hanging(head, text: step.text))
+    }
+    if let rest = story.cause?.text, story.needed != nil, !rest.isEmpty {
+      lines += plain(hanging("      ", text: rest))
     }
     return lines
   }

@@ -88,7 +88,7 @@ struct CampaignStories {
     }
     do throws(CommandFailure) {
       if whole.runsServers, shape == nil {
-        return (seed, try servers.rerun(of: seed, in: whole).stories[group.example.signature])
+        return (seed, try servers.story(of: group.example, in: whole))
       }
       let small = try shape.map { (shape) throws(CommandFailure) in
         try context.product.scenario(shape.capsule)

@@ -9,10 +9,13 @@ import Terminal
 final class ServerFindings {
   /// The files of so many runs are kept.
   private static let mostKept: Int = 10
+  /// So many runs stay in memory, for a check of their deciding faults once the verdict is printed.
+  private static let mostChecked: Int = 3
 
   private let context: CommandContext
   private var reruns:
     [String: Result<(outcome: Outcome, stories: [String: Story]), CommandFailure>] = [:]
+  private var checkable: [String: ServerRerun] = [:]
   /// The failing runs since the last check, each with the signatures that it was the first to show.
   private var unchecked: [(outcome: Outcome, file: ScenarioFile, news: [String])] = []
 
@@ -48,10 +51,23 @@ final class ServerFindings {
           of: seed, in: file, for: context, label: "repeating a failure")
         try ServerFiles(context: context, file: file, recording: rerun.recording)
           .keep(seed: seed, hasFailed: reruns.count < Self.mostKept)
+        if reruns.count < Self.mostChecked, StoryTelling(context).isWanted {
+          checkable[name] = rerun
+        }
         return (rerun.record.outcome, StoryTelling(context).isWanted ? rerun.stories : [:])
       }
     reruns[name] = result
     return try result.get()
+  }
+
+  /// Of the findings in one run, only the first that is asked for is checked.
+  func story(of finding: Finding, in file: ScenarioFile) throws(CommandFailure) -> Story? {
+    guard let story = try rerun(of: finding.seed, in: file).stories[finding.signature] else {
+      return nil
+    }
+    let name: String = RunReference(scenario: file.reference, seed: finding.seed).description
+    return try checkable.removeValue(forKey: name)?.checking(finding.signature)
+      .story(in: file, for: context) ?? story
   }
 
   /// Nil too for a rerun that a limit ended, which shows nothing about determinism.

@@ -1,4 +1,5 @@
 import Exploration
+import Foundation
 import OrreryCapture
 import Reporting
 import Simulation
@@ -12,13 +13,17 @@ struct ServerRerun: Sendable {
   let record: RunRecord
   let capture: RunCapture
   let recording: ServerRecording
+  private let seconds: TimeInterval
 
   init(of seed: UInt64, in file: ScenarioFile) {
     file.adoptNodeNames()
     capture = RunCapture()
     let recording: ServerRecording = ServerRecording(capturing: false, details: capture)
     self.recording = recording
+    let start: Date = Date()
     record = file.running { $0.recording = recording }.runForStory(seed: seed)
+    seconds = Date().timeIntervalSince(start)
+    TLSDecryption.offer(to: recording)
   }
 
   /// The same with progress, and within the limits of the command.
@@ -34,6 +39,12 @@ struct ServerRerun: Sendable {
 
   var story: Story? {
     record.outcome.finding?.hasStory == true ? Story(record, capture: capture) : nil
+  }
+
+  /// For the finding with a signature, or else the first.
+  func checking(_ signature: String? = nil) -> FaultChecking {
+    FaultChecking(
+      record: record.focused { $0.signature == signature }, capture: capture, seconds: seconds)
   }
 
   /// The story of the first finding of each property, by signature.

@@ -1,0 +1,61 @@
+import Exploration
+import Foundation
+import OrreryCapture
+import Reporting
+import Scenarios
+import Simulation
+
+/// Tells the story of a run of real servers after checking its deciding fault, where reruns are cheap.
+struct FaultChecking {
+  /// The real time that the reruns of one story may take; each is expected to take as long as the run.
+  private static let budget: TimeInterval = 60
+  private static let runs: ClosedRange<Int> = 2...8
+
+  let record: RunRecord
+  let capture: RunCapture?
+  /// How long the run took.
+  let seconds: TimeInterval
+
+  /// Nil if no check is made: there is no fault, reruns are dear, or they are cut off.
+  func story(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure) -> Story? {
+    let affordable: Int = min(Int(Self.budget / max(seconds, 1)), Self.runs.upperBound)
+    guard affordable >= Self.runs.lowerBound, !record.plan.entries.isEmpty,
+      let finding = record.outcome.finding, finding.hasStory, finding.isWorthAblation,
+      file.scenario.interventions.isEmpty,
+      let simulation = file.experiment.simulation?(record.outcome.seed)
+    else { return nil }
+    let (record, capture): (RunRecord, RunCapture?) = (record, capture)
+    let work = { @Sendable () -> Result<Story?, CommandFailure> in
+      var left: Int = affordable
+      let rerun: FaultCheck.Rerun = { omitted in
+        left -= 1
+        return left < 0 ? nil : simulation.outcome(of: record, without: omitted).shows(finding)
+      }
+      return .success(Story(record, capture: capture, checkingBy: rerun))
+    }
+    do throws(CommandFailure) {
+      return try RunProgress.during("checking the deciding fault", of: file, in: context) {
+        () throws(CommandFailure) in
+        try file.limits.watch("checking the deciding fault", work: work)
+      }
+    } catch {
+      guard error.isCutOff else { throw error }
+      return nil
+    }
+  }
+}
+
+extension Outcome {
+  /// Nil if it is undecided. Data is lost in many ways, so a loss must be that of the same job or element.
+  fileprivate func shows(_ wanted: Finding) -> Bool? {
+    guard verdict != .unknown else { return nil }
+    let numbers = { (finding: Finding) -> [Int] in
+      finding.detail.split { " ,;".contains($0) }.compactMap { Int($0) }
+    }
+    let datum: Int? = wanted.kind == "lost" ? numbers(wanted).first : nil
+    return findings.contains { finding in
+      finding.shows(wanted.property, by: wanted.kind)
+        && datum.map(numbers(finding).contains) != false
+    }
+  }
+}

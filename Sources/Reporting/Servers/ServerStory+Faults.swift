@@ -1,0 +1,169 @@
+import Determinism
+import Exploration
+import OrreryCapture
+import ProtocolKit
+import Simulation
+
+/// Which faults a story names, what they struck, and how sure it is of them.
+extension ServerStory {
+  private static let mostNamed: Int = 3
+
+  /// Names the faults that an ablation or some reruns blame, and the suspects that those have not cleared.
+  mutating func nameFaults(given ablation: Ablation?, checkingBy rerun: FaultCheck.Rerun?) {
+    let ranked: [Suspect] = rankedSuspects
+    var blamed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
+    if let rerun, ablation == nil, impacts.contains(where: \.hasStruck) {
+      let begun: [Int] = impacts.map(\.entry)
+      check = FaultCheck(
+        all: begun + run.record.plan.entries.indices.filter { !begun.contains($0) },
+        struck: impacts.filter { $0.hasStruck && $0.moment <= max(end, lastDecisiveMoment) }.map(
+          \.entry),
+        suspects: ranked.map(\.impact.entry), by: rerun)
+      blamed = [check?.deciding].compactMap(\.self)
+    }
+    let open: [Suspect] = ranked.filter {
+      let entry: Int = $0.impact.entry
+      return !blamed.contains(entry) && check?.clears(entry) != true
+        && ablation?.untried.contains(.fault(entry)) != false
+    }
+    named = impacts.reversed().filter { blamed.contains($0.entry) }
+      .map { Suspect(impact: $0, reason: "") }
+    if named.isEmpty {
+      named = open.filter { check?.admits($0.impact.entry) != false }.prefix(1).map(\.self)
+    }
+    let first: Int? = named.first?.impact.entry
+    named += open.filter { $0.isDirect && $0.impact.entry != first }
+      .prefix(max(0, Self.mostNamed - named.count))
+    faults.name(
+      impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
+  }
+
+  /// A violation without an instant may rest on anything in the run, such as a later read.
+  private var lastDecisiveMoment: Moment {
+    run.record.evidence?.instant == nil && failure.test?.span == nil ? run.end : end
+  }
+
+  func name(of impact: Impact) -> String? { faults.name(ofEntry: impact.entry) }
+
+  /// `isAblated` leaves the verdict on each fault to the table of the ablation.
+  func cause(isAblated: Bool) -> Story.Cause? {
+    guard !impacts.isEmpty else { return nil }
+    let others: [Impact] = impacts.filter { name(of: $0) == nil }
+    let (unrelated, idle): (Int, Int) = (
+      others.count(where: \.hasStruck), others.count { !$0.hasStruck }
+    )
+    let counts: [String] = [
+      (unrelated, "struck elsewhere or at other times"), (idle, "struck nothing"),
+    ].filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "fault")) that \($1)" }
+    let rest: [String] = counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
+    return Story.Cause(
+      fault: named.first.flatMap { name(of: $0.impact) },
+      is_needed: check?.deciding != nil || isAblated && named.first?.reason == "",
+      reruns: check?.runs ?? 0,
+      text: ((isAblated ? [] : verdict) + rest).joined(separator: " "))
+  }
+
+  private var verdict: [String] {
+    let title = { (impact: Impact) -> String in
+      "\(name(of: impact) ?? ""), the \(impact.kind) at \(time(impact.moment)),"
+    }
+    guard let first = named.first else {
+      return [
+        check?.needsNoFault == true && check?.runs != 0
+          ? "No fault is needed: a rerun without any shows the violation too."
+          : "No fault is suspected: none struck anything that the failure met."
+      ]
+    }
+    let others: [String] = named.dropFirst().map {
+      "\(title($0.impact)) is suspected too: \($0.reason)."
+    }
+    guard check?.deciding != nil else {
+      return ["\(title(first.impact)) is suspected: \(first.reason)."] + others
+    }
+    guard check?.isEnoughAlone != true else {
+      return [
+        "\(title(first.impact)) is needed, and enough: the violation shows with this fault alone, and not in a rerun that stops the faults just before it."
+      ]
+    }
+    let alone: String =
+      check?.isEnoughAlone == false ? " Earlier faults play a part, if only in its timing." : ""
+    return [
+      "\(title(first.impact)) is needed: the violation shows if the faults stop after it, and not if they stop just before it.\(alone)"
+    ] + others
+  }
+
+  /// Each named fault, with what it struck first.
+  var faultSteps: [Step] {
+    named.map(\.impact).flatMap { impact -> [Step] in
+      let (name, fault): (String, Fault) = (name(of: impact) ?? "", impact.member.fault)
+      let hit: Impact.Hit? = telling(hitOf: impact)
+      let count: String = impact.hits.count > 1 ? " (one of \(impact.hits.count) hits)" : ""
+      if impact.isOfInstant, impact.kind != .nameMove, let hit, let text = hit.text {
+        return [(hit.moment, "\(name), \(impact.kind): \(text)\(count)")]
+      }
+      let sentence: String = fault.sentence(named: name)
+      let kind: String =
+        fault.kind == .cut && !sentence.contains("partition") ? " (a partition)" : ""
+      let length: Int64 = (impact.member.ends - impact.member.begins).count
+      let lasts: Bool = length > 0 && !fault.kind.isPermanent && !impact.isOfInstant
+      let head: String =
+        sentence + kind + (lasts ? ", for \(TimeScale.duration(UInt64(length)))" : "")
+      let losses: [Sentence] = run.events[impact.beginning.event - 1].remarks.filter {
+        $0.subjects.contains(.unsyncedFiles) && trail?.hasLostWrite != true
+      }
+      return [(impact.beginning, head)]
+        + losses.map { (run.events[impact.beginning.event - 1].end, $0.text) }
+        + [hit].compactMap { hit in hit?.text.map { (hit?.moment ?? impact.beginning, $0) } }
+    }
+  }
+
+  /// Of many hits, one on a connection that the story is about.
+  func telling(hitOf impact: Impact) -> Impact.Hit? {
+    let messages: [CapturedMessage] =
+      calls.flatMap(run.traffic) + (clue?.requests ?? []) + (trail?.messages ?? [])
+    let flows: [Int] = messages.map(\.flow) + failure.setbacks.suffix(1).map(\.flow.number)
+    return impact.hits.first { $0.flow.map(flows.contains) == true } ?? impact.hits.first
+  }
+
+  /// What the deciding fault interrupted, how its processes ended, and what its client did next.
+  var contextSteps: [Step] {
+    guard let impact = named.first?.impact else { return [] }
+    let (moment, soon): (Moment, Int64) = (impact.moment, 1_000_000_000)
+    if let hit = telling(hitOf: impact), let flow = hit.flow {
+      let client: Int = run.capture.flows[flow].key.client
+      return run.requests[client].filter { hit.moment < $0.sent && $0.sent <= end }.prefix(2)
+        .map { ($0.sent, words(for: $0)) }
+    }
+    guard !impact.isOfClock else { return [] }
+    let last: CapturedMessage? = run.capture.messages.last {
+      $0.sent < moment && moment.time - $0.sent.time < soon && $0.role != .handshake && $0.isRequest
+        && (impact.nodes.contains($0.sender) || impact.nodes.contains($0.recipient))
+    }
+    let next: Moment =
+      impacts.first { $0.hasStruck && moment < $0.moment && $0.stops && $0.nodes == impact.nodes }?
+      .moment ?? end
+    let told: Set<String> = Set(impacts.flatMap { $0.hits.compactMap(\.text) })
+    let sequels: [Step] = run.events.dropFirst(moment.event - 1).prefix { $0.start < next }
+      .filter {
+        impact.stops || impact.kind == .command ? impact.nodes.contains($0.node.denseIndex) : false
+      }
+      .flatMap { event in
+        event.remarks.filter {
+          $0.subjects.contains(.destruction) && !$0.subjects.contains(.unsyncedFiles)
+            && !told.contains($0.text) && !$0.text.contains(" had no ")
+        }.map { (event.end, $0.text) }
+      }
+    // A failpoint tells what the program was doing.
+    let deed: [Step] = run.events.prefix(moment.event - 1).suffix(2)
+      .filter {
+        impact.nodes.contains($0.node.denseIndex) && !$0.kind.isOfWorld
+          && moment.time - $0.end.time < 1_000
+      }
+      .flatMap { event in
+        event.remarks.filter { !$0.subjects.contains(.destruction) }.suffix(1).map {
+          (event.end, $0.text)
+        }
+      }
+    return sequels.prefix(2) + deed.suffix(1) + (last.map { [($0.sent, words(for: $0))] } ?? [])
+  }
+}

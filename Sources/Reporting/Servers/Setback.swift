@@ -1,0 +1,104 @@
+import Determinism
+import OrreryCapture
+import ProtocolKit
+
+/// A request or a connection that went wrong: unread, unanswered, refused, slow, or answered with an error.
+struct Setback {
+  private static let slow: Nanoseconds = .seconds(2)
+
+  let flow: CapturedFlow
+  /// Nil if the connection carried nothing.
+  let request: CapturedMessage?
+  let moment: Moment
+  /// Until its sender knew the outcome, or the run ended.
+  let period: ClosedRange<Instant>
+  /// When the connection last worked before.
+  private let since: Instant
+
+  /// Nil if nothing was wrong with the exchange that a message is part of.
+  init?(_ message: CapturedMessage, in run: CapturedRun) {
+    let first: CapturedMessage = message.request ?? message
+    let last: CapturedMessage = first.reply ?? first
+    flow = run.capture.flows[first.flow]
+    let awaitsReply: Bool = first.isRequest && first.reply == nil && first.role != .oneWay
+    let later: [CapturedMessage] = run.messages(on: flow)
+    // Without a decoder, a request that others follow need not have a reply.
+    let isUnanswered: Bool = awaitsReply && (first.role != .opaque || later.last === first)
+    let end: Instant =
+      (isUnanswered ? nil : last.received?.instant) ?? run.life(of: flow).upperBound
+    (request, moment) = (first, first.sent)
+    period = moment.instant...max(moment.instant, end)
+    let isStruck: Bool = flow.history.strikes.contains { [period] in
+      period.contains($0.moment.instant)
+    }
+    guard
+      isUnanswered || last.received == nil || last.isError || isStruck
+        || end - moment.instant > Self.slow
+    else { return nil }
+    since =
+      (later.last { $0.received ?? first.sent < first.sent }?.sent ?? flow.history.opened).instant
+  }
+
+  /// Nil unless a connection has failed, or was given up, before its first byte.
+  init?(ofConnecting flow: CapturedFlow, in run: CapturedRun) {
+    let life: ClosedRange<Instant> = run.life(of: flow)
+    guard flow.key.token != nil, run.messages(on: flow).isEmpty,
+      let end = flow.history.end, end.error != 0 || life.upperBound - life.lowerBound > .seconds(1)
+    else { return nil }
+    (self.flow, request, moment) = (flow, nil, flow.history.opened)
+    (period, since) = (life, life.lowerBound)
+  }
+
+  /// Those of a node's own connections in a part of the run, in order.
+  static func all(of node: Int, in run: CapturedRun, within span: ClosedRange<Instant>) -> [Setback]
+  {
+    let own: [CapturedFlow] = run.capture.flows.filter {
+      $0.key.client == node && $0.key.token != nil && run.life(of: $0).overlaps(span)
+    }
+    return own.flatMap { flow -> [Setback?] in
+      // What breaks a connection shows in its last requests, and an error may come at any time.
+      let requests: [CapturedMessage] = run.messages(on: flow).filter(\.isRequest)
+      let odd: [CapturedMessage] = requests.dropLast(4).filter {
+        $0.reply?.isError == true && span.contains($0.sent.instant)
+      }
+      return [Setback(ofConnecting: flow, in: run)]
+        + (odd.prefix(4) + odd.dropFirst(4).suffix(4) + requests.suffix(4)).map {
+          Setback($0, in: run)
+        }
+    }.compactMap(\.self).filter { $0.moment.event > 0 && $0.period.overlaps(span) }
+      .sorted { $0.moment < $1.moment }
+  }
+
+  /// The fault that struck its connection; else the one that ended a process at either end since the connection
+  /// last worked; else one that was in effect.
+  func culprit(among impacts: [Impact]) -> Impact? {
+    let near: [Impact] = impacts.filter {
+      $0.bears(on: flow) && $0.period.lowerBound <= period.upperBound
+    }
+    let struck: Impact? = near.last { impact in
+      impact.hits.contains {
+        $0.flow == flow.number && (since...period.upperBound).contains($0.moment.instant)
+      }
+    }
+    let others: [Impact] = near.filter { !$0.isOfConnections }
+    return struck ?? others.first { $0.stops && since <= $0.period.upperBound }
+      ?? others.first { $0.period.overlaps(period) }
+      // A server needs a while to start.
+      ?? others.last { $0.stops && request == nil }
+  }
+
+  func words(to length: Int) -> String {
+    let (client, server): (NodeID, NodeID) = (NodeID(flow.key.client), NodeID(flow.key.server))
+    let errors: [(number: Int32, name: String)] = [
+      (32, "EPIPE"), (104, "ECONNRESET"), (110, "ETIMEDOUT"), (111, "ECONNREFUSED"),
+    ]
+    let error: String? = errors.first { $0.number == flow.history.end?.error }?.name
+    guard let request else {
+      return "\(client) connects to \(server):\(flow.key.ports[1]), and "
+        + (error.map { "gets \($0)" } ?? "gives up")
+    }
+    let ending: String? = request.reply?.received == nil ? error : nil
+    return "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: length))"
+      + (ending.map { "; the connection ends with \($0)" } ?? "")
+  }
+}
