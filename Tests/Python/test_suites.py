@@ -37,6 +37,17 @@ def test_a_campaign_adds_up_its_tests(lab):
     assert 'name=""' not in (lab.folder / "j.xml").read_text()
 
 
+def test_a_baseline_knows_a_failed_test_by_its_error_if_it_names_one(lab):
+    def fuzz(error, flags, code):
+        script = f"echo 'FAILED a.py::test_a{error}'; exit 1"
+        return lab.run(shell(script), code=code, verb=f"fuzz --runs 1 --jobs 1 {flags}")
+
+    lab.image()
+    fuzz("", "--results any", 1)
+    assert "not seen again" not in fuzz(" - KeyError: 1", "--baseline any --fail-on new --results key", 0)
+    assert "with the error OSError" in fuzz(" - OSError: 1", "--baseline key --fail-on new", 1)
+
+
 def test_connection_strings_have_secrets_and_settings_have_none(lab):
     lab.image()
     lab.write(".env", "A=jdbc:postgresql://db/a?user=u&password=Zq7w1\nB=Host=db;Password=Zq7w2\nTOKEN_TTL=3600\n"

@@ -16,7 +16,7 @@ public struct Finding: Codable, Hashable, Sendable {
   ///
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
-  /// That of a failed test without its error, which is how releases before 0.4 knew it.
+  /// That of a failed test without its error, which is how releases up to 0.4.0 knew it.
   package let formerSignature: String?
 
   /// Why the seed does not repeat the run; nil if it does, or if that was not tried.

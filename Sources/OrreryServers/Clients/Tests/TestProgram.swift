@@ -83,12 +83,10 @@ final class TestProgram: TestClient {
         "failed its test: it \(exit.end)\(deadline.output.lastError.map { " after \($0)" } ?? "")")
       details += kinds.suffix(1)
     }
-    let first: TestAssertion? = tests.first?.assertion
-    if let first { node.host.capture?.failedTest = (tests[0].name, first.message, first.place) }
     let named: String = tests.isEmpty ? "" : "\(details[0]), and "
     verdicts.fail(
       .testPasses, kinds[0], at: node, detail: named + exit.end.description,
-      hints: named.isEmpty ? exit.hints : [], quotesLog: first == nil)
+      hints: named.isEmpty ? exit.hints : [], quotesLog: tests.first?.assertion == nil)
     for (kind, detail) in zip(kinds, details).dropFirst() {
       verdicts.alsoFail(.testPasses, kind, at: node, detail: detail)
     }
