@@ -37,9 +37,6 @@ package final class RunCapture: @unchecked Sendable {
     case starting, ready, down
   }
 
-  /// The first test that failed, and what its runner said about it.
-  package typealias TestFailure = (name: String, assertion: String, place: String?)
-
   /// What each entry counts against the limit, beside its bytes.
   private static let overhead: Int = 64
 
@@ -57,7 +54,6 @@ package final class RunCapture: @unchecked Sendable {
   package var tls: TLSTraffic = TLSTraffic()
   /// One decryption serves all flows.
   private(set) lazy var plainRecords: [Int: [TLSTraffic.Record]] = tls.records(of: flows)
-  package var failedTest: TestFailure?
   package var failedTests: [FailedTestRecord] = []
   private var present: (event: Int, time: Int64) = (0, 0)
   /// Set while the cluster boots, which takes one event of the world.
