@@ -10,29 +10,70 @@ extension CapturedFlow {
           times: (sent, received))
       }
     }
-    let wire: WireProtocol? = WireProtocol(requests: streams[0].bytes, replies: streams[1].bytes)
-    let (requests, replies) = (messages(of: 0, in: wire), messages(of: 1, in: wire))
-    Self.pair(requests[...], with: replies[...])
+    var decoder: (any WireDecoder)? = wire?.decoder(topics: capture?.topics ?? [:])
+    let sides: [Splitter] = split(by: &decoder)
+    let (requests, replies) = (messages(in: sides[0], of: 0), messages(in: sides[1], of: 1))
+    Self.pair(requests.filter { $0.call == nil }[...], with: replies.filter { $0.call == nil }[...])
+    Self.pairCalls(requests, with: replies)
     return requests + replies
   }
 
-  private func messages(of side: Int, in wire: WireProtocol?) -> [CapturedMessage] {
-    let secrets: Secrets = capture?.secrets ?? Secrets()
-    var stream: Stream = streams[side]
+  /// The names that Kafka's brokers have given for the IDs of topics.
+  static func topics(in flows: [CapturedFlow]) -> KafkaDecoder.Topics {
+    var decoder: (any WireDecoder)? = nil
+    var topics: KafkaDecoder.Topics { (decoder as? KafkaDecoder)?.topics ?? [:] }
+    for flow in flows {
+      let plain: CapturedFlow = flow.readable ?? flow
+      guard plain.wire == .kafka else { continue }
+      decoder = KafkaDecoder(topics: topics)
+      _ = plain.split(by: &decoder)
+    }
+    return topics
+  }
+
+  private var wire: WireProtocol? {
+    WireProtocol(requests: streams[0].bytes, replies: streams[1].bytes)
+  }
+
+  private func split(by decoder: inout (any WireDecoder)?) -> [Splitter] {
     // A secret may span writes, and a decoder may cut it; but a short word may be part of the framing.
-    stream.bytes = secrets.withoutWords.masking(stream.bytes)
-    var (writes, reads) = (stream.writes[...], stream.reads[...])
-    return stream.split(by: wire?.decoder(ofRequests: side == 0)).map { range, decoded in
-      writes = writes.drop { $0.end <= range.lowerBound }
+    let secrets: Secrets = capture?.secrets.withoutWords ?? Secrets()
+    var sides: [Splitter] = streams.map {
+      Splitter(bytes: secrets.masking($0.bytes), writes: $0.writes[...])
+    }
+    while let first = sides.compactMap(\.writes.first?.moment).min() {
+      let isRequest: Bool = sides[0].writes.first?.moment == first
+      sides[isRequest ? 0 : 1].cut(by: &decoder, isRequest: isRequest)
+    }
+    return sides
+  }
+
+  private func messages(in splitter: Splitter, of side: Int) -> [CapturedMessage] {
+    let secrets: Secrets = capture?.secrets ?? Secrets()
+    var reads: ArraySlice<Stream.Mark> = streams[side].reads[...]
+    return splitter.parts.map { range, sent, decoded in
       reads = reads.drop { $0.end <= range.lowerBound }
+      let text: String = secrets.masking(decoded.revision?() ?? decoded.text)
       let message: CapturedMessage = CapturedMessage(
-        Decoded(secrets.masking(decoded.text), as: decoded.role, isError: decoded.isError),
-        bytes: stream.bytes[range], of: self, isRequest: side == 0,
-        times: (
-          writes[writes.startIndex].moment, reads.first { $0.end >= range.upperBound }?.moment
-        ))
+        Decoded(text, as: decoded.role, isError: decoded.isError, call: decoded.call),
+        bytes: splitter.bytes[range], of: self, isRequest: side == 0,
+        times: (sent, reads.first { $0.end >= range.upperBound }?.moment))
       message.opened = reads.first?.moment
       return message
+    }
+  }
+
+  /// A reply answers the latest request of its call; the end of a stream replaces its beginning.
+  private static func pairCalls(_ requests: [CapturedMessage], with replies: [CapturedMessage]) {
+    var (rest, calls): (ArraySlice<CapturedMessage>, [Int?: CapturedMessage]) = (requests[...], [:])
+    for reply in replies where reply.role != .oneWay && ![nil, Decoded.noCall].contains(reply.call)
+    {
+      while let request = rest.first, request.sent < reply.sent {
+        if request.role != .oneWay { calls[request.call] = request }
+        rest.removeFirst()
+      }
+      reply.request = calls[reply.call]
+      reply.request?.reply = reply
     }
   }
 
@@ -55,27 +96,31 @@ extension CapturedFlow {
   }
 }
 
-extension CapturedFlow.Stream {
+/// Cuts all bytes of one direction into messages; what does not decode is opaque up to the end of its write.
+private struct Splitter {
   /// A failed attempt may read all that is left, so this keeps the cost linear.
   private static let mostFailures: Int = 16
 
-  /// Cuts all bytes into messages; what does not decode is opaque up to the end of its write.
-  func split(by decoder: (any WireDecoder)?) -> [(Range<Int>, Decoded)] {
-    var (decoder, parts): ((any WireDecoder)?, [(Range<Int>, Decoded)]) = (decoder, [])
-    var (start, failures, writes) = (0, 0, writes[...])
-    while start < bytes.count {
-      var cursor: ByteCursor = ByteCursor(bytes[start...])
-      if failures < Self.mostFailures, let decoded = decoder?.next(from: &cursor) {
-        precondition(cursor.rest.startIndex > start, "a message has at least one byte")
-        parts.append((start..<cursor.rest.startIndex, decoded))
-      } else {
-        writes = writes.drop { $0.end <= start }
-        let range: Range<Int> = start..<writes[writes.startIndex].end
-        parts.append((range, Decoded(opaque: bytes[range])))
-        failures += 1
-      }
-      start = parts[parts.count - 1].0.upperBound
+  let bytes: [UInt8]
+  /// Those that have bytes left.
+  var writes: ArraySlice<CapturedFlow.Stream.Mark>
+  var parts: [(range: Range<Int>, sent: Moment, decoded: Decoded)] = []
+  var failures: Int = 0
+
+  mutating func cut(by decoder: inout (any WireDecoder)?, isRequest: Bool) {
+    let start: Int = parts.last?.range.upperBound ?? 0
+    var (end, sent): (Int, Moment) = writes[writes.startIndex]
+    var cursor: ByteCursor = ByteCursor(bytes[start...])
+    if failures < Self.mostFailures,
+      let decoded = decoder?.next(from: &cursor, isRequest: isRequest)
+    {
+      end = bytes.count - cursor.rest.count
+      precondition(end > start, "a message has at least one byte")
+      parts.append((start..<end, sent, decoded))
+    } else if end > start {
+      parts.append((start..<end, sent, Decoded(opaque: bytes[start..<end])))
+      failures += 1
     }
-    return parts
+    writes = writes.drop { $0.end <= end }
   }
 }

@@ -28,6 +28,8 @@ package final class CapturedMessage {
   package let received: Moment?
   /// The same for its first byte, after which a server may answer.
   var opened: Moment?
+  /// Its stream or correlation ID, in a protocol that has those.
+  let call: Int?
   package internal(set) var reply: CapturedMessage?
   package internal(set) weak var request: CapturedMessage?
 
@@ -36,7 +38,7 @@ package final class CapturedMessage {
     times: (sent: Moment, received: Moment?)
   ) {
     (text, role, self.bytes, self.isRequest) = (decoded.text, decoded.role, bytes, isRequest)
-    isError = decoded.isError
+    (isError, call) = (decoded.isError && !isRequest, decoded.call)
     let key: CapturedFlow.Key = flow.key
     (sender, recipient) = isRequest ? (key.client, key.server) : (key.server, key.client)
     (self.flow, port, sent, received) = (flow.number, key.ports[1], times.sent, times.received)

@@ -114,6 +114,9 @@ package final class RunCapture: @unchecked Sendable {
     return disks[node]
   }
 
+  /// Kafka names a topic on one connection, and uses its ID on others.
+  private(set) lazy var topics: KafkaDecoder.Topics = CapturedFlow.topics(in: flows)
+
   /// All requests and replies, decoded, in the order in which they were sent.
   package private(set) lazy var messages: [CapturedMessage] = flows.flatMap(\.messages)
     .sorted { ($0.sent, $0.bytes.startIndex) < ($1.sent, $1.bytes.startIndex) }

@@ -4,21 +4,7 @@ import Testing
 @testable import OrreryCapture
 
 /// What programs write to a connection comes out as requests and replies, whatever the bytes are.
-struct WireDecoderTests {
-  private typealias Turn = (request: [UInt8], reply: [UInt8], words: String)
-
-  private static func bytes(_ text: String) -> [UInt8] {
-    text.unicodeScalars.map { UInt8($0.value) }
-  }
-
-  private static func postgres(_ messages: String...) -> [UInt8] {
-    messages.map(bytes).flatMap { [$0[0], 0, 0, 0, UInt8($0.count + 3)] + $0.dropFirst() }
-  }
-
-  private static func mysql(from first: Int, _ packets: String...) -> [UInt8] {
-    packets.map(bytes).enumerated().flatMap { [UInt8($1.count), 0, 0, UInt8(first + $0)] + $1 }
-  }
-
+struct WireDecoderTests: WirePlayer {
   private static let resp: [Turn] = [
     ("*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n", "+OK\r\n", "AUTH -> OK"),
     ("*3\r\n$4\r\nSADD\r\n$3\r\nset\r\n$2\r\n14\r\n", ":1\r\n", "SADD set 14 -> 1"),
@@ -51,7 +37,8 @@ struct WireDecoderTests {
     (postgres("psecret\0"), postgres("R\0\0\0\0", "Sa\0b\0", "ZI"), "password -> ready"),
     (
       postgres(
-        "Ps\0SELECT $1\0\0\0", "B\0s\0\0\0\0\u{1}\0\0\0\u{2}\0\u{e}\0\0", "E\0\0\0\0\0", "S"),
+        "Ps\0SELECT $1\0\0\0", "B\0s\0\0\u{1}\0\u{1}\0\u{1}\0\0\0\u{2}\0\u{e}\0\0", "E\0\0\0\0\0",
+        "S"),
       postgres("1", "2", "D\0\u{2}\0\0\0\u{2}14\u{ff}\u{ff}\u{ff}\u{ff}", "CSELECT 1\0", "ZT"),
       "SELECT $1 with (14) -> (14, NULL)"
     ),
@@ -75,36 +62,14 @@ struct WireDecoderTests {
     ),
   ]
 
-  private static let dialogues: [[Turn]] = [resp, http, ofPostgres, ofMySQL]
+  private static let dialogues: [[Turn]] = [
+    resp, http, ofPostgres, ofMySQL, SessionDecoderTests.pushes, SessionDecoderTests.portals,
+    SessionDecoderTests.statements, CallDecoderTests.grpc, CallDecoderTests.kafka,
+  ]
 
-  /// Plays the turns; with a seed, in writes of a few bytes each.
-  private func play(_ turns: [Turn], seed: UInt64? = nil, into capture: RunCapture = RunCapture())
-    -> [CapturedMessage]
-  {
-    let flow = capture.flow(CapturedFlow.Key(client: (1, 40_000), server: (0, 80), token: 1))
-    var event = 0
-    for (side, bytes) in turns.flatMap({ [$0.request, $0.reply] }).enumerated() {
-      var rest = bytes[...]
-      while !rest.isEmpty {
-        event += 1
-        let size = seed.map { 1 + Randomness(seed: $0).draw(.nodeChoice, UInt64(event)).below(9) }
-        let part = Array(rest.prefix(size.map(Int.init) ?? .max))
-        capture.begin(event: event, at: Int64(event))
-        flow.write(part, byServer: side % 2 == 1)
-        flow.read(part.count, byServer: side % 2 == 0)
-        rest = rest.dropFirst(part.count)
-      }
-    }
-    return capture.messages
-  }
-
-  private func exchanges(_ messages: [CapturedMessage]) -> [String] {
-    messages.filter(\.isRequest).map { "\($0.text) -> \($0.reply?.text ?? "")" }
-  }
-
-  @Test(arguments: 0..<4) func `the words do not depend on how the bytes are cut`(number: Int) {
+  @Test(arguments: 0..<9) func `the words do not depend on how the bytes are cut`(number: Int) {
     let turns = Self.dialogues[number]
-    for seed in UInt64(1)...20 {
+    for seed in UInt64(1)...8 {
       let messages = play(turns, seed: seed)
       #expect(
         exchanges(messages) == turns.flatMap { $0.words.split(separator: "|") }.map(String.init))
@@ -112,8 +77,8 @@ struct WireDecoderTests {
     }
   }
 
-  @Test(arguments: 0..<4) func `damaged bytes all end up in short printable messages`(number: Int) {
-    for seed in UInt64(1)...200 {
+  @Test(arguments: 0..<9) func `damaged bytes all end up in short printable messages`(number: Int) {
+    for seed in UInt64(1)...100 {
       var count: UInt64 = 0
       let damage = { (byte: UInt8) -> [UInt8] in
         count += 1
@@ -132,10 +97,23 @@ struct WireDecoderTests {
         messages.filter { !$0.isRequest }.flatMap(\.bytes) == turns.flatMap(\.reply), "\(seed)")
       #expect(
         messages.allSatisfy {
-          $0.text.count <= 240 && $0.text.utf8.allSatisfy { $0 >= 32 && $0 < 127 }
+          $0.text.count <= 240
+            && $0.text.unicodeScalars.allSatisfy {
+              $0.value >= 32 && !(127..<160).contains($0.value)
+            }
         }
       )
     }
+  }
+
+  @Test(arguments: [
+    (1, ["500"]), (2, ["ERROR 40001: no"]), (3, ["ERROR 1213: no"]),
+    (4, ["WRONGTYPE no", "SYNTAX"]),
+    (7, ["NOT_FOUND: no order", "RST_STREAM REFUSED_STREAM", "503"]),
+    (8, ["error 90 PRODUCER_FENCED"]),
+  ])
+  func `errors are told from other replies`(number: Int, errors: [String]) {
+    #expect(play(Self.dialogues[number]).filter(\.isError).map(\.text) == errors)
   }
 
   @Test func `a body that is cut short says so`() {

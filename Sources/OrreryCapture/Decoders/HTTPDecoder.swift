@@ -3,32 +3,31 @@ struct HTTPDecoder: WireDecoder {
   /// A body with more chunks is a stream, each chunk of which is a message.
   private static let mostChunks: Int = 8
 
-  let readsRequests: Bool
-  private var isStreaming: Bool = false
+  /// Whether the client, and whether the server, is within such a stream.
+  private var isStreaming: [Bool] = [false, false]
 
-  init(readsRequests: Bool) { self.readsRequests = readsRequests }
-
-  mutating func next(from cursor: inout ByteCursor) -> Decoded? {
-    guard !isStreaming else {
+  mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
+    let side: Int = isRequest ? 0 : 1
+    guard !isStreaming[side] else {
       guard let chunk = Self.chunk(from: &cursor) else { return nil }
-      isStreaming = !chunk.isEmpty
-      return Decoded(isStreaming ? Decoded(opaque: chunk).text : "the end of a body", as: .oneWay)
+      isStreaming[side] = !chunk.isEmpty
+      return Decoded(chunk.isEmpty ? "the end of a body" : Decoded(opaque: chunk).text, as: .oneWay)
     }
-    guard let words = cursor.line()?.split(separator: 32), words.count >= (readsRequests ? 3 : 2),
-      words[readsRequests ? 2 : 0].starts(with: "HTTP/1.".utf8),
+    guard let words = cursor.line()?.split(separator: 32), words.count >= (isRequest ? 3 : 2),
+      words[isRequest ? 2 : 0].starts(with: "HTTP/1.".utf8),
       let (length, isChunked) = Self.headers(from: &cursor)
     else { return nil }
-    let head: String = (readsRequests ? words[0].printable + " " : "") + words[1].printable
-    if !readsRequests, head.hasPrefix("1") {
+    let head: String = (isRequest ? words[0].printable + " " : "") + words[1].printable
+    if !isRequest, head.hasPrefix("1") {
       return Decoded(head, as: head == "101" ? .ordinary : .oneWay)
     }
     // The reply to HEAD announces a body that does not follow.
     let lacksBody: Bool =
       ["204", "304"].contains(head) || cursor.rest.isEmpty
       || cursor.rest.starts(with: "HTTP/1.".utf8)
-    let isError: Bool = !readsRequests && (Int(head) ?? 0) >= 400
-    if !readsRequests, lacksBody { return Decoded(head, isError: isError) }
-    if !readsRequests, !isChunked, let length, case let count = cursor.rest.count, count < length {
+    let isError: Bool = !isRequest && (Int(head) ?? 0) >= 400
+    if !isRequest, lacksBody { return Decoded(head, isError: isError) }
+    if !isRequest, !isChunked, let length, case let count = cursor.rest.count, count < length {
       return cursor.take(count).map {
         Decoded(
           "\(head) (\(count) of \(length) bytes) \(Decoded(opaque: $0).text)", isError: isError)
@@ -36,7 +35,7 @@ struct HTTPDecoder: WireDecoder {
     }
     let body: ArraySlice<UInt8>? =
       isChunked
-      ? chunks(from: &cursor) : cursor.take(length ?? (readsRequests ? 0 : cursor.rest.count))
+      ? chunks(from: &cursor, of: side) : cursor.take(length ?? (isRequest ? 0 : cursor.rest.count))
     return body.map {
       Decoded($0.isEmpty ? head : "\(head) \(Decoded(opaque: $0).text)", isError: isError)
     }
@@ -53,7 +52,7 @@ struct HTTPDecoder: WireDecoder {
     return nil
   }
 
-  private mutating func chunks(from cursor: inout ByteCursor) -> ArraySlice<UInt8> {
+  private mutating func chunks(from cursor: inout ByteCursor, of side: Int) -> ArraySlice<UInt8> {
     var (ahead, body): (ByteCursor, ArraySlice<UInt8>) = (cursor, [])
     for _ in 0...Self.mostChunks {
       guard let chunk = Self.chunk(from: &ahead) else { break }
@@ -63,7 +62,7 @@ struct HTTPDecoder: WireDecoder {
       }
       body += chunk
     }
-    isStreaming = true
+    isStreaming[side] = true
     return []
   }
 

@@ -1,7 +1,23 @@
-/// What a client of PostgreSQL sends; the messages of an extended query, up to its Sync, are one request.
-struct PostgresRequests: WireDecoder {
-  /// The SQL of each prepared statement.
-  private var statements: [String: String] = [:]
+/// PostgreSQL's protocol: an extended query up to its Sync is one request, and all up to ReadyForQuery one reply.
+struct PostgresDecoder: WireDecoder {
+  /// Its types are those that the client has declared, until the server describes it.
+  private final class Statement {
+    let text: String
+    var parameters: [Int] = []
+    var columns: [Int] = []
+
+    init(_ text: String) { self.text = text }
+  }
+
+  /// A statement with the formats of its columns.
+  private typealias Portal = (statement: Statement, formats: [Int])
+
+  private var statements: [String: Statement] = [:]
+  private var portals: [String: Portal] = [:]
+  /// The Describe, Execute, Query and Sync messages that the server has yet to finish.
+  private var open: ArraySlice<(type: Character, portal: Portal?)> = []
+  private var hasStarted: Bool = false
+  private var isCopying: Bool = false
 
   /// Whether some bytes begin with a startup message, or with a request for encryption or cancellation.
   static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
@@ -10,59 +26,89 @@ struct PostgresRequests: WireDecoder {
       && [3, 1_234].contains(cursor.bigEndian(2))
   }
 
-  mutating func next(from cursor: inout ByteCursor) -> Decoded? {
-    if Self.begins(cursor.rest) {
+  mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
+    if isRequest, Self.begins(cursor.rest) {
       guard let size = cursor.bigEndian(4), let body = cursor.take(size - 4) else { return nil }
       let name: String = body.first == 0 ? "startup" : size == 8 ? "encryption request" : "cancel"
       return Decoded(name, as: name == "cancel" ? .oneWay : .handshake)
     }
-    var (executed, prepared): ([String], [String]) = ([], [])
-    while case (let type, var body)? = cursor.postgresMessage() {
-      switch type {
-      case "Q": return body.string().map { Decoded($0) }
-      case "p": return Decoded("password", as: .handshake)
-      case "X": return Decoded("terminate", as: .oneWay)
-      case "d": return Decoded("COPY data, \(Decoded(opaque: body.rest).text)", as: .oneWay)
-      case "c", "f": return Decoded("end of COPY")
-      case "P":
-        guard let name = body.string(), let text = body.string() else { return nil }
-        statements[name] = text
-        prepared.append("PREPARE \(text)")
-      case "B":
-        guard let text = bind(from: &body) else { return nil }
-        executed.append(text)
-      case "D", "E", "C", "H": continue
-      case "S":
-        let parts: [String] = executed.isEmpty ? prepared : executed
-        return Decoded(parts.isEmpty ? "sync" : parts.joined(separator: "; "))
-      default: return nil
-      }
-    }
-    return nil
-  }
-
-  private func bind(from body: inout ByteCursor) -> String? {
-    guard body.string() != nil, let name = body.string(), let formats = body.bigEndian(2),
-      body.take(2 * formats) != nil
-    else { return nil }
-    let values: [String] = body.postgresValues()
-    return (statements[name] ?? "EXECUTE \(name)")
-      + (values.isEmpty ? "" : " with (\(values.joined(separator: ", ")))")
-  }
-}
-
-/// What PostgreSQL sends; all up to ReadyForQuery is one reply.
-struct PostgresReplies: WireDecoder {
-  private var hasStarted: Bool = false
-  private var isCopying: Bool = false
-
-  mutating func next(from cursor: inout ByteCursor) -> Decoded? {
+    guard !isRequest else { return request(from: &cursor) }
     if !hasStarted, let letter = cursor.letter, "SNG".contains(letter), cursor.take(1) != nil {
       hasStarted = letter != "N"
       return Decoded(hasStarted ? "accepted" : "declined", as: .handshake)
     }
     hasStarted = true
-    var (parts, rows, isFirst): ([String], ResultRows, Bool) = ([], ResultRows(), true)
+    return reply(from: &cursor)
+  }
+
+  private mutating func request(from cursor: inout ByteCursor) -> Decoded? {
+    // A client may bind a statement in the request that has it described, so the texts have to wait.
+    var (executed, prepared): ([() -> String], [String]) = ([], [])
+    while case (let type, var body)? = cursor.postgresMessage() {
+      switch type {
+      case "P":
+        guard let name = body.string(), let text = body.string() else { return nil }
+        statements[name] = Statement(text)
+        statements[name]?.parameters = body.postgresNumbers(of: 4)
+        prepared.append("PREPARE \(text)")
+      case "B":
+        guard let text = bind(from: &body) else { return nil }
+        executed.append(text)
+      case "D", "E":
+        let isStatement: Bool = type == "D" && body.take(1)?.first == UInt8(ascii: "S")
+        let name: String = body.string() ?? ""
+        let portal: Portal? = isStatement ? statements[name].map { ($0, []) } : portals[name]
+        open.append((type, portal))
+        if type == "E", executed.isEmpty, let text = portal?.statement.text {
+          executed.append { "FETCH from \(text)" }
+        }
+      case "C", "H": break
+      case "S": open.append((type, nil))
+      default: return request(type, with: &body, before: &cursor)
+      }
+      // A request whose preparation has failed may never get its Sync.
+      guard type == "S" || cursor.rest.isEmpty else { continue }
+      var decoded: Decoded = Decoded(prepared.isEmpty ? "sync" : prepared.joined(separator: "; "))
+      if !executed.isEmpty {
+        decoded.revision = { [executed] in executed.map { $0() }.joined(separator: "; ") }
+      }
+      return decoded
+    }
+    return nil
+  }
+
+  /// One that is no part of an extended query.
+  private mutating func request(
+    _ type: Character, with body: inout ByteCursor, before cursor: inout ByteCursor
+  ) -> Decoded? {
+    switch type {
+    case "Q":
+      open.append((type, (Statement(""), [])))
+      return body.string().map { Decoded($0) }
+    case "p": return Decoded("password", as: .handshake)
+    case "X": return Decoded("terminate", as: .oneWay)
+    case "d": return Decoded("COPY data, \(Decoded(opaque: body.rest).text)", as: .oneWay)
+    case "c", "f":
+      if cursor.letter == "S", cursor.postgresMessage() != nil { open.append(("S", nil)) }
+      return Decoded("end of COPY")
+    default: return nil
+    }
+  }
+
+  private mutating func bind(from body: inout ByteCursor) -> (() -> String)? {
+    guard let portal = body.string(), let name = body.string() else { return nil }
+    let statement: Statement = statements[name] ?? Statement("EXECUTE \(name)")
+    let formats: [Int] = body.postgresNumbers(of: 2)
+    let values: [ArraySlice<UInt8>?] = body.postgresValues()
+    portals[portal] = (statement, body.postgresNumbers(of: 2))
+    return {
+      statement.text.with(PostgresValue.texts(values, of: statement.parameters, in: formats))
+    }
+  }
+
+  private mutating func reply(from cursor: inout ByteCursor) -> Decoded? {
+    var (parts, rows): ([String], ResultRows) = ([], ResultRows())
+    var (isFirst, isError): (Bool, Bool) = (true, false)
     while case (let type, var body)? = cursor.postgresMessage() {
       switch type {
       // After any other code the server waits for a password.
@@ -72,25 +118,53 @@ struct PostgresReplies: WireDecoder {
         return Decoded("NOTIFY \(body.take(4).flatMap { _ in body.string() } ?? "")", as: .oneWay)
       case "G", "H", "W":
         isCopying = type != "G"
+        // The server ignores the Sync of a COPY FROM, and the client sends another after the data.
+        if !isCopying, open.first?.type == "E" { open = open.dropFirst(2) }
         return Decoded("start of COPY")
       case "d": return Decoded(Self.words(forCopied: body.rest), as: .oneWay)
-      case "D": rows.add(body.postgresValues())
-      case "C":
-        let tag: String = body.string() ?? ""
+      case "D":
+        let portal: Portal? = open.first?.portal
+        let (types, formats) = (portal?.statement.columns ?? [], portal?.formats ?? [])
+        rows.add(PostgresValue.texts(body.postgresValues(), of: types, in: formats))
+      // PortalSuspended ends an Execute that has reached its limit of rows.
+      case "C", "s":
+        let tag: String = body.string() ?? "SELECT"
         parts.append(rows.count > 0 || tag.hasPrefix("SELECT") ? rows.text : tag)
         rows = ResultRows()
-      case "E": parts.append(Self.error(in: &body))
+      case "E":
+        parts.append(Self.error(in: &body))
+        isError = true
       default: break
       }
+      follow(type, with: body)
       isFirst = false
       // A fatal error is the last thing on its connection.
       guard type == "Z" || cursor.rest.isEmpty else { continue }
       defer { isCopying = false }
-      return Decoded(
-        parts.isEmpty ? "ready" : parts.joined(separator: "; "), as: isCopying ? .oneWay : .ordinary
-      )
+      let text: String = parts.isEmpty ? "ready" : parts.joined(separator: "; ")
+      return Decoded(text, as: isCopying ? .oneWay : .ordinary, isError: isError)
     }
     return nil
+  }
+
+  /// Keeps the types that a message of the server describes, and closes what it finishes.
+  private mutating func follow(_ type: Character, with body: ByteCursor) {
+    var body: ByteCursor = body
+    guard let first = open.first else { return }
+    if type == "t" { first.portal?.statement.parameters = body.postgresNumbers(of: 4) }
+    if type == "T" {
+      // A name, a table and a column come before the type; a size, a modifier and a format after it.
+      first.portal?.statement.columns = (0..<min(body.bigEndian(2) ?? 0, PostgresValue.most)).map {
+        _ in
+        defer { _ = body.take(8) }
+        return body.string().flatMap { _ in body.take(6) }.flatMap { _ in body.bigEndian(4) } ?? 0
+      }
+    }
+    if first.type == "D" && "Tn".contains(type) || first.type == "E" && "CsI".contains(type) {
+      open.removeFirst()
+    }
+    // After an error the server skips all up to the next Sync.
+    if type == "Z" { open = open.drop { !"SQ".contains($0.type) }.dropFirst() }
   }
 
   /// In streaming replication the WAL follows a type and three numbers of eight bytes.
@@ -116,13 +190,13 @@ extension ByteCursor {
     return take(size - 4).map { (type, ByteCursor($0)) }
   }
 
-  /// The first parameters or columns; a binary value of an integer's size is shown as one.
-  fileprivate mutating func postgresValues() -> [String] {
-    (0..<min(bigEndian(2) ?? 0, 16)).map { _ in
-      guard let bytes = bigEndian(4).flatMap({ take($0) }) else { return "NULL" }
-      guard !bytes.isText, [2, 4, 8].contains(bytes.count) else { return bytes.printable }
-      var number: ByteCursor = ByteCursor(bytes)
-      return "\(number.bigEndian(bytes.count) ?? 0)"
-    }
+  /// A count, and so many numbers of one size.
+  fileprivate mutating func postgresNumbers(of size: Int) -> [Int] {
+    (0..<min(bigEndian(2) ?? 0, rest.count)).compactMap { _ in bigEndian(size) }
+  }
+
+  /// Parameters or columns; nil stands for NULL.
+  fileprivate mutating func postgresValues() -> [ArraySlice<UInt8>?] {
+    (0..<min(bigEndian(2) ?? 0, rest.count)).map { _ in signed(4).flatMap { take($0) } }
   }
 }

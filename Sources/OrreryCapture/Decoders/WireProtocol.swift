@@ -3,13 +3,25 @@ struct Decoded {
   /// How many characters of a message are kept.
   static let longest: Int = 240
 
+  /// The call of a message that neither answers nor gets an answer, whatever its role.
+  static let noCall: Int = .min
+
   var text: String
   var role: CapturedMessage.Role
+  /// Of a request, it means that the client gives up its call.
   var isError: Bool
+  /// Its stream or correlation ID; nil if replies come in the order of their requests.
+  var call: Int?
+  /// Gives a better text once the whole connection has been read.
+  var revision: (() -> String)?
 
-  init(_ text: String, as role: CapturedMessage.Role = .ordinary, isError: Bool = false) {
-    self.text = text.utf8.count > Self.longest ? text.prefix(Self.longest - 3) + "..." : text
-    (self.role, self.isError) = (role, isError)
+  init(
+    _ text: String, as role: CapturedMessage.Role = .ordinary, isError: Bool = false,
+    call: Int? = nil
+  ) {
+    let isLong: Bool = text.utf8.count > Self.longest && text.unicodeScalars.count > Self.longest
+    self.text = isLong ? String(text.unicodeScalars.prefix(Self.longest - 3)) + "..." : text
+    (self.role, self.isError, self.call) = (role, isError, call)
   }
 
   /// Text as it is; of anything else the size and the words, as `strings` finds them.
@@ -30,23 +42,27 @@ struct Decoded {
   }
 }
 
-/// Reads one direction of a connection.
+/// Reads both directions of a connection, and gets their messages in the order in which they began.
 protocol WireDecoder {
   /// Takes one message, which has at least one byte; nil if the bytes are none, or not a whole one.
   ///
   /// Success costs time in proportion to the bytes taken.
-  mutating func next(from cursor: inout ByteCursor) -> Decoded?
+  mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded?
 }
 
 /// The protocols that have decoders; the first bytes of a connection tell them, whatever its port.
-enum WireProtocol: CaseIterable {
-  case resp, http, postgres, mysql
+enum WireProtocol {
+  case resp, http, http2, kafka, postgres, mysql
 
   init?(requests: [UInt8], replies: [UInt8]) {
-    if PostgresRequests.begins(requests[...]) {
-      self = .postgres
-    } else if MySQLReplies.begins(replies[...]) {
+    if requests.starts(with: HTTP2Decoder.preface) {
+      self = .http2
+    } else if MySQLDecoder.greets(replies[...]) {
       self = .mysql
+    } else if KafkaDecoder.begins(requests[...]) {
+      self = .kafka
+    } else if PostgresDecoder.begins(requests[...]) {
+      self = .postgres
     } else if requests.first == UInt8(ascii: "*") || requests.starts(with: "PING\r\n".utf8) {
       self = .resp
     } else if requests.prefix(8_192).prefix(while: { $0 != 10 }).has(" HTTP/1.") {
@@ -56,14 +72,45 @@ enum WireProtocol: CaseIterable {
     }
   }
 
-  func decoder(ofRequests: Bool) -> any WireDecoder {
+  func decoder(topics: @autoclosure () -> KafkaDecoder.Topics = [:]) -> any WireDecoder {
     switch self {
-    case .resp: RESPDecoder(readsRequests: ofRequests)
-    case .http: HTTPDecoder(readsRequests: ofRequests)
-    case .postgres: ofRequests ? PostgresRequests() : PostgresReplies()
-    case .mysql: ofRequests ? MySQLRequests() : MySQLReplies()
+    case .resp: RESPDecoder()
+    case .http: HTTPDecoder()
+    case .http2: HTTP2Decoder()
+    case .kafka: KafkaDecoder(topics: topics())
+    case .postgres: PostgresDecoder()
+    case .mysql: MySQLDecoder()
     }
   }
+}
+
+extension String {
+  /// The entries of a table that is written as one text, which is smaller in the program than an array.
+  var entries: [String] { split(separator: " ").map(String.init) }
+
+  /// With zeros before it, up to a width.
+  init(_ number: Int, width: Int, radix: Int = 10) {
+    let digits: String = String(number, radix: radix)
+    self = String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
+  }
+
+  /// A time of day, or a duration; the fraction only if there is one.
+  init(seconds: Int, microseconds: Int) {
+    let parts: [Int] = [seconds / 3_600, seconds / 60 % 60, seconds % 60]
+    self =
+      parts.map { String($0, width: 2) }.joined(separator: ":")
+      + (microseconds == 0 ? "" : "." + String(microseconds, width: 6))
+  }
+
+  /// The statement with the values of its parameters.
+  func with(_ values: [String]) -> String {
+    values.isEmpty ? self : "\(self) with (\(values.joined(separator: ", ")))"
+  }
+}
+
+extension Array {
+  /// Nil for an index that it does not have.
+  func at(_ index: Int) -> Element? { indices.contains(index) ? self[index] : nil }
 }
 
 /// The first rows of a query's result, and how many there are.
