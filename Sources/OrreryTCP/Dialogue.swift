@@ -4,6 +4,7 @@ import OrreryCapture
 ///
 /// The end that has connected asks. A request is all that its program has written, or the other has read, since
 /// the last reply began. So a greeting or a pushed message is no reply, and neither is the rest of a long one.
+/// HTTP/2 and Kafka break these rules, so their frames are decoded.
 struct Dialogue {
   /// A request, and the reply that the program of the accepting end has begun to write.
   struct Exchange {
@@ -26,6 +27,9 @@ struct Dialogue {
   private var time: Int64 = 0
   /// Nil unless this end has answered a ClientHello; requests and replies are then only application data.
   private(set) var tls: TLSRecords?
+  /// The client's first bytes, until they tell whether there are calls to track.
+  private var opening: [UInt8]? = []
+  private var calls: CallTracker?
   /// Those that the middlebox has yet to see.
   var exchanges: [Exchange] = []
   /// Nil unless the run is captured.
@@ -34,24 +38,35 @@ struct Dialogue {
 
   init(isServer: Bool) { self.isServer = isServer }
 
-  var awaitsReply: Bool { !request.isEmpty }
+  var awaitsReply: Bool { calls?.awaitsReply ?? !request.isEmpty }
   /// The start of the latest request.
-  var lastRequest: [UInt8] { awaitsReply ? Array(request.prefix(Self.kept.head)) : answered }
+  var lastRequest: [UInt8] {
+    if let call = calls?.latest { return RequestText.bytes(named: call.text, with: []) }
+    return request.isEmpty ? answered : Array(request.prefix(Self.kept.head))
+  }
 
   /// The program reads the first bytes of a queue.
   mutating func read(_ count: Int, of queue: ByteQueue, at now: Int64) {
     guard count > 0 else { return }
     flow?.read(count, byServer: isServer)
+    time = now
+    if calls != nil || isServer && opening != nil,
+      track(queue.bytes(atMost: count), isRequest: isServer, at: 0)
+    {
+      return
+    }
     guard isServer else { return closeRequest() }
     let room: Int = Self.kept.request - request.count
     let data: [UInt8]? = tls?.read(queue.bytes(atMost: count))
     request += (data ?? queue.bytes(atMost: min(count, room))).prefix(room)
-    time = now
   }
 
   /// The program writes some bytes at a place of its stream.
   mutating func write(_ bytes: [UInt8], at place: Int) {
     flow?.write(bytes, byServer: isServer)
+    if calls != nil || !isServer && opening != nil, track(bytes, isRequest: !isServer, at: place) {
+      return
+    }
     guard isServer else { return request += bytes.prefix(Self.kept.head - request.count) }
     guard !bytes.isEmpty else { return }
     if tls == nil, awaitsReply {
@@ -62,6 +77,25 @@ struct Dialogue {
     let reply: [UInt8] = Array(bytes.prefix(Self.kept.reply))
     exchanges.append(Exchange(request: request, reply: reply, place: place, time: time))
     closeRequest()
+  }
+
+  /// Returns whether the connection has calls, which have then taken the bytes.
+  private mutating func track(_ bytes: [UInt8], isRequest: Bool, at place: Int) -> Bool {
+    let all: [UInt8] = opening.map { $0 + bytes } ?? bytes
+    if opening != nil {
+      switch CallTracker.opening(all) {
+      case .undecided: opening = all
+      case .other: opening = nil
+      case .tracked(let tracker): (opening, calls, request, answered) = (nil, tracker, [], [])
+      }
+    }
+    guard let replies = calls?.add(all, isRequest: isRequest) else { return false }
+    for (call, reply) in replies where isServer {
+      let request: [UInt8] = RequestText.bytes(named: call.text, with: call.bytes)
+      exchanges.append(
+        Exchange(request: request, reply: Array(reply.utf8), place: place, time: time))
+    }
+    return true
   }
 
   private mutating func closeRequest() {

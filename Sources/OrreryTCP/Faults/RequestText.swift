@@ -11,7 +11,7 @@ struct RequestText {
   }
 
   /// The verbs of HTTP, SQL, Redis and their like.
-  private static let verbs: [String: Purpose] = [
+  private static let verbs: [String: Purpose] = table([
     (
       Purpose.courtesy,
       "PING PONG HELLO EHLO HELO AUTH CLIENT COMMAND INFO REPLCONF ROLE QUIT NOOP USER BEGIN "
@@ -35,15 +35,41 @@ struct RequestText {
         + "HINCRBYFLOAT ZINCRBY APPEND PUSH LPUSH RPUSH XADD PUBLISH SETNX GETSET MULTI EXEC EVAL "
         + "EVALSHA FCALL ADD ENQUEUE"
     ),
-  ].reduce(into: [:]) { verbs, entry in
-    for verb in entry.1.split(separator: " ") { verbs[String(verb)] = entry.0 }
-  }
+  ])
 
+  /// The words in the names of Kafka's APIs and of usual methods of gRPC.
+  private static let wordsOfNames: [String: Purpose] = table([
+    (.courtesy, "HEARTBEAT ALIVE VERSIONS SASL TELEMETRY"),
+    (.reading, "FETCH METADATA DESCRIBE RANGE"), (.changing, "PRODUCE COMMIT TXN CREATE"),
+  ])
+
+  /// It stands before the name of a decoded call, and a line feed between that and its bytes.
+  private static let mark: [UInt8] = [255, 0, 254, 0, 253, 0, 252, 0]
   private static let longestShown: Int = 60
 
   private let bytes: [UInt8]
+  /// The words of a decoder, for a call of HTTP/2 or Kafka.
+  private let name: String?
 
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
+  init(_ bytes: [UInt8]) {
+    guard bytes.starts(with: Self.mark) else {
+      (self.bytes, name) = (bytes, nil)
+      return
+    }
+    self.bytes = Array(bytes.dropFirst(Self.mark.count))
+    name = String(decoding: self.bytes.prefix { $0 != 10 }, as: UTF8.self)
+  }
+
+  /// A decoded call as bytes, so that it is kept, masked and searched like any other request.
+  static func bytes(named name: String, with content: [UInt8]) -> [UInt8] {
+    mark + Array(name.utf8) + [10] + content
+  }
+
+  private static func table(_ rows: [(Purpose, String)]) -> [String: Purpose] {
+    rows.reduce(into: [:]) { table, row in
+      for word in row.1.split(separator: " ") { table[String(word)] = row.0 }
+    }
+  }
 
   /// Whether it begins with a record of TLS.
   private var isEncrypted: Bool { bytes.count > 5 && (20...23).contains(bytes[0]) && bytes[1] == 3 }
@@ -85,6 +111,7 @@ struct RequestText {
   ///
   /// Without words, the size has to stand for them.
   var summary: (family: String, detail: String, purpose: Purpose) {
+    if let name { return Self.summary(ofCall: name) }
     guard !isHandshake else { return ("handshake", "", .courtesy) }
     let words: [String] = words
     let known: [(word: String, purpose: Purpose)] = words.compactMap { word in
@@ -103,6 +130,21 @@ struct RequestText {
     return (first, detail, .unknown)
   }
 
+  /// The family is the API, the path of gRPC or the method of HTTP; the last of those has a path that follows.
+  private static func summary(ofCall name: String) -> (String, String, Purpose) {
+    let family: Substring = name.prefix { $0 != " " }
+    if let purpose = verbs[String(family)] {
+      return (String(family), RequestText(Array(name.utf8)).summary.detail, purpose)
+    }
+    guard !family.hasPrefix("/grpc.health.") else { return (String(family), "", .courtesy) }
+    let method: Substring = family.split(separator: "/").last ?? ""
+    let words: [String] = method.map { $0.isUppercase ? " \($0)" : $0.uppercased() }.joined()
+      .split(separator: " ").map(String.init)
+    let purpose: Purpose? =
+      words.first.flatMap { verbs[$0] } ?? words.compactMap { wordsOfNames[$0] }.max()
+    return (String(family), "", purpose ?? .unknown)
+  }
+
   /// Four classes for each doubling.
   static func sizeClass(of count: Int) -> Int {
     let shift: Int = max(0, Int.bitWidth - count.leadingZeroBitCount - 3)
@@ -118,6 +160,11 @@ struct RequestText {
 
   /// Its start in quotes, or what it is if that cannot be read.
   var shown: String {
+    if let name {
+      // The path of a method is never cut.
+      let count: Int = max(Self.longestShown, name.prefix { $0 != " " }.count)
+      return "\"\(name.prefix(count))\(name.count > count ? "..." : "")\""
+    }
     guard !isEncrypted else { return isHandshake ? "a TLS handshake" : "a request in TLS" }
     guard !words.isEmpty || bytes.allSatisfy({ (9..<127).contains($0) }) else {
       return "a binary request"

@@ -125,6 +125,31 @@
       #expect(talk.box.strikes.first?.text.hasPrefix(#"n1:80 answers "POST /pay" of n2"#) == true)
     }
 
+    @Test func `a method of gRPC is hit by its indexed path, and no frame but its reply`() throws {
+      var talk = try Talk()
+      let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
+      let literal = [0x44, 4] + Array("/Pay".utf8) + [0x5f, 16] + Array("application/grpc".utf8)
+      let call = { (stream: UInt8, block: [UInt8]) -> [UInt8] in
+        [0, 0, UInt8(block.count), 1, 5, 0, 0, 0, stream] + block
+      }
+      var arrivals = [talk.ask(preface + call(1, literal), reply: "\0\0\0\0\u{1}\0\0\0\u{1}")]
+      talk.arm(pick: 0, request: "/Pay")
+      arrivals += [
+        talk.ask(call(3, [0xbf, 0xbe]), reply: "\0\0\u{8}\u{6}\0\0\0\0\012345678"),
+        talk.ask([0, 0, 0, 4, 0, 0, 0, 0, 0], reply: "\0\0\0\u{1}\u{4}\0\0\0\u{3}"),
+        talk.ask([0, 0, 0, 4, 1, 0, 0, 0, 0], reply: "\0\0\0\0\u{1}\0\0\0\u{3}"),
+      ]
+      #expect(arrivals == [true, true, true, false])
+      #expect(talk.box.strikes.first?.text.hasPrefix(#"n1:80 answers "/Pay" of n2"#) == true)
+    }
+
+    @Test func `the name of a call tells its purpose`() throws {
+      let purposes = ["Heartbeat group a", "Fetch a", "EndTxn a", "/a.UserService/ChargeUser"].map {
+        RequestText(RequestText.bytes(named: $0, with: [])).summary.purpose
+      }
+      #expect(purposes == [.courtesy, .reading, .changing, .unknown])
+    }
+
     @Test func `the client learns of it although segments are lost, and the server later`() throws {
       var endings: [Bool] = []
       for pick: UInt64 in 1...12 {
