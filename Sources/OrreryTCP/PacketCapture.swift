@@ -16,6 +16,34 @@ package struct PacketCapture: Sendable {
     bytes += header.flatMap { Self.field($0, size: 4) } + packet
   }
 
+  /// The pcap file; only pcapng can hold the lines of a TLS key log, which must precede the packets.
+  package func file(embedding keys: [String]) -> [UInt8] {
+    guard !keys.isEmpty else { return bytes }
+    let log: [UInt8] = Array(keys.map { $0 + "\n" }.joined().utf8)
+    // A section of version 1.0 and unknown length; an interface of LINKTYPE_RAW with if_tsresol 9; the keys.
+    var file: [UInt8] = Self.block(0x0a0d_0d0a, [0x1a2b_3c4d, 0x0001_0000, -1, -1])
+    file += Self.block(1, [101 << 16, 65_535, 0x0009_0001, 9 << 24, 0])
+    file += Self.block(10, [0x544c_534b, log.count], log[...])
+    var rest: ArraySlice<UInt8> = bytes.dropFirst(24)
+    while !rest.isEmpty {
+      let header: [Int] = [0, 4, 8].map {
+        rest.dropFirst($0).prefix(4).reduce(0) { $0 << 8 | Int($1) }
+      }
+      let (time, size): (Int, Int) = (header[0] * 1_000_000_000 + header[1], header[2])
+      file += Self.block(6, [0, time >> 32, time, size, size], rest.dropFirst(16).prefix(size))
+      rest = rest.dropFirst(16 + size)
+    }
+    return file
+  }
+
+  private static func block(_ type: Int, _ words: [Int], _ data: ArraySlice<UInt8> = []) -> [UInt8]
+  {
+    let padding: [UInt8] = Array(repeating: 0, count: -data.count & 3)
+    let size: Int = 12 + 4 * words.count + data.count + padding.count
+    let head: [UInt8] = ([type, size] + words).flatMap { field($0, size: 4) }
+    return head + data + padding + field(size, size: 4)
+  }
+
   private static func field(_ value: Int, size: Int) -> [UInt8] {
     (0..<size).reversed().map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
   }

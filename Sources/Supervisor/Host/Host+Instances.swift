@@ -47,7 +47,8 @@ extension Host {
   func stopProgram() {
     program.take()?.kill()
     programWake = nil
-    capture?.note(.down, of: place)
+    collectKeys(at: ownKeyLogs, into: capture)
+    if instances.old == nil { capture?.note(.down, of: place) }
   }
 
   /// Makes the program the old instance, so that another can start.

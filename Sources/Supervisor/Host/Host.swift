@@ -53,6 +53,8 @@ final class Host: ServerHost {
   var descriptorLimit: DescriptorLimit = DescriptorLimit()
   private var syncs: [Sync] = []
   private var syncCount: Int = 0
+  /// The key logs that a fault may erase, which are read whenever the program ends.
+  var ownKeyLogs: [String] = []
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(
@@ -179,10 +181,12 @@ final class Host: ServerHost {
       container?.environment(named: hostname) ?? [
         "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
       ]
-    let usual: [String] = (trust == nil ? [] : NodeTrust.variables) + own
+    let usual: [String] =
+      [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
     launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
+    noteKeyLog(of: launch)
     return launch
   }
 

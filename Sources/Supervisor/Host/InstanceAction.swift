@@ -1,3 +1,5 @@
+import OrreryCapture
+
 /// What a fault does to whole instances of a node's program.
 package enum InstanceAction: Hashable, Sendable {
   /// Stops or continues all processes; the kernel goes on.
@@ -21,6 +23,7 @@ extension ServerHost {
     case .signalOldInstance(let signal): host.asOldInstance { send(signal) }
     case .killOldInstance:
       host.instances.old.take()?.kill()
+      if host.program == nil { host.capture?.note(.down, of: host.place) }
       host.wakeProgram()
     }
     #endif

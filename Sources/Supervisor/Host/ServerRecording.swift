@@ -84,8 +84,10 @@ package final class ServerRecording: @unchecked Sendable {
     capture?.add(masked, at: time, since: epoch)
   }
 
-  /// All that the nodes sent to each other, as a pcap file.
-  package var traffic: [UInt8] { capture?.bytes ?? [] }
+  /// All that the nodes sent to each other, as a pcap file, or as pcapng with their TLS keys.
+  package var traffic: [UInt8] {
+    capture?.file(embedding: details.map(TLSTraffic.publishableKeys) ?? []) ?? []
+  }
 
   /// The names of the nodes.
   package var nodes: [String] { book.withLock { $0.nodes } }

@@ -81,7 +81,7 @@ import Testing
     let own = [
       "ANTITHESIS_OUTPUT_DIR", "ANTITHESIS_SDK_LOCAL_OUTPUT", "HOME", "JAVA_TOOL_OPTIONS", "LANG",
       "PATH", "PWD",
-      "PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED", "TMPDIR", "TZ", "USER",
+      "PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED", "SSLKEYLOGFILE", "TMPDIR", "TZ", "USER",
     ]
     let seen = try #require(try bench.logged("names", by: "n1").first).split(separator: " ")
     #expect(seen.map(String.init).filter { !(own + ["SHLVL", "_"]).contains($0) } == names)

@@ -63,13 +63,16 @@ struct ServerFiles {
     }
     let record: RunRecord = try RunProgress.during(of: file, in: context) { printed() }
     calls?.end(after: recording)
+    if let recording { TLSDecryption.offer(to: recording) }
     if wantsLog { EventLog(context).write(record, after: written) }
     return record
   }
 
   /// A recording whose lines are shown as they come, if that is asked for, and outlast Ctrl-C.
   private func followedRecording(of seed: UInt64) -> ServerRecording {
-    let recording: ServerRecording = ServerRecording(capturing: capture != nil, details: details)
+    // A pcap file needs the details for its TLS keys.
+    let recording: ServerRecording = ServerRecording(
+      capturing: capture != nil, details: details ?? capture.map { _ in RunCapture() })
     let (follows, wantsLog) = (context.arguments.has(.follow), context.arguments.has(.log))
     recording.follower = { [unowned recording] line in
       // What is logged after the boot is among the events.
