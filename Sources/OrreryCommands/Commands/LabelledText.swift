@@ -33,16 +33,20 @@ struct LabelledText {
   }
 
   /// Writes the faults of each role, several roles to a line; of a long list only the totals.
-  func write(_ roles: RoleFaultReport) {
+  ///
+  /// The row above counts effects, so where a fault `mayMiss`, this one says that it counts injections.
+  func write(_ roles: RoleFaultReport, mayMiss: Bool) {
     let all: [String] = roles.hitLines
     let items: [String] = all.dropLast().map { $0 + ";" } + all.suffix(1)
     let words: [String] = items.flatMap { TextLayout.wrap($0, width: width) }
     let lines: [String] = TextLayout.wrap(words: words, width: width)
     let isWhole: Bool = lines.count <= 3 || context.wantsEveryProperty
-    write(
-      "by role",
-      lines: isWhole
-        ? lines : TextLayout.wrap(items: TextLayout.first(24, of: roles.totals), width: width))
+    var shown: [String] =
+      isWhole ? lines : TextLayout.wrap(items: TextLayout.first(24, of: roles.totals), width: width)
+    if mayMiss, roles.hasHits, let last = shown.popLast() {
+      shown += TextLayout.wrap(words: [last, "(injected, with or without effect)"], width: width)
+    }
+    write("by role", lines: shown)
     write("exempt", sentences: TextLayout.first(12, of: roles.exemptionLines))
   }
 

@@ -11,6 +11,7 @@ struct RunText {
   private let context: CommandContext
   private let reference: String
   private let servers: Int
+  private let runsServers: Bool
   /// Further facts, shown after the metrics.
   var figures: [(label: String, items: [String])] = []
   /// Which roles the scenario's faults can never hit.
@@ -20,7 +21,7 @@ struct RunText {
   init(_ outcome: Outcome, of file: ScenarioFile, in context: CommandContext) {
     self.outcome = outcome
     self.context = context
-    reference = file.reference
+    (reference, runsServers) = (file.reference, file.runsServers)
     servers = file.scenario(of: outcome.seed).cluster.serverCount
     (reach, names) = (file.experiment.reach, ProductNames(file.productWords))
   }
@@ -72,14 +73,13 @@ struct RunText {
     let hits = outcome.faults.sorted { $0.name < $1.name }.filter { $0.count > 0 }
     let faults = hits.map { "\($0.name) \(TextLayout.grouped($0.count))" }
     line("faults", items: faults.isEmpty ? ["none took effect"] : faults)
-    rows.write(RoleFaultReport(outcome, reach: reach))
+    rows.write(RoleFaultReport(outcome, reach: reach), mayMiss: runsServers || faults.isEmpty)
     let counts = outcome.operations
-    line(
-      "operations",
-      items: [
-        "\(counts.ok) ok", "\(counts.fail) fail", "\(counts.info) info",
-        "peak concurrency \(counts.mostOpen)",
-      ])
+    let operations: [String] = [
+      "\(counts.ok) ok", "\(counts.fail) fail", "\(counts.info) info",
+      "peak concurrency \(counts.mostOpen)",
+    ]
+    if !outcome.lacksWorkload { line("operations", items: operations) }
     rows.write("clients", sentences: ClientSummary(outcome).sentences)
     rows.write("waived", sentences: ClientSummary(outcome).waived)
     rows.write(outcome.warningReport)

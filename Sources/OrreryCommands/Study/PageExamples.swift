@@ -45,7 +45,9 @@ struct PageExamples {
         of: run.seed, in: file, for: context, label: "for the page")
       guard rerun.record.outcome.finding?.signature == finding.signature else { return nil }
       return Story(rerun.record, capture: rerun.capture).map {
-        CampaignPage.Example($0, of: rerun.record, signature: finding.signature, report: report)
+        CampaignPage.Example(
+          $0, of: rerun.record, capture: rerun.capture, signature: finding.signature, report: report
+        )
       }
     }
     var worker = try SoleWorker(in: ProcessWorkers([file]))

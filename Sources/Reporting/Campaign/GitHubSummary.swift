@@ -15,7 +15,7 @@ struct GitHubSummary {
     let counts = (PropertySummary(review).lines + [review.untalliedNote].compactMap(\.self))
       .map { "- \(Self.text($0))" }
     let roles = RoleFaultReport(review.result)
-    let faults = [roles.exemptionLines, roles.hitLines.map { "faults at \($0)" }]
+    let faults = [roles.exemptionLines, roles.hitLines.map { "faults injected at \($0)" }]
       .flatMap { TextLayout.first(50, of: $0) }.map { "- \(Self.text($0))" }
     let warnings: [String] = WarningReport(review).items.map { "- \(Self.text($0.text))" }
     let blocks = [

@@ -59,6 +59,8 @@ public struct RoleFaultReport {
     all.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 
+  package var hasHits: Bool { !hits.isEmpty }
+
   /// The count of each fault, by role.
   var counts: [String: [String: Int]] { Self.counts(of: hits, roles: roles) }
 

@@ -1,5 +1,6 @@
 import Determinism
 public import Exploration
+package import OrreryCapture
 import Terminal
 
 /// What a campaign found as one page for a browser, with a command to copy for everything that was found.
@@ -12,12 +13,22 @@ public struct CampaignPage {
 
     /// Draws the story of a recorded run; `report` is the command that makes the page of that run.
     public init(_ story: Story, of record: RunRecord, signature: String, report: String) {
+      self.init(story, of: record, capture: nil, signature: signature, report: report)
+    }
+
+    /// The same for a run of real servers, if there is a capture.
+    package init(
+      _ story: Story, of record: RunRecord, capture: RunCapture?, signature: String, report: String
+    ) {
       (self.signature, headline) = (signature, story.headline)
+      var data: PageData = PageData(story, of: record)
+      data.downtimes = capture.map(PageData.Downtime.all)
       html = [
         "<h3>\(HTMLPage.escaped(story.headline))</h3>",
-        StorySection.explorer(story, data: PageData(story, of: record)),
+        StorySection.explorer(story, data: data),
         StorySection.clients(story, of: record), StorySection.blame(story),
-        "<p>Every event and the state of each node: \(HTMLPage.command(report))</p>",
+        PluginReference(in: report) != nil
+          ? "" : "<p>Every event and the state of each node: \(HTMLPage.command(report))</p>",
       ].joined(separator: "\n")
     }
   }
@@ -64,7 +75,7 @@ public struct CampaignPage {
         facts: [effort.joined(separator: " &middot; "), HTMLPage.command(command)]
           + [review.untalliedNote].compactMap(\.self),
         main: [Self.answers(of: review), Self.index(of: review, examples: examples)]
-          + Self.caveats(of: review, failed: failed) + findings + Self.coverage(of: review),
+          + findings + Self.caveats(of: review, failed: failed) + Self.coverage(of: review),
         scripts: examples.isEmpty ? "" : ExplorerScript.element
       ).text
   }
@@ -74,7 +85,7 @@ public struct CampaignPage {
     let rows: [String] = DataSummary(review).rows.map { row in
       let kind: String = row.verdict.map { "answer-\($0.rawValue)" } ?? "answer"
       let lines: [String] = row.lines.map { line in
-        "<p>\(HTMLPage.escaped(line.text))\(line.replay.map { " " + HTMLPage.command($0) } ?? "")</p>"
+        "<p>\(HTMLPage.shown(line.text))\(line.replay.map { " " + HTMLPage.command($0) } ?? "")</p>"
       }
       return "<tr class=\"\(kind)\"><th>\(row.label)</th><td>\(lines.joined())</td></tr>"
     }
@@ -91,10 +102,10 @@ public struct CampaignPage {
       let cells = [
         finding.property, example?.headline ?? finding.kind, group.scenario,
         TextLayout.grouped(group.count),
-      ].map { "<td>\(HTMLPage.escaped($0))</td>" }
+      ].map { "<td>\(HTMLPage.shown($0))</td>" }
       let link = example == nil ? "details" : "story"
-      return
-        "<tr><td>\(name)\(state)</td>\(cells.joined())<td><a href=\"#\(name)\">\(link)</a></td></tr>"
+      return "<tr><td class=\"signature\">\(name)\(state)</td>\(cells.joined())"
+        + "<td><a href=\"#\(name)\">\(link)</a></td></tr>"
     }
     guard !rows.isEmpty else { return "" }
     let headings = ["signature", "property", "violation", "scenario", "runs", ""]
@@ -113,9 +124,10 @@ public struct CampaignPage {
       + "\n<details><summary>Every property by name</summary>\n\(table)\n</details>"
     let parts = [
       HTMLPage.section("Coverage goals", content: HTMLPage.table(goals(of: review.result))),
-      HTMLPage.section("Faults injected", content: HTMLPage.table(faults(of: review.result))),
+      HTMLPage.section("Effects of faults", content: HTMLPage.table(faults(of: review.result))),
       HTMLPage.section(
-        "Faults by role", content: HTMLPage.paragraphs(RoleFaultReport(review.result).hitLines)),
+        "Faults injected, by role",
+        content: HTMLPage.paragraphs(RoleFaultReport(review.result).hitLines)),
     ]
     return [
       HTMLPage.properties(lists, standings: standings),
@@ -145,7 +157,7 @@ public struct CampaignPage {
     return """
       <article id="\(HTMLPage.escaped(example.signature))">
       <h2>\(HTMLPage.escaped(title))</h2>
-      <p>\(HTMLPage.escaped(sightings)) &middot; \(HTMLPage.command(replay))</p>
+      <p>\(HTMLPage.shown(sightings)) &middot; \(HTMLPage.command(replay))</p>
       \(HTMLPage.paragraphs((story == nil ? [example.detail] : []) + breach))
       \(story ?? "")
       </article>

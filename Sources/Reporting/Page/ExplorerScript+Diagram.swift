@@ -3,6 +3,10 @@ extension ExplorerScript {
   static let diagram: String = #"""
     const faultNames = { network: "network fault", down: "node down", paused: "node paused", other: "other fault" };
 
+    /// The longest label of a fault that fits a width.
+    const faultLabel = (fault, width, more = "") =>
+      [classes(fault.name, fault.text) + more, ...fault.labels].find(text => widthOf(text) <= width) ?? "";
+
     /// A message without as many of its last clauses as do not fit a width.
     function shortened(text, width) {
       const clauses = text.replace(/ \(sent at [^)]*\)$/, "").split(/(?=, | \()/);
@@ -32,7 +36,7 @@ extension ExplorerScript {
           if (free >= 0) this.tracks[free].push(fault); else this.tracks.push([fault]);
         }
         this.axis = 66;
-        this.left = this.axis + 10 + Math.min(this.tracks.length, 6) * 15;
+        this.left = this.axis + 10 + Math.min(this.tracks.length, 9) * 15;
         this.width = Math.max(size.width, this.left + lanes.length * 42);
         this.pitch = (this.width - this.left - 8) / Math.max(1, lanes.length);
         this.layOut(size.height);
@@ -87,19 +91,37 @@ extension ExplorerScript {
         this.elements = this.rows.map(row => this.row(row, select));
         return make("svg", { class: "diagram", width: this.width, height: this.height, role: "img",
           "aria-label": "Space-time diagram; the list beside it has the same events" },
-          this.tracks.map((track, place) => track.map(fault => this.band(fault, Math.min(place, 5)))),
+          this.tracks.map((track, place) => track.map((fault, number) => this.band(fault, place, track[number + 1]))),
+          this.downtimes.map(({ lane, from, to }) =>
+            make("g", { class: "down" }, this.shade(lane, from, to, 26))),
           make("path", { class: "axis", d: `M${this.axis} 0V${this.height}` }), lines,
           this.operations.map(operation => this.operation(operation)),
           this.rows.map(row => this.isArrow(row) && this.departure(row)), this.elements);
       }
 
-      band(fault, track) {
-        const y = this.y(fault.from), x = this.axis + 9 + track * 15;
-        const height = Math.max(3, (fault.to == null ? this.height : this.y(fault.to)) - y);
-        const width = Math.min(this.pitch - 6, 26 + track * 7);
-        const shades = fault.lanes.filter(lane => this.lanes.includes(lane)).map(lane =>
-          make("rect", { class: "shade", x: this.x(lane) - width / 2, y, width, height, rx: 3 }));
-        const name = fitted(classes(fault.name, fault.text), height - 8) || (height > 14 && fault.name) || "";
+      get downtimes() {
+        return (this.data.downtimes ?? []).filter(({ lane, from, to }) =>
+          this.lanes.includes(lane) && from <= this.rows.at(-1).event && !(to < this.rows[0].event));
+      }
+
+      extent(from, to) { return Math.max(3, (to == null ? this.height : this.y(to)) - this.y(from)); }
+
+      shade(lane, from, to, size) {
+        const width = Math.min(this.pitch - 6, size);
+        return make("rect", { class: "shade", x: this.x(lane) - width / 2, y: this.y(from), width,
+          height: this.extent(from, to), rx: 3 });
+      }
+
+      /// A label may run on until the next fault of its track. Surplus tracks share the last place, without labels.
+      band(fault, track, next) {
+        const y = this.y(fault.from), x = this.axis + 9 + Math.min(track, 8) * 15;
+        const height = this.extent(fault.from, fault.to);
+        // A real server goes on answering while a fault waits for its chance, or for its shutdown.
+        const shades = ["down", "other"].includes(fault.kind) && this.data.downtimes ? []
+          : fault.lanes.filter(lane => this.lanes.includes(lane))
+            .map(lane => this.shade(lane, fault.from, fault.to, 26 + track * 7));
+        // Its letters are smaller than those of the ruler.
+        const name = track > 8 ? "" : faultLabel(fault, (this.extent(fault.from, next?.from) - 6) * 1.15);
         return make("g", { class: "fault " + fault.kind, "data-from": fault.from },
           make("title", {}, `${classes(fault.name, fault.text)}, ${ms(fault.begins)} to ${moment(fault.ends)}`), shades,
           make("rect", { class: "track", x, y, width: 13, height, rx: 3 }),
@@ -161,7 +183,7 @@ extension ExplorerScript {
       worldEvent(row) {
         const fault = this.faults.find(fault => fault.from === row.event), x = this.left + 10;
         const span = fault?.to == null ? "" : `, for ${duration(fault.ends - fault.begins)}`;
-        const text = fault ? classes(fault.name, fault.text) + span : row.label;
+        const text = fault && faultLabel(fault, this.width - x - 18, span) || row.label;
         return make("g", { class: fault ? fault.kind : "other" },
           make("path", { class: "rule", d: `M${this.axis} ${row.y}H${this.width}` }), this.mark(row, x),
           this.label("what", text, x + 13, row.y - 4, this.width - x - 18, "start"));
@@ -237,7 +259,9 @@ extension ExplorerScript {
           has(row => row.kind === "timer" && !row.step) && item("timer", "", shape("dot", "M15 2l5 5l-5 5l-5-5z")),
           this.operations.length > 0 && item("operation", "", shape("operation", "M12 0h8v14h-8z")),
           unique(this.faults.map(fault => fault.kind))
-            .map(kind => item(faultNames[kind], kind, shape("track", "M8 0h14v14h-14z"))),
+            .map(kind => item(kind === "down" && this.data.downtimes ? "stop or crash" : faultNames[kind], kind,
+              shape("track", "M8 0h14v14h-14z"))),
+          this.downtimes.length > 0 && item("node down", "down", shape("shade", "M8 0h14v14h-14z")),
           has(row => row.isViolation) && item("violation detected", "", circle("ring", 5.5)),
           has(row => row.pause) && item("time gap", "", shape("break", "M10 7l10-4v5l-10 4z")),
         ];

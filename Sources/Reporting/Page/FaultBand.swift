@@ -22,6 +22,8 @@ struct FaultBand: Encodable {
   /// Its name in the story, if it has one.
   var name: String?
   let text: String
+  /// Ever shorter labels for where the text does not fit; each keeps the names of the nodes.
+  let labels: [String]
   let kind: Kind
   /// The nodes that it hits; of a partition, the smaller side.
   let lanes: [Int]
@@ -46,9 +48,10 @@ struct FaultBand: Encodable {
       open.removeAll { bands[$0.place].to != nil }
       for begun in event.begunFaults(among: nodes) {
         if let key = begun.key { open.append((key, bands.count)) }
+        let name: String? = story?.faults.first { $0.entry == event.entry }?.name
         bands.append(
           FaultBand(
-            name: story?.faults.first { $0.entry == event.entry }?.name, text: begun.text,
+            name: name, text: begun.text, labels: event.labels(of: begun, named: name),
             kind: begun.kind, lanes: begun.nodes.map(\.denseIndex), from: event.id.number,
             begins: event.instant.microseconds, ends: end))
       }
@@ -60,6 +63,16 @@ struct FaultBand: Encodable {
 extension TraceEvent {
   /// A permanent fault has no key, since nothing ends it.
   fileprivate typealias Begun = (key: String?, text: String, kind: FaultBand.Kind, nodes: [NodeID])
+
+  fileprivate func labels(of begun: Begun, named name: String?) -> [String] {
+    var (noun, nodes): (String, [NodeID]) = (begun.kind == .down ? "crash" : "pause", begun.nodes)
+    if case .fault(let fault, _, _) = content {
+      (noun, nodes) = (fault.kind.rawValue, nodes.isEmpty ? fault.victims : nodes)
+    }
+    let place: String? = nodes.isEmpty ? nil : nodes.map(\.description).joined(separator: " ")
+    let parts: [[String?]] = [[name, noun, place], [name, place], [place]]
+    return parts.map { $0.compactMap(\.self).joined(separator: " ") }.filter { !$0.isEmpty }
+  }
 
   /// The key of the fault that ends here.
   fileprivate var endedFault: String? {

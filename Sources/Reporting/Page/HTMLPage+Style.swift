@@ -30,7 +30,7 @@ extension HTMLPage {
     tr.violated { color: var(--broken); font-weight: 600; }
     .results td:nth-child(3), .tally strong { color: var(--result); font-weight: 600; min-width: 9.5rem; }
     .results td:nth-child(3)::before, .tally strong::before { content: var(--sign) "\00a0"; }
-    .results td:first-child { white-space: nowrap; }
+    .results td:first-child, td.signature { white-space: nowrap; }
     .tally { display: flex; flex-wrap: wrap; gap: .5rem; list-style: none; padding: 0; margin: 0 0 .6rem; }
     .tally li { border-left: 4px solid var(--result); background: var(--pane); padding: .3rem .7rem;
       color: var(--dim); font-size: .82rem; } .tally strong { display: block; font-size: 1rem; }

@@ -18,7 +18,7 @@ struct HTMLPage {
       <meta name="viewport" content="width=device-width">
       <meta http-equiv="Content-Security-Policy" \
       content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'">
-      <title>\(Self.escaped(title))</title>
+      <title>\(Self.shown(title))</title>
       <style>\(Self.style)\(scripts.isEmpty ? "" : Self.explorerStyle)</style>
       </head>
       <body>
@@ -44,7 +44,7 @@ struct HTMLPage {
   static func table(_ rows: [(kind: String, cells: [String])], headings: [String] = []) -> String {
     guard !rows.isEmpty else { return "" }
     let lines = rows.map { row in
-      let cells = row.cells.map { "<td>\(escaped($0))</td>" }.joined()
+      let cells = row.cells.map { "<td>\(shown($0))</td>" }.joined()
       return "<tr class=\"\(row.kind)\">\(cells)</tr>"
     }
     let head = headings.map { "<th>\(escaped($0))</th>" }.joined()
@@ -54,7 +54,7 @@ struct HTMLPage {
 
   /// Paragraphs of text.
   static func paragraphs(_ texts: [String]) -> String {
-    texts.map { "<p>\(escaped($0))</p>" }.joined(separator: "\n")
+    texts.map { "<p>\(shown($0))</p>" }.joined(separator: "\n")
   }
 
   /// Lines as a terminal shows them.
@@ -67,7 +67,12 @@ struct HTMLPage {
   }
 
   /// A command to be copied.
-  static func command(_ text: String) -> String { "<code>\(escaped(text))</code>" }
+  static func command(_ text: String) -> String {
+    "<code>\(escaped(PluginReference(in: text)?.command ?? text))</code>"
+  }
+
+  /// A text that may name a scenario.
+  static func shown(_ text: String) -> String { escaped(PluginReference(in: text)?.rest ?? text) }
 
   /// By scalars: a character may consist of markup and a combining or prepended mark.
   static func escaped(_ text: String) -> String {

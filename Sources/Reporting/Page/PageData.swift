@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryCapture
 import ProtocolKit
 import Simulation
 import Terminal
@@ -17,12 +18,33 @@ struct PageData: Encodable {
     let group: Int?
   }
 
+  /// From which event to which a node of real servers has no program.
+  struct Downtime: Encodable {
+    let lane: Int
+    let from: Int
+    private(set) var to: Int?
+
+    static func all(in capture: RunCapture) -> [Downtime] {
+      var all: [Downtime] = []
+      for (node, moment, state) in capture.states {
+        if state == .down {
+          all.append(Downtime(lane: node, from: moment.event))
+        } else if let last = all.lastIndex(where: { $0.lane == node }), all[last].to == nil {
+          all[last].to = moment.event
+        }
+      }
+      return all
+    }
+  }
+
   /// A longer run is cut to this many events, most of them before the violation.
   static let mostEvents: Int = 50_000
 
   /// The nodes by their indices.
   private(set) var lanes: [Lane] = []
   let faults: [FaultBand]
+  /// Of real servers, which may outlast a signal and restart before their fault ends.
+  var downtimes: [Downtime]?
   let story: PageStory?
   /// How many events the run has, when the last one happened, and the number of the first that is listed.
   let total: Int
@@ -64,7 +86,7 @@ struct PageData: Encodable {
   private enum CodingKeys: CodingKey {
     case lanes, faults, time, lane, cause, sender, text, noteEvent, noteText, texts, violation
     case textNumbers, noteNumbers, stateEvent, stateLane, stateField, stateValue, stateRange
-    case story, total, end, first, kind
+    case story, total, end, first, kind, downtimes
   }
 
   /// A story without the events of its run.

@@ -46,7 +46,8 @@ struct PageStory: Encodable {
       number.flatMap { $0 >= 1 && $0 <= events.count ? events[Int($0) - 1] : nil }
     }
     var rows = story.diagram.rows.compactMap { drawn -> Row? in
-      guard drawn.kind != .fault, let event = recorded(drawn.event) else { return nil }
+      guard drawn.kind != .fault, let event = recorded(drawn.event) ?? drawn.loss(among: events)
+      else { return nil }
       var row = Row(event)
       // On an untimed path a loss is a step of its own, and not part of the one that sent the message.
       if drawn.kind == .lost, !record.isUntimed { row.sent = row.event }
@@ -81,6 +82,11 @@ struct PageStory: Encodable {
 }
 
 extension Diagram.Row {
+  /// The event of a real server's lost reply, of which only the time is known.
+  fileprivate func loss(among events: ChunkedLog<TraceEvent>) -> TraceEvent? {
+    kind == .lost ? events.last { $0.instant.nanosecondsSinceStart <= ns } : nil
+  }
+
   /// The note that says most about the violation, if the row has others too.
   fileprivate func gist(of event: TraceEvent, about topics: Topics) -> String? {
     guard kind != .lost, let best = topics.mostTelling(of: event.sentences) else { return nil }
@@ -96,6 +102,8 @@ extension PageStory.Row {
     guard kind != .fault else { return }
     (kind, from, sent) = (.step, nil, nil)
     (label, note) = ("", StoryWords.note(step.text, at: event.node))
+    // Its first words say what happens.
+    gist = note
   }
 
   fileprivate init(_ event: TraceEvent) {

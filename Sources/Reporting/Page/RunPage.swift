@@ -28,7 +28,8 @@ public struct RunPage {
     let verdict =
       story?.headline ?? outcome.finding.map { "\($0.property): \($0.kind)" }
       ?? outcome.passSummary
-    let data = PageData(record, story: story, diary: diary)
+    var data = PageData(record, story: story, diary: diary)
+    data.downtimes = log.map { PageData.Downtime.all(in: $0.run.capture) }
     let facts = [
       outcome.finding.map { "violates <b>\(HTMLPage.escaped($0.property))</b>" },
       TextLayout.counted(outcome.events, noun: "event"),
@@ -40,13 +41,14 @@ public struct RunPage {
       outcome.finding?.breach.map { "Outside the fault model: \($0)" },
     ]
     let timeline: [String] = log.map { [TimelineSection($0, story: story, data: data).html] } ?? []
+    let explorer: [String] = [StorySection.explorer(story, data: data)]
     html =
       HTMLPage(
         title: title, headline: verdict,
         holds: outcome.verdict == .valid && outcome.allowedAnomalies.isEmpty,
         facts: [facts.compactMap(\.self).joined(separator: " &middot; ")]
           + (remarks.compactMap(\.self) + outcome.allowedAnomalies).map(HTMLPage.escaped),
-        main: timeline + [StorySection.explorer(story, data: data)]
+        main: (story == nil ? timeline + explorer : explorer + timeline)
           + (story.map { [StorySection.clients($0, of: record), StorySection.blame($0)] } ?? [])
           + [
             record.isUntimed ? "" : PerformancePlots(record, faults: data.faults).html,

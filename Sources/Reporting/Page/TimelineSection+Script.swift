@@ -43,8 +43,9 @@ extension TimelineSection {
       // Faults that overlap stand on tracks of their own.
       const tracks = [];
       for (const fault of data.faults) {
-        fault.track = [...tracks, -1].findIndex(end => end < fault.begins);
-        tracks[fault.track] = fault.ends;
+        fault.track = [...tracks, null].findIndex(last => !last || last.ends < fault.begins);
+        if (tracks[fault.track]) tracks[fault.track].next = fault;
+        tracks[fault.track] = fault;
       }
       const top = lane => AXIS + Math.max(1, tracks.length) * TRACK + 4 + lane * LANE;
       const x = time => LEFT + (time - span[0]) / (span[1] - span[0]) * (canvas.clientWidth - LEFT);
@@ -89,8 +90,11 @@ extension TimelineSection {
         for (const fault of data.faults) {
           const [y, left] = [AXIS + fault.track * TRACK, Math.max(LEFT, x(fault.begins))];
           bar(fault.begins, fault.ends, y, TRACK - 1, fault.kind, .45);
-          const room = Math.max(0, (x(fault.ends) - left) / 6);
-          write(`${fault.name ?? ""} ${fault.text}`.slice(0, room), left + 2, y + 10);
+          // A label may run on until the next fault of its track.
+          const room = fault.ends < span[0] ? 0 : Math.min(width, x(fault.next?.begins ?? span[1])) - left - 4;
+          const label = [`${fault.name ?? ""} ${fault.text}`, ...fault.labels]
+            .find(words => pen.measureText(words).width <= room);
+          if (label) write(label, left + 2, y + 10);
           if (!["paused", "network"].includes(fault.kind)) continue;
           for (const lane of fault.lanes) bar(fault.begins, fault.ends, top(lane), LANE - 3, fault.kind, .3);
         }
@@ -102,6 +106,15 @@ extension TimelineSection {
         for (const row of shown) {
           if (row.kind == "operation") bar(row.time, row.end, top(row.node) + 5, 9, tones[row.outcome], .8);
           else if (row.node >= 0) bar(row.time, row.time, top(row.node) + 15, 4, tones[row.kind] ?? "ink");
+        }
+        dip("broken");
+        Object.assign(pen, { strokeStyle: pen.fillStyle, lineWidth: 1.5 });
+        for (const [time, from, to] of data.unread.filter(([time]) => time >= span[0] && time <= span[1])) {
+          const [left, tip] = [Math.min(width - 5, x(time)), top(to) + LANE / 2];
+          pen.setLineDash([3, 2]);
+          pen.stroke(new Path2D(`M${left} ${top(from) + LANE / 2}V${tip}`));
+          pen.setLineDash([]);
+          pen.stroke(new Path2D(`M${left - 4} ${tip - 4}l8 8m0-8l-8 8`));
         }
         if (data.story.length) bar(data.story[1], data.story[1], AXIS, height, "broken");
         if (chosen) bar(chosen.time, chosen.time, AXIS, height, "chosen");
@@ -166,7 +179,7 @@ extension TimelineSection {
         const own = shown.filter(row => row.node == lane);
         choose(nearest(own.length ? own : shown, timeAt(offsetX)), true);
       };
-      // The diagram below has keys of its own.
+      // The diagram has keys of its own.
       root.onkeydown = press => press.stopPropagation();
       list.onkeydown = press => {
         const next = shown[shown.indexOf(chosen) + { ArrowDown: 1, ArrowUp: -1 }[press.key]];
@@ -175,6 +188,7 @@ extension TimelineSection {
       const labels = { ok: "operation ok", fail: "failed", info: "unknown outcome", error: "error in the log" };
       const legend = Object.entries(tones).map(([key, tone]) =>
         make("span", {}, make("i", { className: "band", style: `--tone: var(--${tone})` }), labels[key] ?? key));
+      if (data.unread.length) legend.push(make("span", { style: "color: var(--broken)" }, "╌✕ reply never read"));
       root.append(canvas, make("p", { className: "legend" }, ...legend, "Click to select, drag to zoom."),
         make("form", { oninput: filter, onsubmit: () => false }, node, text, value,
           make("label", {}, operations, " operations"),

@@ -36,6 +36,8 @@ struct TimelineSection: Encodable {
   private let faults: [FaultBand]
   private let states: [State]
   private let rows: [Row]
+  /// The replies that were sent and never read: the time, the sender and the recipient of each.
+  private let unread: [[Int]]
   private let omitted: Int
   private let end: UInt64
   /// Where the story begins, and where it ends.
@@ -46,6 +48,11 @@ struct TimelineSection: Encodable {
     let capture: RunCapture = log.run.capture
     states = capture.states.map {
       State(node: $0.node, time: capture.time(of: $0.moment) / 1_000, state: $0.state.rawValue)
+    }
+    unread = capture.messages.filter {
+      $0.received == nil && $0.request != nil && $0.role != .handshake
+    }.suffix(Self.mostLines).map {
+      [Int(capture.time(of: $0.sent) / 1_000), $0.sender, $0.recipient]
     }
     omitted = max(0, log.entries.count { $0.kind == .log } - Self.mostLines)
     var surplus: Int = omitted
@@ -63,6 +70,7 @@ struct TimelineSection: Encodable {
   var html: String {
     """
     <section class="timeline">
+    <h2>Timeline</h2>
     <style>\(Self.style)</style>
     <noscript><p>The timeline needs JavaScript; <code>orrery logs</code> prints the same log.</p></noscript>
     \(PageData.element(holding: self))

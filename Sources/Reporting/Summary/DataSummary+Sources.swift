@@ -1,7 +1,24 @@
 import Determinism
-import Exploration
+package import Exploration
 import ProtocolKit
 import Terminal
+
+extension Outcome {
+  /// Whether it is a run of real servers with no client operation and no check of data.
+  package var lacksWorkload: Bool {
+    operations.mostOpen == 0 && answers.isEmpty
+      && properties.contains { $0.name == Finding.startProperty }
+  }
+}
+
+extension CampaignResult.Judged {
+  /// Whether its runs, if any, were of real servers without a client operation.
+  fileprivate var lacksOperations: Bool {
+    reached?.counts.contains { $0.name == ReachTally.Measure.operations.rawValue && $0.count > 0 }
+      == false
+      && tally?.properties.contains { $0.name == Finding.startProperty } != false
+  }
+}
 
 extension DataSummary {
   /// Summarises one run.
@@ -11,6 +28,7 @@ extension DataSummary {
       Entry(scenario: outcome.scenario, answer: $0, runs: 1, replay: nil)
     }
     violated = outcome.properties.filter { $0.standing == .violated }.map(\.name)
+    lacksWorkload = outcome.lacksWorkload
     isShielded = reach.shield(despite: outcome.faultsByRole) != nil
     for kind in DataAnomaly.allCases {
       examples[kind] = outcome.allowed(kind).first.map(Self.withoutCause)
@@ -29,6 +47,7 @@ extension DataSummary {
     entries = result.judged.flatMap { Self.entries(of: $0, in: review) }
     namesScenarios = result.judged.count > 1
     violated = review.properties.filter { $0.standing == .violated }.map(\.name)
+    lacksWorkload = entries.isEmpty && result.judged.allSatisfy(\.lacksOperations)
     isShielded = !result.shieldedData.isEmpty
     hasUnrecordedRuns =
       result.untalliedRuns > 0 || result.judged.compactMap(\.tally).contains { $0.answers == nil }

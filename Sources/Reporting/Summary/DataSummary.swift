@@ -3,7 +3,7 @@ import Exploration
 import ProtocolKit
 import Terminal
 
-/// What every summary begins with: lost, duplicated, reordered, stale, and the longest outage, each with its cause.
+/// What a summary of data begins with: lost, duplicated, reordered, stale, and the longest outage, each with its cause.
 ///
 /// A row says "none" only of runs that would have shown the anomaly. A violated property may be any of them
 /// under another name, so beside one nothing is ruled out.
@@ -50,6 +50,8 @@ package struct DataSummary {
   var hasUnrecordedRuns: Bool = false
   /// The first case of each anomaly that the settings allow, as its run describes it.
   var examples: [DataAnomaly: String] = [:]
+  /// Whether real servers ran without a client operation, as under a plain test suite.
+  var lacksWorkload: Bool = false
   var outage: Line?
   var names: [String: ProductNames] = [:]
 
@@ -57,7 +59,7 @@ package struct DataSummary {
   package var rows: [Row] {
     guard runs != 0 else { return [] }
     var rows: [Row] = []
-    for row in DataAnswer.Question.allCases.map(row) {
+    for row in DataAnswer.Question.allCases.map(row) where !lacksWorkload || row.verdict != nil {
       let twin: Int? = rows.firstIndex {
         $0.verdict == nil && $0.lines[0].text == row.lines[0].text
       }

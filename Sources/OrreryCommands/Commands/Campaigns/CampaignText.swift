@@ -77,13 +77,14 @@ struct CampaignText {
         "stopped early: \(TextLayout.counted(result.stoppedEarly.runs, noun: "run")), which saved "
           + "\(share) % of the simulated time")
     }
-    if result.runs > 0 { context.print() }
+    let data: DataSummary = DataSummary(review)
+    if result.hasNeverStarted || !data.rows.isEmpty { context.print() }
     guard !result.hasNeverStarted else {
       context.print("The cluster never started, so nothing was tested; check its set-up.")
       for group in result.groups { write(group) }
       return
     }
-    rows.write(DataSummary(review), without: result.groups.map(replay))
+    rows.write(data, without: result.groups.map(replay))
     for group in result.groups { write(group) }
     writeEvidence()
   }
@@ -135,7 +136,8 @@ struct CampaignText {
     labelled(
       "faults",
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
-    rows.write(RoleFaultReport(result))
+    let mayMiss: Bool = !result.idleFaults.isEmpty || result.judged.contains { $0.reached != nil }
+    rows.write(RoleFaultReport(result), mayMiss: mayMiss || hits.isEmpty)
     rows.write(ReachReport(review))
     writeClients()
     rows.write(WarningReport(review))
