@@ -36,6 +36,8 @@ package struct FlowHistory {
   package internal(set) var strikes: [Strike] = []
   /// When the client's program closed it, or its kernel ended it with an `errno`.
   package internal(set) var end: (moment: Moment, error: Int32)?
+  /// When a call of that program returned the error, which an idle connection keeps for long.
+  package internal(set) var reported: Moment?
 }
 
 extension CapturedFlow {
@@ -44,6 +46,8 @@ extension CapturedFlow {
     guard let capture else { return }
     capture.flows[number].history.strikes.append((effect, capture.stamp(), age, text))
   }
+
+  package func noteReport() { history.reported = history.reported ?? capture?.stamp() }
 
   package func noteEnd(ofClientWith error: Int32) {
     if history.end == nil, let moment = capture?.stamp() { history.end = (moment, error) }

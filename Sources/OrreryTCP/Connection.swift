@@ -25,7 +25,7 @@ package final class Connection {
   package var options: SocketOptions { didSet { noteRoom() } }
   package private(set) var state: State
   /// What `SO_ERROR` or the next call reports.
-  var error: Int32 = 0
+  var error: Int32 = 0 { didSet { if error == 0, oldValue != 0 { noteReport() } } }
   private(set) var wakeUps: WakeUps = WakeUps()
   /// Whether the program has closed its socket.
   private(set) var isOrphan: Bool = false

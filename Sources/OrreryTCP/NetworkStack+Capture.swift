@@ -29,6 +29,10 @@ extension Connection {
     return (flow.number, (retry.map(limit(of:)) ?? silence).map { max(0, $0 - now) })
   }
 
+  func noteReport() {
+    if !dialogue.isServer, !isLocal { dialogue.flow?.noteReport() }
+  }
+
   func noteEnd(with error: Int32) {
     if !dialogue.isServer, !isLocal { dialogue.flow?.noteEnd(ofClientWith: error) }
   }

@@ -90,7 +90,7 @@ struct CapturedRun {
   func life(of flow: CapturedFlow) -> ClosedRange<Instant> {
     let opened: Moment = flow.history.opened
     let close: Moment? =
-      flow.history.end?.moment
+      flow.history.reported ?? flow.history.end?.moment
       ?? capture.states.first {
         $0.node == flow.key.client && $0.state == .down && opened < $0.moment
       }?

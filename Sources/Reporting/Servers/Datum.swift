@@ -73,6 +73,7 @@ struct Datum {
 
   /// The lengths in a protocol's framing are digits too, so those are looked for in its decoded text.
   func isIn(_ message: CapturedMessage) -> Bool {
+    if call.function == "submit", TestClue.names(name, in: message.text) { return true }
     guard place(in: message.bytes) != nil else { return false }
     return !isFaint || message.role == .opaque || place(in: ArraySlice(message.text.utf8)) != nil
   }

@@ -55,7 +55,8 @@ struct DatumTrail {
       guard let since = holders[message.sender], since < message.sent,
         !datum.isFaint || isFirst && message.sent.time - since.time < Self.soon
       else { continue }
-      if messages.count < Self.mostMessages { messages.append(message) }
+      if messages.count == Self.mostMessages { messages.remove(at: Self.mostMessages / 2) }
+      messages.append(message)
       guard let received = message.received, received < end else { continue }
       holders[message.recipient] = min(received, holders[message.recipient] ?? received)
     }

@@ -10,20 +10,18 @@ extension ServerStory {
   /// The failed request that the story is about: one of the deciding fault, or else the nearest to the failure.
   var mainSetback: Setback? {
     let (all, earlier): ([Setback], [Impact]) = (failure.setbacks, earlier)
-    let ordered: [Setback] = Array((failure.isSilence ? all : all.reversed()).prefix(32))
-    let own: Setback? = ordered.first {
-      $0.culprit(among: earlier)?.entry == named.first?.impact.entry && !named.isEmpty
-    }
-    return own ?? (calls.isEmpty && !(failure.isSilence && !named.isEmpty) ? ordered.first : nil)
+    let nearest: Setback? = failure.isSilence ? all.first : all.last
+    let impact: Impact? = named.first?.impact
+    let own: Setback? = all.lazy.filter { impact?.moment.instant ?? .start <= $0.period.upperBound }
+      .prefix(32).first { impact != nil && $0.culprit(among: earlier)?.entry == impact?.entry }
+    return own ?? (calls.isEmpty && !(failure.isSilence && !named.isEmpty) ? nearest : nil)
   }
 
   var failureSteps: [Step] {
     var steps: [Step] = []
     if let setback = mainSetback {
       let alike: [Setback] = failure.setbacks.filter { $0.shape == setback.shape }
-      let first: Setback =
-        failure.isSilence ? setback : alike.last { $0.moment <= setback.moment } ?? setback
-      steps.append((first.moment, first.words(to: Self.quote) + repeats(alike.map(\.moment))))
+      steps.append((setback.moment, setback.words(to: Self.quote) + repeats(alike.map(\.moment))))
     }
     if let call = failure.lastSuccess, !calls.contains(where: { $0.id == call.id }) {
       let deed: String =
@@ -38,8 +36,10 @@ extension ServerStory {
     guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
       run.record.outcome.finding?.property == "test-passes"
     else { return [] }
+    // The step in which a test ends may begin the next one.
     let own: [CapturedMessage] = run.requests[node].filter {
       failure.period.contains($0.sent.instant)
+        && $0.sent.event != failure.test?.span?.upperBound.event
     }
     let requests: [Step] = own.suffix(clue == nil ? 2 : 0).reversed().map {
       ($0.sent, words(for: $0))

@@ -80,16 +80,17 @@ extension ServerStory {
     guard check?.deciding != nil else {
       return ["\(title(first.impact)) is suspected: \(first.reason)."] + others
     }
+    let head: String = "\(title(first.impact)) is needed"
     guard check?.isEnoughAlone != true else {
       return [
-        "\(title(first.impact)) is needed, and enough: the violation shows with this fault alone, and not in a rerun that stops the faults just before it."
+        "\(head), and enough: the violation shows with it alone, and not with only those before it."
       ]
     }
-    let alone: String =
-      check?.isEnoughAlone == false ? " Earlier faults play a part, if only in its timing." : ""
-    return [
-      "\(title(first.impact)) is needed: the violation shows if the faults stop after it, and not if they stop just before it.\(alone)"
-    ] + others
+    let proof: String =
+      "the violation shows if the faults stop after it, and not if they stop before it"
+    let alone: [String] =
+      check?.isEnoughAlone == false ? ["Earlier faults play a part, if only in its timing."] : []
+    return ["\(head): \(proof)."] + alone + others
   }
 
   /// Each named fault, with what it struck first.

@@ -49,7 +49,13 @@ extension ServerStory {
   /// Of each group the first line after the deciding fault at the datum's server, or else at any.
   var turnSteps: [Step] {
     guard let start = named.map(\.impact.moment).min(), !failure.isSilence else { return [] }
-    let lines: [Line] = lines.filter { run.isServer($0.node) && start <= $0.moment }
+    let last: Moment = named.map(\.impact.moment).max() ?? start
+    // A later restart has a recovery of its own.
+    let stops: [Impact] = earlier.filter { $0.stops && last < $0.moment }
+    let lines: [Line] = lines.filter { line in
+      run.isServer(line.node) && start <= line.moment
+        && !stops.contains { $0.nodes.contains(line.node) && $0.moment < line.moment }
+    }
     let texts: [ArraySlice<UInt8>] = lines.map { ArraySlice($0.text.prefix(200).lowercased().utf8) }
     return Self.turns.compactMap { group in
       let words: [[UInt8]] = group.map { Array($0.utf8) }

@@ -128,11 +128,19 @@ struct ServerStory {
     if let datum = trail?.datum, datum.call.id == call.id, !datum.isFaint {
       traffic = traffic.drop { !datum.isIn($0) }
     }
-    let last: [CapturedMessage] = traffic.suffix(Self.mostRequests).reversed()
-    let first: [CapturedMessage] =
-      traffic.filter { $0 === trail?.datum.carrier } + last.filter { Setback($0, in: run) != nil }
-    return (first + last.filter { request in !first.contains { $0 === request } })
-      .map { ($0.sent, words(for: $0)) }
+    let telling: [CapturedMessage] =
+      traffic.filter { $0 === trail?.datum.carrier }
+      + traffic.suffix(Self.mostRequests).filter { Setback($0, in: run) != nil }
+    var known: Set<Int> = []
+    return (telling + traffic.suffix(Self.mostRequests).reversed())
+      .filter { known.insert($0.sent.serial).inserted }.map { request in
+        // Of a pipeline, the first that tells something and the last two.
+        let batch: [CapturedMessage] = traffic.filter { $0.sent.serial == request.sent.serial }
+        let shown: [CapturedMessage] = batch.dropLast(2).filter { $0 === request } + batch.suffix(2)
+        let exchanges: [String] = shown.map { $0.exchange(to: Self.quote) }
+        let sender: String = "\(NodeID(request.sender)) sends \(request.address)"
+        return (request.sent, "\(sender) \(exchanges.joined(separator: ", then "))")
+      }
   }
 
   func words(for request: CapturedMessage) -> String {

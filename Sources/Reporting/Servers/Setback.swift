@@ -7,7 +7,7 @@ struct Setback {
   private static let slow: Nanoseconds = .seconds(2)
 
   let flow: CapturedFlow
-  /// Nil if the connection carried nothing.
+  /// Nil if the connection failed before it could carry one.
   let request: CapturedMessage?
   let moment: Moment
   /// Until its sender knew the outcome, or the run ended.
@@ -39,14 +39,20 @@ struct Setback {
       (later.last { $0.received ?? first.sent < first.sent }?.sent ?? flow.history.opened).instant
   }
 
-  /// Nil unless a connection has failed, or was given up, before its first byte.
-  init?(ofConnecting flow: CapturedFlow, in run: CapturedRun) {
+  /// Nil unless a connection has failed without a request under way, or was given up before its first byte.
+  init?(of flow: CapturedFlow, in run: CapturedRun) {
     let life: ClosedRange<Instant> = run.life(of: flow)
-    guard flow.key.token != nil, run.messages(on: flow).isEmpty,
-      let end = flow.history.end, end.error != 0 || life.upperBound - life.lowerBound > .seconds(1)
-    else { return nil }
-    (self.flow, request, moment) = (flow, nil, flow.history.opened)
-    (period, since) = (life, life.lowerBound)
+    guard let end = flow.history.end else { return nil }
+    (self.flow, request) = (flow, nil)
+    if let last = run.messages(on: flow).last {
+      guard let reported = flow.history.reported, !last.isRequest, last.received != nil else {
+        return nil
+      }
+      (moment, period, since) = (reported, reported.instant...reported.instant, last.sent.instant)
+    } else {
+      guard end.error != 0 || life.upperBound - life.lowerBound > .seconds(1) else { return nil }
+      (moment, period, since) = (flow.history.opened, life, life.lowerBound)
+    }
   }
 
   /// Those of a node's own connections in a part of the run, in order.
@@ -61,7 +67,7 @@ struct Setback {
       let odd: [CapturedMessage] = requests.dropLast(4).filter {
         $0.reply?.isError == true && span.contains($0.sent.instant)
       }
-      return [Setback(ofConnecting: flow, in: run)]
+      return [Setback(of: flow, in: run)]
         + (odd.prefix(4) + odd.dropFirst(4).suffix(4) + requests.suffix(4)).map {
           Setback($0, in: run)
         }
@@ -94,7 +100,8 @@ struct Setback {
     ]
     let error: String? = errors.first { $0.number == flow.history.end?.error }?.name
     guard let request else {
-      return "\(client) connects to \(server):\(flow.key.ports[1]), and "
+      let verb: String = moment == flow.history.opened ? "connects" : "uses its connection"
+      return "\(client) \(verb) to \(server):\(flow.key.ports[1]), and "
         + (error.map { "gets \($0)" } ?? "gives up")
     }
     let ending: String? = request.reply?.received == nil ? error : nil

@@ -21,7 +21,8 @@ extension ServerStory {
     let ordered: [Suspect] =
       failure.isSilence
       ? (isAboutTime ? ofClocks : []) + ofStalls + ofSetbacks + byTime + ofDatum
-      : ofDatum + ofClue + (trail == nil ? ofOperations : []) + ofFiles + ofSetbacks + byTime
+      : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
+        + ofSetbacks + byTime
     var known: Set<Int> = []
     return
       (ordered + ofClocks.map { Suspect(impact: $0.impact, reason: $0.reason, isDirect: false) })

@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test(arguments: ["run s.json5", "replay s.json5@1", "fuzz s.json5 --seeds 1..1"])
-  func `a lost value is followed to the partition, without an ablation`(command: String) throws {
+  func `a lost value is followed to the partition, which a rerun shows to be needed`(command: String) throws {
     let bench = try bench("syncs")
     let story = try text(command, on: bench)
     let value = try #require(story.firstMatch(of: /Element (\d+) was acknowledged/)?.1, "\(story)")
@@ -44,7 +44,7 @@ import Testing
       "n2 never reads (cut off by F1)",
       "In all, \(log.count - copies.count) of \(log.count) acknowledged",
       "but n2 answered the read",
-      " explain s.json5@0x1",
+      " explain s.json5@0x1", "F1, the partition at 300.0 ms, is needed",
     ] {
       #expect(story.contains(part), "\(part): \(story)")
     }
@@ -67,7 +67,7 @@ import Testing
   @Test func `explain tells the needed fault from the other`() throws {
     let pause = #"{ at: "700ms", for: "10ms", do: "pause", node: "n2" }"#
     let story = try text("explain s.json5@1", on: bench(script: "\(Self.cut), \(pause)"))
-    #expect(story.contains(/tested in 3 runs needed F1 .* Not needed: F2 pause/), "\(story)")
+    #expect(story.contains(/tested in 3 runs needed F1 .* Not needed: pause n2/), "\(story)")
   }
 
   @Test func `the story of a lock has both holders, and needs no fault`() throws {

@@ -1,0 +1,78 @@
+"""A story of real servers names the fault whose effect the failure met, with and without reruns."""
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+PYTHON = ["/usr/bin/python3", "-S"]
+BROKER = {"command": [*PYTHON, "claiming.py", "serve"], "ready": {"port": 7000}}
+PAUSES = [{"at": f"{second}s", "for": "10ms", "do": "pause", "node": "other"} for second in range(1, 9)]
+IDLE = {"at": "1s", "for": "1s", "do": "lost-reply", "node": "other"}
+SUITE = """\
+import socket, time, unittest
+peer = socket.create_connection(("broker", 7000))
+class Suite(unittest.TestCase):
+    def test_a(self):
+        peer.send(b"FIRST"), peer.recv(9), time.sleep(5)
+    def test_b(self):
+        peer.send(b"SECOND")
+        self.assertEqual(peer.recv(9), b"OK")
+    def test_c(self):
+        time.sleep(4)
+        socket.create_connection(("broker", 7000)).send(b"THIRD")
+unittest.main()
+"""
+
+
+def scenario(lab, script, programs=None, test=SUITE):
+    lab.write("claiming.py", (Path(__file__).parents[1] / "Nodes/claiming.py").read_text())
+    lab.write("suite.py", test)
+    programs = programs or {"broker": BROKER, "other": {"command": ["/bin/sleep", "999"]}}
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "faults": {"script": script}, "phases": {"chaos": "10s", "quiet": "1s"},
+        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1), "options": {"programs": programs}},
+        "clients": {"command": [*PYTHON, "suite.py"]}}))
+
+
+def unchecked_story(lab):
+    return json.loads(lab.orrery("run s.json5 --allow-scenario --json", 1))["story"]
+
+
+@pytest.mark.parametrize("fault", ["connection-reset", "crash"])
+def test_a_failed_test_is_traced_to_the_fault_that_broke_its_connection_earlier(lab, fault):
+    scenario(lab, [*PAUSES, IDLE, {"at": "2500ms", "for": "100ms", "do": fault, "node": "broker"}])
+    story = unchecked_story(lab)
+    steps = " ".join(step["text"] for step in story["happened"])
+    assert [round(line["begins_ns"] / 1e8) for line in story["faults"]] == [25]
+    assert "test_b" in steps and "THIRD" not in steps and "pause" not in steps, steps
+    assert not story["cause"]["is_needed"] and f"the {fault} at 2500.0 ms, is suspected" in story["cause"]["text"]
+    assert "8 faults that struck elsewhere or at other times and 1 fault that struck nothing" in story["cause"]["text"]
+
+
+def test_reruns_overrule_a_wrong_suspect(lab):
+    # The test fails at its end, for a pause that it has noticed long before.
+    late = "import time\nfor _ in range(30):\n    time.sleep(0.1)\nwas_paused = time.monotonic() - start > 3.5\n" \
+           "time.sleep(5)\nassert not was_paused\n"
+    pauses = [{"at": at, "for": "1s", "do": "pause", "node": "client"} for at in ("1s", "6s")]
+    scenario(lab, pauses, test="import time\nstart = time.monotonic()\n" + late)
+    assert "pause at 6000.0 ms, is suspected" in unchecked_story(lab)["cause"]["text"]
+    text = lab.orrery("run s.json5 --allow-scenario", 1)
+    assert "pause at 1000.0 ms, is needed, and enough" in text and "6000.0 ms" not in text, text
+
+
+def test_a_stall_names_its_dropped_connection_and_when_tcp_gives_up(lab):
+    scenario(lab, [*PAUSES, {"at": "2500ms", "for": "1s", "do": "connection-drop", "node": "broker"}],
+             test="import socket\nsocket.create_connection(('broker', 7000)).recv(9)\n")
+    story = unchecked_story(lab)
+    assert "the connection-drop at 2.5000 s, is suspected" in story["cause"]["text"]
+    assert ("n3 still waits in recvfrom without a timeout on its connection to n1:7000; F1 dropped it silently at "
+            "2.5000 s. TCP never gives up on it") in " ".join(step["text"] for step in story["happened"])
+
+
+def test_a_crash_loop_and_its_error_are_told_once(lab):
+    looping = {"command": ["/bin/sh", "-c", "sleep 1; echo 'ERROR no quorum'; exit 3"], "restart": True}
+    scenario(lab, [], {"looping": looping}, test="import time\ntime.sleep(10)\nexit(1)\n")
+    steps = " ".join(step["text"] for step in unchecked_story(lab)["happened"])
+    assert steps.count("no quorum") == steps.count("exited with code 3") == 1, steps
+    assert len(re.findall(r"\(\d times from", steps)) == 2, steps

@@ -1,0 +1,44 @@
+import Testing
+
+@testable import Reporting
+
+@Suite struct FaultCheckTests {
+  /// Every third entry strikes nothing.
+  private static let all = Array(0..<30)
+  private static let struck = all.filter { !$0.isMultiple(of: 3) }
+
+  private func check(needing needed: [Int], suspects: [Int], budget: Int = 9) -> FaultCheck {
+    var left = budget
+    return FaultCheck(all: Self.all, struck: Self.struck, suspects: suspects) { omitted in
+      left -= 1
+      return left < 0 ? nil : !needed.contains(where: omitted.contains)
+    }
+  }
+
+  @Test(arguments: struck)
+  func `the needed fault is found whatever is suspected`(needed: Int) {
+    for suspect in Self.struck {
+      let check = check(needing: [needed], suspects: [suspect])
+      #expect(check.deciding == needed && check.isEnoughAlone == true)
+      #expect(check.runs <= (suspect == needed ? 3 : 8))
+      #expect(Self.struck.filter { !check.clears($0) } == [needed])
+    }
+  }
+
+  @Test func `of two needed faults the later decides, and earlier ones are not cleared`() {
+    let check = check(needing: [4, 10], suspects: [])
+    #expect(check.deciding == 10 && check.isEnoughAlone == false)
+    #expect(!check.clears(4) && check.clears(11))
+  }
+
+  @Test func `a failure without faults blames none`() {
+    let check = check(needing: [], suspects: [1])
+    #expect(check.needsNoFault && check.deciding == nil && check.clears(1))
+  }
+
+  @Test func `a search that is cut short claims nothing`() {
+    let check = check(needing: [4], suspects: [20], budget: 2)
+    #expect(check.deciding == nil && !check.needsNoFault && check.runs == 2)
+    #expect(check.admits(4) && !check.admits(20))
+  }
+}
