@@ -79,7 +79,7 @@ struct RunText {
       "\(counts.ok) ok", "\(counts.fail) fail", "\(counts.info) info",
       "peak concurrency \(counts.mostOpen)",
     ]
-    if !outcome.lacksWorkload { line("operations", items: operations) }
+    if !summary.data.lacksWorkload { line("operations", items: operations) }
     rows.write("clients", sentences: ClientSummary(outcome).sentences)
     rows.write("waived", sentences: ClientSummary(outcome).waived)
     rows.write(outcome.warningReport)

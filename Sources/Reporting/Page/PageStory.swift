@@ -46,8 +46,7 @@ struct PageStory: Encodable {
       number.flatMap { $0 >= 1 && $0 <= events.count ? events[Int($0) - 1] : nil }
     }
     var rows = story.diagram.rows.compactMap { drawn -> Row? in
-      guard drawn.kind != .fault, let event = recorded(drawn.event) ?? drawn.loss(among: events)
-      else { return nil }
+      guard let event = drawn.traced(in: events) else { return nil }
       var row = Row(event)
       // On an untimed path a loss is a step of its own, and not part of the one that sent the message.
       if drawn.kind == .lost, !record.isUntimed { row.sent = row.event }
@@ -82,9 +81,12 @@ struct PageStory: Encodable {
 }
 
 extension Diagram.Row {
-  /// The event of a real server's lost reply, of which only the time is known.
-  fileprivate func loss(among events: ChunkedLog<TraceEvent>) -> TraceEvent? {
-    kind == .lost ? events.last { $0.instant.nanosecondsSinceStart <= ns } : nil
+  /// Nil for a fault; of a real server's lost reply only the time is known.
+  fileprivate func traced(in events: ChunkedLog<TraceEvent>) -> TraceEvent? {
+    if kind != .fault, let event, event >= 1, event <= events.count {
+      return events[Int(event) - 1]
+    }
+    return kind == .lost ? events.last { $0.instant.nanosecondsSinceStart <= ns } : nil
   }
 
   /// The note that says most about the violation, if the row has others too.

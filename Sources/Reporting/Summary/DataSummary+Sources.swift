@@ -1,15 +1,7 @@
 import Determinism
-package import Exploration
+import Exploration
 import ProtocolKit
 import Terminal
-
-extension Outcome {
-  /// Whether it is a run of real servers with no client operation and no check of data.
-  package var lacksWorkload: Bool {
-    operations.mostOpen == 0 && answers.isEmpty
-      && properties.contains { $0.name == Finding.startProperty }
-  }
-}
 
 extension CampaignResult.Judged {
   /// Whether its runs, if any, were of real servers without a client operation.
@@ -28,7 +20,9 @@ extension DataSummary {
       Entry(scenario: outcome.scenario, answer: $0, runs: 1, replay: nil)
     }
     violated = outcome.properties.filter { $0.standing == .violated }.map(\.name)
-    lacksWorkload = outcome.lacksWorkload
+    lacksWorkload =
+      entries.isEmpty && outcome.operations.mostOpen == 0
+      && outcome.properties.contains { $0.name == Finding.startProperty }
     isShielded = reach.shield(despite: outcome.faultsByRole) != nil
     for kind in DataAnomaly.allCases {
       examples[kind] = outcome.allowed(kind).first.map(Self.withoutCause)

@@ -51,7 +51,7 @@ package struct DataSummary {
   /// The first case of each anomaly that the settings allow, as its run describes it.
   var examples: [DataAnomaly: String] = [:]
   /// Whether real servers ran without a client operation, as under a plain test suite.
-  var lacksWorkload: Bool = false
+  package internal(set) var lacksWorkload: Bool = false
   var outage: Line?
   var names: [String: ProductNames] = [:]
 
