@@ -32,11 +32,13 @@ let inner: Set<String> = [
 ]
 
 /// Modules that only pass on what others do: they are built without the optimiser (decision 0022).
-let thin: Set<String> = ["OrreryCommands", "Catalog"]
+let thin: Set<String> = ["Catalog"]
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 /// Large modules in which campaigns spend little time: they are optimised for size.
-let cold: Set<String> = ["OrreryServers", "OrreryImages", "Reporting", "CheckerAudit"]
+let cold: Set<String> = [
+  "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
+]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
 /// Backtraces need lines; the variables that debuggers show take a tenth of a build.
