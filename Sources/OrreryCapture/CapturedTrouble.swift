@@ -15,13 +15,13 @@ package struct CapturedStrike {
 /// What the threads of a node waited for at one moment.
 package struct CapturedWaits {
   /// `flow` is the connection that the call names, if it names one.
-  package typealias Thread = (call: String, flow: Int?, hasTimeout: Bool)
+  package typealias Wait = (call: String, flow: Int?, hasTimeout: Bool)
   /// An open connection, and the nanoseconds until TCP gives up on a silent peer; nil if it never does.
   package typealias Connection = (flow: Int, patience: Int64?)
 
   package let node: Int
   package let moment: Moment
-  package var threads: [Thread] = []
+  package var threads: [Wait] = []
   package var connections: [Connection] = []
 
   package init(of node: Int, at moment: Moment) { (self.node, self.moment) = (node, moment) }

@@ -76,3 +76,23 @@ def test_a_crash_loop_and_its_error_are_told_once(lab):
     steps = " ".join(step["text"] for step in unchecked_story(lab)["happened"])
     assert steps.count("no quorum") == steps.count("exited with code 3") == 1, steps
     assert len(re.findall(r"\(\d times from", steps)) == 2, steps
+
+
+def test_the_same_failure_of_another_node_does_not_take_the_blame(lab):
+    # Each replica fails a while after a pause, and the one that is paused later fails first.
+    lab.write("frail.py", "import os, time\nwhile True:\n    start = time.monotonic()\n    time.sleep(0.1)\n"
+                          "    if time.monotonic() - start > 0.5:\n"
+                          "        time.sleep(5 if os.environ['ORRERY_NODE'] == 'n1' else 0), os._exit(3)\n")
+    pauses = [{"at": at, "for": "1s", "do": "pause", "node": node} for at, node in (("2s", "n1"), ("4s", "n2"))]
+    scenario(lab, pauses, {"frail": {"command": [*PYTHON, "frail.py"]}}, test="import time\ntime.sleep(10)\n")
+    assert "pause at 4000.0 ms, is needed" in lab.orrery("run s.json5?system.roles.frail=2 --allow-scenario", 1)
+
+
+def test_a_file_that_a_failed_start_names_is_traced_to_its_lost_write(lab):
+    lab.write("db.py", "import os, time\nfresh = not os.path.exists('wal')\nwal = open('wal', 'ab', 0)\nos.sync()\n"
+                       "if not fresh and not wal.tell():\n    raise OSError('wal is empty')\n"
+                       "time.sleep(1), wal.write(b'record'), time.sleep(99)\n")
+    scenario(lab, [{"at": "1500ms", "for": "100ms", "do": "power-loss", "node": "db"}],
+             {"db": {"command": [*PYTHON, "db.py"]}}, test="import time\ntime.sleep(3)\n")
+    text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..9 --max-failures 1 --jobs 1", 1)
+    assert re.search(r"writes 6 bytes to wal at offset 0 \(never synced\).*loses all or part of that write", text), text

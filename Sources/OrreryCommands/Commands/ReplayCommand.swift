@@ -1,7 +1,7 @@
 import Determinism
 import Exploration
-import Foundation
 import OrreryCapture
+import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation

@@ -1,3 +1,4 @@
+import Determinism
 import OrreryDrivers
 
 /// The few lines of a log that say why a program gave up: each distinct error once.
@@ -65,11 +66,13 @@ struct ErrorExcerpt {
 
   /// Lines are alike if they differ only in words with digits, such as times, addresses and IDs.
   private func distinct(_ places: [Int]) -> [Int] {
-    var seen: Set<[Substring]> = []
+    var seen: SortedMap<String, Bool> = SortedMap()
     return places.filter { place in
       let words: [Substring] = lines[place].prefix(Self.longestLine)
         .split { !$0.isLetter && !$0.isNumber }.filter { !$0.contains(where: \.isNumber) }
-      return seen.insert(words).inserted
+      let shape: String = words.joined(separator: " ")
+      defer { seen[shape] = true }
+      return seen[shape] == nil
     }
   }
 

@@ -41,6 +41,7 @@ enum StorySection {
         + "<span>\(HTMLPage.escaped(step.text))</span></li>"
     }
     return """
+      \(story.cause.map { "<p class=\"why\">\(HTMLPage.escaped($0.text))</p>\n" } ?? "")\
       \(story.is_cut ? "<p class=\"dim\">Earlier events are left out.</p>" : "")
       <ol>
       \(items.joined(separator: "\n"))

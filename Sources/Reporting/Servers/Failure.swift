@@ -16,6 +16,7 @@ struct Failure {
   let nodes: [Int]
   let test: FailedTestRecord?
   private(set) var lastSuccess: CapturedRun.Call?
+  private(set) var hungCall: CapturedRun.Call?
   /// From the last success, or the start of the test or the run, until it showed.
   private(set) var period: ClosedRange<Instant>
   /// What went wrong for its nodes in that time.
@@ -36,6 +37,7 @@ struct Failure {
     period =
       test?.span.map { $0.lowerBound.instant...$0.upperBound.instant } ?? .start...end.instant
     if isSilence {
+      hungCall = nodes.first.flatMap { Self.hungCall(of: $0, in: run) }
       waits = nodes.prefix(2).compactMap { Self.waits(of: $0, in: run) }
       findLastSuccess(in: run, before: calls)
     } else if let first = calls.first, let last = calls.map({ $0.ends ?? end }).max() {
@@ -57,7 +59,21 @@ struct Failure {
     let named: [Int] = all.filter { words.contains("\(NodeID($0))"[...]) }
     let first: [Int] = named.filter { words.first == "\(NodeID($0))"[...] }
     guard !calls.isEmpty || first.isEmpty else { return first }
-    return all.filter { node in named.contains(node) || calls.contains { $0.node == node } }
+    return all.filter { node in
+      named.contains(node) || calls.contains { $0.node == node && $0.function != "run-ends" }
+    }
+  }
+
+  /// The operation that a driver "was given", by the time in the finding.
+  private static func hungCall(of node: Int, in run: CapturedRun) -> CapturedRun.Call? {
+    let detail: String = run.record.evidence?.detail.text ?? ""
+    guard let match = detail.prefix(400).firstMatch(of: #/^\S+ was given .*? at (\d+)(ms|s|m),/#),
+      let count = Int64(match.1)
+    else { return nil }
+    let time: Int64 = count * (match.2 == "ms" ? 1 : match.2 == "s" ? 1_000 : 60_000)
+    // The finding has the time of the node's own clock, which may have drifted.
+    return run.calls.filter { $0.node == node }
+      .min { abs($0.begins.time / 1_000_000 - time) < abs($1.begins.time / 1_000_000 - time) }
   }
 
   /// A process that hangs is surveyed before it is killed, and every node when the run ends.
@@ -88,18 +104,15 @@ struct Failure {
   }
 
   private mutating func findLastSuccess(in run: CapturedRun, before calls: [CapturedRun.Call]) {
-    // A stand-in may succeed while a driver hangs.
-    let stuck: Moment? = waits.flatMap(\.stalls).compactMap(\.setback?.moment).min()
     let job: CapturedRun.Call? = calls.first { $0.function == "submit" }
-    let limit: Moment =
-      job?.begins ?? calls.first?.ends ?? (nodes.contains(where: run.isServer) ? nil : stuck)
-      ?? run.end
+    // A stand-in or a new driver may succeed after a hang.
+    let limit: Moment = job?.begins ?? calls.first?.ends ?? hungCall?.begins ?? run.end
     lastSuccess = run.calls.last {
       nodes.contains($0.node) && $0.hasSucceeded && $0.ends ?? run.end <= limit
         && !["clock-steps", "run-ends"].contains($0.function)
     }
     let next: CapturedRun.Call? =
-      job
+      job ?? hungCall
       ?? run.calls.first {
         nodes.contains($0.node) && !run.isServer($0.node) && lastSuccess?.ends ?? .boot <= $0.begins
       }

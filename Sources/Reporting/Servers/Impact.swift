@@ -18,6 +18,10 @@ struct Impact {
       .processKill, .deployment, .dnsFailure, .descriptorExhaustion, .connectionLimit,
       .datagramLoss, .fullDisk, .syncError,
     ]
+  private static let stopping: [FaultKind] = [
+    .crash, .crashLoop, .aimedCrash, .powerLoss, .death, .wipe, .gracefulStop, .processKill,
+    .deployment, .rollingRestart, .rollingUpgrade,
+  ]
   private static let ofClocks: [FaultKind] = [
     .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
   ]
@@ -39,10 +43,7 @@ struct Impact {
   }
 
   /// Whether it ends processes.
-  var stops: Bool {
-    member.fault.isDowntime || kind.isPermanent
-      || [.processKill, .deployment, .aimedCrash].contains(kind)
-  }
+  var stops: Bool { Self.stopping.contains(kind) }
 
   /// When it first struck; the errors of a disk are counted only later.
   var moment: Moment { isOfInstant ? hits.first?.moment ?? beginning : beginning }

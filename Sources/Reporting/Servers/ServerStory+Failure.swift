@@ -28,6 +28,10 @@ extension ServerStory {
         run.isServer(call.node) ? call.report : "\(NodeID(call.node)) completes \(call.request)"
       steps.append((call.ends ?? call.begins, "\(deed), its last success before the failure"))
     }
+    if let call = failure.hungCall {
+      steps.append((call.begins, "\(NodeID(call.node)) invokes \(call.request), which hangs"))
+      steps += run.traffic(of: call).suffix(2).reversed().map { ($0.sent, words(for: $0)) }
+    }
     return steps + testSteps + laterFailures
   }
 
@@ -56,7 +60,9 @@ extension ServerStory {
 
   /// How the operations of a client that was not served again ended, in one step.
   private var laterFailures: [Step] {
-    guard failure.isSilence, let node = failure.nodes.first, !run.isServer(node) else { return [] }
+    guard failure.isSilence, failure.hungCall == nil, let node = failure.nodes.first,
+      !run.isServer(node)
+    else { return [] }
     let later: [CapturedRun.Call] = run.calls.filter {
       $0.node == node && failure.period.lowerBound < $0.begins.instant
     }
@@ -83,6 +89,8 @@ extension ServerStory {
   /// The programs that ended by themselves, each way once; the failing nodes come first.
   var exitSteps: [Step] {
     let since: Moment = named.map(\.impact.moment).min() ?? span.lowerBound
+    // A process that has hung may die of the request for its traceback.
+    let end: Moment = failure.waits.map(\.survey.moment).reduce(end, min)
     var exits: [(node: Int, text: String, moments: [Moment])] = []
     for event in run.events where !event.kind.isOfWorld && since <= event.end && event.start <= end
     {
@@ -112,7 +120,9 @@ extension ServerStory {
 
   /// Where the threads of a stalled node wait, and what it has stopped sending.
   var waitSteps: [Step] {
-    failure.waits.flatMap { survey, stalls -> [Step] in
+    // A driver that answers with errors is only waiting for its next operation.
+    failure.waits.filter { !$0.stalls.isEmpty || laterFailures.isEmpty }.flatMap {
+      survey, stalls -> [Step] in
       let connections: [Step] = stalls.prefix(2).map { (survey.moment, words(for: $0, in: survey)) }
       let rest: [String] = survey.threads.filter { thread in
         !stalls.prefix(2).contains { $0.flow.number == thread.flow }
@@ -135,7 +145,7 @@ extension ServerStory {
     let peer: String =
       key.client == survey.node
       ? "to \(NodeID(key.server)):\(key.ports[1])" : "from \(NodeID(key.client))"
-    let thread: CapturedWaits.Thread? = survey.threads.first { $0.flow == stall.flow.number }
+    let thread: CapturedWaits.Wait? = survey.threads.first { $0.flow == stall.flow.number }
     let verb: String =
       thread.map { "still waits in \($0.call)\($0.hasTimeout ? "" : " without a timeout") on" }
       ?? "still has"

@@ -79,6 +79,7 @@ extension ServerStory {
     }
     guard check?.deciding != nil else {
       return ["\(title(first.impact)) is suspected: \(first.reason)."] + others
+        + (check?.runs ?? 0 > 0 ? ["The reruns did not settle it."] : [])
     }
     let head: String = "\(title(first.impact)) is needed"
     guard check?.isEnoughAlone != true else {
@@ -110,7 +111,8 @@ extension ServerStory {
       let head: String =
         sentence + kind + (lasts ? ", for \(TimeScale.duration(UInt64(length)))" : "")
       let losses: [Sentence] = run.events[impact.beginning.event - 1].remarks.filter {
-        $0.subjects.contains(.unsyncedFiles) && trail?.hasLostWrite != true
+        impact.kind == .nameMove
+          || $0.subjects.contains(.unsyncedFiles) && trail?.hasLostWrite != true
       }
       return [(impact.beginning, head)]
         + losses.map { (run.events[impact.beginning.event - 1].end, $0.text) }
@@ -166,5 +168,15 @@ extension ServerStory {
         }
       }
     return sequels.prefix(2) + deed.suffix(1) + (last.map { [($0.sent, words(for: $0))] } ?? [])
+      + retrySteps(after: impact)
+  }
+
+  /// The first request to a fault's nodes that a server read after it, which is often a retry.
+  private func retrySteps(after impact: Impact) -> [Step] {
+    guard !impact.stops, trail == nil, !impact.hits.isEmpty else { return [] }
+    return run.capture.messages.lazy.filter {
+      $0.isRequest && $0.role != .handshake && impact.moment < $0.sent && $0.sent <= end
+        && $0.received != nil && impact.nodes.contains($0.recipient)
+    }.prefix(1).map { ($0.sent, words(for: $0)) }
   }
 }

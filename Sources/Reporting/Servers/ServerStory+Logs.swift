@@ -117,7 +117,10 @@ extension ServerStory {
   private func errors(beforeFailureIn all: [Line]) -> [Line] {
     guard trail == nil || failure.isSilence else { return [] }
     let isOwnOnly: Bool = failure.isSilence || failure.nodes.contains(where: run.isServer)
-    let start: Instant = failure.period.lowerBound
+    // What a server survived before the named faults says little about its end.
+    let fault: Instant? =
+      isOwnOnly && !failure.isSilence ? named.map(\.impact.moment.instant).min() : nil
+    let start: Instant = fault ?? failure.period.lowerBound
     return distinct(
       all.reversed().filter {
         failure.nodes.contains($0.node)

@@ -101,7 +101,7 @@ extension ServerStory {
   private func silence(on trail: DatumTrail) -> [Step] {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard trail.datum.call.hasSucceeded, !trail.service.isPoint, !disk.hasMappings,
-      !run.isAboutDuplicate,
+      !run.isAboutDuplicate, trail.serverEnd != nil,
       !disk.writes.contains(where: { trail.service.contains($0.moment) })
     else { return [] }
     let node: NodeID = NodeID(trail.server)

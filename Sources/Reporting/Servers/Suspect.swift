@@ -125,16 +125,27 @@ extension ServerStory {
     let own: [Impact] = earlier.filter { $0.nodes.contains(node) }
     let losses: [Int] = run.capture.disk(of: node).powerLosses.filter { !$0.items.isEmpty }.map(
       \.moment.event)
-    let damage: Impact? = own.last {
-      losses.contains($0.moment.event) || [.fullDisk, .syncError, .bitRot, .wipe].contains($0.kind)
+    let loss: Moment? = lostWrite?.loss
+    let taker: Impact? = own.last {
+      [.powerLoss, .syncError].contains($0.kind) && $0.moment.instant <= loss?.instant ?? .start
     }
+    let damage: Impact? =
+      taker
+      ?? own.last {
+        losses.contains($0.moment.event)
+          || [.fullDisk, .syncError, .bitRot, .wipe].contains($0.kind)
+      }
     let isRecovery: Bool = run.record.outcome.finding?.property == "server-recovers"
     let restart: Impact? = isRecovery ? own.last(where: \.stops) : nil
     let latest: Impact? = earlier.last { $0.meets(node, in: run) }
     return [
       restart.map { Suspect(impact: $0, reason: "\(NodeID(node)) failed at the restart after it") },
       (isRecovery || damage?.entry == latest?.entry ? damage : nil).map {
-        Suspect(impact: $0, reason: "it is the last that damaged a file of \(NodeID(node))")
+        Suspect(
+          impact: $0,
+          reason: taker == nil
+            ? "it is the last that damaged a file of \(NodeID(node))"
+            : "it damaged a file that the error names")
       },
     ].compactMap(\.self)
   }

@@ -127,6 +127,11 @@ struct CampaignText {
     context.print("            other seeds: \(others.map(SeedText.format).joined(separator: " "))")
   }
 
+  /// Whether some injected faults may have had no effect.
+  private var mayHaveMissed: Bool {
+    !result.idleFaults.isEmpty || result.judged.contains { $0.reached != nil }
+  }
+
   private func writeEvidence() {
     let hits = result.faults.filter { $0.count > 0 }.map {
       "\($0.name) \(TextLayout.grouped($0.count))"
@@ -136,8 +141,7 @@ struct CampaignText {
     labelled(
       "faults",
       lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
-    let mayMiss: Bool = !result.idleFaults.isEmpty || result.judged.contains { $0.reached != nil }
-    rows.write(RoleFaultReport(result), mayMiss: mayMiss || hits.isEmpty)
+    rows.write(RoleFaultReport(result), mayMiss: mayHaveMissed || hits.isEmpty)
     rows.write(ReachReport(review))
     writeClients()
     rows.write(WarningReport(review))

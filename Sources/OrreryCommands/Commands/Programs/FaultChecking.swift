@@ -1,6 +1,6 @@
 import Exploration
-import Foundation
 import OrreryCapture
+import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation
@@ -46,15 +46,17 @@ struct FaultChecking {
 }
 
 extension Outcome {
-  /// Nil if it is undecided. Data is lost in many ways, so a loss must be that of the same job or element.
+  /// Nil if it is undecided. One kind has many causes, so it must fail at the same node, or lose the same datum.
   fileprivate func shows(_ wanted: Finding) -> Bool? {
     guard verdict != .unknown else { return nil }
     let numbers = { (finding: Finding) -> [Int] in
       finding.detail.split { " ,;".contains($0) }.compactMap { Int($0) }
     }
     let datum: Int? = wanted.kind == "lost" ? numbers(wanted).first : nil
+    let head: Substring = wanted.detail.prefix { $0 != " " }
+    let node: String = head.first == "n" && Int(head.dropFirst()) != nil ? "\(head) " : ""
     return findings.contains { finding in
-      finding.shows(wanted.property, by: wanted.kind)
+      finding.shows(wanted.property, by: wanted.kind) && finding.detail.hasPrefix(node)
         && datum.map(numbers(finding).contains) != false
     }
   }

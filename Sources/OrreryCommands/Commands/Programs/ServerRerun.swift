@@ -1,6 +1,6 @@
 import Exploration
-import Foundation
 import OrreryCapture
+import OrreryPlatform
 import Reporting
 import Simulation
 import Supervisor

@@ -126,11 +126,15 @@ struct TestTimeline {
 
   /// The last step that lies a duration such as `1.20s` or `3 ms` back, which may have been rounded.
   private func step(before duration: Substring?) -> Moment? {
-    guard let duration, let number = Double(duration.prefix { $0.isNumber || $0 == "." }) else {
-      return nil
-    }
-    let length: Double = duration.contains("ms") ? (number + 1) * 1e6 : (number + 0.005) * 1e9
-    return steps.last { Double(now.time - $0.time) >= length } ?? steps[0]
+    let parts: [Substring] = (duration ?? "").prefix { $0.isNumber || $0 == "." }.split(
+      separator: ".")
+    guard let whole = parts.first.flatMap({ Int64($0) }), whole < 1_000_000_000 else { return nil }
+    let thousandths: Int64 =
+      whole * 1_000 + (Int64((parts.dropFirst().joined() + "000").prefix(3)) ?? 0)
+    let length: Int64 =
+      duration?.contains("ms") == true
+      ? (thousandths + 1_000) * 1_000 : (thousandths + 5) * 1_000_000
+    return steps.last { now.time - $0.time >= length } ?? steps[0]
   }
 
   /// Nil if the output does not tell, as when it has more or fewer signs than the report has failures.
