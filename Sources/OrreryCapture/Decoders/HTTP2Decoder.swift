@@ -71,7 +71,7 @@ struct HTTP2Decoder: WireDecoder {
   private static let (fullFrame, keptBody): (Int, Int) = (16_384, 1_024)
 
   private var hasPreface: Bool = false
-  /// The client and the server. A stream is open while the client's half is kept.
+  /// The client and the server; a stream is open while the client's half is kept.
   private var sides: [Side] = [Side(), Side()]
 
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {

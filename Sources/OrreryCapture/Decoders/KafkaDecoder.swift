@@ -30,7 +30,7 @@ struct KafkaDecoder: WireDecoder {
 
   init(topics: Topics) { self.topics = topics }
 
-  /// Whether some bytes begin with a request. Zeros are too common, so a client needs an ID or a usual opening.
+  /// Whether some bytes begin with a request; zeros are too common, so a client needs an ID or a usual opening.
   static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
     var cursor: ByteCursor = ByteCursor(bytes.prefix(telling))
     guard let size = cursor.bigEndian(4), size < 1 << 24, let header = Header(from: &cursor),

@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test(arguments: ["run s.json5", "replay s.json5@1", "fuzz s.json5 --seeds 1..1"])
-  func `a lost value is followed to the partition, which a rerun shows to be needed`(command: String) throws {
+  func `a lost value is followed to the partition, which is needed`(command: String) throws {
     let bench = try bench("syncs")
     let story = try text(command, on: bench)
     let value = try #require(story.firstMatch(of: /Element (\d+) was acknowledged/)?.1, "\(story)")

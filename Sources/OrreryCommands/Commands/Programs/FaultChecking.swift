@@ -46,7 +46,7 @@ struct FaultChecking {
 }
 
 extension Outcome {
-  /// Nil if it is undecided. One kind has many causes, so it must fail at the same node, or lose the same datum.
+  /// Nil if it is undecided; one kind has many causes, so it must fail at the same node, or lose the same datum.
   fileprivate func shows(_ wanted: Finding) -> Bool? {
     guard verdict != .unknown else { return nil }
     let numbers = { (finding: Finding) -> [Int] in
