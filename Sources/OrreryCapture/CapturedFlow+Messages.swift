@@ -59,6 +59,7 @@ extension CapturedFlow {
         bytes: splitter.bytes[range], of: self, isRequest: side == 0,
         times: (sent, reads.first { $0.end >= range.upperBound }?.moment))
       message.opened = reads.first?.moment
+      message.otherCalls = decoded.otherCalls
       return message
     }
   }
@@ -66,12 +67,16 @@ extension CapturedFlow {
   /// A reply answers the latest request of its call; the end of a stream replaces its beginning.
   private static func pairCalls(_ requests: [CapturedMessage], with replies: [CapturedMessage]) {
     var (rest, calls): (ArraySlice<CapturedMessage>, [Int?: CapturedMessage]) = (requests[...], [:])
-    for reply in replies where reply.role != .oneWay && ![nil, Decoded.noCall].contains(reply.call)
-    {
+    for reply in replies {
       while let request = rest.first, request.sent < reply.sent {
         if request.role != .oneWay { calls[request.call] = request }
         rest.removeFirst()
       }
+      for call in reply.otherCalls where calls[call]?.reply == nil {
+        calls[call]?.reply = reply
+        reply.request = calls[call]
+      }
+      guard reply.role != .oneWay, ![nil, Decoded.noCall].contains(reply.call) else { continue }
       reply.request = calls[reply.call]
       reply.request?.reply = reply
     }

@@ -30,6 +30,8 @@ package final class CapturedMessage {
   var opened: Moment?
   /// Its stream or correlation ID, in a protocol that has those.
   let call: Int?
+  /// The calls that it answers too unless they have a reply.
+  var otherCalls: Range<Int> = 0..<0
   package internal(set) var reply: CapturedMessage?
   package internal(set) weak var request: CapturedMessage?
 

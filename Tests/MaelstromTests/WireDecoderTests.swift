@@ -65,9 +65,11 @@ struct WireDecoderTests: WirePlayer {
   private static let dialogues: [[Turn]] = [
     resp, http, ofPostgres, ofMySQL, SessionDecoderTests.pushes, SessionDecoderTests.portals,
     SessionDecoderTests.statements, CallDecoderTests.grpc, CallDecoderTests.kafka,
+    BrokerDecoderTests.zooKeeper, BrokerDecoderTests.mqtt, BrokerDecoderTests.mqtt5,
+    BrokerDecoderTests.amqp,
   ]
 
-  @Test(arguments: 0..<9) func `the words do not depend on how the bytes are cut`(number: Int) {
+  @Test(arguments: 0..<13) func `the words do not depend on how the bytes are cut`(number: Int) {
     let turns = Self.dialogues[number]
     for seed in UInt64(1)...8 {
       let messages = play(turns, seed: seed)
@@ -77,7 +79,8 @@ struct WireDecoderTests: WirePlayer {
     }
   }
 
-  @Test(arguments: 0..<9) func `damaged bytes all end up in short printable messages`(number: Int) {
+  @Test(arguments: 0..<13)
+  func `damaged bytes all end up in short printable messages`(number: Int) {
     for seed in UInt64(1)...100 {
       var count: UInt64 = 0
       let damage = { (byte: UInt8) -> [UInt8] in
@@ -111,6 +114,9 @@ struct WireDecoderTests: WirePlayer {
     (4, ["WRONGTYPE no", "SYNTAX"]),
     (7, ["NOT_FOUND: no order", "RST_STREAM REFUSED_STREAM", "503"]),
     (8, ["error 90 PRODUCER_FENCED"]),
+    (9, ["NoNode", "BadVersion in operation 2"]), (10, ["SUBACK QoS 1, failure"]),
+    (11, ["PUBACK id 1 not authorized", "DISCONNECT session taken over"]),
+    (12, ["basic.nack tag 2", "channel.close 404 NOT_FOUND"]),
   ])
   func `errors are told from other replies`(number: Int, errors: [String]) {
     #expect(play(Self.dialogues[number]).filter(\.isError).map(\.text) == errors)

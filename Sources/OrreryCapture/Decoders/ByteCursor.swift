@@ -15,6 +15,17 @@ struct ByteCursor {
     return rest.prefix(count)
   }
 
+  /// The bytes after a big-endian length of so many bytes.
+  mutating func take(sizedBy count: Int) -> ArraySlice<UInt8>? {
+    bigEndian(count).flatMap { take($0) }
+  }
+
+  /// Takes what there is of a last frame; as opaque bytes, a login would show its password.
+  mutating func cutShort(of size: Int) -> Decoded {
+    defer { rest = rest.suffix(0) }
+    return Decoded("\(rest.count) of \(size) bytes", as: .oneWay)
+  }
+
   mutating func bigEndian(_ count: Int) -> Int? { take(count)?.reduce(0) { $0 &<< 8 | Int($1) } }
 
   mutating func littleEndian(_ count: Int) -> Int? {

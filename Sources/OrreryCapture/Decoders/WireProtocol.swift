@@ -12,6 +12,8 @@ struct Decoded {
   var isError: Bool
   /// Its stream or correlation ID; nil if replies come in the order of their requests.
   var call: Int?
+  /// The calls that it answers too unless they have a reply, as a cumulative acknowledgement does.
+  var otherCalls: Range<Int> = 0..<0
   /// Gives a better text once the whole connection has been read.
   var revision: (() -> String)?
 
@@ -52,7 +54,7 @@ protocol WireDecoder {
 
 /// The protocols that have decoders; the first bytes of a connection tell them, whatever its port.
 enum WireProtocol {
-  case resp, http, http2, kafka, postgres, mysql
+  case resp, http, http2, kafka, postgres, mysql, zooKeeper, mqtt, amqp
 
   init?(requests: [UInt8], replies: [UInt8]) {
     if requests.starts(with: HTTP2Decoder.preface) {
@@ -67,6 +69,12 @@ enum WireProtocol {
       self = .resp
     } else if requests.prefix(8_192).prefix(while: { $0 != 10 }).has(" HTTP/1.") {
       self = .http
+    } else if ZooKeeperDecoder.begins(requests[...]) {
+      self = .zooKeeper
+    } else if MQTTDecoder.begins(requests[...]) {
+      self = .mqtt
+    } else if AMQPDecoder.begins(requests[...]) {
+      self = .amqp
     } else {
       return nil
     }
@@ -80,6 +88,9 @@ enum WireProtocol {
     case .kafka: KafkaDecoder(topics: topics())
     case .postgres: PostgresDecoder()
     case .mysql: MySQLDecoder()
+    case .zooKeeper: ZooKeeperDecoder()
+    case .mqtt: MQTTDecoder()
+    case .amqp: AMQPDecoder()
     }
   }
 }

@@ -1,0 +1,153 @@
+/// MQTT 3.1, 3.1.1 and 5: sessions, subscriptions, and messages with their acknowledgements.
+struct MQTTDecoder: WireDecoder {
+  private enum Kind: Int {
+    case connect = 1
+    case connack, publish, puback, pubrec, pubrel, pubcomp, subscribe, suback, unsubscribe, unsuback
+    case pingreq, pingresp, disconnect, auth
+  }
+
+  /// The calls of packets that have no ID.
+  private static let (connecting, pinging): (Int, Int) = (-1, -2)
+  private static let (sessionExpiry, topicAlias): (Int, Int) = (0x11, 0x23)
+  /// Those of a CONNACK before version 5.
+  private static let refusals: [String] = [
+    "unacceptable protocol version", "identifier rejected", "server unavailable",
+    "bad user name or password", "not authorized",
+  ]
+  private static let reasons: [Int: String] = [
+    0x04: "with will", 0x10: "no matching subscribers", 0x11: "no subscription existed",
+    0x80: "failure", 0x81: "malformed packet", 0x82: "protocol error",
+    0x84: "unsupported protocol version", 0x85: "client identifier not valid",
+    0x86: "bad user name or password", 0x87: "not authorized", 0x88: "server unavailable",
+    0x89: "server busy", 0x8b: "server shutting down", 0x8d: "keep-alive timeout",
+    0x8e: "session taken over", 0x8f: "topic filter invalid", 0x90: "topic name invalid",
+    0x91: "packet identifier in use", 0x92: "packet identifier not found",
+    0x93: "receive maximum exceeded", 0x95: "packet too large", 0x97: "quota exceeded",
+  ]
+
+  private var isVersion5: Bool = false
+  /// The topics for which the client and the broker have set numbers.
+  private var aliases: [[Int: String]] = [[:], [:]]
+  /// What is left of the present packet, and what has been read of it.
+  private var body: ByteCursor = ByteCursor([])
+  private var phrase: Phrase = Phrase()
+  private var isError: Bool = false
+
+  /// Whether some bytes begin with a CONNECT.
+  static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
+    var cursor: ByteCursor = ByteCursor(bytes)
+    return cursor.bigEndian(1) == 0x10 && cursor.varint() != nil
+      && ["MQTT", "MQIsdp"].contains(cursor.take(sizedBy: 2)?.printable)
+  }
+
+  mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
+    guard let first = cursor.bigEndian(1), let kind = Kind(rawValue: first >> 4),
+      let size = cursor.varint(), (0..<1 << 28).contains(size)
+    else { return nil }
+    guard let bytes = cursor.take(size) else { return cursor.cutShort(of: size) }
+    (body, phrase, isError) = (ByteCursor(bytes), Phrase(), false)
+    phrase.add("\(kind)".uppercased())
+    var call: Int? = [.connect, .connack].contains(kind) ? Self.connecting : nil
+    switch kind {
+    case .pingreq, .pingresp: return Decoded(phrase.text, as: .handshake, call: Self.pinging)
+    case .auth: return Decoded(phrase.text, as: .handshake, call: Decoded.noCall)
+    case .connect: readConnect()
+    case .connack: readConnack()
+    case .publish: call = readPublish(flags: first, side: isRequest ? 0 : 1)
+    case .subscribe, .suback, .unsubscribe, .unsuback: call = readSubscriptions(kind)
+    case .disconnect: show(reason: body.bigEndian(1))
+    case .puback, .pubrec, .pubrel, .pubcomp:
+      call = body.bigEndian(2)
+      phrase.add(call.map { "id \($0)" })
+      show(reason: body.bigEndian(1))
+    }
+    // The broker numbers its own packets, so their IDs must not meet those of the client.
+    let asks: Bool = [.connect, .publish, .pubrel, .subscribe, .unsubscribe].contains(kind)
+    if asks != isRequest { call = nil }
+    return Decoded(phrase.text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call)
+  }
+
+  /// It stops before the user name and the password.
+  private mutating func readConnect() {
+    guard body.take(sizedBy: 2) != nil, let version = body.bigEndian(1),
+      let flags = body.bigEndian(1), let keepAlive = body.bigEndian(2)
+    else { return }
+    // Bridges set the highest bit.
+    isVersion5 = version & 127 == 5
+    let expiry: Int? = readProperties(for: Self.sessionExpiry)
+    phrase.add(body.take(sizedBy: 2)?.printable)
+    phrase.add(flags & 2 == 0 ? "keeps session" : isVersion5 ? "clean start" : "clean session")
+    phrase.add("expiry \(expiry ?? 0) s", after: ", ", if: isVersion5)
+    phrase.add("keep-alive \(keepAlive) s", after: ", ")
+    phrase.add("with will", after: ", ", if: flags & 4 != 0)
+  }
+
+  private mutating func readConnack() {
+    guard let flags = body.bigEndian(1), let code = body.bigEndian(1) else { return }
+    guard code != 0 else { return phrase.add(flags & 1 == 0 ? "new session" : "session present") }
+    if let refusal = Self.refusals.at(code - 1) { phrase.add(refusal) } else { show(reason: code) }
+    isError = true
+  }
+
+  /// Returns the packet's ID, which it lacks at QoS 0.
+  private mutating func readPublish(flags: Int, side: Int) -> Int? {
+    guard var topic = body.take(sizedBy: 2)?.printable else { return nil }
+    let quality: Int = flags >> 1 & 3
+    let id: Int? = quality == 0 ? nil : body.bigEndian(2)
+    if let alias = readProperties(for: Self.topicAlias) {
+      if !topic.isEmpty { aliases[side][alias] = topic }
+      topic = aliases[side][alias] ?? "alias \(alias)"
+    }
+    phrase.add("\(topic) QoS \(quality)")
+    phrase.add(id.map { "id \($0)" })
+    phrase.add("dup", if: flags & 8 != 0)
+    phrase.add("retain", if: flags & 1 != 0)
+    phrase.add(payload: body.rest)
+    return id
+  }
+
+  /// Returns the packet's ID.
+  private mutating func readSubscriptions(_ kind: Kind) -> Int? {
+    let id: Int? = body.bigEndian(2)
+    _ = readProperties(for: nil)
+    var separator: String = " "
+    while kind == .subscribe || kind == .unsubscribe, let filter = body.take(sizedBy: 2) {
+      phrase.add(filter.printable, after: separator)
+      if kind == .subscribe { phrase.add(body.bigEndian(1).map { "QoS \($0 & 3)" }) }
+      separator = ", "
+    }
+    while kind == .suback || kind == .unsuback, let code = body.bigEndian(1) {
+      phrase.add(kind == .suback ? "QoS \(code)" : "OK", after: separator, if: code <= 2)
+      if code > 2 { show(reason: code, after: separator) }
+      separator = ", "
+    }
+    return id
+  }
+
+  /// Takes the properties of version 5, and returns the value of a numeric one.
+  private mutating func readProperties(for wanted: Int?) -> Int? {
+    guard isVersion5, let size = body.varint(), var list = body.take(size).map(ByteCursor.init)
+    else { return nil }
+    while let id = list.bigEndian(1) {
+      var value: Int? = nil
+      // Only those of CONNECT and PUBLISH are known.
+      switch id {
+      case 0x01, 0x17, 0x19: value = list.bigEndian(1)
+      case 0x21, 0x22, 0x23: value = list.bigEndian(2)
+      case 0x02, 0x11, 0x27: value = list.bigEndian(4)
+      case 0x0b: value = list.varint()
+      case 0x03, 0x08, 0x09, 0x15, 0x16: _ = list.take(sizedBy: 2)
+      case 0x26: _ = (list.take(sizedBy: 2), list.take(sizedBy: 2))
+      default: return nil
+      }
+      if id == wanted { return value }
+    }
+    return nil
+  }
+
+  private mutating func show(reason code: Int?, after separator: String = " ") {
+    guard let code, code != 0 else { return }
+    phrase.add(Self.reasons[code] ?? "reason 0x\(String(code, radix: 16))", after: separator)
+    isError = isError || code >= 0x80
+  }
+}

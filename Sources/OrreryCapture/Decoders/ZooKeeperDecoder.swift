@@ -1,0 +1,251 @@
+/// ZooKeeper's client protocol: sessions, operations on nodes, and the events of watches.
+struct ZooKeeperDecoder: WireDecoder {
+  /// Far above the server's default limit of 1 MB; a larger size is no frame.
+  private static let largest: Int = 1 << 26
+  private static let eventXID: Int = -1
+  private static let events: [String] =
+    "NodeCreated NodeDeleted NodeDataChanged NodeChildrenChanged".entries
+
+  /// Whether the client and the server have sent their first frame, which has no header.
+  private var hasBegun: [Bool] = [false, false]
+  /// A reply does not repeat its operation.
+  private var open: [Int: ZooKeeperOperation] = [:]
+
+  /// Whether some bytes begin with a request to connect; older clients omit its last byte, the read-only flag.
+  static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
+    var cursor: ByteCursor = ByteCursor(bytes)
+    guard let size = cursor.bigEndian(4), cursor.bigEndian(4) == 0, cursor.take(8) != nil,
+      let timeout = cursor.signed(4), cursor.take(8) != nil, let password = cursor.signed(4)
+    else { return false }
+    return timeout > 0 && [0, 16].contains(password) && [28, 29].contains(size - password)
+  }
+
+  mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
+    guard let size = cursor.bigEndian(4), size < Self.largest else { return nil }
+    guard var body = cursor.take(size).map(ByteCursor.init) else {
+      return cursor.cutShort(of: size)
+    }
+    let side: Int = isRequest ? 0 : 1
+    guard hasBegun[side] else {
+      hasBegun[side] = true
+      return Self.connect(from: &body, isRequest: isRequest)
+    }
+    guard let xid = body.signed(4) else { return nil }
+    return isRequest ? request(xid, from: &body) : reply(xid, from: &body)
+  }
+
+  private static func connect(from body: inout ByteCursor, isRequest: Bool) -> Decoded? {
+    guard body.take(isRequest ? 12 : 4) != nil, let timeout = body.signed(4),
+      let id = body.bigEndian(8)
+    else { return nil }
+    guard isRequest || timeout > 0 else { return Decoded("session expired", isError: true) }
+    let session: String = ZooKeeperReader.session(id)
+    let request: String = id == 0 ? "connect new session" : "connect resumes \(session)"
+    _ = body.juteBytes()
+    let mode: String = !isRequest && body.bigEndian(1) == 1 ? ", read-only" : ""
+    return Decoded("\(isRequest ? request : session), timeout \(timeout) ms\(mode)")
+  }
+
+  private mutating func request(_ xid: Int, from body: inout ByteCursor) -> Decoded? {
+    guard let code = body.signed(4) else { return nil }
+    open[xid] = ZooKeeperOperation(rawValue: code)
+    guard let operation = open[xid] else { return Decoded("operation \(code)", call: xid) }
+    var reader: ZooKeeperReader = ZooKeeperReader(cursor: body)
+    reader.read(request: operation)
+    return Decoded(reader.phrase.text, as: operation.role, call: Self.call(xid))
+  }
+
+  private mutating func reply(_ xid: Int, from body: inout ByteCursor) -> Decoded? {
+    guard body.take(8) != nil, let code = body.signed(4) else { return nil }
+    guard xid != Self.eventXID else {
+      guard let type = body.signed(4), body.take(4) != nil, let path = body.juteBytes() else {
+        return nil
+      }
+      let name: String = Self.events.at(type - 1) ?? "\(type)"
+      return Decoded("event \(name) \(path.printable)", as: .oneWay)
+    }
+    // Several requests may be open under one of the reserved xids.
+    let operation: ZooKeeperOperation? = xid < 0 ? open[xid] : open.removeValue(forKey: xid)
+    var reader: ZooKeeperReader = ZooKeeperReader(cursor: body)
+    reader.read(reply: operation, code: code)
+    return Decoded(
+      reader.phrase.text, as: operation?.role ?? .ordinary, isError: reader.isError,
+      call: Self.call(xid))
+  }
+
+  /// A long list of watches is restored by several requests with the xid -8, so those pair by order.
+  private static func call(_ xid: Int) -> Int? { xid == -8 ? nil : xid }
+}
+
+private enum ZooKeeperOperation: Int {
+  case closeSession = -11
+  case create = 1
+  case delete, exists, getData, setData, getACL, setACL, getChildren, sync
+  case ping = 11
+  case getChildren2, check, multi, create2, reconfig, checkWatches, removeWatches
+  case createContainer, deleteContainer, createTTL, multiRead
+  case auth = 100
+  case setWatches, sasl, getEphemerals, getAllChildrenNumber, setWatches2, addWatch, whoAmI
+
+  /// The operation of which it is a variant, as a program calls it.
+  var plain: ZooKeeperOperation {
+    switch self {
+    case .create2, .createContainer, .createTTL: .create
+    case .getChildren2: .getChildren
+    case .setWatches2: .setWatches
+    case .multiRead: .multi
+    default: self
+    }
+  }
+
+  var role: CapturedMessage.Role { [.ping, .auth, .sasl].contains(self) ? .handshake : .ordinary }
+}
+
+/// Reads the body of one message; it shows no ACL, which may hold the digest of a password.
+private struct ZooKeeperReader {
+  private static let mostChildren: Int = 16
+  private static let noNode: Int = -101
+  private static let modes: [String] = [
+    "", "ephemeral", "sequential", "ephemeral sequential", "container", "ttl", "sequential ttl",
+  ]
+  private static let errors: [Int: String] = [
+    -1: "SystemError", -2: "RuntimeInconsistency", -3: "DataInconsistency", -4: "ConnectionLoss",
+    -5: "MarshallingError", -6: "Unimplemented", -7: "OperationTimeout", -8: "BadArguments",
+    -12: "UnknownSession", -13: "NewConfigNoQuorum", -14: "ReconfigInProgress", -101: "NoNode",
+    -102: "NoAuth", -103: "BadVersion", -108: "NoChildrenForEphemerals", -110: "NodeExists",
+    -111: "NotEmpty", -112: "SessionExpired", -114: "InvalidACL", -115: "AuthFailed",
+    -118: "SessionMoved", -119: "NotReadOnly", -121: "NoWatcher", -122: "RequestTimeout",
+    -123: "ReconfigDisabled", -125: "QuotaExceeded", -127: "Throttled",
+  ]
+
+  var cursor: ByteCursor
+  var phrase: Phrase = Phrase()
+  var isError: Bool = false
+
+  static func session(_ id: Int) -> String {
+    "session 0x" + String(UInt(bitPattern: id), radix: 16)
+  }
+
+  mutating func read(request operation: ZooKeeperOperation, after separator: String = " ") {
+    phrase.add("\(operation.plain)", after: separator)
+    switch operation.plain {
+    case .closeSession, .ping, .auth, .sasl, .reconfig, .whoAmI: break
+    case .multi:
+      var separator: String = " "
+      while let part = nextPart().flatMap(ZooKeeperOperation.init), part.plain != .multi {
+        read(request: part, after: separator)
+        separator = "; "
+      }
+    case .setWatches:
+      _ = cursor.take(8)
+      while !cursor.rest.isEmpty, let paths = strings() {
+        for path in paths { phrase.add(path.printable) }
+      }
+    default: read(argumentsOf: operation)
+    }
+  }
+
+  private mutating func read(argumentsOf operation: ZooKeeperOperation) {
+    phrase.add(cursor.juteBytes()?.printable)
+    let data: ArraySlice<UInt8>? =
+      [.create, .setData].contains(operation.plain) ? cursor.juteBytes() : nil
+    switch operation.plain {
+    case .create:
+      for _ in 0..<max(0, cursor.signed(4) ?? 0) {
+        guard cursor.take(4) != nil, cursor.juteBytes() != nil, cursor.juteBytes() != nil else {
+          return
+        }
+      }
+      phrase.add(cursor.signed(4).flatMap(Self.modes.at))
+      if operation == .createTTL { phrase.add(cursor.signed(8).map { "\($0) ms" }) }
+    case .delete, .setData, .check:
+      if let version = cursor.signed(4), version != -1 { phrase.add("if version \(version)") }
+    case .exists, .getData, .getChildren: phrase.add("watch", if: cursor.bigEndian(1) == 1)
+    default: break
+    }
+    phrase.add(payload: data)
+  }
+
+  mutating func read(reply operation: ZooKeeperOperation?, code: Int) {
+    guard code == 0 else {
+      // It is how `exists` says no.
+      isError = operation != .exists || code != Self.noNode
+      return phrase.add(Self.error(code))
+    }
+    guard operation?.plain == .multi else { return read(resultOf: operation) }
+    var number: Int = 0
+    while let type = nextPart() {
+      number += 1
+      if type != -1 {
+        read(resultOf: ZooKeeperOperation(rawValue: type))
+      } else if let code = cursor.signed(4), code != 0, !isError || operation == .multiRead {
+        // The other operations of a failed transaction only say that they were not applied.
+        phrase.add("\(Self.error(code)) in operation \(number)", after: "; ")
+        isError = true
+      }
+    }
+    phrase.add("OK", if: number == 0)
+  }
+
+  private mutating func read(resultOf operation: ZooKeeperOperation?) {
+    switch operation?.plain {
+    case .create: phrase.add(cursor.juteBytes()?.printable, after: "; ")
+    case .exists, .setData: phrase.add(stat(), after: "; ")
+    case .getData:
+      let data: ArraySlice<UInt8>? = cursor.juteBytes()
+      phrase.add(stat(), after: "; ")
+      phrase.add(payload: data)
+    case .getChildren: phrase.add(strings().map(Self.children), after: "; ")
+    case .getAllChildrenNumber: phrase.add(cursor.signed(4).map { "\($0)" }, after: "; ")
+    default: phrase.add("OK", after: "; ")
+    }
+    if operation?.plain == .create, operation != .create { _ = stat() }
+  }
+
+  /// The type of the next part of a `multi`; nil at its end.
+  private mutating func nextPart() -> Int? {
+    cursor.signed(4).flatMap { cursor.take(5)?.first == 0 ? $0 : nil }
+  }
+
+  /// A node's version, and the owner of an ephemeral one.
+  private mutating func stat() -> String? {
+    guard cursor.take(32) != nil, let version = cursor.signed(4), cursor.take(8) != nil,
+      let owner = cursor.bigEndian(8), cursor.take(16) != nil
+    else { return nil }
+    return "version \(version)" + (owner == 0 ? "" : " of \(Self.session(owner))")
+  }
+
+  private mutating func strings() -> [ArraySlice<UInt8>]? {
+    guard let count = cursor.signed(4) else { return nil }
+    var all: [ArraySlice<UInt8>] = []
+    while all.count < count {
+      guard let next = cursor.juteBytes() else { return nil }
+      all.append(next)
+    }
+    return all
+  }
+
+  /// The lowest sequence numbers come first, since the lowest holds a lock; only those shown are sorted.
+  private static func children(_ names: [ArraySlice<UInt8>]) -> String {
+    guard !names.isEmpty else { return "no children" }
+    var first: [(sequence: Int, name: String)] = []
+    for name in names {
+      let isNumbered: Bool = name.suffix(10).count { (48...57).contains($0) } == 10
+      let child: (Int, String) = (isNumbered ? name.suffix(10).number() ?? 0 : .max, name.printable)
+      first.insert(child, at: first.firstIndex { child < $0 } ?? first.count)
+      if first.count > mostChildren { first.removeLast() }
+    }
+    let list: String = first.map(\.name).joined(separator: " ")
+    let count: String = names.count == 1 ? "1 child" : "\(names.count) children"
+    return "\(count): \(list)\(names.count > first.count ? " ..." : "")"
+  }
+
+  private static func error(_ code: Int) -> String { errors[code] ?? "error \(code)" }
+}
+
+extension ByteCursor {
+  /// A string or buffer of Jute, ZooKeeper's encoding; null counts as empty.
+  fileprivate mutating func juteBytes() -> ArraySlice<UInt8>? {
+    signed(4).flatMap { take(max(0, $0)) }
+  }
+}
