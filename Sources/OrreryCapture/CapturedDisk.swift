@@ -24,10 +24,35 @@ package final class CapturedDisk {
     package var range: Range<Int> { offset..<offset + bytes.count }
   }
 
+  /// Something that a program has done to the disk, or has tried to.
+  package struct Operation: Sendable {
+    package enum Kind: Equatable, Sendable {
+      case write(Range<Int>)
+      /// Through a mapping; it is noticed late.
+      case store(Range<Int>)
+      /// A write of which the disk had room for only so many bytes.
+      case shortWrite(Range<Int>, fitting: Int)
+      case resize(from: Int, to: Int)
+      case rename(from: String)
+      case failedSync(dropsPages: Bool)
+      case create, remove, beginSync, sync
+    }
+
+    package let kind: Kind
+    /// Empty for a sync of a directory or of everything.
+    package let name: String
+    package let moment: Moment
+    /// The power loss that undid it, and how many bytes of a write that took.
+    package fileprivate(set) var loss: (moment: Moment, bytes: Int)?
+    /// Nil if it changed nothing.
+    fileprivate let sequence: Int?
+  }
+
   /// A file is truncated to a size, or without one loses its last name.
   package typealias Cut = (file: Int, name: String, size: Int?, moment: Moment)
 
   package private(set) var writes: [Write] = []
+  package private(set) var operations: [Operation] = []
   package private(set) var cuts: [Cut] = []
   /// What each power loss took, as clauses that name files.
   package private(set) var powerLosses: [(moment: Moment, items: [String])] = []
@@ -35,6 +60,8 @@ package final class CapturedDisk {
   package var hasMappings: Bool = false
   /// The files that follow a wipe get the inode numbers of those before, so this is added to them.
   private var generation: Int = 0
+  /// Sequences begin anew after a wipe.
+  private var operationsBeforeWipe: Int = 0
   private weak var capture: RunCapture?
   /// The places of the writes whose fate is open, by file.
   private var unsynced: [Int: [Int]] = [:]
@@ -76,6 +103,21 @@ package final class CapturedDisk {
     unsynced[file] = open
   }
 
+  package func add(_ kind: Operation.Kind, of name: String, sequence: Int? = nil) {
+    guard let moment = capture?.stamp(keeping: 0) else { return }
+    operations.append(Operation(kind: kind, name: name, moment: moment, sequence: sequence))
+  }
+
+  /// Marks the changes that a power loss undoes, given the bytes that it takes from each sequence.
+  package func undo(_ bytes: [Int: Int]) {
+    guard let first = bytes.keys.min(), let moment = capture?.stamp() else { return }
+    for place in operations.indices.dropFirst(operationsBeforeWipe).reversed() {
+      guard let sequence = operations[place].sequence else { continue }
+      guard sequence >= first else { return }
+      if let count = bytes[sequence] { operations[place].loss = (moment, count) }
+    }
+  }
+
   package func cut(file: Int, named name: String, to size: Int?) {
     if let moment = capture?.stamp(keeping: 0) {
       cuts.append((generation + file, name, size, moment))
@@ -86,5 +128,7 @@ package final class CapturedDisk {
     if let moment = capture?.stamp() { powerLosses.append((moment, items)) }
   }
 
-  package func wipe() { (unsynced, generation) = ([:], generation + 1 << 32) }
+  package func wipe() {
+    (unsynced, generation, operationsBeforeWipe) = ([:], generation + 1 << 32, operations.count)
+  }
 }

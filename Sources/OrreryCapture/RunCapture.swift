@@ -50,6 +50,8 @@ package final class RunCapture: @unchecked Sendable {
   private var bootTime: Int64 = 0
   package var strikes: [CapturedStrike] = []
   package var waits: [CapturedWaits] = []
+  /// The drivers that were judged to hang, each with the time of the operation that it never answered.
+  package var hangs: [(node: Int, since: Int64)] = []
   package var secrets: Secrets = Secrets()
   package var tls: TLSTraffic = TLSTraffic()
   /// One decryption serves all flows.

@@ -8,7 +8,15 @@ extension NodeDisk {
   /// Takes in the writes and stores that have been logged since a file had so many changes.
   func captureWrites(to file: DataFile, after count: Int) {
     guard let capture, let handle = file.handle else { return }
-    for change in file.log.changes.dropFirst(count) where !change.range.isEmpty {
+    for change in file.log.changes.dropFirst(count) {
+      let kind: CapturedDisk.Operation.Kind =
+        switch change.kind {
+        case .write: .write(change.range)
+        case .store: .store(change.range)
+        case .resize(let size): .resize(from: change.size, to: size)
+        }
+      capture.add(kind, of: file.name, sequence: change.stamp.sequence)
+      guard !change.range.isEmpty else { continue }
       capture.write(
         handle.bytes(at: change.range.lowerBound, count: change.range.count),
         over: change.old(change.range.clamped(to: 0..<change.size)),
@@ -26,11 +34,27 @@ extension NodeDisk {
     }
   }
 
+  /// Call before the journal is undone; a file's own log tells of its sizes.
+  func captureLossOfNames() {
+    guard let capture else { return }
+    var lost: [Int: Int] = [:]
+    for record in journal.entries {
+      switch record.entry {
+      case .made, .removed, .renamed: lost[record.stamp.sequence] = 0
+      case .exchanged, .changed, .resized, .flushed: break
+      }
+    }
+    capture.undo(lost)
+  }
+
   /// Takes in what a power loss has made of the changes that a file had.
   func capture(_ loss: FileLoss, of changes: [UndoLog.Change], to file: DataFile) {
     guard let capture else { return }
     let lost: [Int: [Range<Int>]] = Dictionary(
-      zip(changes, loss.parts).map { ($0.stamp.sequence, $1 ?? []) }, uniquingKeysWith: +)
+      zip(changes, loss.parts).compactMap { change, parts in
+        parts.map { (change.stamp.sequence, $0) }
+      }, uniquingKeysWith: +)
+    capture.undo(lost.mapValues { $0.map(\.count).reduce(0, +) })
     capture.settle(file: file.number, as: { .lost($0) }) { sequence, range in
       lost[sequence]?.contains { $0.overlaps(range) } ?? false
     }

@@ -33,9 +33,11 @@ extension NodeDisk {
       parts.contains { !$0.file.log.changes.isEmpty } || dirty.contains { $0.log.hasDirectWrite }
     let name: String = if case .contents = scope { parts.first?.file.name ?? "" } else { "" }
     note(.beginSync, of: name)
+    capture?.add(.beginSync, of: name)
     let finish: () -> Int32 = { [self, parts] in
       defer { dirty.removeAll { !$0.isDirty } }
       note(.endSync, of: name)
+      capture?.add(failureDropsPages.map { .failedSync(dropsPages: $0) } ?? .sync, of: name)
       if let dropsPages = failureDropsPages {
         for (file, range) in parts where dropsPages { drop(range, of: file, through: sequence) }
         errors.failed += 1
@@ -154,6 +156,7 @@ extension NodeDisk {
       capture(loss, of: changes, to: file)
       return (file.name, loss)
     }
+    captureLossOfNames()
     let names: [String] = journal.entries.reversed().compactMap { undo($0.entry) }.reversed()
     journal = Journal(committed: sequence)
     dirty = []

@@ -20,13 +20,16 @@ extension NodeDisk {
     journal.append(.made(path), at: stamp)
     touch(path, at: stamp)
     note(.create, of: path)
+    capture?.add(.create, of: path, sequence: stamp.sequence)
   }
 
   package func beginRemoval(of path: String) -> DiskChange {
     let removal: DiskChange = beginUnlinking(path)
     return DiskChange { [self] result in
       removal.finish(result)
-      if result == 0 { note(.remove, of: path) }
+      guard result == 0 else { return }
+      capture?.add(.remove, of: path, sequence: sequence)
+      note(.remove, of: path)
     }
   }
 
@@ -76,6 +79,7 @@ extension NodeDisk {
       journal.append(.flushed(file), at: stamp)
     }
     note(.rename, of: new)
+    capture?.add(.rename(from: old), of: new, sequence: stamp.sequence)
   }
 
   /// Call after two names have swapped their files.

@@ -200,6 +200,7 @@ package final class NodeDisk {
   ) -> DiskChange? {
     findStores(in: file, range: range)
     let part: Range<Int> = fit(range, of: file)
+    if part != range { capture?.add(.shortWrite(range, fitting: part.count), of: file.name) }
     guard !part.isEmpty else { return nil }
     let old: DataFile.Saved = file.save(part, through: copy)
     return DiskChange(range: part) { [self] count in

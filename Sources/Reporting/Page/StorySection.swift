@@ -46,9 +46,18 @@ enum StorySection {
       <ol>
       \(items.joined(separator: "\n"))
       </ol>
-      <p class="why"><b>Violates \(HTMLPage.escaped(story.property)).</b> \
+      \(mechanism(of: story))<p class="why"><b>Violates \(HTMLPage.escaped(story.property)).</b> \
       \(HTMLPage.escaped(story.why.joined(separator: " ")))</p>
       """
+  }
+
+  private static func mechanism(of story: Story) -> String {
+    (story.mechanism ?? []).map { link -> String in
+      let events: [String] = link.events.map {
+        "<br><time>\(story.diagram.time($0.ns))</time> \(HTMLPage.escaped($0.text))"
+      }
+      return "<p class=\"why\">\(HTMLPage.escaped(link.text))\(events.joined())</p>\n"
+    }.joined()
   }
 
   /// The operations on which the verdict rests, with the longest valid order if none fits them all.

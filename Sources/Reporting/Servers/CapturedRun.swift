@@ -150,8 +150,10 @@ extension CapturedMessage {
     let words: [String] = text.split(separator: " ").map {
       $0.count > 50 ? String($0.replacing(",", with: ", ")) : String($0)
     }
+    // Keys often differ only in a number at their end.
+    let most: Int = max(50, length / 2)
     let short: [String] = words.joined(separator: " ").split(separator: " ")
-      .map { TextLayout.truncated(String($0), to: max(50, length / 2)) }
+      .map { $0.count > most ? "\($0.prefix(most - 23))...\($0.suffix(20))" : String($0) }
     return "`\(TextLayout.truncated(short.joined(separator: " "), to: length))`"
   }
 

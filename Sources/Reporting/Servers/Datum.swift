@@ -23,7 +23,12 @@ struct Datum {
   private let digits: [UInt8]
 
   init?(in run: CapturedRun) {
-    guard let call = Self.writer(in: run), case .integer(let number) = call.operation.written,
+    guard let call = Self.writer(in: run) else { return nil }
+    self.init(writtenBy: call, in: run)
+  }
+
+  init?(writtenBy call: CapturedRun.Call, in run: CapturedRun) {
+    guard case .integer(let number) = call.operation.written,
       let last = run.traffic(of: call).last
     else { return nil }
     let digits: [UInt8] = Array(String(number).utf8)
@@ -62,6 +67,12 @@ struct Datum {
 
   /// Whether only its digits can show it, so that a match needs more evidence.
   var isFaint: Bool { marks.isEmpty }
+
+  /// Whether its digits stand in its request.
+  var isSpelled: Bool {
+    carrier.bytes.place(ofNumber: digits) != nil
+      || ArraySlice(carrier.text.utf8).place(ofNumber: digits) != nil
+  }
 
   /// Whether those are so few that they may match by chance all the same.
   var isDoubtful: Bool { isFaint && digits.count == 1 }

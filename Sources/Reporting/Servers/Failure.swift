@@ -64,16 +64,13 @@ struct Failure {
     }
   }
 
-  /// The operation that a driver "was given", by the time in the finding.
   private static func hungCall(of node: Int, in run: CapturedRun) -> CapturedRun.Call? {
-    let detail: String = run.record.evidence?.detail.text ?? ""
-    guard let match = detail.prefix(400).firstMatch(of: #/^\S+ was given .*? at (\d+)(ms|s|m),/#),
-      let count = Int64(match.1)
+    guard run.record.outcome.finding?.kind.contains(" hung") == true,
+      let time = run.capture.hangs.first(where: { $0.node == node })?.since
     else { return nil }
-    let time: Int64 = count * (match.2 == "ms" ? 1 : match.2 == "s" ? 1_000 : 60_000)
-    // The finding has the time of the node's own clock, which may have drifted.
+    // That is by the node's own clock, which may have drifted.
     return run.calls.filter { $0.node == node }
-      .min { abs($0.begins.time / 1_000_000 - time) < abs($1.begins.time / 1_000_000 - time) }
+      .min { abs($0.begins.time - time) < abs($1.begins.time - time) }
   }
 
   /// A process that hangs is surveyed before it is killed, and every node when the run ends.

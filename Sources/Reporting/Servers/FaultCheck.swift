@@ -16,6 +16,8 @@ package struct FaultCheck {
   private(set) var runs: Int = 0
   /// Whether the violation shows with the deciding fault alone; nil if that is not known.
   private(set) var isEnoughAlone: Bool?
+  /// A fault that is enough alone, although earlier ones give such a violation too.
+  private(set) var substitute: Int?
 
   /// `all` has every entry of the plan in the order of striking, and `suspects` the likeliest first.
   init(all: [Int], struck: [Int], suspects: [Int], by rerun: Rerun) {
@@ -41,8 +43,20 @@ package struct FaultCheck {
     if isEnoughAlone != nil { runs += 1 }
   }
 
+  /// Tries a later fault alone, which the failure is linked to.
+  ///
+  /// An earlier fault may have done the same harm, which the omitted ones then cured, as a restart does.
+  mutating func prefer(linked entry: Int, among all: [Int], by rerun: Rerun) {
+    guard deciding != nil, struck[bounds.failing...].contains(entry),
+      let shows = rerun(all.filter { $0 != entry })
+    else { return }
+    runs += 1
+    if shows { (substitute, isEnoughAlone) = (entry, true) }
+  }
+
   var deciding: Int? {
-    bounds.failing - bounds.passing == 1 && !needsNoFault ? struck[bounds.passing] : nil
+    if let substitute { return substitute }
+    return bounds.failing - bounds.passing == 1 && !needsNoFault ? struck[bounds.passing] : nil
   }
 
   var needsNoFault: Bool { bounds.failing == 0 }

@@ -14,11 +14,15 @@ extension ServerStory {
     var blamed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
     if let rerun, ablation == nil, impacts.contains(where: \.hasStruck) {
       let begun: [Int] = impacts.map(\.entry)
+      let all: [Int] = begun + run.record.plan.entries.indices.filter { !begun.contains($0) }
       check = FaultCheck(
-        all: begun + run.record.plan.entries.indices.filter { !begun.contains($0) },
+        all: all,
         struck: impacts.filter { $0.hasStruck && $0.moment <= max(end, lastDecisiveMoment) }.map(
           \.entry),
         suspects: ranked.map(\.impact.entry), by: rerun)
+      if let first = ranked.first, first.isDirect {
+        check?.prefer(linked: first.impact.entry, among: all, by: rerun)
+      }
       blamed = [check?.deciding].compactMap(\.self)
     }
     let open: [Suspect] = ranked.filter {
@@ -58,7 +62,8 @@ extension ServerStory {
     let rest: [String] = counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
     return Story.Cause(
       fault: named.first.flatMap { name(of: $0.impact) },
-      is_needed: check?.deciding != nil || isAblated && named.first?.reason == "",
+      is_needed: check?.deciding != nil && check?.substitute == nil
+        || isAblated && named.first?.reason == "",
       reruns: check?.runs ?? 0,
       text: ((isAblated ? [] : verdict) + rest).joined(separator: " "))
   }
@@ -80,6 +85,11 @@ extension ServerStory {
     guard check?.deciding != nil else {
       return ["\(title(first.impact)) is suspected: \(first.reason)."] + others
         + (check?.runs ?? 0 > 0 ? ["The reruns did not settle it."] : [])
+    }
+    guard check?.substitute == nil else {
+      return [
+        "\(title(first.impact)) is enough: the violation shows with it alone. Earlier faults can cause one like it."
+      ]
     }
     let head: String = "\(title(first.impact)) is needed"
     guard check?.isEnoughAlone != true else {

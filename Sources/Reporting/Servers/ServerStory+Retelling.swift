@@ -31,6 +31,7 @@ extension ServerStory {
     scale = story.diagram.scale
     let steps: [Story.Step] = steps
     if !steps.isEmpty { story.happened = steps }
+    story.mechanism = mechanism
     story.why += remarks
     story.cause = cause(isAblated: story.needed != nil)
     if let test = failure.test, let assertion = test.assertion {

@@ -77,7 +77,8 @@ struct ServerStory {
     let (errors, traffic): ([Step], [Step]) = (errorSteps, calls.flatMap(trafficSteps))
     // Each kind gets its share first, and those with more to say get what is left.
     let shares: [(steps: [Step], most: Int)] = [
-      (waitSteps, 3), (failureSteps, 5), (way, failure.isSilence ? 0 : 5), (clues, 8), (errors, 3),
+      (waitSteps, 3), (failureSteps, 5), (way, failure.isSilence ? 0 : 5), (clues, 8),
+      (datumLogSteps, clue == nil ? 0 : 2), (errors, 3),
       (exitSteps, 2), (fileSteps, 2), (traffic, failure.isSilence ? 1 : 3), (contextSteps, 4),
       (leaderSteps, 2),
       (datumLogSteps, 2), (way, failure.isSilence ? 2 : .max), (clues, .max), (errors, 5),

@@ -84,6 +84,14 @@ public struct Story: Codable, Hashable, Sendable {
     public var text: String
   }
 
+  /// A fact from the traffic, files or threads of real servers that leads from the fault to the failure.
+  public struct Link: Codable, Hashable, Sendable {
+    /// The fact, in sentences.
+    public var text: String
+    /// The requests or file operations that show it, in order.
+    public var events: [Step]
+  }
+
   /// What is wrong, in one sentence.
   public var headline: String
   /// The violated property.
@@ -110,6 +118,8 @@ public struct Story: Codable, Hashable, Sendable {
   public var cycle: [Dependency]?
   /// The deciding fault; null except for real servers with faults.
   public var cause: Cause?
+  /// How the fault led to the failure; null except for real servers.
+  public var mechanism: [Link]?
 }
 
 extension Story {
@@ -122,6 +132,10 @@ extension Story {
     }
     records += happened.map { ["happened", "\($0.ns)", $0.text] }
     records += cause.map { [["cause", "", $0.text]] } ?? []
+    for link in mechanism ?? [] {
+      records +=
+        [["mechanism", "", link.text]] + link.events.map { ["mechanism", "\($0.ns)", $0.text] }
+    }
     records += why.map { ["why", "", $0] }
     records += needed?.records ?? []
     return records.map { $0.map { $0.onOneLine } }

@@ -24,7 +24,7 @@ public struct StoryText {
   /// The lines from the headline to the legend of the picture.
   public var lines: [StyledLine] {
     let sections =
-      [headline, roles, cycle, clients, cause, happened, why, needed]
+      [headline, roles, cycle, clients, cause, happened, mechanism, why, needed]
       + (hasDiagram ? [picture] : [])
     let lines = sections.filter { !$0.isEmpty }.joined(separator: [StyledLine(text: "")])
     return lines.map { line in
@@ -141,6 +141,19 @@ public struct StoryText {
       lines += plain(hanging("      ", text: rest))
     }
     return lines
+  }
+
+  private var mechanism: [StyledLine] {
+    guard let links = story.mechanism, !links.isEmpty else { return [] }
+    let scale: TimeScale = story.diagram.scale
+    let timeWidth: Int = links.flatMap(\.events).map { scale.time($0.ns).count }.max() ?? 0
+    let lines: [String] = links.flatMap { link in
+      hanging("  - ", text: link.text)
+        + link.events.flatMap {
+          hanging(TextLayout.paddedLeft(scale.time($0.ns), to: timeWidth + 6) + "  ", text: $0.text)
+        }
+    }
+    return [heading("MECHANISM", remark: "observed, not tested")] + plain(lines)
   }
 
   private var why: [StyledLine] {

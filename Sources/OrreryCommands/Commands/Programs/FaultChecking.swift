@@ -7,9 +7,9 @@ import Simulation
 
 /// Tells the story of a run of real servers after checking its deciding fault, where reruns are cheap.
 struct FaultChecking {
-  /// The real time that the reruns of one story may take; each is expected to take as long as the run.
-  private static let budget: TimeInterval = 60
-  private static let runs: ClosedRange<Int> = 2...8
+  /// The real time that the reruns of one story may take; each is expected to take as long as the last.
+  private static let budget: TimeInterval = 120
+  private static let runs: ClosedRange<Int> = 2...12
 
   let record: RunRecord
   let capture: RunCapture?
@@ -18,18 +18,20 @@ struct FaultChecking {
 
   /// Nil if no check is made: there is no fault, reruns are dear, or they are cut off.
   func story(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure) -> Story? {
-    let affordable: Int = min(Int(Self.budget / max(seconds, 1)), Self.runs.upperBound)
-    guard affordable >= Self.runs.lowerBound, !record.plan.entries.isEmpty,
+    guard seconds * Double(Self.runs.lowerBound) <= Self.budget, !record.plan.entries.isEmpty,
       let finding = record.outcome.finding, finding.hasStory, finding.isWorthAblation,
       file.scenario.interventions.isEmpty,
       let simulation = file.experiment.simulation?(record.outcome.seed)
     else { return nil }
     let (record, capture): (RunRecord, RunCapture?) = (record, capture)
     let work = { @Sendable () -> Result<Story?, CommandFailure> in
-      var left: Int = affordable
+      var (left, last): (Int, TimeInterval) = (Self.runs.upperBound, 0)
+      let end: Date = Date() + Self.budget
       let rerun: FaultCheck.Rerun = { omitted in
-        left -= 1
-        return left < 0 ? nil : simulation.outcome(of: record, without: omitted).shows(finding)
+        let start: Date = Date()
+        guard left > 0, start + last <= end else { return nil }
+        defer { (left, last) = (left - 1, Date().timeIntervalSince(start)) }
+        return simulation.outcome(of: record, without: omitted).shows(finding)
       }
       return .success(Story(record, capture: capture, checkingBy: rerun))
     }

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
 import Supervisor
@@ -73,6 +74,7 @@ struct ServiceJudge {
       let reason: String = "\(caller.node.id) \(detail); \(excuse)"
       return verdicts.leaveUndecided(.servesAgain, because: reason)
     }
+    capture(hangOf: process, on: caller.node)
     verdicts.alsoFail(
       .servesAgain, "hung during the faults", at: caller.node,
       detail: "\(detail); \(caller.node.log.ending)")
@@ -86,11 +88,17 @@ struct ServiceJudge {
     }
     guard let (client, process) = hung.first else { return nil }
     progress.kills += hung.count
+    capture(hangOf: process, on: client.node)
     let survey: ProgramSurvey = client.node.host.survey(of: .tree(command: process.command))
     let detail: String = words(
       forHangOf: process, waitingAs: survey, until: options.deadlineWords)
     return Lapse(
       client: client, kind: "hung after the heal", detail: detail + serverWords(for: client))
+  }
+
+  private func capture(hangOf process: DriverProcess, on node: HostedNode) {
+    guard let capture = node.host.capture else { return }
+    capture.hangs.append((node.id.denseIndex, capture.stamp().time - (now - process.askedAt).count))
   }
 
   private func words(

@@ -1,0 +1,177 @@
+import Determinism
+import Exploration
+import OrreryCapture
+import ProtocolKit
+import Simulation
+
+/// What a failing node does with its connections after the fault, and what it no longer does.
+struct ClientConduct: Mechanism {
+  /// Requests whose effect ends with their connection or session.
+  private static let subscriptions: [String] = [
+    "subscribe", "psubscribe", "listen", "basic.consume", "sub",
+  ]
+
+  let story: ServerStory
+
+  var links: [Story.Link] {
+    let nodes: [Int] = story.failure.nodes
+    guard run.record.outcome.finding?.property != "no-leak" else {
+      return nodes.prefix(1).compactMap(breakages)
+    }
+    guard story.failure.isSilence else {
+      let isAboutServers: Bool =
+        story.trail == nil && story.clue == nil && nodes.allSatisfy(run.isServer)
+      return isAboutServers ? nodes.prefix(2).compactMap(lastExchanges) : []
+    }
+    let lost: [Story.Link] = run.requests.indices.compactMap(lostSubscription)
+    // The steps tell of the request on which a driver hangs, and its later traffic is a stand-in's.
+    let isTold: Bool =
+      story.failure.hungCall != nil && story.failure.waits.first?.stalls.first?.setback != nil
+    guard !isTold else { return Array(lost.prefix(1)) }
+    return lost.prefix(1)
+      + nodes.prefix(1).flatMap { [connections(of: $0), routine(of: $0)] }.compactMap(\.self)
+  }
+
+  /// When the trouble began.
+  private var onset: Moment {
+    story.named.first?.impact.moment ?? story.failure.lastSuccess?.begins ?? .boot
+  }
+
+  /// Until when the failing process is known to have lived.
+  private var end: Moment { story.failure.waits.first?.survey.moment ?? story.end }
+
+  private func flows(of node: Int) -> [CapturedFlow] {
+    run.capture.flows.filter {
+      $0.key.client == node && $0.key.token != nil && $0.history.opened < end
+    }
+  }
+
+  private func isOpen(_ flow: CapturedFlow) -> Bool {
+    flow.history.end?.moment ?? end >= end && end.instant <= run.life(of: flow).upperBound
+  }
+
+  private func lostSubscription(of node: Int) -> Story.Link? {
+    let all: [CapturedMessage] = run.requests[node].filter { request in
+      request.sent < end
+        && request.text.prefix(60).lowercased().split(separator: " ").prefix(2)
+          .contains { Self.subscriptions.contains(String($0)) }
+    }
+    guard let last = all.last, !all.contains(where: { isOpen(run.capture.flows[$0.flow]) }),
+      let close = run.capture.flows[last.flow].history.end?.moment
+    else { return nil }
+    let later: [CapturedFlow] = flows(of: node).filter {
+      close < $0.history.opened && $0.key.server == last.recipient && !run.messages(on: $0).isEmpty
+    }
+    // The reply to a greeting may say that the server has forgotten the session.
+    let greetings: [Step] = later.compactMap {
+      run.messages(on: $0).first { $0.reply?.received != nil }
+    }
+    .filter { $0.role == .ordinary }.grouped { $0.reply?.text }.prefix(2)
+    .map { ($0[0].sent, "connects anew, with \($0[0].exchange(to: ServerStory.quote))") }
+    let count: String = StoryWords.count(later.count, noun: "later connection")
+    return link(
+      "\(NodeID(node)) never renews its subscription"
+        + (later.isEmpty ? "" : ", on any of \(count)"),
+      events: [
+        (last.sent, "sends \(last.quoted(to: 60)) for the last time"),
+        (close, "that connection ends"),
+      ] + greetings)
+  }
+
+  /// Whether it reconnects, and how its last connections end.
+  private func connections(of node: Int) -> Story.Link? {
+    let all: [CapturedFlow] = flows(of: node)
+    guard let newest = all.last else { return nil }
+    let attempts: [CapturedFlow] = all.filter { onset < $0.history.opened }
+    let failed: Int = attempts.count { flow in
+      !run.messages(on: flow).contains { $0.received != nil && !$0.isRequest && !$0.isError }
+    }
+    let since: String = story.named.first.map { title(of: $0.impact) } ?? time(onset)
+    let ready: String? = run.capture.states.last { $0.node == newest.key.server && $0.moment < end }
+      .flatMap {
+        $0.state == .ready && onset < $0.moment
+          ? " (\(NodeID($0.node)) is ready from \(time($0.moment)))" : nil
+      }
+    let before: Int = all.count { run.life(of: $0).contains(onset.instant) }
+    let isShort: Bool = all.count(where: isOpen) < max(before, 1)
+    let tries: String =
+      attempts.isEmpty
+      ? "never tries to connect again"
+      : "tries to connect \(StoryWords.count(attempts.count, noun: "time")), \(failed) in vain, "
+        + "\(isShort ? "and never after" : "last at") \(time(newest.history.opened))"
+    let used: [CapturedFlow] = all.filter { onset.instant <= run.life(of: $0).upperBound }
+    let lines: [Step] = used.compactMap(lastWords).sorted { $0.moment < $1.moment }
+      .grouped { Highlights.template(of: $0.text) }
+      .map {
+        (
+          $0[$0.count - 1].moment,
+          $0[$0.count - 1].text + ($0.count > 1 ? " (\($0.count) alike)" : "")
+        )
+      }
+    return link(
+      "after \(since), \(NodeID(node)) \(tries)\(isShort ? ready ?? "" : ""). "
+        + "It had \(StoryWords.count(before, noun: "connection")) open "
+        + "then, and has \(all.count(where: isOpen)) at \(time(end))"
+        + (lines.isEmpty ? "" : ". Their last requests"),
+      events: lines.sorted { $0.moment < $1.moment }.suffix(3))
+  }
+
+  private func lastWords(on flow: CapturedFlow) -> Step? {
+    guard
+      let last = run.messages(on: flow).last(where: {
+        $0.isRequest && $0.role != .handshake && $0.sent < end
+      })
+    else { return nil }
+    let fate: String =
+      isOpen(flow)
+      ? "it stays open" + (flow.isDropped ? ", though it was dropped" : "")
+      : flow.history.end.map {
+        "it \($0.error == 0 ? "is closed" : "breaks") at \(time($0.moment))"
+      } ?? "its process ends"
+    return (last.sent, "\(last.exchange(to: 60)); \(fate)")
+  }
+
+  /// A leak adds up over many faults, of which the deciding one only crosses the threshold.
+  private func breakages(of node: Int) -> Story.Link? {
+    let earlier: [Impact] = story.earlier
+    let causes: [[Impact]] = story.failure.setbacks.grouped { $0.flow.number }.suffix(200)
+      .compactMap { $0.last?.culprit(among: earlier) }.grouped { "\($0.kind)" }
+    guard !causes.isEmpty else { return nil }
+    let counts: [String] = causes.map { "\($0.count) by \($0[0].kind)" }
+    return link(
+      "\(NodeID(node)) opens \(StoryWords.count(flows(of: node).count, noun: "connection")), and faults make "
+        + "them fail: \(Sentence.list(counts)). The leak adds up over those; no single fault makes it"
+    )
+  }
+
+  /// What it still sends once all faults are over.
+  private func routine(of node: Int) -> Story.Link? {
+    let calm: Instant = story.earlier.map(\.period.upperBound).filter { $0 < end.instant }
+      .reduce(story.failure.period.lowerBound, max)
+    let loops: [[CapturedMessage]] = run.requests[node].filter {
+      calm < $0.sent.instant && $0.sent < end
+    }
+    .grouped { "\($0.shape) \($0.reply?.shape ?? "")" }.filter { $0.count > 2 }
+    guard !loops.isEmpty else { return nil }
+    return link(
+      "after the last fault, \(NodeID(node)) keeps repeating",
+      events: loops.sorted { $0.count > $1.count }.prefix(3).map {
+        ($0[0].sent, $0[0].exchange(to: 70) + story.repeats($0.map(\.sent)))
+      })
+  }
+
+  /// What a server that exits, or acts wrongly, has last heard from the servers that it depends on.
+  private func lastExchanges(of node: Int) -> Story.Link? {
+    let end: Moment = story.calls.last { $0.node == node }?.begins ?? story.end
+    let recent: [CapturedMessage] = run.requests[node].filter {
+      $0.sent < end && $0.role == .ordinary
+    }.suffix(200)
+    let last: [CapturedMessage] = recent.reversed().grouped {
+      "\($0.shape) \($0.reply?.shape ?? "")"
+    }.prefix(3).map { $0[0] }
+    guard !last.isEmpty else { return nil }
+    return link(
+      "the last distinct requests of \(NodeID(node)) before \(time(end))",
+      events: last.map { ($0.sent, $0.exchange(to: ServerStory.quote)) })
+  }
+}

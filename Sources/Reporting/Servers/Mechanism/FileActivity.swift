@@ -1,0 +1,115 @@
+import OrreryCapture
+
+/// Consecutive operations on one file that are told in one line, such as many writes and their sync.
+struct FileActivity {
+  typealias Operation = CapturedDisk.Operation
+
+  private var operations: [Operation]
+  private var syncs: Int = 0
+  private var endsWithSync: Bool = false
+
+  var moment: Moment { operations[0].moment }
+  var isLost: Bool { operations.contains { $0.loss != nil } }
+
+  /// Whether it may take the place of older data.
+  var discards: Bool {
+    switch operations[0].kind {
+    case .rename, .remove, .resize: true
+    default: false
+    }
+  }
+
+  static func all(in operations: ArraySlice<Operation>) -> [FileActivity] {
+    var all: [FileActivity] = []
+    for (place, operation) in zip(operations.indices, operations) where !operation.isScratch {
+      if operation.kind == .beginSync {
+        // Only a sync that the end cuts short has a line for its beginning.
+        let hasEnded: Bool = operations[(place + 1)...].contains {
+          $0.name == operation.name && $0.endsSync
+        }
+        if hasEnded || !operations.contains(where: { $0.loss != nil }) { continue }
+      }
+      if all.isEmpty || !all[all.count - 1].absorb(operation) {
+        all.append(FileActivity(operations: [operation]))
+      }
+    }
+    return all
+  }
+
+  private mutating func absorb(_ next: Operation) -> Bool {
+    let last: Operation = operations[operations.count - 1]
+    guard next.name == last.name else { return false }
+    switch (last.kind, next.kind) {
+    case (.write, .sync), (.store, .sync): (syncs, endsWithSync) = (syncs + 1, true)
+    case (.write(let old), .write(let new))
+    where syncs == 0 || old.upperBound == new.lowerBound && next.loss == nil:
+      operations.append(next)
+      endsWithSync = false
+    case (.store, .store), (.shortWrite, .shortWrite), (.failedSync, .failedSync), (.sync, .sync):
+      operations.append(next)
+    default: return false
+    }
+    return true
+  }
+
+  /// What the program does, without a subject.
+  var words: String {
+    let first: Operation = operations[0]
+    let name: String = first.name.isEmpty ? "a directory or the file system" : first.name
+    let deed: String =
+      switch first.kind {
+      case .write, .store: writing
+      case .shortWrite(let range, let fitting):
+        "tries to write \(range.count) bytes to \(name) at offset \(range.lowerBound): "
+          + (fitting == 0
+            ? "ENOSPC" : "the disk is full, and only the first \(fitting) are written")
+      case .resize(let old, let new):
+        "\(new < old ? "truncates" : "extends") \(name) from \(old) to \(new) bytes"
+      case .rename(let old): "renames \(old) to \(name)"
+      case .failedSync(let drops):
+        "syncs \(name): EIO" + (drops ? ", and those pages never reach the disk" : "")
+      case .create: "creates \(name)"
+      case .remove: "removes \(name)"
+      case .beginSync: "begins a sync of \(name), which does not finish"
+      case .sync: "syncs \(name)"
+      }
+    return deed + fate
+  }
+
+  private var writing: String {
+    let ranges: [Range<Int>] = operations.compactMap(\.range)
+    let size: String = StoryWords.count(ranges.map(\.count).reduce(0, +), noun: "byte")
+    let place: String =
+      ranges.count == 1
+      ? "at offset \(ranges[0].lowerBound)"
+      : "in \(ranges.count) writes from offset \(ranges[0].lowerBound)"
+    let way: String = if case .store = operations[0].kind { " through a mapping" } else { "" }
+    let sync: String =
+      syncs == 0 ? "" : endsWithSync ? ", and syncs it" : ", and syncs all but the last"
+    return "writes \(size) to \(operations[0].name)\(way) \(place)\(sync)"
+  }
+
+  private var fate: String {
+    let losses: [Int] = operations.compactMap { $0.loss?.bytes }
+    guard !losses.isEmpty else { return "" }
+    let (lost, all): (Int, Int) = (
+      losses.reduce(0, +), operations.compactMap(\.range?.count).reduce(0, +)
+    )
+    return lost < all ? " [TORN: \(lost) of those bytes are lost]" : " [LOST]"
+  }
+}
+
+extension CapturedDisk.Operation {
+  /// What it writes, or tries to.
+  var range: Range<Int>? {
+    switch kind {
+    case .write(let range), .store(let range), .shortWrite(let range, _): range
+    default: nil
+    }
+  }
+
+  /// Whether its file holds nothing that must survive, by the usual names of such files.
+  var isScratch: Bool { ["-shm", ".pid", ".lock", ".pyc"].contains(where: name.hasSuffix) }
+
+  fileprivate var endsSync: Bool { if case .failedSync = kind { true } else { kind == .sync } }
+}

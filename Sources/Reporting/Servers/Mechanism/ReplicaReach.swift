@@ -1,0 +1,50 @@
+import Determinism
+import OrreryCapture
+import ProtocolKit
+
+/// How far a write had got among the replicas when it was acknowledged.
+///
+/// It goes by the order of messages and syncs alone, so it holds for any protocol, and gives an upper bound.
+struct ReplicaReach: Mechanism {
+  let story: ServerStory
+
+  var links: [Story.Link] {
+    guard let trail = story.trail, trail.datum.call.hasSucceeded, !story.failure.isSilence,
+      !run.isAboutDuplicate
+    else { return [] }
+    let replicas: [Int] = (0..<run.requests.count).filter {
+      run.role(of: $0) == run.role(of: trail.server)
+    }
+    let traffic: [CapturedMessage] = run.capture.messages.filter {
+      replicas.contains($0.sender) && replicas.contains($0.recipient)
+    }
+    guard !traffic.isEmpty else { return [] }
+    let acknowledgement: Moment = trail.service.upperBound
+    var informed: [Int: Moment] = [trail.server: trail.service.lowerBound]
+    for message in traffic where informed[message.sender] ?? acknowledgement < message.sent {
+      guard let read = message.received, read < informed[message.recipient] ?? acknowledgement
+      else { continue }
+      informed[message.recipient] = read
+    }
+    let clauses: [String] = replicas.grouped {
+      state(of: $0, informed: informed[$0], by: acknowledgement)
+    }.map {
+      Sentence.list($0.map { "\(NodeID($0))" }) + " "
+        + state(of: $0[0], informed: informed[$0[0]], by: acknowledgement)
+    }
+    return [
+      link(
+        "when \(NodeID(trail.server)) acknowledges \(trail.datum.name) at \(time(acknowledgement)), "
+          + clauses.joined(separator: "; "))
+    ]
+  }
+
+  private func state(of node: Int, informed: Moment?, by end: Moment) -> String {
+    guard let informed else { return "cannot have received it" }
+    let operations: [CapturedDisk.Operation] = run.capture.disk(of: node).operations.filter {
+      informed < $0.moment && $0.moment < end
+    }
+    let hasSynced: Bool = operations.drop { $0.kind != .beginSync }.contains { $0.kind == .sync }
+    return hasSynced ? "may have synced it" : "may have it, but cannot have synced it"
+  }
+}

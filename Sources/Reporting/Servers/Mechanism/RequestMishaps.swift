@@ -1,0 +1,75 @@
+import Determinism
+import OrreryCapture
+import ProtocolKit
+
+/// What a client made of a request that went wrong: it read the reply too late, or it sent the request again.
+struct RequestMishaps: Mechanism {
+  let story: ServerStory
+
+  var links: [Story.Link] { [staleReply, retry ?? emptyRequest].compactMap(\.self) }
+
+  /// The first of an unbroken series of replies that a driver read only during its next operation.
+  private var staleReply: Story.Link? {
+    for node in story.failure.nodes where !run.isServer(node) {
+      let calls: [CapturedRun.Call] = run.calls.filter { $0.node == node && $0.begins <= story.end }
+      for (call, next) in zip(calls, calls.dropFirst()) where !call.hasSucceeded {
+        guard let request = run.traffic(of: call).last, let reply = request.reply,
+          reply.role == .ordinary,
+          let read = reply.received, let end = call.ends, end < read,
+          let heir = run.traffic(of: next).first(where: { $0.flow == request.flow }),
+          next.hasSucceeded || next.id == calls.last?.id, let finish = next.ends, read < finish,
+          finish < heir.reply?.received ?? run.end || heir.reply?.received?.event == read.event
+        else { continue }
+        return link(
+          "\(NodeID(node)) gives up on a request, but keeps its connection, so the next meets the old reply",
+          events: [
+            (request.sent, "sends \(request.quoted(to: 60))"),
+            (end, "ends that operation without the reply"),
+            (heir.sent, "sends \(heir.quoted(to: 60)) on the same connection"),
+            (read, "reads \(reply.quoted(to: 60)), the reply to the first"),
+          ])
+      }
+    }
+    return nil
+  }
+
+  /// The request of a lost datum that lacks it, although those of other data spell them out.
+  private var emptyRequest: Story.Link? {
+    guard let datum = story.trail?.datum, !datum.isSpelled else { return nil }
+    let others: [Datum] = run.calls.filter {
+      $0.function == datum.call.function && $0.hasSucceeded && $0.id != datum.call.id
+    }.prefix(3).compactMap { Datum(writtenBy: $0, in: run) }
+    guard others.count == 3, others.allSatisfy(\.isSpelled) else { return nil }
+    let failed: Int = run.capture.flows.count {
+      $0.key.client == datum.call.node && $0.key.token != nil && $0.number != datum.carrier.flow
+        && (datum.call.begins...datum.carrier.sent).contains($0.history.opened)
+    }
+    return link(
+      "the request that is acknowledged does not contain \(datum.name), unlike those of other operations"
+        + (failed == 0
+          ? "" : ". It follows \(StoryWords.count(failed, noun: "other attempt")) to connect"))
+  }
+
+  /// A request of the failure that was sent again, although it had been read, or with other bytes.
+  private var retry: Story.Link? {
+    let sets: [[CapturedMessage]] =
+      story.calls.map { Array(run.traffic(of: $0)) } + [story.clue?.requests ?? []]
+    for tries in sets.flatMap({ $0.grouped { "\($0.sender) \($0.shape)" } }) {
+      for (first, second) in zip(tries, tries.dropFirst())
+      where second.received != nil && first.sent < second.sent && Setback(first, in: run) != nil
+        && (first.flow != second.flow || first.reply?.isError == true)
+      {
+        let isSame: Bool = first.bytes == second.bytes || first.text == second.text
+        guard !isSame || first.received != nil && first.reply?.isError != true else { continue }
+        let verdict: String =
+          isSame
+          ? "although \(NodeID(first.recipient)) has read it, so it arrives twice"
+          : "but with other content: \(second.bytes.count) bytes, where the first had \(first.bytes.count)"
+        return link(
+          "\(NodeID(first.sender)) retries a request, \(verdict)",
+          events: [first, second].map { ($0.sent, $0.exchange(to: ServerStory.quote)) })
+      }
+    }
+    return nil
+  }
+}
