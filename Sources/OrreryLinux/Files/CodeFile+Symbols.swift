@@ -31,11 +31,23 @@ extension CodeFile {
   }
 
   package func sectionAddress(named name: String) -> Int? {
+    sectionHeader(named: name).map { number(Int.self, at: $0 &+ 16) }
+  }
+
+  /// The offsets of a section; nil if it is absent or compressed.
+  func section(named name: String) -> Range<Int>? {
+    guard let header = sectionHeader(named: name), number(Int.self, at: header &+ 8) & 0x800 == 0
+    else { return nil }
+    let (start, size) = (number(Int.self, at: header &+ 24), number(Int.self, at: header &+ 32))
+    let fits: Bool = bytes.indices.contains(start) && (0...bytes.count - start).contains(size)
+    return fits ? start..<start + size : nil
+  }
+
+  private func sectionHeader(named name: String) -> Int? {
     let names: Int = number(
       Int.self, at: sectionTable.offset &+ 64 * number(UInt16.self, at: 0x3e) &+ 24)
     return (0..<sectionTable.count).map { sectionTable.offset &+ 64 * $0 }
       .first { text(at: names &+ number(UInt32.self, at: $0)) == name }
-      .map { number(Int.self, at: $0 &+ 16) }
   }
 
   /// A debug file has the symbols of another file's code.

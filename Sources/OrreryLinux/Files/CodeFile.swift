@@ -62,13 +62,15 @@ package import OrreryPlatform
   }
 
   /// The offset of the function around an offset; nil if the index of the unwind tables does not have one.
-  func function(around offset: Int) -> Int? {
+  func function(around offset: Int) -> Int? { unwindRecord(around: offset)?.function }
+
+  /// The offsets of that function and of its record in `.eh_frame`.
+  func unwindRecord(around offset: Int) -> (function: Int, record: Int)? {
     // Linkers write the index in one encoding: pairs of 32-bit distances from its start.
     guard let index = segments.first(where: { $0.kind == Self.unwindIndex }),
       number(UInt32.self, at: index.offsets.lowerBound) == 0x3b03_1b01,
-      let home = segments.first(where: { $0.kind == Self.loaded && $0.offsets.contains(offset) })
+      let address = address(of: offset)
     else { return nil }
-    let address: Int = home.address &+ offset - home.offsets.lowerBound
     let entry = { (place: Int, half: Int) -> Int in
       index.address &+ number(Int32.self, at: index.offsets.lowerBound + 12 + 8 * place + 4 * half)
     }
@@ -81,7 +83,12 @@ package import OrreryPlatform
     guard let record = self.offset(of: entry(low, 1)), (0...offset).contains(distance),
       distance < number(UInt32.self, at: record + 12)
     else { return nil }
-    return offset - distance
+    return (offset - distance, record)
+  }
+
+  package func address(of offset: Int) -> Int? {
+    segments.first { $0.kind == Self.loaded && $0.offsets.contains(offset) }
+      .map { $0.address &+ (offset - $0.offsets.lowerBound) }
   }
 
   package func offset(of address: Int) -> Int? {
