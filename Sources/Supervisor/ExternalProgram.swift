@@ -46,6 +46,10 @@ package struct ProgramStep: Sendable {
   package var failpoints: [FailpointHit] = []
   /// The function and the thread in which it reached the spin limit.
   package var spinningPlace: String?
+  /// Threads of which each waits for a lock of the next, without a timeout.
+  package var lockCycle: [ThreadPlace] = []
+  /// Whether it waits on futexes that no timer, child or input can wake.
+  package var isStuck: Bool = false
   /// Whether other processes of it were still alive when it ended.
   package var hasSurvivors: Bool = false
   /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.

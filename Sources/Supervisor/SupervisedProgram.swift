@@ -84,6 +84,7 @@ final class SupervisedProgram: ExternalProgram {
       } else if kernel.streams.flushInput() {
         scheduler.noteChange()
       } else if !clock.pause(until: deadline, isComputing: isComputing) {
+        kernel.noteDeadlocks()
         return deadline == .max ? nil : deadline
       }
     }

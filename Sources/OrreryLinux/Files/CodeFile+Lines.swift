@@ -2,22 +2,34 @@
 extension CodeFile {
   /// The source of the instruction at an offset, by the file's base name; nil without a readable `.debug_line`.
   package func sourceLine(at offset: Int) -> (file: String, line: Int)? {
-    guard let address = address(of: offset), let section = section(named: ".debug_line") else {
-      return nil
-    }
-    var units: DWARFReader = DWARFReader(bytes, section)
+    source(at: offset).map { ($0.file, $0.line) }
+  }
+
+  func source(at offset: Int) -> SourceLine? {
+    guard let address = address(of: offset) else { return nil }
+    var units: DWARFReader = reader(of: ".debug_line")
     while !units.isEmpty {
       guard let table = LineTable(&units), let row = table.row(at: address) else { continue }
-      guard row.line > 0, let name = table.path(of: row.file, in: self)?.split(separator: "/").last
-      else { return nil }
-      return (String(name), row.line)
+      return table.source(of: row, in: self)
     }
     return nil
   }
+
+  /// Empty if the section is absent.
+  func reader(of name: String) -> DWARFReader { DWARFReader(bytes, section(named: name) ?? 0..<0) }
+}
+
+package struct SourceLine {
+  package let path: String
+  package let line: Int
+
+  package var file: String { String(path.split(separator: "/").last ?? "") }
 }
 
 /// The line number program of one compilation unit, in DWARF 2 to 5.
-private struct LineTable {
+struct LineTable {
+  private typealias Entry = (name: String, folder: Int)
+
   struct Row {
     var (address, file, line): (Int, Int, Int) = (0, 1, 1)
   }
@@ -92,44 +104,34 @@ private struct LineTable {
     return false
   }
 
-  func path(of index: Int, in file: CodeFile) -> String? {
-    var (reader, names): (DWARFReader, [String]) = (paths, [""])
-    // The folders come before the files.
+  func source(of row: Row, in file: CodeFile) -> SourceLine? {
+    var (reader, folders, files): (DWARFReader, [Entry], [Entry]) = (paths, [("", 0)], [("", 0)])
     if version == 5 {
-      for _ in 0..<2 { names = entries(&reader, in: file) }
+      (folders, files) = (entries(&reader, in: file), entries(&reader, in: file))
     } else {
-      while !reader.text().isEmpty {}
+      while case let name = reader.text(), !name.isEmpty { folders.append((name, 0)) }
       while case let name = reader.text(), !name.isEmpty {
-        names.append(name)
-        for _ in 0..<3 { _ = reader.number() }
+        files.append((name, reader.number()))
+        for _ in 0..<2 { _ = reader.number() }
       }
     }
-    return names.indices.contains(index) ? names[index] : nil
+    guard row.line > 0, files.indices.contains(row.file), case let (name, folder) = files[row.file],
+      !name.isEmpty, folders.indices.contains(folder)
+    else { return nil }
+    return SourceLine(path: "\(folders[folder].name)/\(name)", line: row.line)
   }
 
-  /// The paths in a table that begins with the forms of its columns.
-  private func entries(_ reader: inout DWARFReader, in file: CodeFile) -> [String] {
-    let columns: [(isPath: Bool, form: Int)] = (0..<reader.byte()).map { _ in
-      (reader.number() == 1, reader.number())
+  /// Reads a table that begins with the meanings and forms of its columns.
+  private func entries(_ reader: inout DWARFReader, in file: CodeFile) -> [Entry] {
+    let columns: [(meaning: Int, form: Int)] = (0..<reader.byte()).map { _ in
+      (reader.number(), reader.number())
     }
-    let (strings, lineStrings) = (
-      file.section(named: ".debug_str"), file.section(named: ".debug_line_str")
-    )
+    let strings: DWARFStrings = DWARFStrings(of: file)
     return (0..<max(0, min(reader.number(), reader.remaining))).map { _ in
-      columns.reduce("") { path, column in
-        var text: String?
-        switch column.form {
-        case 0x08: text = reader.text()
-        case 0x0e, 0x1f:
-          let offset: Int = reader.fixed(offsetSize)
-          text = (column.form == 0x0e ? strings : lineStrings).map {
-            file.text(at: $0.lowerBound &+ offset)
-          }
-        case 0x09: reader.take(reader.number())
-        case 0x0f: _ = reader.number()
-        default: reader.take([0x0b: 1, 0x05: 2, 0x06: 4, 0x07: 8, 0x1e: 16][column.form] ?? .max)
-        }
-        return column.isPath ? text ?? "" : path
+      columns.reduce(into: ("", 0)) { (entry: inout Entry, column) in
+        let value: DWARFValue = reader.value(of: column.form, offsetSize: offsetSize)
+        if column.meaning == 1 { entry.name = strings.text(of: value) }
+        if column.meaning == 2 { entry.folder = value.number }
       }
     }
   }

@@ -52,21 +52,40 @@ extension CodeFile {
 
   /// A debug file has the symbols of another file's code.
   package func symbols(placedIn code: CodeFile) -> [Symbol] {
+    mapSymbols { entry, name in
+      guard number(UInt8.self, at: entry + 4) & 15 == 2,
+        let offset = code.offset(of: number(Int.self, at: entry + 8))
+      else { return nil }
+      return Symbol(name: text(at: name), offset: offset)
+    }
+  }
+
+  /// All names of the function or variable around an address, and how far into it that lies.
+  package func names(around address: Int) -> [(name: String, distance: Int)] {
+    mapSymbols { entry, name in
+      let distance: Int = address &- number(Int.self, at: entry + 8)
+      guard distance >= 0, distance < number(Int.self, at: entry + 16),
+        number(UInt8.self, at: entry + 4) & 15 <= 2
+      else { return nil }
+      return (text(at: name), distance)
+    }
+  }
+
+  /// `read` gets the offsets of each defined symbol and of its name.
+  private func mapSymbols<Value>(_ read: (Int, Int) -> Value?) -> [Value] {
     let header = { (place: Int) -> Int in sectionTable.offset &+ 64 * place }
     let tables: [Int] = (0..<sectionTable.count).map(header).filter {
       [2, 11].contains(number(UInt32.self, at: $0 &+ 4))
     }
-    return tables.flatMap { table -> [Symbol] in
+    return tables.flatMap { table -> [Value] in
       let names: Int = number(Int.self, at: header(number(UInt32.self, at: table + 40)) &+ 24)
       let (start, size) = (number(Int.self, at: table + 24), number(Int.self, at: table + 32))
       guard bytes.indices.contains(start), (0...bytes.count - start).contains(size) else {
         return []
       }
       return stride(from: start, to: start + size, by: 24).compactMap { entry in
-        guard number(UInt8.self, at: entry + 4) & 15 == 2, number(UInt16.self, at: entry + 6) != 0,
-          let offset = code.offset(of: number(Int.self, at: entry + 8))
-        else { return nil }
-        return Symbol(name: text(at: names &+ number(UInt32.self, at: entry)), offset: offset)
+        guard number(UInt16.self, at: entry + 6) != 0 else { return nil }
+        return read(entry, names &+ number(UInt32.self, at: entry))
       }
     }
   }

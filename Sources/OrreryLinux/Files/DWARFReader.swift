@@ -2,7 +2,7 @@
 /// Reads DWARF's encodings from a part of a file; beyond its end, everything is zero.
 struct DWARFReader {
   private let bytes: UnsafeRawBufferPointer
-  private var next: Int
+  private(set) var next: Int
   private let end: Int
 
   init(_ bytes: UnsafeRawBufferPointer, _ range: Range<Int>) {
@@ -43,6 +43,70 @@ struct DWARFReader {
     let start: Int = next
     next = (0...remaining).contains(count) ? next + count : end
     return DWARFReader(bytes, start..<next)
+  }
+
+  func skipping(_ count: Int) -> DWARFReader {
+    var rest: DWARFReader = self
+    rest.take(count)
+    return rest
+  }
+
+  /// A number in the table that begins here.
+  func element(_ index: Int, size: Int) -> Int {
+    var rest: DWARFReader = skipping(index &* size)
+    return rest.fixed(size)
+  }
+
+  /// Reads a value of a `DW_FORM`; nothing can be read after an unknown one.
+  mutating func value(of form: Int, offsetSize: Int = 4) -> DWARFValue {
+    var value: Int = next
+    switch form {
+    case 0x0b, 0x0c, 0x11, 0x25, 0x29: value = byte()
+    case 0x05, 0x12, 0x26, 0x2a: value = fixed(2)
+    case 0x27, 0x2b: value = fixed(3)
+    case 0x06, 0x13, 0x1c, 0x28, 0x2c: value = fixed(4)
+    case 0x01, 0x07, 0x14, 0x20, 0x24: value = fixed(8)
+    case 0x0e, 0x10, 0x17, 0x1d, 0x1f: value = fixed(offsetSize)
+    case 0x0d, 0x0f, 0x15, 0x1a, 0x1b, 0x22, 0x23: value = number(signed: form == 0x0d)
+    case 0x08: while byte() != 0 {}
+    case 0x09, 0x18: take(number())
+    case 0x0a: take(byte())
+    case 0x03, 0x04: take(fixed(form == 0x03 ? 2 : 4))
+    case 0x19: value = 1
+    case 0x1e: take(16)
+    default: take(remaining)
+    }
+    return DWARFValue(form: form, number: value)
+  }
+}
+
+struct DWARFValue {
+  let form: Int
+  /// For a string or a block in place, its offset in the file.
+  let number: Int
+}
+
+/// The sections that a value may take its text from.
+struct DWARFStrings {
+  private let (whole, strings, lineStrings): (DWARFReader, DWARFReader, DWARFReader)
+  /// The part of `.debug_str_offsets` that belongs to a unit.
+  var offsets: DWARFReader
+
+  init(of file: CodeFile) {
+    whole = DWARFReader(file.bytes, file.bytes.indices)
+    (strings, lineStrings) = (file.reader(of: ".debug_str"), file.reader(of: ".debug_line_str"))
+    offsets = file.reader(of: ".debug_str_offsets")
+  }
+
+  func text(of value: DWARFValue) -> String {
+    var reader: DWARFReader =
+      switch value.form {
+      case 0x08: whole.skipping(value.number)
+      case 0x0e: strings.skipping(value.number)
+      case 0x1f: lineStrings.skipping(value.number)
+      default: strings.skipping(offsets.element(value.number, size: 4))
+      }
+    return reader.text()
   }
 }
 #endif

@@ -70,6 +70,7 @@ final class HostedNode {
   var hasSent: Bool = false
   var hasRunTestCommand: Bool = false
   var storms: StormWatch = StormWatch()
+  var sanitizers: SanitizerWatch = SanitizerWatch()
   var restartAttempts: RestartAttempts = RestartAttempts()
   /// That it was started before a role in its `after_start` was ready, as clauses.
   var earlyStart: String?

@@ -50,6 +50,7 @@ struct NodeRunner {
     if !node.isClient { follow(hostStep, ofServer: node) }
     node.faults.noteRunningCommand(at: now)
     node.commands.follow(step)
+    judgeSymptoms(in: activity, of: node)
     activity.end = judgeEnd(in: step, of: node, at: now)
     let rollout: Int64? = node.rollout.follow(hostStep, at: now, in: cluster)
     let change: Int64? = cluster.repeatChanges(on: node, at: now)
@@ -69,6 +70,22 @@ struct NodeRunner {
     let end: ProgramFailure? = judgeEnd(in: step.program, of: node, at: now)
     return Activity(
       step: step, lines: [], wake: step.program.failure == nil ? step.program.wake : now, end: end)
+  }
+
+  /// A program may go on after a sanitizer's report, and beside a deadlock of some of its threads.
+  private func judgeSymptoms(in activity: Activity, of node: HostedNode) {
+    guard node.client?.isAskedForTraceback != true else { return }
+    let step: ProgramStep = activity.step.program
+    node.sanitizers.read(activity.lines, areLast: step.failure != nil)
+    // A test program gets to run its other tests, or to log its traceback.
+    guard !node.sanitizers.symptoms.isEmpty || !step.lockCycle.isEmpty,
+      !(node.client is TestProgram)
+    else { return }
+    let rule: ServerRule = node.isClient ? clients.finalRule : .keepsRunning
+    if !step.lockCycle.isEmpty {
+      verdicts.record(Symptom(deadlockOf: step.lockCycle), of: node, under: rule)
+    }
+    verdicts.judgeSanitizers(of: node, under: rule == .servesAgain ? .driverWorks : rule)
   }
 
   private func judgeEnd(in step: ProgramStep, of node: HostedNode, at now: Int64) -> ProgramFailure?

@@ -116,6 +116,11 @@ struct ProgramExit {
     } else if node.rollout.excusesExit {
       node.waive("had a new instance exit beside the old one")
       restart()
+    } else if case let lines = node.log.lines(ofStart: true),
+      lines.contains(where: { $0.has("all goroutines are asleep") }),
+      let symptom = StackDump.symptom(atEndOf: lines)
+    {
+      verdicts.record(symptom, of: node, under: .keepsRunning)
     } else {
       let quota: String =
         node.host.hasExceededCapacity ? ", after its files had reached disk_mib" : ""

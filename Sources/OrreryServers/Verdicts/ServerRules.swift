@@ -19,7 +19,8 @@ enum ServerRule: Int, RuleName {
     case .keepsRunning:
       Rule(
         "server-keeps-running", "a server runs until it is killed",
-        because: "An exit that no disk error caused is a crash, unless the role has restart: true.")
+        because: "An exit that no disk error caused is a crash, unless the role has restart: true. "
+          + "A deadlock or a sanitizer's report always counts as one.")
     case .recovers:
       Rule(
         "server-recovers", "a server that was killed or lost power becomes ready again",
@@ -38,7 +39,9 @@ enum ServerRule: Int, RuleName {
     case .testPasses:
       Rule(
         "test-passes", "a test program exits with code 0",
-        because: "The exit code of a client without a workload is its verdict.")
+        because:
+          "The exit code of a client without a workload is its verdict, unless it hangs or a sanitizer objects."
+      )
     case .history:
       Rule(
         "history", "the history that a test program writes satisfies clients.checker",

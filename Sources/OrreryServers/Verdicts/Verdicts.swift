@@ -64,6 +64,18 @@ final class Verdicts {
     failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
   }
 
+  /// A symptom needs no hints and no quote of the log.
+  func record(_ symptom: Symptom, of node: HostedNode, under rule: ServerRule) {
+    record(
+      rule.broken(
+        "\(role(of: node)) \(symptom.kind)", detail: "\(node.id) \(masking(symptom.detail))"))
+  }
+
+  func judgeSanitizers(of node: HostedNode, under rule: ServerRule) {
+    for symptom in node.sanitizers.symptoms { record(symptom, of: node, under: rule) }
+    node.sanitizers.symptoms = []
+  }
+
   /// What has kept a node from reaching another, as clauses.
   var connectionMistakes: [String] {
     nodes.addressMistakes + [log.certificateError?.hint(under: options)].compactMap(\.self)

@@ -10,6 +10,8 @@ package struct ProgramSurvey: Sendable {
   package var waits: [String] = []
   /// Whether a thread could run.
   package var isBusy: Bool = false
+  /// See `ProgramStep.isStuck`.
+  package var isStuck: Bool = false
   /// Whether the first thread of every process waits without a timeout.
   package var waitsForEver: Bool = true
   /// The nanoseconds until the latest timeout; the housekeeping threads of runtimes, in futexes, do not count.
@@ -46,14 +48,22 @@ extension ServerHost {
   }
 
   /// Sends each process the signal at which its runtime logs a traceback, if there is one; it may die of that.
-  package func askForTracebacks(of scope: ProcessScope) {
+  ///
+  /// Returns whether any has one.
+  package func askForTracebacks(of scope: ProcessScope) -> Bool {
     #if os(Linux)
-    guard let host = self as? Host, let kernel = host.program?.kernel else { return }
+    var hasAsked: Bool = false
+    guard let host = self as? Host, let kernel = host.program?.kernel else { return false }
     for process in kernel.table.processes
     where !process.hasEnded && scope.covers(command: process.traits.command) {
-      if let signal = process.tracebackSignal { kernel.signals.send(signal, to: process) }
+      guard let signal = process.tracebackSignal else { continue }
+      kernel.signals.send(signal, to: process)
+      hasAsked = true
     }
     host.wakeProgram()
+    return hasAsked
+    #else
+    return false
     #endif
   }
 }
@@ -62,6 +72,7 @@ extension ServerHost {
 extension ProgramSurvey {
   fileprivate init(of scope: ProcessScope, in kernel: SimulatedKernel) {
     self.init(output: kernel.streams.total, unendedLine: kernel.streams.unendedLogLine)
+    isStuck = kernel.table.isStuck
     for process in kernel.table.processes where scope.covers(command: process.traits.command) {
       for case let file as SocketFile in process.files.all.values {
         guard let connection = file.socket.connection, connection.state != .closed else { continue }

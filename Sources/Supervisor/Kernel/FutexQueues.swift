@@ -13,12 +13,14 @@ final class FutexQueues {
 
   /// A thread's place in a queue.
   struct Waiter: Equatable {
-    fileprivate var futex: Futex
+    fileprivate(set) var futex: Futex
     fileprivate var mask: UInt32
     /// Waiters on one word are woken in the order of their tickets.
     fileprivate var ticket: Int
-    fileprivate let expected: Int32
+    let expected: Int32
     fileprivate let takesLock: Bool
+
+    var mayAwaitLock: Bool { takesLock || PthreadLock.mayAwait(expected) }
   }
 
   /// The parts of the word of a robust or priority-inheritance lock.
@@ -28,6 +30,8 @@ final class FutexQueues {
 
   private let table: ProcessTable
   private var tickets: Int = 0
+  /// Only such a waiter can close a cycle of locks; whoever looks for one clears this.
+  var hasNewLockWaiter: Bool = false
 
   init(of table: ProcessTable) {
     self.table = table
@@ -38,8 +42,10 @@ final class FutexQueues {
     on futex: Futex, mask: UInt32, expecting expected: Int32, takesLock: Bool
   ) -> TracedThread.Wait {
     tickets += 1
-    return .futex(
-      Waiter(futex: futex, mask: mask, ticket: tickets, expected: expected, takesLock: takesLock))
+    let waiter: Waiter = Waiter(
+      futex: futex, mask: mask, ticket: tickets, expected: expected, takesLock: takesLock)
+    if waiter.mayAwaitLock { hasNewLockWaiter = true }
+    return .futex(waiter)
   }
 
   /// Moves a waiting thread to the end of the queue of another word.

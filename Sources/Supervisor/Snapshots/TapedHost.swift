@@ -30,6 +30,7 @@ package struct TapedHost {
   package var antithesisFiles: AntithesisFiles { call { $0.antithesisFiles } }
   package var ports: PortSurvey { call { $0.ports } }
   package var survey: ProgramSurvey { call { $0.survey } }
+  package var places: [ThreadPlace] { call { $0.places } }
   package var processes: [ProcessSummary] { call { $0.processes } }
 
   package func install(_ files: [(source: String, name: String)]) -> Bool {
@@ -106,7 +107,7 @@ package struct TapedHost {
     call(scope) { $0.survey(of: scope) }
   }
 
-  package func askForTracebacks(of scope: ProcessScope = .all) {
+  @discardableResult package func askForTracebacks(of scope: ProcessScope = .all) -> Bool {
     call(scope) { $0.askForTracebacks(of: scope) }
   }
 

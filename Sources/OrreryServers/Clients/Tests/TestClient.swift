@@ -48,6 +48,7 @@ extension TestClient {
   }
 
   func act(with effects: inout Effects<Frame>) -> Bool {
+    if !isDone { deadline.hastenAfterDeadlock(with: &effects) }
     if isDone { group.endIfDone(as: self, with: &effects) }
     return false
   }

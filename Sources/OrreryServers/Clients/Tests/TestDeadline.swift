@@ -2,6 +2,7 @@ import Determinism
 import OrreryCapture
 import OrreryTCP
 import ProtocolKit
+import Scenarios
 import Simulation
 import Supervisor
 import Text
@@ -11,7 +12,8 @@ final class TestDeadline {
   private enum Stage {
     case distant
     case watching(TestWatch)
-    case askedForTraceback(TestWatch, ProgramSurvey)
+    /// A test in a deadlock has not been watched.
+    case askedForTraceback(TestWatch?, ProgramSurvey, [ThreadPlace])
   }
 
   /// How long a test program gets to log its traceback.
@@ -22,6 +24,8 @@ final class TestDeadline {
   private let node: HostedNode
   private let cluster: Cluster
   private var stage: Stage = .distant
+  /// Nil unless the test is in a deadlock; empty if that has no cycle of known owners.
+  private var cycle: [ThreadPlace]?
   /// The number of the last steered heal that it has heard of, and when that was by its node's clock.
   private var lastHeal: (number: Int, time: LocalTime)?
   /// What the deadline includes of `settling`.
@@ -80,9 +84,30 @@ final class TestDeadline {
     stage = .watching(watch)
   }
 
+  func noteDeadlock(in step: ProgramStep) {
+    guard !hasAskedForTraceback, cycle == nil, step.isStuck || !step.lockCycle.isEmpty else {
+      return
+    }
+    // A test may wait for a script or another client to signal or restart it.
+    let isScripted: Bool =
+      !options.control.scenario.script.entries.isEmpty && !cluster.heal.hasHappened
+    let isAlone: Bool = cluster.nodes.allSatisfy {
+      $0 === node || !$0.isClient || $0.state == .finished
+    }
+    if !step.lockCycle.isEmpty || !isScripted && isAlone && node.hasProgram {
+      cycle = step.lockCycle
+    }
+  }
+
+  func hastenAfterDeadlock(with effects: inout Effects<Frame>) {
+    if cycle != nil, !hasAskedForTraceback { effects.setTimer(NodeTimer.end, after: .zero) }
+  }
+
   /// Goes to the next stage when its timer fires; true once it has killed and judged the test.
   func advance(with effects: inout Effects<Frame>) -> Bool {
     switch stage {
+    case .distant where cycle != nil, .watching where cycle != nil:
+      askForTraceback(after: nil, with: &effects)
     case .distant where effects.now < cluster.endOfStops:
       // The test may be waiting for a server that is still in its grace period.
       effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
@@ -92,41 +117,54 @@ final class TestDeadline {
       stage = .watching(TestWatch(from: node.host.survey))
       effects.setTimer(NodeTimer.end, after: options.patience)
     case .watching(let watch):
-      let survey: ProgramSurvey = node.host.survey
-      stage = .askedForTraceback(watch, survey)
-      node.log.add(options.plan.secrets.masking(survey.unendedLine))
-      output.expectTraceback()
-      node.unendedAssertion = nil
-      effects.note("\(node.id) has run out of time, and is asked for a traceback")
-      node.host.askForTracebacks()
-      effects.setTimer(NodeTimer.end, after: Self.tracebackTime)
-    case .askedForTraceback(let watch, let survey):
+      askForTraceback(after: watch, with: &effects)
+    case .askedForTraceback(let watch, let survey, let places):
       node.stop(as: .finished)
-      cluster.judgeLateServer(until: "the test program's time was up")
-      judge(unfinished: watch, by: survey)
+      if watch != nil { cluster.judgeLateServer(until: "the test program's time was up") }
+      judge(Hang(survey: survey, native: places, lines: output.maskedLines), after: watch)
+      verdicts.judgeSanitizers(of: node, under: .testPasses)
+      // The other tests have time left.
+      if watch == nil, cluster.nodes.contains(where: { $0.isClient && $0.hasProgram }) {
+        verdicts.goOnAfterFailedTest()
+      }
       return true
     }
     return false
   }
 
-  private func judge(unfinished watch: TestWatch, by survey: ProgramSurvey) {
+  private func askForTraceback(after watch: TestWatch?, with effects: inout Effects<Frame>) {
+    let survey: ProgramSurvey = node.host.survey
+    stage = .askedForTraceback(watch, survey, cycle?.isEmpty == false ? [] : node.host.places)
+    node.log.add(options.plan.secrets.masking(survey.unendedLine))
+    output.expectTraceback()
+    node.unendedAssertion = nil
+    let state: String = watch == nil ? "is in a deadlock" : "has run out of time"
+    effects.note("\(node.id) \(state), and is asked for a traceback")
+    let waits: Bool = node.host.askForTracebacks() || watch != nil
+    effects.setTimer(NodeTimer.end, after: waits ? Self.tracebackTime : .zero)
+  }
+
+  private func judge(_ hang: Hang, after watch: TestWatch?) {
     if let kill = node.faults.killInLastLife {
       return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
     }
-    let traceback: Traceback = Traceback(output.maskedLines)
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
     let head: String = "had not ended \(overtime) after the quiet phase"
-    let place: String = (traceback.words.map { "it is in \($0); " } ?? "") + survey.words
-    if let sign = watch.signOfLife(until: survey, given: traceback) {
+    if let symptom = hang.deadlock(of: cycle ?? []) {
+      verdicts.fail(
+        .testPasses, symptom.kind, at: node, detail: symptom.detail,
+        quotesLog: !node.log.lines(ofStart: false).isEmpty)
+    } else if let sign = watch?.signOfLife(until: hang.survey, given: hang.traceback) {
       let reason: String =
-        "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(place); "
+        "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(hang.words); "
         + node.log.ending
       verdicts.leaveUndecided(.testPasses, because: reason)
     } else {
       let silence: String = DurationText.format(options.patience)
       verdicts.fail(
-        .testPasses, "hung\(traceback.function.map { " in \($0)" } ?? "")", at: node,
-        detail: "\(head), and made no progress in the last \(silence) (ready_within); \(place)")
+        .testPasses, hang.kind, at: node,
+        detail: "\(head), and made no progress in the last \(silence) (ready_within); \(hang.words)"
+      )
     }
     for test in output.failedTests {
       test.record(on: node)

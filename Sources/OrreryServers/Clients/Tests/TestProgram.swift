@@ -20,6 +20,11 @@ final class TestProgram: TestClient {
   private var options: ServerOptions { cluster.options }
   private var verdicts: Verdicts { cluster.verdicts }
 
+  func follow(_ step: ProgramStep, at now: Int64) -> Int64? {
+    deadline.noteDeadlock(in: step)
+    return nil
+  }
+
   func judge(_ exit: ProgramExit) {
     node.state = .finished
     isDone = true
@@ -34,7 +39,9 @@ final class TestProgram: TestClient {
     let count: TestCount? = TestCount.fuller(of: [output.count, reports.isEmpty ? nil : inReports])
     group.results += reported
     if let count { group.count = (group.count ?? TestCount()) + count }
-    if let count, count.ran == 0,
+    if !node.sanitizers.symptoms.isEmpty {
+      fail(at: exit, hasReport: !reported.isEmpty)
+    } else if let count, count.ran == 0,
       exit.isSuccess
         || exit.end == .exited(code: output.emptyExitCode) && output.failedTests.isEmpty
     {
@@ -76,6 +83,15 @@ final class TestProgram: TestClient {
       group.results.append(
         TestResult(test.name, status: .failed, message: test.assertion?.text ?? ""))
     }
+    defer { if !group.isDone { verdicts.goOnAfterFailedTest() } }
+    verdicts.judgeSanitizers(of: node, under: .testPasses)
+    if let symptom = StackDump.symptom(atEndOf: deadline.output.maskedLines) {
+      verdicts.record(symptom, of: node, under: .testPasses)
+    }
+    guard verdicts.failure == nil else {
+      for test in tests { verdicts.alsoFail(.testPasses, test.kind, at: node, detail: test.detail) }
+      return
+    }
     // A runner that has died may not have come to its other tests.
     let hasExited: Bool = if case .exited = exit.end { true } else { false }
     if kinds.isEmpty || !hasExited {
@@ -90,6 +106,5 @@ final class TestProgram: TestClient {
     for (kind, detail) in zip(kinds, details).dropFirst() {
       verdicts.alsoFail(.testPasses, kind, at: node, detail: detail)
     }
-    if !group.isDone { verdicts.goOnAfterFailedTest() }
   }
 }

@@ -46,7 +46,7 @@ extension ProgramSurvey {
   /// What its threads wait in, as a clause; alike threads are counted.
   var words: String {
     guard waits.count > 1 else { return waits.first.map { "it waits in \($0)" } ?? "it computes" }
-    let kinds: [String] = waits.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    let kinds: [String] = waits.distinct
     let counted: [String] = kinds.prefix(8).map { kind in
       let count: Int = waits.count { $0 == kind }
       return count == 1 ? kind : "\(kind) (\(count) threads)"

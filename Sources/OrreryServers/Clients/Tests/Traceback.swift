@@ -1,4 +1,5 @@
 import OrreryDrivers
+import Supervisor
 
 /// The frames of a program's own code in the stack traces of Python, Ruby, Go, Java or Node.js.
 struct Traceback {
@@ -17,7 +18,8 @@ struct Traceback {
   private static let libraries: [String] = [
     "java.", "jdk.", "sun.", "kotlin.", "org.junit.", "junit.", "org.opentest4j.", "org.gradle.",
     "org.apache.maven.", "runtime.", "testing.", "sync.", "internal/", "time.", "net.", "net/",
-    "os.", "os/", "io.", "bufio.", "syscall.", "created by ", "panic",
+    "os.", "os/", "io.", "bufio.", "syscall.", "created by ", "panic", "sync/", "runtime/",
+    "context.",
   ]
 
   /// The innermost first.
@@ -43,12 +45,18 @@ struct Traceback {
     hasTimeout = chosen?.lines.contains { $0.has("TIMED_WAITING") } == true
   }
 
+  var test: String? { frames.last(where: \.isTest)?.function }
+
   /// The test that it is in, or else the innermost function.
-  var function: String? { (frames.last(where: \.isTest) ?? frames.first)?.function }
+  var function: String? { test ?? frames.first?.function }
 
   /// The innermost function and its statement, which stay the same when lines move.
   var origin: String? {
     frames.first.map { $0.function + ($0.source.map { ", at \($0.clipped(to: 80))" } ?? "") }
+  }
+
+  var ownFrames: [ThreadPlace.Frame] {
+    frames.map { ThreadPlace.Frame(function: $0.function, source: $0.place) }
   }
 
   /// Nil if it has no frames.
@@ -99,7 +107,8 @@ struct Traceback {
   /// Node.js has the same form.
   private static func java(_ line: String) -> Frame? {
     guard let rest = line.following("at "), !libraries.contains(where: rest.hasPrefix),
-      let function = rest.before("("), let place = rest.after("(")?.before(")").flatMap(own)
+      let function = rest.before("("), !function.has("$$Lambda"),
+      let place = rest.after("(")?.before(")").flatMap(own)
     else { return nil }
     return Frame(function: function.trimmed, place: place)
   }

@@ -1,0 +1,60 @@
+import Determinism
+import Supervisor
+
+/// What is wrong with a program, as the rest of two sentences about it.
+struct Symptom {
+  /// The same for every seed.
+  let kind: String
+  let detail: String
+}
+
+extension Symptom {
+  init(deadlockOf places: [ThreadPlace]) {
+    self.init(
+      kind: "deadlocked" + places.functions.asPlaces, detail: "is in a deadlock: \(places.words)")
+  }
+}
+
+extension [String] {
+  var distinct: [String] { reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
+
+  /// The end of a kind that names these functions, whichever threads were in them.
+  var asPlaces: String { isEmpty ? "" : " in \(Sentence.list(distinct.sorted()))" }
+}
+
+extension [ThreadPlace.Frame] {
+  var words: String {
+    prefix(3).map { $0.function + ($0.source.map { " (\($0))" } ?? "") }.joined(separator: " from ")
+  }
+
+  /// The innermost function, unless that only wraps a lock, and so is the same for all deadlocks.
+  fileprivate var function: String? {
+    let wrappers: [String] = [
+      "lock", "rlock", "rdlock", "wrlock", "mutexlock", "acquire", "wait", "enter",
+    ]
+    let names: [String] = map(\.function)
+    return names.first { !wrappers.contains($0.split { !$0.isLetter }.last?.lowercased() ?? "") }
+      ?? names.first
+  }
+}
+
+extension [ThreadPlace] {
+  /// Those of the blocked threads, or else of all.
+  var functions: [String] {
+    (contains(where: \.isBlocked) ? filter(\.isBlocked) : self).compactMap(\.frames.function)
+  }
+
+  /// A clause for each thread, the blocked ones first; alike threads are counted.
+  var words: String {
+    let all: [ThreadPlace] = filter(\.isBlocked) + filter { !$0.isBlocked }
+    let texts: [String] = all.map {
+      ($0.frames.isEmpty ? "" : ", in \($0.frames.words),") + " waits \($0.wait)"
+    }
+    let kinds: [String] = texts.distinct
+    let clauses: [String] = kinds.prefix(8).map { text in
+      let names: [String] = zip(all, texts).filter { $1 == text }.map(\.0.name)
+      return names[0] + (names.count > 1 ? " (like \(names.count - 1) more)" : "") + text
+    }
+    return (clauses + (kinds.count > 8 ? ["others wait elsewhere"] : [])).joined(separator: "; ")
+  }
+}

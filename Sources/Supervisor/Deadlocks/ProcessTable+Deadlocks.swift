@@ -1,0 +1,68 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+extension SimulatedKernel {
+  /// Call when the program is quiescent.
+  func noteDeadlocks() {
+    guard host != nil else { return }
+    streams.step.isStuck = table.isStuck
+    guard futexes.hasNewLockWaiter else { return }
+    futexes.hasNewLockWaiter = false
+    if let cycle = table.lockCycle { streams.step.lockCycle = table.places(of: cycle) }
+  }
+}
+
+extension ProcessTable {
+  /// Whether only a signal from outside could wake a thread; a shell may wait for the program.
+  var isStuck: Bool {
+    threads.allSatisfy { $0.endlessWaiter != nil || $0.awaitsChild }
+      && threads.first { $0.endlessWaiter != nil }.map { !mayAct(besides: $0) } == true
+  }
+
+  /// Threads of which each waits for a lock of the next.
+  ///
+  /// One alone is none: some programs lock a mutex twice in order to wait until another thread unlocks it.
+  fileprivate var lockCycle: [TracedThread]? {
+    var owners: [pid_t: TracedThread] = [:]
+    for thread in threads {
+      if let lock = thread.awaitedLock {
+        owners[thread.identifier] = sibling(of: thread, knownToLibraryAs: lock.owner)
+      }
+    }
+    for thread in threads where owners[thread.identifier] != nil {
+      var path: [TracedThread] = [thread]
+      while let next = owners.removeValue(forKey: path[path.count - 1].identifier) {
+        if let start = path.dropLast().firstIndex(where: { $0 === next }) {
+          return Array(path[start...])
+        }
+        path.append(next)
+      }
+    }
+    return nil
+  }
+
+  func sibling(of thread: TracedThread, knownToLibraryAs identifier: pid_t?) -> TracedThread? {
+    threads.first { $0.originalIdentifier == identifier && $0.process === thread.process }
+  }
+}
+
+extension TracedThread {
+  /// Nil unless it waits on a futex without a timeout.
+  var endlessWaiter: FutexQueues.Waiter? {
+    guard case .futex(let waiter) = wait, !isRunning, call?.deadline == nil else { return nil }
+    return waiter
+  }
+
+  var awaitsChild: Bool { call?.row.name == "wait4" || call?.row.name == "waitid" }
+
+  var awaitedLock: PthreadLock? {
+    guard let waiter = endlessWaiter, waiter.mayAwaitLock else { return nil }
+    let operation: Int32 = Int32(truncatingIfNeeded: registers[1]) & FutexCalls.Operation.mask
+    return PthreadLock(
+      around: waiter.futex.word.address,
+      usesBitset: operation == FutexCalls.Operation.waitBitset.rawValue
+    ) { read(7, at: Pointer($0)) }
+  }
+}
+#endif

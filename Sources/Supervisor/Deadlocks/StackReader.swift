@@ -1,0 +1,89 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Names the calls on the stacks of one process, and its variables.
+final class StackReader {
+  private static let mostFrames: Int = 64
+  /// What the standard libraries and the sanitizers link into a program.
+  private static let foreignNames: [String] = [
+    "_", "std::", "core::", "alloc::", "pthread_", "sem_", "start_thread", "do_futex_wait",
+  ]
+  private static let foreignSources: [String] = [
+    "/usr/include/", "/include/c++/", "/include/x86_64-", "/rustc/", "/compiler-rt/",
+    "/libsanitizer/",
+  ]
+
+  private let root: String
+  private let code: [Mapping]
+  /// By address, since the threads of a pool have the same stacks.
+  private var known: [Int: [ThreadPlace.Frame]] = [:]
+
+  init(of thread: TracedThread) {
+    root = "/proc/\(thread.identifier)/root"
+    code = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
+      .filter { $0.isExecutable && $0.path.hasPrefix("/") }
+  }
+
+  /// The program's own frames of a thread that is held in a call, the innermost first.
+  func frames(of thread: TracedThread) -> [ThreadPlace.Frame] {
+    var (next, found): (StackFrame?, [ThreadPlace.Frame]) = (StackFrame(thread.registers), [])
+    for _ in 0..<Self.mostFrames {
+      guard let frame = next.take(),
+        let part = code.first(where: { $0.addresses.contains(frame.address) }),
+        let descriptor = Descriptor.open(root + part.path, flags: O_RDONLY)
+      else { break }
+      let offset: Int = frame.address - part.addresses.lowerBound + part.offset
+      CodeFile.reading(descriptor) { file in
+        next = frame.caller(at: offset, in: file) { thread.read(Pointer($0)) }
+        guard known[frame.address] == nil, Self.isOwn(descriptor, at: part.path) else { return }
+        known[frame.address] = file.sourceFrames(at: offset).compactMap(Self.ownFrame)
+      }
+      found += known[frame.address] ?? []
+    }
+    return found
+  }
+
+  /// The global variable around an address, and how far into it that lies.
+  func variable(at address: Int) -> (name: String, distance: Int)? {
+    // The data of a file follow its code, and the last of them are anonymous memory.
+    guard let part = code.last(where: { $0.addresses.lowerBound <= address }),
+      let descriptor = Descriptor.open(root + part.path, flags: O_RDONLY)
+    else { return nil }
+    let names: [(name: String, distance: Int)]? = CodeFile.reading(descriptor) { file in
+      guard let offset = file.code.first?.lowerBound, let start = file.address(of: offset) else {
+        return []
+      }
+      return file.names(around: address - part.addresses.lowerBound + part.offset - offset &+ start)
+    }
+    return names?.first.map { (Self.readable($0.name, local: "static"), $0.distance) }
+  }
+
+  private static func isOwn(_ file: Descriptor, at path: String) -> Bool {
+    let isLibrary: Bool = path.contains(".so")
+    guard !isLibrary || !["/usr/lib", "/lib"].contains(where: path.hasPrefix),
+      let table = FunctionTable.of(file, isProgram: !isLibrary)
+    else { return false }
+    return !table.isGo && !table.own.isEmpty
+  }
+
+  private static func ownFrame(_ frame: CodeFile.SourceFrame) -> ThreadPlace.Frame? {
+    let name: String = readable(frame.name, local: "lambda")
+    guard !name.isEmpty, !foreignNames.contains(where: name.hasPrefix),
+      !foreignSources.contains(where: { frame.source?.path.contains($0) == true })
+    else { return nil }
+    return ThreadPlace.Frame(function: name, source: frame.source.map { "\($0.file):\($0.line)" })
+  }
+
+  /// Without a compiler's suffix, as in `.part.0`; what C++ declares within a function is called `local`.
+  private static func readable(_ symbol: String, local: String) -> String {
+    if symbol.hasPrefix("_ZZ") {
+      return readable("_Z" + symbol.dropFirst(2).drop { $0 == "Z" }, local: local) + "::" + local
+    }
+    let path: [String] = CodeFunction.path(of: symbol).filter {
+      !$0.hasPrefix("_GLOBAL__N") && $0 != "_"
+    }
+    return String(path.joined(separator: "::").prefix { $0 != "." })
+  }
+}
+#endif

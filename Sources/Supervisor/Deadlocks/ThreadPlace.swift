@@ -1,0 +1,88 @@
+import OrreryLinux
+import OrreryPlatform
+
+/// Where a thread waits, and for what, without real IDs or addresses.
+package struct ThreadPlace: Sendable {
+  package struct Frame: Sendable, Equatable {
+    package let function: String
+    /// The file and the line.
+    package let source: String?
+
+    package init(function: String, source: String?) {
+      (self.function, self.source) = (function, source)
+    }
+  }
+
+  /// Such as `thread 2`.
+  package let name: String
+  /// Those of the program's own code, the innermost first.
+  package let frames: [Frame]
+  /// What follows "waits", such as `for the mutex journal, which thread 3 holds`.
+  package let wait: String
+  /// False if it only sleeps, or waits for others to end, which tells no hang from another.
+  package let isBlocked: Bool
+
+  package init(name: String, frames: [Frame], wait: String, isBlocked: Bool) {
+    (self.name, self.frames, self.wait, self.isBlocked) = (name, frames, wait, isBlocked)
+  }
+}
+
+extension ServerHost {
+  /// Those of all threads that wait; it reads symbols, so it is for findings only.
+  package var places: [ThreadPlace] {
+    #if os(Linux)
+    if let table = (self as? Host)?.program?.kernel.table {
+      return table.places(of: table.threads.filter { !$0.isRunning && $0.call != nil })
+    }
+    #endif
+    return []
+  }
+}
+
+#if os(Linux)
+extension ProcessTable {
+  func places(of waiting: [TracedThread]) -> [ThreadPlace] {
+    var readers: [pid_t: StackReader] = [:]
+    return waiting.map { thread in
+      let reader: StackReader = readers[thread.process.identifier] ?? StackReader(of: thread)
+      readers[thread.process.identifier] = reader
+      let joined: String? = joined(by: thread).map { "for thread \(number(of: $0)) to end" }
+      return ThreadPlace(
+        name: "thread \(number(of: thread))", frames: reader.frames(of: thread),
+        wait: joined ?? wait(of: thread, reader: reader),
+        isBlocked: joined == nil && thread.call?.deadline == nil && !thread.awaitsChild)
+    }
+  }
+
+  private func number(of thread: TracedThread) -> Int {
+    1 + (threads.firstIndex { $0 === thread } ?? 0)
+  }
+
+  /// `pthread_join` waits on the word that has the thread's ID.
+  private func joined(by thread: TracedThread) -> TracedThread? {
+    guard let waiter = thread.endlessWaiter, !waiter.futex.isPrivate else { return nil }
+    return sibling(of: thread, knownToLibraryAs: waiter.expected)
+  }
+
+  private func wait(of thread: TracedThread, reader: StackReader) -> String {
+    guard let lock = thread.awaitedLock else {
+      let variable: String? = thread.endlessWaiter.flatMap {
+        reader.variable(at: $0.futex.word.address)?.name
+      }
+      return variable.map { "on \($0)" } ?? "in \(thread.call?.row.name ?? "a call")"
+    }
+    let noun: String = lock.isMutex ? "mutex" : "read-write lock"
+    let name: String? = reader.variable(at: lock.address).map {
+      "the \(noun) \($0)" + ($1 == 0 ? "" : "+\($1)")
+    }
+    let holder: String =
+      switch sibling(of: thread, knownToLibraryAs: lock.owner) {
+      case let owner?:
+        owner === thread ? "which it holds itself" : "which thread \(number(of: owner)) holds"
+      case nil:
+        lock.owner == nil ? "which readers hold" : "whose owner has ended or is in another process"
+      }
+    return "for \(name ?? "a \(noun)"), \(holder)"
+  }
+}
+#endif
