@@ -24,9 +24,14 @@ struct FaultPreset {
       of: key, among: [ProductionPreset.name, AdversarialPreset.name]) != nil
   }
 
-  /// A document with a preset needs no phases.
-  static func completing(_ document: JSON5Value) -> JSON5Value {
-    guard let faults = document[["faults"]], faults[[key]] != nil else { return document }
+  /// A document with a preset needs no phases, and its real servers are preempted.
+  static func completing(_ written: JSON5Value) -> JSON5Value {
+    guard let faults = written[["faults"]], faults[[key]] != nil else { return written }
+    var document: JSON5Value = written
+    if let system = written[["system"]], system[["options", "programs"]] != nil {
+      document = written.setting(
+        "system", to: system.filling("options", with: [("preemption", .flag(true))]))
+    }
     return AdversarialPreset.isNamed(in: faults)
       ? AdversarialPreset.completing(document) : ProductionPreset.completing(document)
   }

@@ -44,6 +44,8 @@ package struct ProgramStep: Sendable {
   package var refusedCalls: [String] = []
   /// The marks at which it stands.
   package var failpoints: [FailpointHit] = []
+  /// The managed runtimes that have started a thread, or a hook that preempts threads.
+  package var runtimes: [(name: String, isPreempted: Bool)] = []
   /// The function and the thread in which it reached the spin limit.
   package var spinningPlace: String?
   /// Threads of which each waits for a lock of the next, without a timeout.

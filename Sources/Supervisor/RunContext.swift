@@ -1,6 +1,6 @@
 /// What a command hands down to its runs of external programs, besides the scenario and the seed.
 ///
-/// None of it changes a run, until a person takes over in a debugger. One run uses it at a time.
+/// None of it changes a run, except a choice of stalls, or a person in a debugger. One run uses it at a time.
 package struct RunContext: @unchecked Sendable {
   /// Keeps the logs, files and traffic of one run of real servers.
   package var recording: ServerRecording?
@@ -23,4 +23,6 @@ package struct Instruments: @unchecked Sendable {
   package var console: TestConsole?
   package var handOver: HandOver?
   package var coverage: CoverageLog?
+  /// For a rerun: the only stalls that it has, as lengths by their keys.
+  package var stalls: [UInt64: Int64]?
 }

@@ -57,6 +57,9 @@ package struct ReachTally: Codable, Hashable, Sendable {
     }
   }
 
+  /// The prefix of the names that count how often the threads of a runtime got a hook.
+  package static let preemption: String = "preemption of "
+
   /// The values that no run has drawn.
   package private(set) var undrawn: [Value]
   /// The faults that have had no effect.

@@ -76,7 +76,7 @@ struct StoryTelling {
     let rerun: ServerRerun? = file.runsServers ? ServerRerun(of: seed, in: file) : nil
     let record = rerun?.record ?? file.runForStory(seed: seed)
     if record.outcome.finding?.isWorthAblation != true { worker = nil }
-    return Story(record, capture: rerun?.capture) { since in
+    let told: Story? = Story(record, capture: rerun?.capture) { since in
       // A run without some fault may trap, and then nothing is known about what is needed.
       guard case .answered(let ablation)? = try? worker?.ablation(of: 0, seed: seed, since: since)
       else {
@@ -85,6 +85,9 @@ struct StoryTelling {
       }
       return ablation
     }
+    guard var story = told else { return nil }
+    if isTested || story.cause?.fault == nil { rerun?.checking().checkStalls(of: &story, in: file) }
+    return story
   }
 
   /// Prints a story in the form that was asked for, with an empty line before it.

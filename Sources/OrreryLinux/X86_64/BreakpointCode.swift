@@ -22,24 +22,5 @@ package enum BreakpointCode {
   package static func isGoPrologue(at offset: Int, in file: CodeFile) -> Bool {
     [0x3b49, 0x8d4c, 0x4864].contains(file.number(UInt16.self, at: offset))
   }
-
-  /// The offset of each `lock cmpxchg`, with which an inlined or nameless lock is taken.
-  ///
-  /// Its bytes also occur inside other instructions, so their function is decoded up to them.
-  package static func compareAndSwaps(in file: CodeFile) -> [Int] {
-    let opcodes: [Int] = file.code.flatMap { code in
-      [0xb0, 0xb1].flatMap { file.occurrences(of: [0x0f, $0], in: code) }
-    }
-    return opcodes.compactMap { opcode in
-      guard
-        let site = [opcode - 1, opcode - 2].first(where: { file.number(UInt8.self, at: $0) == 0xf0 }
-        )
-      else { return nil }
-      // A static program has no index of its functions; decoding finds the boundaries after a few instructions.
-      var next: Int = file.function(around: site) ?? max(0, site - 128)
-      while next < site { next += Instruction(file.bytes[next...])?.length ?? 1 }
-      return next == site ? site : nil
-    }
-  }
 }
 #endif

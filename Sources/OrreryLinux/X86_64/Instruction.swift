@@ -18,7 +18,9 @@ package struct Instruction {
   /// How many bytes come before the opcode's last.
   private(set) var opcodeOffset: Int = 0
   private(set) var modRM: UInt8?
-  private var legacy: [UInt8] = []
+  /// The register that its memory operand is relative to, if any.
+  private(set) var base: UInt8?
+  private(set) var legacy: [UInt8] = []
   private var rex: UInt8 = 0
   private var isVector: Bool = false
 
@@ -74,7 +76,7 @@ package struct Instruction {
     return (0xe0...0xe3).contains(opcode) || isOfStrings && legacy.contains { $0 >= 0xf2 }
   }
 
-  private var opcodeExtension: UInt8 { (modRM ?? 0) >> 3 & 7 }
+  var opcodeExtension: UInt8 { (modRM ?? 0) >> 3 & 7 }
 
   private mutating func readOpcode(_ bytes: [UInt8]) {
     while Self.prefixes.contains(bytes[length]) || bytes[length] & 0xf0 == 0x40 {
@@ -122,6 +124,7 @@ package struct Instruction {
     length = length + 1
     guard mode != 3 else { return }
     let base: UInt8 = place == 4 ? bytes[length] & 7 : place
+    if mode != 0 || base != 5 { self.base = base | (rex & 1) << 3 }
     length += (place == 4 ? 1 : 0) + (mode == 1 ? 1 : mode == 2 || base == 5 ? 4 : 0)
   }
 

@@ -65,6 +65,9 @@ final class ClusterLog {
       }
     }
     noteCertificateErrors(in: lines + step.program.output, of: node)
+    for (name, isPreempted) in step.program.runtimes {
+      reach.count("\(ReachTally.preemption)\(name) on \(node.id)", by: isPreempted ? 1 : 0)
+    }
     for hit in step.program.failpoints { add(mark: hit.mark, of: node, kind: hit.kind) }
   }
 

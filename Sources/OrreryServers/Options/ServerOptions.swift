@@ -69,6 +69,7 @@ struct ServerOptions: Sendable {
         "real servers need a command for each role",
         hint: "add options: { programs: { \(roles[0]): { command: [\"./start.sh\"] } } }")
     }
+    plan.breakpoints.slowNodes = cluster.serverCount..<cluster.nodeCount
     var read: ServerOptions = self
     let folder: String? = try options.object { (section) throws(ScenarioError) in
       try read.read(options: &section, roles: roles)
@@ -134,7 +135,10 @@ struct ServerOptions: Sendable {
   }
 
   private mutating func read(supervision section: inout StrictObject) throws(ScenarioError) {
-    plan.breakpoints.preempts = try section.optional("preemption")?.boolean() ?? false
+    if let preempts = try section.optional("preemption")?.boolean() {
+      plan.breakpoints.preempts = preempts
+      if !preempts { plan.breakpoints.slowNodes = 0..<0 }
+    }
     plan.breakpoints.hasFailpoints = try section.optional("failpoints")?.boolean() ?? false
     plan.hasTimerSlack = try section.optional("timer_slack")?.boolean() ?? false
     let most: Int = Int(ExternalPrograms.mostRunsPerBoot)

@@ -105,8 +105,11 @@ package struct ReachReport {
   }
 
   private static func sentences(aboutFaultsIn gaps: Untested) -> [String] {
-    var rest: [String] = gaps.unreached
-    var groups: [String] = []
+    let runtimes: [String] = gaps.unreached.filter { $0.hasPrefix(ReachTally.preemption) }
+    var rest: [String] = gaps.unreached.filter { !runtimes.contains($0) }
+    var groups: [String] = line(
+      "threads that could not be preempted in the application's code",
+      naming: runtimes.map { String($0.dropFirst(ReachTally.preemption.count)) })
     for measure in Measure.allCases {
       guard let prefix = measure.prefix else { continue }
       let names: [String] = rest.filter { $0.hasPrefix(prefix) }

@@ -82,6 +82,8 @@ public struct Story: Codable, Hashable, Sendable {
     public var reruns: Int
     /// The same in sentences, with the number of faults that the story leaves out.
     public var text: String
+    /// The stalls of threads that are needed or suspected; null if they were not looked at.
+    public var stalls: [String]?
   }
 
   /// A fact from the traffic, files or threads of real servers that leads from the fault to the failure.
@@ -116,7 +118,7 @@ public struct Story: Codable, Hashable, Sendable {
   public var roles: [Role]?
   /// The dependency cycle that shows an isolation anomaly, in order; otherwise null.
   public var cycle: [Dependency]?
-  /// The deciding fault; null except for real servers with faults.
+  /// The deciding fault; null except for real servers with faults or stalls.
   public var cause: Cause?
   /// How the fault led to the failure; null except for real servers.
   public var mechanism: [Link]?

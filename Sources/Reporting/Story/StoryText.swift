@@ -117,7 +117,7 @@ public struct StoryText {
 
   /// After an ablation its table gives the verdict.
   private var cause: [StyledLine] {
-    guard let cause = story.cause, story.needed == nil else { return [] }
+    guard let cause = story.cause, story.needed == nil || cause.stalls != nil else { return [] }
     let remark: String =
       cause.reruns > 0 ? "tested in \(StoryWords.count(cause.reruns, noun: "rerun"))" : "not tested"
     return [heading("DECIDING FAULT", remark: remark)] + plain(hanging("  ", text: cause.text))
@@ -137,7 +137,8 @@ public struct StoryText {
         + (story.diagram.is_untimed == true ? " " : " \(time)  ")
       lines += plain(hanging(head, text: step.text))
     }
-    if let rest = story.cause?.text, story.needed != nil, !rest.isEmpty {
+    if let rest = story.cause?.text, story.needed != nil, story.cause?.stalls == nil, !rest.isEmpty
+    {
       lines += plain(hanging("      ", text: rest))
     }
     return lines

@@ -8,8 +8,10 @@ package struct BreakpointPlan: Hashable, Sendable {
     package init(name: String, function: String) { (self.name, self.function) = (name, function) }
   }
 
-  /// Whether threads and goroutines are preempted at drawn functions and locks.
+  /// Whether threads and goroutines are stalled between their system calls.
   package var preempts: Bool = false
+  /// The nodes on which some seeds starve a thread or process for up to seconds.
+  package var slowNodes: Range<Int> = 0..<0
   /// Whether rare functions and file operations reach marks.
   package var hasFailpoints: Bool = false
   /// Those of each node, or none.

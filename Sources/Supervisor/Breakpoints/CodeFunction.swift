@@ -3,13 +3,6 @@ import OrreryLinux
 
 /// A function of a program or library, at whose entry a breakpoint can stand.
 struct CodeFunction: Hashable {
-  /// The name of a place within a function at which a lock may be taken.
-  static let exchange: String = "a compare-and-swap"
-  private static let locks: Set<String> = [
-    exchange, "pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock",
-    "sync.(*Mutex).Lock",
-    "sync.(*RWMutex).Lock", "sync.(*RWMutex).RLock",
-  ]
   /// The namespaces of the standard libraries of C++ and Rust, and what the linker adds.
   private static let standard: Set<String> = [
     "std", "core", "alloc", "frame_dummy", "register_tm_clones", "deregister_tm_clones",
@@ -24,8 +17,6 @@ struct CodeFunction: Hashable {
   /// Where it is written; only Go's table tells that.
   var source: String = ""
   var line: Int = 0
-
-  var isLock: Bool { Self.locks.contains(name) }
 
   /// Whether a scenario means it by a name, which may leave out packages and namespaces.
   func answers(to wanted: String) -> Bool {

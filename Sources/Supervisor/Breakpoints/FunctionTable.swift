@@ -1,4 +1,5 @@
 #if os(Linux)
+import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 import Synchronization
@@ -12,17 +13,21 @@ final class FunctionTable: Sendable {
     """
     bash beam busybox dash dotnet java ld node perl php python ruby libc libclrjit libcoreclr libcrypto libdl \
     libffi libgcc libjava libjemalloc libjimage libjli libjvm libm libnet libnio libnode libperl libpthread \
-    libpython libresolv librt libruby libssl libstdc libz libzip
+    libpython libresolv librt libruby libssl libstdc libz libzip libasan liblsan libtsan libubsan
     """.split(separator: " "))
   private static let known: Mutex<[FileIdentity: FunctionTable]> = Mutex([:])
   /// A program that is copied to each node is another file in each run.
-  private static let distinct: Mutex<[FunctionTable]> = Mutex([])
+  private static let distinct: Mutex<[String: FunctionTable]> = Mutex([:])
 
   let name: String
   let isGo: Bool
   let functions: [CodeFunction]
-  /// The functions of the program itself, one for each entry, and the operations that take a lock.
-  let (own, locks): ([CodeFunction], [CodeFunction])
+  /// The functions of the program itself, one for each entry.
+  let own: [CodeFunction]
+  /// Whether its code is searched for sites: that of any program, and of a library with symbols, but of no runtime.
+  let isSearched: Bool
+  let runtime: ManagedRuntime?
+  private let knownSites: Mutex<SiteTable?> = Mutex(nil)
   let byOffset: [Int: CodeFunction]
 
   /// Nil unless it is an ELF file.
@@ -30,13 +35,12 @@ final class FunctionTable: Sendable {
     let identity = FileIdentity(file.status)
     if let table = known.withLock({ $0[identity] }) { return table }
     let name = String(file.path?.split(separator: "/").last ?? "")
-    guard let new = CodeFile.reading(file, work: { Self($0, named: name, isProgram: isProgram) })
+    let contents: String = "\(name) \(orrery_checksum("/proc/self/fd/\(file.number)"))"
+    guard
+      let table = distinct.withLock({ $0[contents] })
+        ?? CodeFile.reading(file, work: { Self($0, named: name, isProgram: isProgram) })
     else { return nil }
-    let table: FunctionTable = distinct.withLock { all in
-      if let same = all.first(where: { $0.functions == new.functions }) { return same }
-      all.append(new)
-      return new
-    }
+    distinct.withLock { $0[contents] = table }
     known.withLock { $0[identity] = table }
     return table
   }
@@ -44,38 +48,41 @@ final class FunctionTable: Sendable {
   private init(_ file: CodeFile, named name: String, isProgram: Bool) {
     var all: [CodeFunction] = GoFunctions.all(in: file)
     (self.name, isGo) = (name, !all.isEmpty)
-    if !isGo, !file.checksItself { all = Self.symbols(of: file, named: name, isProgram: isProgram) }
+    let stem: Substring = name.prefix { $0.isLetter || !name.hasPrefix("l") && "_-".contains($0) }
+    let isRuntime: Bool = Self.runtimes.contains(stem) || name.contains(".cpython-")
+    let isOpen: Bool = !isGo && !file.checksItself
+    if isOpen { all = Self.symbols(of: file, named: isRuntime ? nil : name, isProgram: isProgram) }
+    runtime = isGo ? nil : ManagedRuntime(ofFile: stem)
     let code: [Range<Int>] = file.code
     functions = all.filter { function in
       BreakpointCode.canStep(over: function.head) && code.contains { $0.contains(function.offset) }
     }
     byOffset = Dictionary(functions.map { ($0.offset, $0) }) { $0.package == nil ? $1 : $0 }
     own = byOffset.values.filter { $0.package != nil }.sorted { $0.offset < $1.offset }
-    locks = functions.filter(\.isLock)
+    isSearched = isOpen && !isRuntime && (isProgram || !own.isEmpty)
+  }
+
+  func sites(in file: Descriptor) -> SiteTable? {
+    knownSites.withLock { known in
+      known = known ?? CodeFile.reading(file) { SiteTable(of: self, in: $0, readFrom: file) }
+      return known
+    }
   }
 
   /// A stripped library is taken for the system's; a stripped program counts if it exports much, as PostgreSQL does.
-  private static func symbols(of file: CodeFile, named name: String, isProgram: Bool)
+  ///
+  /// `name` is nil for a part of a runtime.
+  private static func symbols(of file: CodeFile, named name: String?, isProgram: Bool)
     -> [CodeFunction]
   {
-    let isRuntime: Bool =
-      runtimes.contains(name.prefix { $0.isLetter || !name.hasPrefix("l") && "_-".contains($0) })
-      || name.contains(".cpython-")
-    let debug: Descriptor? = isRuntime ? nil : file.debugPath.flatMap { .open($0, flags: O_RDONLY) }
+    let debug: Descriptor? =
+      name == nil ? nil : file.debugPath.flatMap { .open($0, flags: O_RDONLY) }
     let symbols: [CodeFile.Symbol] =
       debug.flatMap { CodeFile.reading($0) { $0.symbols(placedIn: file) } } ?? file.symbols
     let isOwn: Bool =
       debug != nil || file.sectionAddress(named: ".symtab") != nil
       || isProgram && symbols.count > 200
-    return symbols.map { CodeFunction($0, in: file, library: isOwn && !isRuntime ? name : nil) }
-      + ((isOwn || isProgram) && !isRuntime ? exchanges(in: file) : [])
-  }
-
-  private static func exchanges(in file: CodeFile) -> [CodeFunction] {
-    BreakpointCode.compareAndSwaps(in: file).map {
-      CodeFunction(
-        name: CodeFunction.exchange, package: nil, offset: $0, head: file.number(Int.self, at: $0))
-    }
+    return symbols.map { CodeFunction($0, in: file, library: isOwn ? name : nil) }
   }
 }
 #endif

@@ -3,6 +3,9 @@ import OrreryLinux
 
 /// Reads Go's `pclntab`, which a stripped program keeps, in the layouts of Go 1.2, 1.16, and 1.18 and later.
 struct GoFunctions {
+  /// A value that holds up to a distance from the entry of a function.
+  private typealias Run = (value: Int, end: Int)
+
   /// The first elements of the standard library's import paths, and of what the compiler generates.
   private static let standard: Set<Substring> = Set(
     """
@@ -22,13 +25,33 @@ struct GoFunctions {
 
   /// Empty for any other program.
   static func all(in file: CodeFile) -> [CodeFunction] {
+    guard let (table, base) = find(in: file) else { return [] }
+    return (0..<table.count).compactMap { table.function($0, from: base) }
+  }
+
+  /// The line of an instruction; for one that is inlined from another file, the last line of its own function.
+  static func sourceLine(at offset: Int, in file: CodeFile) -> (file: String, line: Int)? {
+    guard let (table, base) = find(in: file), let start = file.offset(of: base &+ table.word(0)),
+      let place = (0..<table.count).last(where: {
+        table.word(2 * $0) &- table.word(0) <= offset - start
+      }),
+      let function = table.function(place, from: base)
+    else { return nil }
+    let record: Int = table.records &+ table.word(2 * place + 1) &+ table.width
+    let files: [Run] = table.runs(at: record &+ 16, through: offset - function.offset)
+    let own: Int = files.last { $0.value == files[0].value }?.end ?? 1
+    let line: Int? = table.runs(at: record &+ 20, through: min(offset - function.offset, own - 1))
+      .last?.value
+    return line.map { (String(function.source.split(separator: "/").last ?? ""), $0) }
+  }
+
+  private static func find(in file: CodeFile) -> (table: GoFunctions, base: Int)? {
     for place in file.occurrences(of: BreakpointCode.goHeader, in: file.bytes.indices) {
-      guard let table = GoFunctions(at: place - 1, in: file), let base = table.base else {
-        continue
+      if let table = GoFunctions(at: place - 1, in: file), let base = table.base {
+        return (table, base)
       }
-      return (0..<table.count).compactMap { table.function($0, from: base) }
     }
-    return []
+    return nil
   }
 
   private init?(at start: Int, in file: CodeFile) {
@@ -83,15 +106,26 @@ struct GoFunctions {
       head: file.number(Int.self, at: offset), source: path, line: firstValue(at: record &+ 20))
   }
 
-  /// What a table of values by instruction has for a function's entry: -1 plus a zigzag varint.
-  private func firstValue(at reference: Int) -> Int {
-    var bits: Int = 0
-    for place in 0..<5 {
-      let byte: Int = file.number(UInt8.self, at: values &+ field(reference) &+ place)
-      bits |= (byte & 127) << (7 * place)
-      if byte < 128 { break }
+  private func firstValue(at reference: Int) -> Int { runs(at: reference, through: 0)[0].value }
+
+  /// A table of values by instruction has pairs of varints: a zigzag change of the value, from -1, and a length.
+  private func runs(at reference: Int, through distance: Int) -> [Run] {
+    var next: Int = values &+ field(reference)
+    func varint() -> Int {
+      var bits: Int = 0
+      for place in 0..<5 {
+        let byte: Int = file.number(UInt8.self, at: next)
+        (bits, next) = (bits | (byte & 127) << (7 * place), next &+ 1)
+        if byte < 128 { break }
+      }
+      return bits
     }
-    return ((bits >> 1) ^ -(bits & 1)) - 1
+    var (all, last): ([Run], Run) = ([], (-1, 0))
+    while last.end <= distance, case let change = varint(), change != 0 || all.isEmpty {
+      last = (last.value + ((change >> 1) ^ -(change & 1)), last.end + max(1, varint()))
+      all.append(last)
+    }
+    return all
   }
 }
 #endif

@@ -8,11 +8,19 @@ struct LoadedCode {
   let addresses: Range<Int>
   /// What is added to an offset to get its address.
   let shift: Int
-  /// For how many more hits each drawn function may preempt, by its offset.
+  /// Nil without preemption.
+  var sites: SiteTable?
+  /// Whether the functions that have not run have breakpoints for `SiteWatch`.
+  var isWatched: Bool = false
+  /// For how many more hits each armed site is watched, by its offset.
   var budgets: [Int: Int] = [:]
+  /// The armed sites that have no breakpoint until another thread can run.
+  var dormant: [CodeFunction] = []
 
-  func function(at address: Int) -> CodeFunction? {
-    addresses.contains(address) ? table.byOffset[address - shift] : nil
+  /// The function or site that may have a breakpoint at an address.
+  func instruction(at address: Int) -> CodeFunction? {
+    let offset: Int = address - shift
+    return table.byOffset[offset] ?? sites?.entry(at: offset) ?? sites?.site(at: offset)?.code
   }
 
   /// False if the library has been unloaded or the program has changed that code.
@@ -29,17 +37,35 @@ struct LoadedCode {
     thread.overwriteCode(with: BreakpointCode.trap, at: shift + function.offset)
   }
 
-  /// Sets many at once, at the ascending offsets of code that has just been mapped.
-  func plant(at offsets: [Int], in thread: TracedThread) {
-    let sites: [Int] = offsets.map { $0 + shift }.filter(addresses.contains)
-    guard let first = sites.first, let last = sites.last else { return }
+  /// Sets many at once, at ascending offsets.
+  func plant(at functions: [CodeFunction], in thread: TracedThread) {
+    let all: [CodeFunction] = functions.filter { addresses.contains(shift + $0.offset) }
+    guard let first = all.first?.offset, let last = all.last?.offset else { return }
     if let memory = Descriptor.open("/proc/\(thread.identifier)/mem", flags: O_RDWR),
-      case var bytes = memory.bytes(at: first, count: last + 1 - first), bytes.count > last - first
+      case var bytes = memory.bytes(at: shift + first, count: last + 8 - first),
+      bytes.count == last + 8 - first
     {
-      for site in sites { bytes[site - first] = BreakpointCode.trap }
-      if memory.put(bytes, at: first) { return }
+      for function in all {
+        let found: Int = bytes.withUnsafeBytes {
+          $0.loadUnaligned(fromByteOffset: function.offset - first, as: Int.self)
+        }
+        guard found == function.head || BreakpointCode.matches(found, original: function.head)
+        else { continue }
+        bytes[function.offset - first] = BreakpointCode.trap
+      }
+      if memory.put(bytes, at: shift + first) { return }
     }
-    for site in sites { thread.overwriteCode(with: BreakpointCode.trap, at: site) }
+    for function in all { plant(at: function, in: thread) }
+  }
+
+  /// For a process that leaves the supervisor.
+  func removeAll(in thread: TracedThread) {
+    for function in table.functions + (sites?.instructions ?? [])
+    where thread.read(Pointer(shift + function.offset)) == BreakpointCode.trap
+      && isIntact(at: function, in: thread)
+    {
+      remove(from: function, in: thread)
+    }
   }
 
   func remove(from function: CodeFunction, in thread: TracedThread) {

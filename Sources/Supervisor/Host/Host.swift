@@ -33,6 +33,7 @@ final class Host: ServerHost {
   let middlebox: Middlebox
   let nameView: NameView
   let failpoints: Failpoints
+  let stalls: NodeStalls
   private(set) var disk: NodeDisk
   let files: NodeFiles
   let trust: NodeTrust?
@@ -75,6 +76,7 @@ final class Host: ServerHost {
     )
     trust = NodeTrust(ofNode: place, in: plan, at: annex + "/tls")
     failpoints = Failpoints(of: place, in: plan.breakpoints, seed: own)
+    stalls = NodeStalls(of: place, in: plan.breakpoints, seed: seed)
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
       container?.layout ?? (plan.layouts.isEmpty ? NodeLayout() : plan.layouts[place]),
@@ -195,6 +197,7 @@ final class Host: ServerHost {
     guard let seed else { return }
     let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(place))
     failpoints.drawAnew(from: draw.purpose(1).bits)
+    stalls.drawAnew(from: seed, by: plan.breakpoints)
     program?.kernel.randomness.drawAnew(from: draw.purpose(2).bits)
   }
 

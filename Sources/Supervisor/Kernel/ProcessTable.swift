@@ -16,6 +16,8 @@ final class ProcessTable {
   private(set) var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
   private(set) var processes: [TracedProcess] = []
+  /// How many threads it has had.
+  private(set) var births: Int = 0
   private let inFlight: FilesInFlight = FilesInFlight()
   /// The latest virtual IDs.
   private var processCount: pid_t
@@ -109,12 +111,15 @@ final class ProcessTable {
   /// After exec a process has one thread, whichever made the call.
   func replaceThreads(of process: TracedProcess) -> TracedThread {
     for thread in threads where thread.process === process { thread.isRunnable = false }
+    let number: Int? = threads.first { $0.process === process }?.number
     threads.removeAll { $0.process === process }
     process.exitSignal = SIGCHLD
-    return add(TracedThread(process.identifier, of: process))
+    return add(TracedThread(process.identifier, of: process), as: number)
   }
 
-  private func add(_ thread: TracedThread) -> TracedThread {
+  private func add(_ thread: TracedThread, as number: Int? = nil) -> TracedThread {
+    if number == nil { births += 1 }
+    thread.number = number ?? births
     threads.append(thread)
     return thread
   }

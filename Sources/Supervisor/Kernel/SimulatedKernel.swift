@@ -27,6 +27,8 @@ final class SimulatedKernel {
   unowned let host: Host?
   let instruments: Instruments
   let log: CallLogger?
+  /// Nil for a driver, a setup command and a Maelstrom node.
+  private(set) var stalls: NodeStalls?
   private(set) var breakpoints: Breakpoints?
   private(set) lazy var view: FileView = FileView(
     of: table.group, layout: host?.layout ?? NodeLayout())
@@ -58,6 +60,7 @@ final class SimulatedKernel {
     log = listener.map { [table, clock] in
       CallLogger(of: launch, to: $0, table: table, clock: clock)
     }
+    if !launch.isSetup, launch.server?.replies == false { stalls = host?.stalls }
     breakpoints = Breakpoints(of: self, for: launch)
   }
 

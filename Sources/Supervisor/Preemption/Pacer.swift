@@ -93,7 +93,7 @@ struct Pacer {
 }
 
 extension TracedThread {
-  /// False on a stack of Go's runtime, and nil if this is no thread of Go; see `preemptGoroutine`.
+  /// False on a stack of Go's runtime, and nil if this is no thread of Go; see `Actor`.
   fileprivate var isInGoroutine: Bool? {
     for case let record? in [read(registers.goroutineSlot), registers.goroutine] {
       guard let words: [Int] = read(4, at: Pointer(record)), words[0] < words[1] else { continue }

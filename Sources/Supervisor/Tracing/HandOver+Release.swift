@@ -22,6 +22,7 @@ extension HandOver {
       let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(
         onlyShared: false)
       CodePatch.write(\.original, in: mappings, of: thread)
+      for code in thread.process.code { code.removeAll(in: thread) }
     }
     for thread in table.threads { rewind(thread, with: Reaper(kernel: kernel)) }
     // The others find the stop of their process pending when they are let go.

@@ -31,9 +31,11 @@ final class TracedProcess {
   var timers: ProcessTimers = ProcessTimers()
   var traits: ProcessTraits = ProcessTraits()
   var files: DescriptorTable
-  /// Its files of code, if it has breakpoints, and when it draws others for preemption.
+  /// Its files of code, if it has breakpoints.
   var code: [LoadedCode]
-  var nextDraw: Int64 = 0
+  /// How many threads its program had started when its sites were last armed.
+  var threadsSeen: Int = 0
+  var hasDormantSites: Bool = false
   /// How often it has called `nanosleep` with no other call between.
   var sleepsInRow: Int = 0
   /// The registers at its last trapped call, which lead to a `syscall` instruction.
@@ -57,7 +59,7 @@ final class TracedProcess {
     (session, group) = (parent?.session ?? Int(virtual), parent?.group ?? Int(virtual))
     credentials = parent?.credentials
     (clockAddress, code) = (parent?.clockAddress, parent?.code ?? [])
-    (nextDraw, lastCall) = (parent?.nextDraw ?? 0, parent?.lastCall)
+    lastCall = parent?.lastCall
     self.files = files
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))

@@ -52,6 +52,10 @@ final class TracedThread {
   /// What `gettid` returns.
   let virtualIdentifier: pid_t
   let process: TracedProcess
+  /// Its place in the order in which its program has started threads and processes, from one.
+  var number: Int = 0
+  /// Whether it has been stalled before its next turn already.
+  var hasWaitedForTurn: Bool = false
   var registers: Registers = Registers()
   /// The call that it is about to make; nil at any other stop.
   var call: Call?

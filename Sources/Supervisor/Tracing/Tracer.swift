@@ -56,6 +56,7 @@ final class Tracer {
   ///
   /// A call is decided just before its thread runs, so what was ready then still is.
   func takeTurn(of thread: TracedThread) -> Bool {
+    guard kernel.stalls?.holds(thread, in: kernel) != true else { return true }
     if let call = thread.call {
       let treatment: Treatment = calls.decide(call, in: CallContext(thread: thread, kernel: kernel))
       if case .postpone = treatment { return false }
@@ -172,6 +173,7 @@ final class Tracer {
     guard !calls.isNative(row, for: thread) else { return goOn(thread, after: .goesOn) }
     let (call, context) = (TracedThread.Call(row: row), CallContext(thread: thread, kernel: kernel))
     thread.call = call
+    guard !kernel.stallsAtHook(thread) else { return false }
     thread.process.sleepsInRow = thread.isIn(.nanosleep) ? thread.process.sleepsInRow + 1 : 0
     kernel.log?.begin(row, of: thread)
     guard calls.isImmediate(row, in: context) else {
@@ -263,6 +265,7 @@ final class Tracer {
     child.inheritTraits(from: parent, at: kernel.clock.reading(of: .monotonic))
     if child.process !== parent.process, !kernel.clock.isStopped { parent.load.noteNewProcess() }
     kernel.log?.noteBirth(of: child, to: parent)
+    if event != .vfork { kernel.stalls?.noteStart(of: child, in: kernel) }
     parent.sequel = TracedThread.Sequel(original: nil) { [virtual = child.virtualIdentifier] in
       $0 > 0 ? Int(virtual) : $0
     }
@@ -281,6 +284,7 @@ final class Tracer {
     let heir: TracedThread = kernel.table.replaceThreads(of: thread.process)
     heir.keepTraits(of: thread)
     prepareImage(of: heir, isInExec: true)
+    if heir.process.parent != nil { kernel.stalls?.noteStart(of: heir, in: kernel) }
     reaper.release(thread.process)
   }
 

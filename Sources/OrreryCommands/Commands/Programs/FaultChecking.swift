@@ -4,36 +4,77 @@ import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation
+import Supervisor
 
-/// Tells the story of a run of real servers after checking its deciding fault, where reruns are cheap.
+/// Tells the story of a run of real servers after checking its deciding fault or stalls, where reruns are cheap.
 struct FaultChecking {
-  /// The real time that the reruns of one story may take; each is expected to take as long as the last.
-  private static let budget: TimeInterval = 120
-  private static let runs: ClosedRange<Int> = 2...12
+  /// The real time and the reruns that a check has left; each is expected to take as long as the last.
+  private struct Budget {
+    static let seconds: TimeInterval = 120
+
+    private let end: Date = Date() + Self.seconds
+    private var last: TimeInterval = 0
+    private var runs: Int
+
+    init(runs: Int) { self.runs = runs }
+
+    mutating func spend<Result>(on rerun: () -> Result?) -> Result? {
+      let start: Date = Date()
+      guard runs > 0, start + last <= end else { return nil }
+      defer { (runs, last) = (runs - 1, Date().timeIntervalSince(start)) }
+      return rerun()
+    }
+  }
 
   let record: RunRecord
   let capture: RunCapture?
   /// How long the run took.
   let seconds: TimeInterval
 
-  /// Nil if no check is made: there is no fault, reruns are dear, or they are cut off.
-  func story(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure) -> Story? {
-    guard seconds * Double(Self.runs.lowerBound) <= Self.budget, !record.plan.entries.isEmpty,
-      let finding = record.outcome.finding, finding.hasStory, finding.isWorthAblation,
-      file.scenario.interventions.isEmpty,
-      let simulation = file.experiment.simulation?(record.outcome.seed)
+  /// Nil if reruns are dear, or cannot tell anything.
+  private func simulation(of file: ScenarioFile) -> SimulationExperiment? {
+    guard 2 * seconds <= Budget.seconds, let finding = record.outcome.finding, finding.hasStory,
+      finding.isWorthAblation, file.scenario.interventions.isEmpty
     else { return nil }
-    let (record, capture): (RunRecord, RunCapture?) = (record, capture)
-    let work = { @Sendable () -> Result<Story?, CommandFailure> in
-      var (left, last): (Int, TimeInterval) = (Self.runs.upperBound, 0)
-      let end: Date = Date() + Self.budget
-      let rerun: FaultCheck.Rerun = { omitted in
-        let start: Date = Date()
-        guard left > 0, start + last <= end else { return nil }
-        defer { (left, last) = (left - 1, Date().timeIntervalSince(start)) }
-        return simulation.outcome(of: record, without: omitted).shows(finding)
+    return file.experiment.simulation?(record.outcome.seed)
+  }
+
+  /// Shrinks the stalls of threads, and adds those that are left to the story.
+  func checkStalls(of story: inout Story, in file: ScenarioFile) {
+    guard let simulation = simulation(of: file), let finding = record.outcome.finding else {
+      return
+    }
+    var budget: Budget = Budget(runs: 100)
+    let check: StallCheck = StallCheck(of: capture?.stalls ?? []) { allowed in
+      var context: RunContext = RunContext()
+      let details: RunCapture = RunCapture(limit: 0)
+      context.recording = ServerRecording(capturing: false, details: details)
+      context.instruments.stalls = Dictionary(allowed.map { ($0.key, $0.length) }) { $1 }
+      return budget.spend {
+        let shows: Bool? = simulation.within(context).outcome(of: record, without: []).shows(
+          finding)
+        return (details.stalls, shows == true)
       }
-      return .success(Story(record, capture: capture, checkingBy: rerun))
+    }
+    check.amend(&story)
+  }
+
+  /// Nil if no check is made: there is no fault or stall, reruns are dear, or they are cut off.
+  func story(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure) -> Story? {
+    guard !record.plan.entries.isEmpty || capture?.stalls.isEmpty == false,
+      let simulation = simulation(of: file), let finding = record.outcome.finding
+    else { return nil }
+    let work = { @Sendable [self] () -> Result<Story?, CommandFailure> in
+      var budget: Budget = Budget(runs: 12)
+      let rerun: FaultCheck.Rerun = { omitted in
+        budget.spend { simulation.outcome(of: record, without: omitted).shows(finding) }
+      }
+      guard var story = Story(record, capture: capture, checkingBy: rerun) else {
+        return .success(nil)
+      }
+      // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
+      if story.cause?.fault == nil { checkStalls(of: &story, in: file) }
+      return .success(story)
     }
     do throws(CommandFailure) {
       return try RunProgress.during("checking the deciding fault", of: file, in: context) {

@@ -1,0 +1,53 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// What a stall holds: a thread, or the goroutine that it runs.
+struct Actor {
+  /// How far a goroutine's ID lies before its preemption flag.
+  private static let identifierDistance: Int = 25
+  private static let stackPreempt: Int = -1_314
+
+  let thread: TracedThread
+  private var goroutine: (record: Int, flag: Int, identifier: Int)?
+
+  init(_ thread: TracedThread) { self.thread = thread }
+
+  /// A goroutine's record begins with the bounds of its stack and two guards.
+  ///
+  /// The second guard is -1 except on the stacks of the scheduler and of signals, where a yield is fatal.
+  init(_ thread: TracedThread, in table: SiteTable) {
+    self.thread = thread
+    guard let field = table.preemptionField else { return }
+    for case let record? in [
+      thread.registers.goroutine, thread.read(thread.registers.goroutineSlot),
+    ] {
+      guard let words: [Int] = thread.read(4, at: Pointer(record)), words[3] == -1,
+        words[0] < thread.registers.stack, thread.registers.stack < words[1],
+        let identifier: Int = thread.read(Pointer(record + field - Self.identifierDistance))
+      else { continue }
+      goroutine = (record, record + field, identifier)
+      return
+    }
+  }
+
+  var isGoroutine: Bool { goroutine != nil }
+  var isFirst: Bool { goroutine?.identifier ?? thread.number == 1 }
+  var name: String { goroutine.map { "goroutine \($0.identifier)" } ?? "thread \(thread.number)" }
+
+  var key: UInt64 {
+    UInt64(
+      truncatingIfNeeded: goroutine.map {
+        Int(thread.process.virtualIdentifier) << 32 ^ $0.identifier
+      } ?? thread.number)
+  }
+
+  /// Asks its goroutine to yield, as Go's monitor thread does; the runtime decides whether this is a safe point.
+  func yield(in kernel: SimulatedKernel) {
+    guard let goroutine else { return }
+    thread.write(UInt8(1), to: Pointer(goroutine.flag))
+    thread.write(Self.stackPreempt, to: Pointer(goroutine.record + 16))
+    kernel.signals.send(SIGURG, to: thread.process, thread: thread)
+  }
+}
+#endif

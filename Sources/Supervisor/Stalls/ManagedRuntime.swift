@@ -1,0 +1,63 @@
+#if os(Linux)
+import Determinism
+import OrreryLinux
+import OrreryPlatform
+
+/// An interpreter or virtual machine, whose application has no machine code in any file.
+struct ManagedRuntime {
+  private static let names: [Substring: String] = [
+    "python": "CPython", "libpython": "CPython", "java": "the JVM", "libjvm": "the JVM",
+    "ruby": "Ruby",
+    "node": "Node.js", "beam": "Erlang", "libcoreclr": ".NET", "perl": "Perl", "php": "PHP",
+  ]
+
+  let name: String
+
+  /// By the name of one of its files without a version.
+  init?(ofFile stem: Substring) {
+    guard let name = Self.names[stem] else { return nil }
+    self.name = name
+  }
+
+  var hasHooks: Bool { ["CPython", "the JVM"].contains(name) }
+}
+
+extension TracedProcess {
+  var runtime: ManagedRuntime? { code.lazy.compactMap(\.table.runtime).first }
+}
+
+/// The supervisor's end of the hooks, which tell of a site by asking for access to `FUNCTION|FILE|LINE` in a folder.
+extension SimulatedKernel {
+  private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
+
+  /// Answers the call at which a thread has stopped, if that is a hook's; true if the thread stalls first.
+  func stallsAtHook(_ thread: TracedThread) -> Bool {
+    guard let stalls, host?.plan.breakpoints.preempts == true, thread.call?.row.name == "access",
+      let path = thread.text(at: Pointer(thread.registers[0])), path.starts(with: Self.siteFolder)
+    else { return false }
+    thread.call?.result = -Int(ENOENT)
+    let parts: [String] = path.dropFirst(Self.siteFolder.count).split(separator: UInt8(ascii: "|"))
+      .map { String(decoding: $0, as: UTF8.self) }
+    guard let function = parts.first else {
+      noteRuntime(of: thread, isPreempted: true)
+      return false
+    }
+    let site: Site = Site(kind: .store, key: Digest(of: path).value, function: function) {
+      parts.dropFirst().prefix(2).joined(separator: ":")
+    }
+    guard table.mayAct(besides: thread),
+      let length = stalls.stall(of: Actor(thread), at: site, isManaged: true, in: self)
+    else { return false }
+    thread.stall(until: clock.now + length)
+    return true
+  }
+
+  /// Tells the campaign that a runtime has threads, or that its hook is at work.
+  func noteRuntime(of thread: TracedThread, isPreempted: Bool) {
+    guard breakpoints?.preempts == true, thread.process.traits.command == nil,
+      let runtime = thread.process.runtime
+    else { return }
+    streams.step.runtimes.append((runtime.name, isPreempted))
+  }
+}
+#endif

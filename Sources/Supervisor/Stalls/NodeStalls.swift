@@ -1,0 +1,126 @@
+#if os(Linux)
+import Determinism
+import OrreryCapture
+import OrreryLinux
+
+/// Grants and records the stalls of one node; it outlasts the node's crashes.
+///
+/// A stall is keyed by its site, its thread and that thread's count of hits there, so that a rerun can keep some
+/// stalls and omit the others.
+final class NodeStalls {
+  private static let mostRecorded: Int = 100_000
+  private static let mostRivals: Int = 4
+
+  var search: SiteSearch
+  private var policy: StallPolicy
+  private var slowness: Slowness?
+  private var draw: Draw
+  private let node: Int
+  private var counts: [SIMD2<UInt64>: UInt64] = [:]
+  /// The recorded stalls that have not ended, by their places in the capture.
+  private var open: [(place: Int, actor: UInt64, end: Int64)] = []
+
+  init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
+    (self.node, draw) = (node, Self.draw(of: node, from: seed))
+    (policy, search) = (StallPolicy(by: draw.purpose(1)), SiteSearch(by: draw.purpose(2)))
+    slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
+  }
+
+  private static func draw(of node: Int, from seed: UInt64) -> Draw {
+    Randomness(seed: seed).draw(.nodeChoice, 7 << 32 | UInt64(node), 1)
+  }
+
+  /// After a boot that several seeds share.
+  func drawAnew(from seed: UInt64, by plan: BreakpointPlan) {
+    draw = Self.draw(of: node, from: seed)
+    policy = StallPolicy(by: draw.purpose(1))
+    search.drawAnew(by: draw.purpose(2))
+    slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
+  }
+
+  /// For how long a hit stalls; `isManaged` says that the runtime has threads of its own, which hit no sites.
+  func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel) -> Int64?
+  {
+    guard !kernel.clock.isStopped else { return nil }
+    noteRival(actor, in: site.function, of: kernel)
+    let (count, luck): (UInt64, Draw) = count(actor, at: site.key)
+    let slow: Int64? = isManaged ? slowness?.stall(atSiteOf: actor, by: luck.purpose(4)) : nil
+    let wanted: Int64? =
+      slow ?? policy.stall(of: actor, at: site, count: count, by: luck, now: kernel.clock.now)
+    return grant(
+      wanted, as: luck.bits, to: actor, at: "in `\(site.function)`", in: kernel, source: site.source
+    )
+  }
+
+  /// Call when a thread is born, or has executed a program.
+  func noteStart(of thread: TracedThread, in kernel: SimulatedKernel) {
+    let isSibling: Bool = thread.identifier != thread.process.identifier
+    if isSibling { kernel.noteRuntime(of: thread, isPreempted: false) }
+    // Go's threads are its runtime's, and its goroutines start at their sites.
+    guard slowness != nil, !isSibling || thread.process.code.first?.sites?.preemptionField == nil
+    else { return }
+    let actor: Actor = Actor(thread)
+    let luck: Draw = count(actor, at: 0).luck
+    slowness?.noteStart(of: thread, by: luck)
+    // First its parent comes to whatever that does next.
+    guard slowness?.isSlow(thread) == true else { return }
+    thread.stall(until: kernel.clock.now + Slowness.headStart)
+  }
+
+  /// Call before a turn; true if a slow thread has to wait instead.
+  func holds(_ thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
+    guard slowness != nil, !exchange(&thread.hasWaitedForTurn, with: false),
+      thread.call?.hasWaited != true || thread.call?.result != nil, kernel.table.threads.count > 1
+    else { return false }
+    let (actor, call): (Actor, String?) = (Actor(thread), thread.call?.row.name)
+    let luck: Draw = count(actor, at: 1).luck
+    let wanted: Int64? = slowness?.stall(
+      beforeTurnOf: thread, among: kernel.table.threads, by: luck)
+    let place: String = call.map { "at its call of `\($0)`" } ?? "between two system calls"
+    guard let length = grant(wanted, as: luck.bits, to: actor, at: place, in: kernel) else {
+      return false
+    }
+    thread.hasWaitedForTurn = true
+    thread.stall(until: kernel.clock.now + length)
+    return true
+  }
+
+  private func count(_ actor: Actor, at site: UInt64) -> (count: UInt64, luck: Draw) {
+    let key: SIMD2<UInt64> = SIMD2(site, actor.key)
+    let count: UInt64 = counts[key, default: 0] + 1
+    counts[key] = count
+    return (count, draw.purpose(site).purpose(actor.key).purpose(count))
+  }
+
+  private func grant(
+    _ wanted: Int64?, as key: UInt64, to actor: Actor, at place: @autoclosure () -> String,
+    in kernel: SimulatedKernel,
+    source: @escaping @Sendable () -> String? = { nil }
+  ) -> Int64? {
+    guard let length = kernel.instruments.stalls.map({ $0[key] }) ?? wanted else { return nil }
+    let place: String = place()
+    kernel.log?.notePreemption(of: actor.thread, saying: "for \(length / 1_000) us \(place)")
+    if let capture = kernel.host?.capture, capture.stalls.count < Self.mostRecorded {
+      open.append((capture.stalls.count, actor.key, kernel.clock.now + length))
+      capture.stalls.append(
+        CapturedStall(key, of: actor.name, on: node, at: capture.stamp(), for: length) {
+          place + (source().map { " (\($0))" } ?? "")
+        })
+    }
+    return length
+  }
+
+  func noteRival(_ actor: Actor, in function: String, of kernel: SimulatedKernel) {
+    guard !open.isEmpty, let capture = kernel.host?.capture else { return }
+    open.removeAll {
+      $0.end <= kernel.clock.now || capture.stalls[$0.place].rivals.count == Self.mostRivals
+    }
+    for (place, held, _) in open
+    where held != actor.key
+      && !capture.stalls[place].rivals.contains(where: { $0.function == function })
+    {
+      capture.stalls[place].rivals.append((actor.name, function))
+    }
+  }
+}
+#endif

@@ -1,0 +1,159 @@
+#if os(Linux)
+import Determinism
+import OrreryLinux
+import OrreryPlatform
+import Synchronization
+
+/// A place at which a thread can be stalled.
+struct Site: Sendable {
+  enum Kind {
+    case synchronization, store, other
+  }
+
+  let kind: Kind
+  /// The same in every run.
+  let key: UInt64
+  let function: String
+  /// Its file and line.
+  var source: @Sendable () -> String? = { nil }
+}
+
+/// The sites in the machine code of one file: calls, atomic instructions, and accesses to memory outside the stack.
+///
+/// A lock is a site where it is called, so each caller has a breakpoint and a count of its own.
+final class SiteTable: Sendable {
+  /// A site with the instruction that gets its breakpoint.
+  typealias Placed = (site: Site, code: CodeFunction)
+
+  /// Parts of the names of functions that synchronize.
+  private static let marks: [String] = [
+    "mutex", "lock", "cond_", "condition_variable", "condvar", "sem_", "barrier_wait", "atomic",
+    "once", "sync.",
+    "runtime.chan", "runtime.select", "runtime.closechan", "runtime.newproc",
+  ]
+  /// These are sites for their callers in libraries whose code is not searched.
+  private static let primitives: Set<String> = [
+    "pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock", "pthread_cond_wait",
+    "pthread_cond_timedwait", "pthread_cond_signal", "pthread_cond_broadcast", "sem_wait",
+    "sem_post",
+  ]
+
+  /// The entries of the functions that are searched, in order.
+  let entries: [CodeFunction]
+  let libraryLocks: [Placed]
+  /// Where a goroutine's record has the flag that asks it to yield.
+  let preemptionField: Int?
+
+  private let file: Descriptor?
+  private let salt: UInt64
+  private let isGo: Bool
+  private let bodies: [Int: (entry: CodeFunction, end: Int)]
+  private let callees: [Int: String]
+  /// Functions are decoded when they first run.
+  private let decoded: Mutex<(byEntry: [Int: [Placed]], byOffset: [Int: Placed])>
+
+  init(of table: FunctionTable, in code: CodeFile, readFrom original: Descriptor) {
+    (salt, isGo) = (Digest(of: Array(table.name.utf8)).value, table.isGo)
+    let extents: [Range<Int>] =
+      table.isGo ? Self.extents(of: table.functions) : table.isSearched ? code.functionExtents : []
+    let all: [(entry: CodeFunction, end: Int)] = extents.compactMap { extent in
+      Self.entry(at: extent.lowerBound, of: table, in: code).map { ($0, extent.upperBound) }
+    }
+    bodies = Dictionary(all.map { ($0.entry.offset, $0) }) { $1 }
+    entries = bodies.values.map(\.entry).sorted { $0.offset < $1.offset }
+    file = all.isEmpty ? nil : Descriptor.open("/proc/self/fd/\(original.number)", flags: O_RDONLY)
+    callees =
+      all.isEmpty
+      ? [:]
+      : table.byOffset.mapValues(\.name).merging(code.imports.map { ($0.offset, $0.name) }) { $1 }
+    preemptionField = extents.first { table.byOffset[$0.lowerBound]?.name == "runtime.preemptone" }
+      .flatMap { SiteCode.flagField(setBy: $0, in: code) }
+    libraryLocks = table.functions.filter { all.isEmpty && Self.primitives.contains($0.name) }.map {
+      (
+        Site(kind: .synchronization, key: Digest(of: Array($0.name.utf8)).value, function: $0.name),
+        $0
+      )
+    }
+    decoded = Mutex(([:], Dictionary(libraryLocks.map { ($0.code.offset, $0) }) { $1 }))
+  }
+
+  private static func extents(of functions: [CodeFunction]) -> [Range<Int>] {
+    let starts: [Int] = functions.map(\.offset).sorted()
+    return zip(starts, starts.dropFirst() + starts.suffix(1).map { $0 + 65_536 }).map { $0..<$1 }
+  }
+
+  /// Nil for a part of a runtime or a sanitizer; templates of a standard library stay, as closures are inlined there.
+  private static func entry(at offset: Int, of table: FunctionTable, in code: CodeFile)
+    -> CodeFunction?
+  {
+    let head: Int = code.number(Int.self, at: offset)
+    guard let known = table.byOffset[offset] else {
+      let name: String = "\(table.name)+0x\(String(offset, radix: 16))"
+      return BreakpointCode.canStep(over: head)
+        ? CodeFunction(name: name, package: nil, offset: offset, head: head) : nil
+    }
+    let isForeign: Bool =
+      table.isGo
+      ? known.package == nil || known.name == "\(known.package ?? "").init"
+      : known.name.hasPrefix("__")
+    return isForeign ? nil : known
+  }
+
+  /// All that may have a breakpoint, in no order.
+  var instructions: [CodeFunction] { entries + decoded.withLock { $0.byOffset.values.map(\.code) } }
+
+  func entry(at offset: Int) -> CodeFunction? { bodies[offset]?.entry }
+
+  func site(at offset: Int) -> Placed? { decoded.withLock { $0.byOffset[offset] } }
+
+  func sites(ofFunctionAt offset: Int) -> [Placed] {
+    if let known = decoded.withLock({ $0.byEntry[offset] }) { return known }
+    guard let file, let (entry, end) = bodies[offset] else { return [] }
+    let all: [Placed] = CodeFile.reading(file) { decode(entry, until: end, in: $0) } ?? []
+    decoded.withLock {
+      $0.byEntry[offset] = all
+      for placed in all { $0.byOffset[placed.code.offset] = placed }
+    }
+    return all
+  }
+
+  private func decode(_ entry: CodeFunction, until end: Int, in code: CodeFile) -> [Placed] {
+    SiteCode.all(in: entry.offset..<end, of: code).compactMap { offset, effect in
+      guard let kind = kind(of: effect, in: code) else { return nil }
+      let site: Site = Site(kind: kind, key: salt &+ UInt64(offset), function: entry.name) {
+        [self] in
+        file.flatMap { CodeFile.reading($0) { source(at: offset, in: $0) } } ?? nil
+      }
+      return (
+        site,
+        CodeFunction(
+          name: entry.name, package: nil, offset: offset, head: code.number(Int.self, at: offset))
+      )
+    }
+  }
+
+  private func kind(of effect: SiteCode.Effect, in code: CodeFile) -> Site.Kind? {
+    switch effect {
+    case .atomic: return .synchronization
+    case .store: return .store
+    case .load, .call(nil): return .other
+    case .call(let target?):
+      guard
+        let name = callees[target]
+          ?? SiteCode.slot(ofStubAt: target, in: code).flatMap({ callees[$0] })
+        // Go's table has no function in assembly, such as the one that grows a stack; none is a safe point.
+      else { return isGo ? nil : .other }
+      let bytes: [UInt8] = Array(name.lowercased().utf8)
+      let has = { (word: String) -> Bool in bytes.contains(word.utf8) }
+      return Self.marks.contains(where: has) && !has("block") && !has("clock")
+        ? .synchronization : .other
+    }
+  }
+
+  private func source(at offset: Int, in code: CodeFile) -> String? {
+    (isGo ? GoFunctions.sourceLine(at: offset, in: code) : code.sourceLine(at: offset)).map {
+      "\($0.file):\($0.line)"
+    }
+  }
+}
+#endif

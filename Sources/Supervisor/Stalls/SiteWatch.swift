@@ -1,0 +1,154 @@
+#if os(Linux)
+import OrreryLinux
+
+/// Keeps breakpoints at the sites of the functions that a program runs, and holds the threads that stall there.
+///
+/// Once a process has a rival thread, every function gets a breakpoint for its first entry, which arms its sites.
+/// A held thread stands before its breakpoint, and so hits that again when it goes on.
+final class SiteWatch {
+  enum Verdict {
+    case passes(keepsBreakpoint: Bool)
+    case isHeld(Preemptor.Outcome)
+  }
+
+  private struct Hold {
+    let actor: UInt64
+    let address: Int
+    let span: Range<Int64>
+  }
+
+  /// Each of them looks again whenever another has.
+  private static let mostGoroutinesHeld: Int = 8
+  private static let leastSlice: Int64 = 20_000
+
+  private unowned let kernel: SimulatedKernel
+  private let stalls: NodeStalls
+  private var holds: [Hold] = []
+
+  init(of kernel: SimulatedKernel, granting stalls: NodeStalls) {
+    (self.kernel, self.stalls) = (kernel, stalls)
+  }
+
+  func beginTurn(of thread: TracedThread) {
+    guard kernel.table.threads.count > 1 else { return }
+    let (process, hasEarned): (TracedProcess, Bool) = (thread.process, stalls.search.noteTurn())
+    let hasNews: Bool = process.threadsSeen != kernel.table.births
+    guard hasEarned || hasNews || process.hasDormantSites && kernel.table.mayAct(besides: thread)
+    else { return }
+    (process.threadsSeen, process.hasDormantSites) = (kernel.table.births, false)
+    let hasSiblings: Bool = kernel.table.hasSiblings(thread)
+    for place in process.code.indices where hasSiblings || !process.code[place].table.own.isEmpty {
+      renew(&process.code[place], functions: hasNews ? 32 : hasEarned ? 1 : 0, in: thread)
+    }
+    // The hooks of a runtime know better where its threads may switch.
+    guard hasSiblings, stalls.search.credit > 0, process.runtime?.hasHooks != true else { return }
+    for place in process.code.indices {
+      arm(process.code[place].sites?.libraryLocks ?? [], of: &process.code[place], in: thread)
+    }
+  }
+
+  private func renew(_ code: inout LoadedCode, functions count: Int, in thread: TracedThread) {
+    guard let table = code.sites else { return }
+    if !code.isWatched {
+      code.isWatched = true
+      code.plant(
+        at: table.entries.filter { !stalls.search.hasReached($0.offset, of: table) }, in: thread)
+    }
+    for site in code.dormant { code.plant(at: site, in: thread) }
+    code.dormant = []
+    for offset in stalls.search.sample(count, of: table) {
+      arm(table.sites(ofFunctionAt: offset), of: &code, in: thread)
+    }
+  }
+
+  private func arm(
+    _ sites: [SiteTable.Placed], of code: inout LoadedCode, in thread: TracedThread,
+    isFirst: Bool = false
+  ) {
+    for (site, instruction) in sites where code.budgets[instruction.offset] == nil {
+      let budget: Int = stalls.search.budget(of: site, isFirst: isFirst)
+      guard budget > 0 else { continue }
+      code.budgets[instruction.offset] = budget
+      code.plant(at: instruction, in: thread)
+    }
+  }
+
+  /// Acts on any breakpoint at an offset in one of the files of a thread.
+  func hit(at offset: Int, inFile place: Int, by thread: TracedThread) -> Verdict {
+    let process: TracedProcess = thread.process
+    guard process.code[place].isWatched, let table = process.code[place].sites else {
+      return .passes(keepsBreakpoint: false)
+    }
+    if table.entry(at: offset) != nil, stalls.search.reach(offset, of: table) {
+      arm(table.sites(ofFunctionAt: offset), of: &process.code[place], in: thread, isFirst: true)
+    }
+    guard let budget = process.code[place].budgets[offset],
+      let (site, instruction) = table.site(at: offset),
+      !process.code[place].dormant.contains(instruction)
+    else { return .passes(keepsBreakpoint: false) }
+    let (actor, address): (Actor, Int) = (Actor(thread, in: table), thread.registers.instruction)
+    let hasRival: Bool = actor.isGoroutine || kernel.table.mayAct(besides: thread)
+    let left: Int = stalls.search.pay(from: budget)
+    if let outcome = hold(
+      actor, at: budget > 0 && hasRival ? called(site, of: table, by: thread) : nil)
+    {
+      return .isHeld(outcome)
+    }
+    // Goroutines are held only while their breakpoint stands, but a hot loop must not pay for that for ever.
+    let isAwaited: Bool = budget > -32 && holds.contains { $0.address == address }
+    guard left > 0 || isAwaited else {
+      process.code[place].budgets[offset] = nil
+      holds.removeAll { $0.address == address }
+      return .passes(keepsBreakpoint: false)
+    }
+    process.code[place].budgets[offset] = min(left, budget - 1)
+    guard !hasRival else { return .passes(keepsBreakpoint: true) }
+    process.code[place].dormant.append(instruction)
+    process.hasDormantSites = true
+    return .passes(keepsBreakpoint: false)
+  }
+
+  /// A library's lock is a site of each caller, unless the call itself is one.
+  private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
+    guard table.entries.isEmpty else { return site }
+    guard let caller: Int = thread.read(Pointer(thread.registers.stack)),
+      let code = thread.process.code.first(where: { $0.addresses.contains(caller) }),
+      code.sites?.entries.isEmpty == true
+    else { return nil }
+    return Site(
+      kind: site.kind, key: site.key &+ UInt64(caller - code.shift),
+      function: "\(site.function) of \(code.table.name)")
+  }
+
+  /// Begins a stall, or goes on with one; nil if the actor may pass.
+  private func hold(_ actor: Actor, at site: Site?) -> Preemptor.Outcome? {
+    let (now, thread): (Int64, TracedThread) = (kernel.clock.now, actor.thread)
+    if let place = holds.firstIndex(where: { $0.actor == actor.key }) {
+      guard now < holds[place].span.upperBound, actor.isGoroutine else {
+        holds.remove(at: place)
+        if let site { stalls.noteRival(actor, in: site.function, of: kernel) }
+        return nil
+      }
+      thread.stall(until: now + slice(of: holds[place], at: now))
+      actor.yield(in: kernel)
+      return .isPreempted
+    }
+    // A process may have ended while it was held.
+    holds.removeAll { $0.span.upperBound + 1_000_000_000 < now }
+    guard let site, !actor.isGoroutine || holds.count < Self.mostGoroutinesHeld,
+      let length = stalls.stall(of: actor, at: site, isManaged: actor.isGoroutine, in: kernel)
+    else { return nil }
+    holds.append(
+      Hold(actor: actor.key, address: thread.registers.instruction, span: now..<now + length))
+    if actor.isGoroutine { actor.yield(in: kernel) } else { thread.stall(until: now + length) }
+    return actor.isGoroutine ? .goesOn : .isPreempted
+  }
+
+  /// A goroutine comes back when no other can run; then time passes for its thread, and it yields again.
+  private func slice(of hold: Hold, at now: Int64) -> Int64 {
+    let wanted: Int64 = min(
+      hold.span.upperBound - now, max(1_000_000, (now - hold.span.lowerBound) / 2))
+    return holds.reduce(wanted) { min($0, max(abs($1.span.upperBound - now), Self.leastSlice)) }
+  }
+}
+#endif
