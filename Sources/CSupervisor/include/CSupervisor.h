@@ -84,6 +84,15 @@ struct orrery_sandbox {
   int joined;
 };
 
+/// A file that CPython or a JVM loads, so that its threads can be preempted.
+struct orrery_hook_file {
+  const char *_Nonnull name;
+  const unsigned char *_Nonnull bytes;
+  long size;
+};
+
+const struct orrery_hook_file *_Nonnull orrery_hook_files(long *_Nonnull count);
+
 /// Starts a program in a process group (0 for a new one), with three descriptors and no others.
 ///
 /// With a seccomp `filter`, which may be empty, the calling thread traces the child, which stops after exec. Returns

@@ -4,6 +4,8 @@
 
 /// The constants of Linux that have other values on other processors.
 package enum Architecture {
+  /// Where Java 8 has its native libraries.
+  package static let oldJavaFolders: [String] = ["lib/amd64", "jre/lib/amd64"]
   /// What `uname` calls the machine.
   package static let name: String = "x86_64"
   /// What OCI images call it.

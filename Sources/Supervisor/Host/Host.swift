@@ -186,6 +186,7 @@ final class Host: ServerHost {
     let usual: [String] =
       [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
     launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
+    launch.server?.environment += command.hookVariables(in: plan)
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
     noteKeyLog(of: launch)

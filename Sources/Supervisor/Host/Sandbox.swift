@@ -31,7 +31,7 @@ final class Sandbox {
   private let programs: ProgramFolder
 
   /// Prepares the root for nodes that see a folder as `/scenario`.
-  init(folder: String, hasMocks: Bool = false) throws(ProgramFailure) {
+  init(folder: String, hasMocks: Bool = false, hasHooks: Bool = false) throws(ProgramFailure) {
     // Each unsynced file costs us a descriptor.
     var limit = rlimit()
     getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
@@ -67,6 +67,12 @@ final class Sandbox {
     }
     shared += RunFolders.all.map { ("", $0, orrery_new_folder) }
     coverOutwardLinks()
+    if hasHooks { try addHooks() }
+  }
+
+  private func addHooks() throws(ProgramFailure) {
+    makeDirectories(to: HookFolder.target + "/")
+    shared.append((try HookFolder.shared.get().path, HookFolder.target, orrery_read_only))
   }
 
   private func makeDirectories(to path: String) {

@@ -157,7 +157,9 @@ extension HostPlan {
         throw .unusableImage("\(name): \(error)")
       }
     }
-    let sandbox = try Sandbox(folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty)
+    let sandbox = try Sandbox(
+      folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty, hasHooks: breakpoints.preempts
+    )
     return names.indices.map {
       Host(
         $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,

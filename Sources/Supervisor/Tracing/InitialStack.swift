@@ -14,7 +14,7 @@ struct InitialStack {
   }
 
   /// The number of arguments, and the two lists with their ending zeros.
-  private(set) var lists: [Int] = []
+  var lists: [Int] = []
   /// Only ever looked up.
   var values: [Key: Int] = [:]
 

@@ -45,6 +45,12 @@ struct ProgramImage {
   let thread: TracedThread
   /// A Maelstrom node traps at each `gettimeofday`, on which its released seeds depend.
   let isOfServer: Bool
+  private let hasHooks: Bool
+
+  init(thread: TracedThread, on host: Host?) {
+    (self.thread, isOfServer) = (thread, host != nil)
+    hasHooks = host?.plan.breakpoints.preempts == true
+  }
 
   /// Makes the changes; returns the address of the three words, or nil if the vDSO had to be hidden.
   func prepare(by randomness: ProgramRandomness, isInExec: Bool) -> Pointer<ClockWords>? {
@@ -67,8 +73,10 @@ struct ProgramImage {
     if let vdso = stack.values[.vdso], !patch(vdsoAt: vdso, clockAt: clock) {
       stack.values[.vdso] = nil
     }
+    let hook: RuntimeHook? = hasHooks ? RuntimeHook(for: thread, with: stack) : nil
+    let top: Int = hook?.insert(into: &stack, below: clock, in: addresses) ?? clock
     let words: [Int] = stack.lists + stack.vector
-    inject.registers.stack = (clock - addresses.stackGap - 8 * words.count) & ~15
+    inject.registers.stack = (top - addresses.stackGap - 8 * words.count) & ~15
     addresses.growStack(to: inject.registers.stack)
     thread.write(all: words, to: Pointer(inject.registers.stack))
     addresses.publish(stack)

@@ -289,7 +289,7 @@ final class Tracer {
   }
 
   private func prepareImage(of thread: TracedThread, isInExec: Bool = false) {
-    thread.process.clockAddress = ProgramImage(thread: thread, isOfServer: kernel.host != nil)
+    thread.process.clockAddress = ProgramImage(thread: thread, on: kernel.host)
       .prepare(by: kernel.randomness, isInExec: isInExec)
     kernel.breakpoints?.loadProgram(of: thread)
   }

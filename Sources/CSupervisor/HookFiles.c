@@ -1,0 +1,28 @@
+#include "CSupervisor.h"
+
+#pragma clang diagnostic ignored "-Wc23-extensions"
+
+static const unsigned char entry[] = {
+#embed "../RuntimeHooks/python/entry.py"
+};
+static const unsigned char starts[] = {
+#embed "../RuntimeHooks/python/starts.py"
+};
+static const unsigned char sites[] = {
+#embed "../RuntimeHooks/python/sites.py"
+};
+static const unsigned char agent[] = {
+#embed "../RuntimeHooks/agent.jar"
+};
+
+// The folder is on Python's path at first, where a `.txt` hides no module of the user's.
+static const struct orrery_hook_file files[] = {
+  {"sitecustomize.py", entry, sizeof entry}, {"threading.py", entry, sizeof entry},
+  {"starts.txt", starts, sizeof starts},     {"sites.txt", sites, sizeof sites},
+  {"agent.jar", agent, sizeof agent},
+};
+
+const struct orrery_hook_file *orrery_hook_files(long *count) {
+  *count = sizeof files / sizeof *files;
+  return files;
+}

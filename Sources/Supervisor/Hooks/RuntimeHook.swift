@@ -1,0 +1,110 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Makes CPython or a JVM load its hook, by one more variable or argument on the stack that exec has left.
+///
+/// A node's environment would not do: scripts overwrite it, and it also reaches JVMs that an agent would stop.
+struct RuntimeHook {
+  /// A process with this variable gets no hook.
+  static let refusal: String = "ORRERY_HOOKS=0"
+  private static let pythonPath: String = "PYTHONPATH="
+  private static let jar: String = HookFolder.target + "/agent.jar"
+  /// With an agent, a JVM may refuse these options or warn of them; the last is there if it has started itself again.
+  private static let obstacles: [String] = [
+    "-Xshare:on", "-Xshare:dump", "SharedArchive", "-XX:ArchiveClassesAtExit", "-XX:AOT",
+    "-Djava.system.class.loader", "--limit-modules", "-minimal", jar,
+  ]
+  /// The same for any text, so that no variable moves the stack.
+  private static let room: Int = 4_352
+
+  private let thread: TracedThread
+  private let program: String
+  private let isJava: Bool
+  private let arguments: [String]
+  private let variables: [String?]
+
+  /// Nil for any other program.
+  init?(for thread: TracedThread, with stack: InitialStack) {
+    guard let program = FileTree.link(at: "/proc/\(thread.identifier)/exe"), stack.lists[0] > 0,
+      let name = program.split(separator: "/").last,
+      ["java", "python"].contains(name) || name.hasPrefix("python3")
+    else { return nil }
+    (self.thread, self.program, isJava) = (thread, program, name == "java")
+    arguments = stack.lists[1...stack.lists[0]].map { thread.string(at: Pointer($0)) ?? "" }
+    variables = stack.lists[(arguments.count + 2)...].dropLast().map {
+      thread.string(at: Pointer($0))
+    }
+    guard !variables.contains(Self.refusal), exists(Self.jar) else { return nil }
+  }
+
+  /// Writes its text below an address; returns the address below which the stack goes on.
+  func insert(into stack: inout InitialStack, below top: Int, in layout: AddressLayout) -> Int {
+    guard let (text, places) = isJava ? javaArgument : pythonVariable(in: stack) else { return top }
+    let address: Int = top - Self.room
+    layout.growStack(to: address)
+    guard thread.write(all: FileName.bytes(of: text), to: Pointer(address)) else { return top }
+    stack.lists.replaceSubrange(places, with: [address])
+    if isJava { stack.lists[0] += 1 }
+    return address - 8 * places.count
+  }
+
+  private var javaArgument: (text: String, places: Range<Int>)? {
+    let home: String = FileTree.folder(of: FileTree.folder(of: program))
+    let folders: [String] = ["lib"] + Architecture.oldJavaFolders
+    guard
+      folders.contains(where: {
+        exists("\(home)/\($0)/libinstrument.so") && !exists("\(home)/\($0)/minimal")
+      })
+    else { return nil }
+    let options: [String] =
+      arguments + variables.compactMap(\.self).filter { $0.variableName.hasSuffix("_OPTIONS") }
+      + arguments.filter { $0.hasPrefix("@") }.map { content(of: String($0.dropFirst())) }
+    let isRefused: Bool = options.contains { option in
+      Self.obstacles.contains { option.utf8.contains($0.utf8) }
+    }
+    return isRefused ? nil : ("-javaagent:" + Self.jar, 2..<2)
+  }
+
+  /// The hook takes its folder off again, unless `-E` or `-I` keeps it from running.
+  private func pythonVariable(in stack: InitialStack) -> (text: String, places: Range<Int>)? {
+    let flags: [Character] = arguments.dropFirst().prefix { $0.hasPrefix("-") }
+      .flatMap { $0.prefix { !"cmWX".contains($0) } }
+    guard !flags.contains(where: "EI".contains) else { return nil }
+    let (first, end): (Int, Int) = (arguments.count + 2, stack.lists.count - 1)
+    let (name, own): ([UInt8], String) = (
+      Array(Self.pythonPath.utf8), Self.pythonPath + HookFolder.target
+    )
+    let found: Int? = (first..<end).first {
+      thread.read(name.count, at: Pointer<UInt8>(stack.lists[$0])) == name
+    }
+    guard let found else { return (own, end..<end) }
+    guard let old = variables[found - first]?.dropFirst(name.count), old.utf8.count < 4_096 else {
+      return nil
+    }
+    return (old.isEmpty ? own : "\(own):\(old)", found..<found + 1)
+  }
+
+  private func open(_ path: String) -> Descriptor? {
+    let view: FileView = FileView(of: thread.identifier, layout: NodeLayout())
+    return view.open(view.whole(path, for: thread))
+  }
+
+  private func exists(_ path: String) -> Bool { open(path) != nil }
+
+  private func content(of path: String) -> String {
+    guard let handle = open(path), handle.status.isRegular,
+      let file = Descriptor.open("/proc/self/fd/\(handle.number)", flags: O_RDONLY)
+    else { return "" }
+    let size: Int = min(handle.status.st_size, 1 << 18)
+    return String(decoding: file.bytes(at: 0, count: size), as: UTF8.self)
+  }
+}
+
+extension ServerCommand {
+  /// What keeps the hooks from a command that is not under test, and from its children.
+  func hookVariables(in plan: HostPlan) -> [String] {
+    plan.breakpoints.preempts && (replies || isSetup || isOrrerysOwn) ? [RuntimeHook.refusal] : []
+  }
+}
+#endif
