@@ -10,7 +10,10 @@ extension CodeFile {
     while !units.isEmpty, calls.isEmpty {
       calls = CompilationUnit(&units, in: self)?.inlinedCalls(at: address).reversed() ?? []
     }
-    let functions: [String] = calls.map(\.name) + [names(around: address).first?.name ?? ""]
+    // The aliases of a static C library tell its functions from those of the program.
+    let aliases: [String] = names(around: address).map(\.name)
+    let functions: [String] =
+      calls.map(\.name) + [aliases.first { $0.hasPrefix("__") } ?? aliases.first ?? ""]
     return zip(functions, [source(at: offset)] + calls.map(\.source)).map { ($0, $1) }
   }
 }

@@ -47,7 +47,10 @@ private struct UnwindProgram {
   private let slotSize: Int
 
   init?(at offset: Int, in file: CodeFile) {
-    guard let (function, record) = file.unwindRecord(around: offset) else { return nil }
+    guard
+      let (function, record) = file.unwindRecord(around: offset)
+        ?? file.unindexedRecord(around: offset)
+    else { return nil }
     func body(at start: Int) -> DWARFReader {
       var reader: DWARFReader = DWARFReader(file.bytes, file.bytes.indices).skipping(start)
       return reader.take(reader.fixed(4))
@@ -86,6 +89,26 @@ private struct UnwindProgram {
     default: return false
     }
     return true
+  }
+}
+
+extension CodeFile {
+  /// Searches all of `.eh_frame`, since GCC gives a static program no index.
+  fileprivate func unindexedRecord(around offset: Int) -> (function: Int, record: Int)? {
+    var records: DWARFReader = reader(of: ".eh_frame")
+    guard let wanted = address(of: offset), let first = address(of: records.next) else {
+      return nil
+    }
+    let shift: Int = first &- records.next
+    while case let record = records.next, !records.isEmpty {
+      records.take(records.fixed(4))
+      let distance: Int = wanted &- (shift &+ record &+ 8 &+ number(Int32.self, at: record + 8))
+      let isCommon: Bool = number(UInt32.self, at: record + 4) == 0
+      if !isCommon, (0..<number(UInt32.self, at: record + 12)).contains(distance) {
+        return (offset - distance, record)
+      }
+    }
+    return nil
   }
 }
 #endif

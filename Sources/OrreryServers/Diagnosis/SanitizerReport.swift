@@ -8,7 +8,8 @@ struct SanitizerReport {
 
   private static let mostLines: Int = 1_000
   private static let foreignNames: [String] = [
-    "__", "_start", "std::", "core::", "alloc::", "operator new", "operator delete", "<null>",
+    "__", "_start", "_GLOBAL_", "std::", "core::", "alloc::", "operator new", "operator delete",
+    "<null>",
   ]
   private static let foreignSources: [String] = [
     "libsanitizer/", "compiler-rt/", "/usr/include/", "/include/c++/", "/include/x86_64-",
@@ -127,9 +128,9 @@ struct SanitizerReport {
     return parts.count > 1 && Int(parts[1]) != nil ? "\(parts[0]):\(parts[1])" : nil
   }
 
-  /// A line as a part of a sentence, without addresses and IDs.
+  /// A line as a part of a sentence, without addresses and the process ID.
   private static func plain(_ line: String) -> String {
-    let text: String = line.following("==")?.after("==") ?? line.before(" (tid=") ?? line
+    let text: String = line.following("==")?.after("==") ?? line
     var words: [Substring] = []
     for word in text.dropLast(text.hasSuffix(":") || text.hasSuffix(".") ? 1 : 0).split(
       separator: " ") where word != "here"

@@ -140,6 +140,7 @@ struct ServerMachine: StateMachine {
       effects.note("\(id) \(hit.deed)")
     }
     session.clients.record(activity.reports, of: node, with: &effects)
+    if !step.program.lockCycle.isEmpty, !node.isClient { effects.note("\(id) is in a deadlock") }
     if let end = activity.end { effects.note("\(id) \(end)") }
     session.collectStrikes(of: node)
     for text in node.endings { effects.note(Sentence(text, about: [.destruction, id.subject])) }

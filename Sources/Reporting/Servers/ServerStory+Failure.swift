@@ -97,7 +97,7 @@ extension ServerStory {
       let head: String = "\(event.node) "
       for remark in event.remarks
       where !remark.subjects.contains(.destruction)
-        && ["exited", "died", "was killed", "has run out"].contains(where: {
+        && ["exited", "died", "was killed", "has run out", "is in a deadlock"].contains(where: {
           remark.text.hasPrefix(head + $0)
         })
       {

@@ -46,16 +46,12 @@ extension ProcessTable {
     return waiting.map { thread in
       let reader: StackReader = readers[thread.process.identifier] ?? StackReader(of: thread)
       readers[thread.process.identifier] = reader
-      let joined: String? = joined(by: thread).map { "for thread \(number(of: $0)) to end" }
+      let joined: String? = joined(by: thread).map { "for thread \($0.number) to end" }
       return ThreadPlace(
-        name: "thread \(number(of: thread))", frames: reader.frames(of: thread),
+        name: "thread \(thread.number)", frames: reader.frames(of: thread),
         wait: joined ?? wait(of: thread, reader: reader),
         isBlocked: joined == nil && thread.call?.deadline == nil && !thread.awaitsChild)
     }
-  }
-
-  private func number(of thread: TracedThread) -> Int {
-    1 + (threads.firstIndex { $0 === thread } ?? 0)
   }
 
   /// `pthread_join` waits on the word that has the thread's ID.
@@ -78,7 +74,7 @@ extension ProcessTable {
     let holder: String =
       switch sibling(of: thread, knownToLibraryAs: lock.owner) {
       case let owner?:
-        owner === thread ? "which it holds itself" : "which thread \(number(of: owner)) holds"
+        owner === thread ? "which it holds itself" : "which thread \(owner.number) holds"
       case nil:
         lock.owner == nil ? "which readers hold" : "whose owner has ended or is in another process"
       }

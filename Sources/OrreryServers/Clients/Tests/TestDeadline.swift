@@ -138,9 +138,9 @@ final class TestDeadline {
     node.log.add(options.plan.secrets.masking(survey.unendedLine))
     output.expectTraceback()
     node.unendedAssertion = nil
-    let state: String = watch == nil ? "is in a deadlock" : "has run out of time"
-    effects.note("\(node.id) \(state), and is asked for a traceback")
     let waits: Bool = node.host.askForTracebacks() || watch != nil
+    let state: String = watch == nil ? "is in a deadlock" : "has run out of time"
+    effects.note("\(node.id) \(state)\(waits ? ", and is asked for a traceback" : "")")
     effects.setTimer(NodeTimer.end, after: waits ? Self.tracebackTime : .zero)
   }
 

@@ -1,0 +1,35 @@
+"""The report of a sanitizer is quoted, and signed by its kind and place."""
+import subprocess
+
+import pytest
+from test_refusals import run
+
+PROGRAM = """#include <pthread.h>
+#include <stdlib.h>
+#include <unistd.h>
+int *block, most = 2147483647;
+void *drop(void *unused) { most++, free(block); return 0; }
+int peek(void) { return most ^ *block; }
+int main(int count, char **words) {
+  pthread_t other;
+  block = malloc(4), pthread_create(&other, 0, drop, 0), sleep(1), peek(), sleep(count > 1 ? 99 : 0);
+  pthread_join(other, 0);
+}
+"""
+
+
+@pytest.mark.parametrize("sanitizer, kind, quote", [
+    ("address", "heap-use-after-free in drop and peek", "freed by thread T1 in drop (t.c:5)"),
+    ("thread", "data race in drop and peek", "previous write of size 4 by thread T1 in drop (t.c:5)"),
+    ("undefined", "signed integer overflow at t.c:5", "2147483647 + 1"),
+], ids=["address", "thread", "undefined"])
+def test_a_report_fails_a_test_or_a_server(lab, sanitizer, kind, quote):
+    lab.write("t.c", PROGRAM)
+    subprocess.run(f"gcc -g -fsanitize={sanitizer} t.c -o t".split(), cwd=lab.folder, check=True)
+    for text in run(lab, ["./t"], 1), run(lab, ["/bin/sleep", "3"], 1, {"command": ["./t", "stay"]}):
+        assert f"reported {kind}" in text and quote in text, text
+
+
+def test_other_errors_are_no_reports(lab):
+    lab.write("log.txt", "panic: runtime error: nil\n12:00:01: runtime error: nil\nWARNING: ThreadSanitizer: layout\n")
+    run(lab, ["/bin/cat", "log.txt"], 0)
