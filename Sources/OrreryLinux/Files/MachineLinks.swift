@@ -19,7 +19,9 @@ package enum MachineLinks {
       guard part != ".", part != ".." else { continue }
       done.append(part)
       let here: String = "/" + done.joined(separator: "/")
-      guard done[0] != "proc", links.count < mostLinks,
+      // Foundation's error for a file that is no link costs more than the call.
+      var first: CChar = 0
+      guard done[0] != "proc", links.count < mostLinks, readlink(here, &first, 1) > 0,
         let text = try? FileManager.default.destinationOfSymbolicLink(atPath: here)
       else { continue }
       links.append(here)

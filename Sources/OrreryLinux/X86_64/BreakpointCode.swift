@@ -13,9 +13,10 @@ package enum BreakpointCode {
     }
   }
 
-  /// False if some code begins with a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see.
+  /// False for a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see, and for `pushf` or `popf`.
   package static func canStep(over head: Int) -> Bool {
-    ![Int(trap), 0xcd].contains(head & 0xff) && ![0x050f, 0x310f, 0x010f].contains(head & 0xffff)
+    ![Int(trap), 0xcd, 0x9c, 0x9d].contains(head & 0xff)
+      && ![0x050f, 0x310f, 0x010f].contains(head & 0xffff)
   }
 
   /// Whether the stack check of a Go function begins at an offset.

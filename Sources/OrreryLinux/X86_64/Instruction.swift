@@ -59,6 +59,9 @@ package struct Instruction {
       ? [0xcc, 0xcd].contains(opcode) : table == .escaped && [0x05, 0x34].contains(opcode)
   }
 
+  /// Whether it is `pushf` or `popf`, through which the trap flag of a single step would become the program's.
+  package var movesFlags: Bool { table == .plain && [0x9c, 0x9d].contains(opcode) }
+
   /// Whether it is a conditional jump, move or set, or adds or subtracts the carry.
   package var readsFlags: Bool {
     switch (table, opcode) {

@@ -187,7 +187,9 @@ struct ServerProgram: Hashable, Sendable {
 extension String {
   /// Any other variable is left for a shell to replace.
   func expanding(_ variables: [ServerProgram.Pair]) -> String {
-    replacing(/\$(?:\{(\w+)\}|(\w+))/) { match in
+    // A regular expression is compiled at each use.
+    guard utf8.contains(UInt8(ascii: "$")) else { return self }
+    return replacing(/\$(?:\{(\w+)\}|(\w+))/) { match in
       variables.last { $0.name == match.1 ?? match.2 ?? "" }?.text ?? String(match.0)
     }
   }

@@ -21,11 +21,9 @@ final class Sandbox {
   /// The same in a container, which has its own `/tmp` and `/run`.
   static let coveredInImages: [String] = mountPoints.filter { $0 != "/tmp" && $0 != "/run" }
 
-  private static let devices: [String] = ["null", "zero", "full", "random", "urandom"]
-
   let directories: WorkingDirectories
   let base: LayerBase
-  private let root: String
+  private let root: SandboxRoot
   private var shared: [Mount] = []
   private let outwardLinks: OutwardLinks
   private let programs: ProgramFolder
@@ -40,24 +38,12 @@ final class Sandbox {
     programs = try ProgramFolder.shared.get()
     base = try LayerBase.shared.get()
     directories = try WorkingDirectories()
-    (root, outwardLinks) = (directories.directory(of: "root"), OutwardLinks.of(folder))
-    for path in ["dev/shm", "orrery/proc", "orrery/out"] {
-      makeDirectories(to: path + "/")
-    }
-    makeDirectories(to: SearchPath.ownFolder + "/")
-    for path in [NodePaths.certificates, NodePaths.python] where hasMocks {
-      makeDirectories(to: path + "/")
-    }
-    if let packages = ServerEnvironment.userPackages {
-      symlink(packages, root + ServerEnvironment.packagesPath)
-    }
-    for (path, text) in Self.devices.map({ ("dev/\($0)", "") }) {
-      makeDirectories(to: path)
-      FileTree.write(text + "\n", to: "\(root)/\(path)")
-    }
-    for (path, target) in ProcMount.deviceLinks { symlink(target, "\(root)/\(path)") }
-    shared += Self.prepared.map { (root + $0, $0, orrery_read_only) }
-    shared += Self.devices.map { ("/dev/\($0)", "/dev/\($0)", orrery_read_only) }
+    outwardLinks = OutwardLinks.of(folder)
+    root = try SandboxRoot.with(
+      mountPoints: (hasMocks ? [NodePaths.certificates, NodePaths.python] : [])
+        + (hasHooks ? [HookFolder.target] : []))
+    shared += Self.prepared.map { (root.path + $0, $0, orrery_read_only) }
+    shared += SandboxRoot.devices.map { ("/dev/\($0)", "/dev/\($0)", orrery_read_only) }
     shared += [
       ("/proc", "/orrery/proc", orrery_read_only), (folder, NodePaths.scenario, orrery_read_only),
       (programs.path, SearchPath.ownFolder, orrery_read_only),
@@ -67,18 +53,8 @@ final class Sandbox {
     }
     shared += RunFolders.all.map { ("", $0, orrery_new_folder) }
     coverOutwardLinks()
-    if hasHooks { try addHooks() }
-  }
-
-  private func addHooks() throws(ProgramFailure) {
-    makeDirectories(to: HookFolder.target + "/")
-    shared.append((try HookFolder.shared.get().path, HookFolder.target, orrery_read_only))
-  }
-
-  private func makeDirectories(to path: String) {
-    for end in path.indices.dropFirst() where path[end] == "/" {
-      // The mode of `mkdir` depends on the user's umask.
-      if mkdir("\(root)/\(path[..<end])", 0o755) == 0 { chmod("\(root)/\(path[..<end])", 0o755) }
+    if hasHooks {
+      shared.append((try HookFolder.shared.get().path, HookFolder.target, orrery_read_only))
     }
   }
 
@@ -91,10 +67,11 @@ final class Sandbox {
     }
   }
 
-  /// The entries of the machine's `/tmp` that some texts name, such as a virtual environment on `PATH`.
-  private static func temporaryFolders(namedIn texts: [String]) -> [String] {
-    let named: [String] = texts.flatMap { $0.split { ":= ".contains($0) } }
-      .filter { $0.hasPrefix("/tmp/") }.map { "/tmp/" + $0.dropFirst(5).prefix { $0 != "/" } }
+  /// The entries of the machine's `/tmp` that some paths name, such as a virtual environment on `PATH`.
+  private static func temporaryFolders(namedIn paths: [String]) -> [String] {
+    let named: [String] = paths.filter { $0.hasPrefix("/tmp/") }.map {
+      "/tmp/" + $0.dropFirst(5).prefix { $0 != "/" }
+    }
     return Set(named).sorted().filter { path in
       var status = stat()
       return path != "/tmp/" && stat(path, &status) == 0 && status.isDirectory
@@ -103,11 +80,14 @@ final class Sandbox {
 
   /// What appears in the temporary folders: the entries that are named, and those into which a link leads.
   private func temporaryMounts(for texts: [String]) -> [Mount] {
-    let paths: [String] = texts.flatMap { $0.split { ":= ".contains($0) } }
-      .filter { $0.hasPrefix("/") }.map(String.init)
+    // An environment has at least 4 KiB, and splitting it by characters would be a tenth of a short run.
+    let (slash, separators): (UInt8, [UInt8]) = (UInt8(ascii: "/"), Array(":= ".utf8))
+    let paths: [String] = texts.filter { $0.utf8.contains(slash) }
+      .flatMap { $0.utf8.split(whereSeparator: separators.contains) }
+      .filter { $0.first == slash }.map { String(decoding: $0, as: UTF8.self) }
     let linked: Set<String> = outwardLinks.temporary.union(programs.temporaryEntries).union(
       paths.flatMap(OutwardLinks.temporaryEntries).filter { $0.hasPrefix("/tmp/") })
-    return linked.union(Self.temporaryFolders(namedIn: texts)).sorted().flatMap {
+    return linked.union(Self.temporaryFolders(namedIn: paths)).sorted().flatMap {
       (path: String) -> [Mount] in
       var status = stat()
       guard stat(path, &status) == 0, status.isDirectory || status.isRegular else { return [] }

@@ -40,7 +40,7 @@ final class Stepper {
       return nil
     }
     decoded[address] = found
-    return found.entersKernel ? nil : found
+    return found.entersKernel || found.movesFlags ? nil : found
   }
 
   var position: SpinLoop.Step? {
