@@ -30,7 +30,7 @@ final class FutexQueues {
 
   private let table: ProcessTable
   private var tickets: Int = 0
-  /// Only such a waiter can close a cycle of locks; whoever looks for one clears this.
+  /// Only such a waiter can close a cycle of locks; `noteDeadlocks` clears this.
   var hasNewLockWaiter: Bool = false
 
   init(of table: ProcessTable) {
