@@ -70,19 +70,20 @@ def test_a_gate_holds_every_thread_between_two_stores(lab):
 def test_a_goroutine_is_held_between_two_channel_operations(lab):
     build(lab, "go", CLOSE, "-ldflags=-s")
     text = story(lab, fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True))
-    assert re.search(r"One stall is needed: goroutine \d+ of n2 was held for \d+ [mu]s in `main.stop` \(main.go:6\), "
+    assert re.search(r"needed: .*goroutine \d+ of n2 was held for \d+ [mu]s in `main.stop` \(main.go:6\), "
                      r"while goroutine \d+ ran .*`main.stop`", text), text
 
 
 def test_a_failure_that_needs_no_stall_says_so(lab):
-    build(lab, "c", ORDER.replace("int main(void) {", "int main(void) { atexit(abort);"))
-    text = story(lab, fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True))
+    build(lab, "c", ORDER.replace("first && !second", "1"))
+    fuzz(lab, 1, client=["./program"], flags="--runs 1", preemption=True)
+    text = story(lab, "s.json5@2")
     assert re.search(r"The violation shows without the \d+ stalls? of threads too", text), text
 
 
 @pytest.mark.parametrize("start", [
     "threading.Thread(target=os.mkdir, args=['done']).start()", "subprocess.Popen(['/bin/mkdir', 'done'])"])
-def test_even_seeds_fail_a_test_that_sleeps_and_hopes(lab, start):
+def test_some_seeds_fail_a_test_that_sleeps_and_hopes(lab, start):
     lab.write("hope.py", f"import os, subprocess, threading, time\n{start}\ntime.sleep(0.01)\nos.stat('done')\n")
     fuzz(lab, 0, client=["/usr/bin/python3", "-S", "hope.py"], flags="--runs 4", preemption=False)
     lab.write("s.json5", (lab.folder / "s.json5").read_text().replace(', "preemption": false', ""))

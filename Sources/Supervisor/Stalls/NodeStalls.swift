@@ -2,6 +2,7 @@
 import Determinism
 import OrreryCapture
 import OrreryLinux
+import OrreryPlatform
 
 /// Grants and records the stalls of one node; it outlasts the node's crashes.
 ///
@@ -9,11 +10,14 @@ import OrreryLinux
 /// stalls and omit the others.
 final class NodeStalls {
   private static let mostRecorded: Int = 100_000
+  private static let mostTurnsOfOthers: Int = 2_000
   private static let mostRivals: Int = 4
 
   var search: SiteSearch
   private var policy: StallPolicy
   private var slowness: Slowness?
+  /// The thread that was last held before a turn, and the turns of others since.
+  private var starved: (thread: pid_t, turns: Int)?
   private var draw: Draw
   private let node: Int
   private var counts: [SIMD2<UInt64>: UInt64] = [:]
@@ -72,6 +76,7 @@ final class NodeStalls {
     guard slowness != nil, !exchange(&thread.hasWaitedForTurn, with: false),
       thread.call?.hasWaited != true || thread.call?.result != nil, kernel.table.threads.count > 1
     else { return false }
+    releaseIfPolled(in: kernel)
     let (actor, call): (Actor, String?) = (Actor(thread), thread.call?.row.name)
     let luck: Draw = count(actor, at: 1).luck
     let wanted: Int64? = slowness?.stall(
@@ -80,9 +85,32 @@ final class NodeStalls {
     guard let length = grant(wanted, as: luck.bits, to: actor, at: place, in: kernel) else {
       return false
     }
-    thread.hasWaitedForTurn = true
+    (thread.hasWaitedForTurn, starved) = (true, (thread.virtualIdentifier, 0))
     thread.stall(until: kernel.clock.now + length)
     return true
+  }
+
+  /// A thread that has just woken another may have no further turn before that one needs its work.
+  func holds(_ thread: TracedThread, after treatment: Treatment, in kernel: SimulatedKernel) -> Bool
+  {
+    guard slowness != nil, case .answer(let woken) = treatment, woken > 0,
+      thread.call?.row.name == "futex",
+      thread.call?.result == nil
+    else { return false }
+    thread.call?.result = woken
+    return holds(thread, in: kernel)
+  }
+
+  /// Others that poll would make a stall of seconds cost millions of calls.
+  private func releaseIfPolled(in kernel: SimulatedKernel) {
+    starved?.turns += 1
+    guard let (identifier, turns) = starved, turns > Self.mostTurnsOfOthers else { return }
+    starved = nil
+    guard let thread = kernel.table.thread(named: identifier), thread.hasWaitedForTurn else {
+      return
+    }
+    thread.stall(until: kernel.clock.now)
+    slowness?.end()
   }
 
   private func count(_ actor: Actor, at site: UInt64) -> (count: UInt64, luck: Draw) {

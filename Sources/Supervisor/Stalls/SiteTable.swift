@@ -145,7 +145,7 @@ final class SiteTable: Sendable {
       else { return isGo ? nil : .other }
       let bytes: [UInt8] = Array(name.lowercased().utf8)
       let has = { (word: String) -> Bool in bytes.contains(word.utf8) }
-      return Self.marks.contains(where: has) && !has("block") && !has("clock")
+      return Self.marks.contains(where: has) && !["unlock", "block", "clock"].contains(where: has)
         ? .synchronization : .other
     }
   }

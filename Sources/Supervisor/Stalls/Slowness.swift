@@ -12,16 +12,19 @@ struct Slowness {
 
   /// Whether the first thread that starts is a victim for certain; otherwise later ones and later turns have a chance.
   private let isEager: Bool
-  private var victim: (thread: TracedThread, slice: Int64, turns: Int64)?
+  private weak var victim: TracedThread?
+  private var (slice, turnsLeft): (Int64, Int64) = (0, 0)
   private var left: (threads: Int64, sites: Int64) = (longest, longest)
   private var (starts, turns): (UInt64, UInt64) = (0, 0)
   private var actors: Set<UInt64> = []
 
-  /// Nil for an odd seed; so any four seeds in a row have two without, an eager one, and another.
+  /// Nil for three seeds in four; the seed is not hashed, so that any four in a row have one.
   init?(of seed: UInt64) {
-    guard seed % 2 == 0 else { return nil }
-    isEager = seed % 4 == 2
+    guard seed % 4 == 2 else { return nil }
+    isEager = seed % 16 < 8
   }
+
+  mutating func end() { left.threads = 0 }
 
   private func picks(start number: UInt64, by luck: Draw) -> Bool {
     luck.below(number + 2) < (isEager ? 3 : 1)
@@ -29,7 +32,7 @@ struct Slowness {
 
   private static func slice(by luck: Draw) -> Int64 { 16_000_000 << luck.purpose(1).below(8) }
 
-  func isSlow(_ thread: TracedThread) -> Bool { victim?.thread === thread }
+  func isSlow(_ thread: TracedThread) -> Bool { victim === thread }
 
   mutating func noteStart(of thread: TracedThread, by luck: Draw) {
     starts += 1
@@ -39,9 +42,9 @@ struct Slowness {
   private mutating func choose(_ thread: TracedThread, by luck: Draw) {
     // A victim that waits by itself, or has ended, makes way.
     guard left.threads > 0,
-      victim?.thread.isRunning != true || victim?.thread.process.hasEnded == true
+      victim?.isRunning != true || victim?.process.hasEnded == true
     else { return }
-    victim = (thread, Self.slice(by: luck), Self.mostTurns)
+    (victim, slice, turnsLeft) = (thread, Self.slice(by: luck), Self.mostTurns)
   }
 
   mutating func stall(beforeTurnOf thread: TracedThread, among all: [TracedThread], by luck: Draw)
@@ -49,8 +52,9 @@ struct Slowness {
   {
     turns += 1
     if !isEager, luck.below(8 * (turns + 50)) == 0 { choose(thread, by: luck) }
-    guard let (slow, slice, rest) = victim, slow === thread else { return nil }
-    victim = rest > 1 && left.threads > 0 ? (slow, slice, rest - 1) : nil
+    guard isSlow(thread) else { return nil }
+    turnsLeft -= 1
+    if turnsLeft == 0 { victim = nil }
     // If all others wait for it, a stall would only shift the run.
     guard left.threads > 0,
       all.contains(where: { $0 !== thread && ($0.isRunning || $0.call?.deadline != nil) })

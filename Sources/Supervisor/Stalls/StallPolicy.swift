@@ -8,6 +8,8 @@ struct StallPolicy {
   private enum Way {
     /// Short stalls, independent of each other, at one in so many first hits of a lock.
     case scattered(oneIn: UInt64)
+    /// Stalls of like lengths at most hits, so that threads advance in a close, random order.
+    case interleaved(isAtLocksOnly: Bool)
     /// As in PCT, each thread has a priority, which drops at a few drawn hits. A low one waits longer at each lock.
     case priorities
     /// Every thread that arrives at one site waits there, while the others go on.
@@ -31,9 +33,10 @@ struct StallPolicy {
   init(by draw: Draw) {
     self.draw = draw
     way =
-      switch draw.below(5) {
+      switch draw.below(10) {
       case 0, 1: .scattered(oneIn: 2 << draw.purpose(1).below(3))
-      case 2: .priorities
+      case 2...4: .interleaved(isAtLocksOnly: draw.purpose(1).below(3) > 0)
+      case 5: .priorities
       default: .gates
       }
   }
@@ -48,6 +51,11 @@ struct StallPolicy {
     case .scattered(let oneIn):
       guard luck.below(oneIn * rarity * (count + 3)) < 4 else { return nil }
       return afford(Self.length(by: luck, from: 0), at: now)
+    case .interleaved(let isAtLocksOnly):
+      guard rarity == 1 || !isAtLocksOnly, luck.below(rarity * (count + 15)) < 16 else {
+        return nil
+      }
+      return afford(4_000 << luck.purpose(1).below(6), at: now)
     case .priorities:
       let rank: UInt64 = ranks[actor.key] ?? draw.purpose(actor.key).below(5)
       let isNew: Bool = ranks.updateValue(rank, forKey: actor.key) == nil
@@ -56,19 +64,23 @@ struct StallPolicy {
         return afford(Self.length(by: luck, from: Self.powers - 2), at: now)
       }
       return rank > 0 && (isNew || rarity == 1) ? afford(1_000 << (2 * rank), at: now) : nil
-    case .gates:
-      var gate: (hits: UInt64, opening: Int64) = gates[site.key] ?? (0, .min)
-      gate.hits += 1
-      defer { gates[site.key] = gate }
-      // The first thread mostly starts the others, and a large program has too many sites to close one in five.
-      let odds: UInt64 =
-        (rarity > 2 ? 3 : 1) * (actor.isFirst ? 2 : 1) * UInt64(5 + min(gates.count / 32, 20))
-        * (2 * gate.hits - 1)
-      if gate.opening <= now, luck.below(odds) == 0 {
-        gate.opening = now + afford(Self.length(by: luck, from: Self.powers - 6), at: now)
-      }
-      return now < gate.opening ? gate.opening - now + Int64(luck.purpose(3).below(50_000)) : nil
+    case .gates: return gate(actor, at: site, by: luck, now: now)
     }
+  }
+
+  private mutating func gate(_ actor: Actor, at site: Site, by luck: Draw, now: Int64) -> Int64? {
+    var gate: (hits: UInt64, opening: Int64) = gates[site.key] ?? (0, .min)
+    gate.hits += 1
+    defer { gates[site.key] = gate }
+    // The first thread mostly starts the others, and a large program has too many sites to close one in four.
+    let odds: UInt64 =
+      (site.kind == .other ? 6 : 1) * (actor.isFirst ? 2 : 1)
+      * UInt64(4 + min(gates.count / 32, 20))
+      * (2 * gate.hits - 1)
+    if gate.opening <= now, luck.below(odds) == 0 {
+      gate.opening = now + afford(Self.length(by: luck, from: Self.powers - 6), at: now)
+    }
+    return now < gate.opening ? gate.opening - now + Int64(luck.purpose(3).below(50_000)) : nil
   }
 
   private static func length(by luck: Draw, from least: UInt64) -> Int64 {

@@ -60,6 +60,7 @@ final class Tracer {
     if let call = thread.call {
       let treatment: Treatment = calls.decide(call, in: CallContext(thread: thread, kernel: kernel))
       if case .postpone = treatment { return false }
+      guard kernel.stalls?.holds(thread, after: treatment, in: kernel) != true else { return true }
       guard carryOut(treatment, for: thread) else { return true }
     }
     if kernel.failure == nil { resume(thread) }
