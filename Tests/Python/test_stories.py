@@ -47,7 +47,7 @@ def test_a_failed_test_is_traced_to_the_fault_that_broke_its_connection_earlier(
     assert [round(line["begins_ns"] / 1e8) for line in story["faults"]] == [25]
     assert "test_b" in steps and "THIRD" not in steps and "pause" not in steps, steps
     assert not story["cause"]["is_needed"] and f"the {fault} at 2500.0 ms, is suspected" in story["cause"]["text"]
-    assert "8 faults that struck elsewhere or at other times and 1 fault that struck nothing" in story["cause"]["text"]
+    assert "8 faults that could not be linked to the failure and 1 fault that struck nothing" in story["cause"]["text"]
 
 
 def test_reruns_overrule_a_wrong_suspect(lab):

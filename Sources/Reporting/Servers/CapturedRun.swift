@@ -163,7 +163,9 @@ extension CapturedMessage {
       return "\(quoted(to: length)), which \(NodeID(recipient)) never reads"
     }
     guard let reply else { return quoted(to: length) + (role == .ordinary ? " (no reply)" : "") }
+    let wait: Int64 = sent.event == 0 ? 0 : reply.sent.time - sent.time
     return "\(quoted(to: length)) -> \(reply.quoted(to: length))"
+      + (wait < 500_000_000 ? "" : " (after \(TimeScale.duration(UInt64(wait))))")
       + (reply.received == nil ? ", a reply that \(NodeID(sender)) never reads" : "")
   }
 }

@@ -59,6 +59,7 @@ package struct FaultCheck {
     return bounds.failing - bounds.passing == 1 && !needsNoFault ? struck[bounds.passing] : nil
   }
 
+  var hasPassed: Bool { bounds.passing >= 0 }
   var needsNoFault: Bool { bounds.failing == 0 }
 
   /// Whether the reruns leave it open that a fault is the deciding one.

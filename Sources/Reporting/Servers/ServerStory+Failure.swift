@@ -20,7 +20,9 @@ extension ServerStory {
   var failureSteps: [Step] {
     var steps: [Step] = []
     if let setback = mainSetback {
-      let alike: [Setback] = failure.setbacks.filter { $0.shape == setback.shape }
+      let alike: [Setback] = failure.setbacks.filter {
+        $0.shape == setback.shape && $0.request?.reply?.text == setback.request?.reply?.text
+      }
       steps.append((setback.moment, setback.words(to: Self.quote) + repeats(alike.map(\.moment))))
     }
     if let call = failure.lastSuccess, !calls.contains(where: { $0.id == call.id }) {

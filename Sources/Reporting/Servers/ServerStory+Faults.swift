@@ -35,8 +35,17 @@ extension ServerStory {
     if named.isEmpty {
       named = open.filter { check?.admits($0.impact.entry) != false }.prefix(1).map(\.self)
     }
+    if named.isEmpty, let check, check.hasPassed,
+      let impact = impacts.first(where: { check.admits($0.entry) })
+    {
+      named = [Suspect(impact: impact, reason: "it is the first that the reruns have not cleared")]
+    }
     let first: Int? = named.first?.impact.entry
-    named += open.filter { $0.isDirect && $0.impact.entry != first }
+    let companions: [Suspect] =
+      check?.isEnoughAlone == false ? named.flatMap { self.companions(of: $0.impact) } : []
+    named += (companions + open).filter { $0.isDirect && $0.impact.entry != first }.grouped(
+      by: \.impact.entry
+    ).map { $0[0] }
       .prefix(max(0, Self.mostNamed - named.count))
     faults.name(
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
@@ -57,7 +66,7 @@ extension ServerStory {
       others.count(where: \.hasStruck), others.count { !$0.hasStruck }
     )
     let counts: [String] = [
-      (unrelated, "struck elsewhere or at other times"), (idle, "struck nothing"),
+      (unrelated, "could not be linked to the failure"), (idle, "struck nothing"),
     ].filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "fault")) that \($1)" }
     let rest: [String] = counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
     return Story.Cause(
@@ -76,7 +85,7 @@ extension ServerStory {
       return [
         check?.needsNoFault == true && check?.runs != 0
           ? "No fault is needed: a rerun without any shows the violation too."
-          : "No fault is suspected: none struck anything that the failure met."
+          : "No fault is suspected: none could be linked to the failure."
       ]
     }
     let others: [String] = named.dropFirst().map {

@@ -29,6 +29,22 @@ extension ServerStory {
       .filter { known.insert($0.impact.entry).inserted }
   }
 
+  /// The earlier faults that were still in effect when one struck, or had moved a datum's server since it got that.
+  func companions(of deciding: Impact) -> [Suspect] {
+    let nodes: [Int] = deciding.nodes + failure.nodes + [trail?.server].compactMap(\.self)
+    return earlier.reversed().filter { $0.moment < deciding.moment && !$0.isOfClock }.compactMap {
+      other in
+      if other.kind == .nameMove, let trail, trail.service.lowerBound < other.moment {
+        return Suspect(
+          impact: other, reason: "it came after \(NodeID(trail.server)) took \(trail.datum.name)")
+      }
+      let isInEffect: Bool =
+        deciding.moment.instant <= other.period.upperBound + .milliseconds(1)
+        && nodes.contains { other.meets($0, in: run) }
+      return isInEffect ? Suspect(impact: other, reason: "it was in effect then") : nil
+    }
+  }
+
   /// What struck before the violation showed.
   var earlier: [Impact] { impacts.filter { $0.hasStruck && $0.moment <= end } }
 

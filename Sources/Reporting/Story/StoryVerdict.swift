@@ -22,8 +22,10 @@ struct StoryVerdict {
   private var detail: [String] {
     (record.evidence?.detail.text ?? "").split(separator: ". ").reduce(into: []) {
       sentences, part in
-      // The ellipsis of an abbreviated list ends no sentence.
-      guard sentences.last?.hasSuffix("..") == true else { return sentences.append(String(part)) }
+      // The ellipsis of an abbreviated list ends no sentence, nor does a line of a quoted log.
+      guard let last = sentences.last, last.hasSuffix("..") || part.hasPrefix("| ") else {
+        return sentences.append(String(part))
+      }
       sentences[sentences.count - 1] += ". " + part
     }
   }

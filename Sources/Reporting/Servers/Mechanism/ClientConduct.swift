@@ -23,13 +23,16 @@ struct ClientConduct: Mechanism {
         story.trail == nil && story.clue == nil && nodes.allSatisfy(run.isServer)
       return isAboutServers ? nodes.prefix(2).compactMap(lastExchanges) : []
     }
-    let lost: [Story.Link] = run.requests.indices.compactMap(lostSubscription)
+    let lost: [Story.Link] = run.requests.indices.compactMap {
+      lostSubscription(of: $0) ?? closedPort(of: $0)
+    }
     // The steps tell of the request on which a driver hangs, and its later traffic is a stand-in's.
     let isTold: Bool =
       story.failure.hungCall != nil && story.failure.waits.first?.stalls.first?.setback != nil
     guard !isTold else { return Array(lost.prefix(1)) }
     return lost.prefix(1)
-      + nodes.prefix(1).flatMap { [connections(of: $0), routine(of: $0)] }.compactMap(\.self)
+      + nodes.prefix(1).flatMap { [connections(of: $0), routine(of: $0) ?? lastExchanges(of: $0)] }
+      .compactMap(\.self)
   }
 
   /// When the trouble began.
@@ -78,6 +81,31 @@ struct ClientConduct: Mechanism {
       ] + greetings)
   }
 
+  /// A server that runs, and has stopped listening on a port that it once served.
+  private func closedPort(of node: Int) -> Story.Link? {
+    guard let state = run.capture.states.last(where: { $0.node == node && $0.moment < end }),
+      state.state == .ready
+    else { return nil }
+    let all: [CapturedFlow] = run.capture.flows.filter {
+      $0.key.server == node && $0.key.token != nil
+    }
+    for flows in all.grouped(by: { $0.key.ports[1] }) {
+      guard
+        let served = flows.lastIndex(where: { run.messages(on: $0).contains { $0.received != nil } }
+        )
+      else { continue }
+      let refused: [Moment] = flows[served...].filter { $0.history.end?.error == 111 }.map(
+        \.history.opened
+      )
+      .filter { state.moment < $0 }
+      guard refused.count > 2 else { continue }
+      return link(
+        "\(NodeID(node)) runs, but no longer listens on port \(flows[0].key.ports[1]): connections to it get "
+          + "ECONNREFUSED\(story.repeats(refused))")
+    }
+    return nil
+  }
+
   /// Whether it reconnects, and how its last connections end.
   private func connections(of node: Int) -> Story.Link? {
     let all: [CapturedFlow] = flows(of: node)
@@ -90,7 +118,7 @@ struct ClientConduct: Mechanism {
     let ready: String? = run.capture.states.last { $0.node == newest.key.server && $0.moment < end }
       .flatMap {
         $0.state == .ready && onset < $0.moment
-          ? " (\(NodeID($0.node)) is ready from \(time($0.moment)))" : nil
+          ? " (\(NodeID($0.node)) is ready in the end)" : nil
       }
     let before: Int = all.count { run.life(of: $0).contains(onset.instant) }
     let isShort: Bool = all.count(where: isOpen) < max(before, 1)
@@ -111,7 +139,7 @@ struct ClientConduct: Mechanism {
     return link(
       "after \(since), \(NodeID(node)) \(tries)\(isShort ? ready ?? "" : ""). "
         + "It had \(StoryWords.count(before, noun: "connection")) open "
-        + "then, and has \(all.count(where: isOpen)) at \(time(end))"
+        + "at \(time(onset)), and has \(all.count(where: isOpen)) at \(time(end))"
         + (lines.isEmpty ? "" : ". Their last requests"),
       events: lines.sorted { $0.moment < $1.moment }.suffix(3))
   }
@@ -162,7 +190,8 @@ struct ClientConduct: Mechanism {
 
   /// What a server that exits, or acts wrongly, has last heard from the servers that it depends on.
   private func lastExchanges(of node: Int) -> Story.Link? {
-    let end: Moment = story.calls.last { $0.node == node }?.begins ?? story.end
+    let end: Moment =
+      story.failure.isSilence ? end : story.calls.last { $0.node == node }?.begins ?? story.end
     let recent: [CapturedMessage] = run.requests[node].filter {
       $0.sent < end && $0.role == .ordinary
     }.suffix(200)

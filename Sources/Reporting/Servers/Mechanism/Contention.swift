@@ -22,7 +22,8 @@ struct Contention: Mechanism {
     var known: Set<Int> = []
     while let request = wait, chain.count < Self.longestChain,
       known.insert(request.sent.serial).inserted,
-      let name = request.subject, let origin = origin(of: name, before: request)
+      let name = request.firstChild ?? request.subject,
+      let origin = origin(of: name, before: request)
     {
       let (waiter, owner): (NodeID, NodeID) = (NodeID(request.sender), NodeID(origin.sender))
       let isUnread: Bool = origin.reply?.received == nil
@@ -33,8 +34,8 @@ struct Contention: Mechanism {
       events += [origin, request].map { ($0.sent, story.words(for: $0)) }
       let next: CapturedMessage? = self.wait(
         among: run.requests[origin.sender].filter { origin.sent < $0.sent && $0.sent < end })
-      if next == nil || isUnread { events += sequel(of: origin) }
-      wait = isUnread ? nil : next
+      wait = isUnread || next?.isWatch != true ? nil : next
+      if wait == nil { events += sequel(of: origin) }
     }
     guard !chain.isEmpty else { return [] }
     let cycle: String =
@@ -53,7 +54,9 @@ struct Contention: Mechanism {
   }
 
   private func wait(among requests: [CapturedMessage]) -> CapturedMessage? {
-    requests.last { $0.isWatch && $0.reply?.received != nil } ?? requests.last { $0.subject != nil }
+    requests.last { $0.isWatch && $0.reply?.received != nil } ?? requests.suffix(8).last {
+      $0.firstChild != nil
+    } ?? requests.last { $0.subject != nil }
   }
 
   /// The request that a name first answered; or else the last like the waiting one that was answered otherwise.
@@ -63,12 +66,13 @@ struct Contention: Mechanism {
     let mentions: [CapturedMessage] = run.capture.messages.filter {
       $0.sent < request.sent && $0.bytes.place(of: bytes) != nil
     }
-    if let first = mentions.first, !first.isRequest, request.isWatch {
-      // A server may list a name before its reply to the creator has left.
+    if let first = mentions.first, !first.isRequest, request.isWatch || request.firstChild != nil {
+      // A server may list a name before its reply to the creator has left, and that may never leave.
       return mentions.first { $0.request != nil && $0.text.hasSuffix("/" + name) }?.request
-        ?? first.request
     }
-    guard run.calls.contains(where: { ["acquire", "inc", "lead"].contains($0.function) }) else {
+    guard !request.text.contains(" /"),
+      run.calls.contains(where: { ["acquire", "inc", "lead"].contains($0.function) })
+    else {
       return nil
     }
     return mentions.last {
@@ -78,14 +82,19 @@ struct Contention: Mechanism {
 
   /// What the owner sent next.
   private func sequel(of origin: CapturedMessage) -> [Step] {
-    run.requests[origin.sender].lazy.filter { origin.sent < $0.sent && $0.reply?.received != nil }
-      .prefix(3)
+    run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(5)
       .map { ($0.sent, story.words(for: $0)) }
   }
 }
 
 extension CapturedMessage {
   fileprivate var isWatch: Bool { text.hasSuffix(" watch") }
+
+  /// The oldest znode in the reply to a listing, which holds a lock that its contenders poll.
+  fileprivate var firstChild: Substring? {
+    guard text.hasPrefix("getChildren ") else { return nil }
+    return reply?.text.split(separator: " ").dropFirst(2).first
+  }
 
   /// The key that it is about, or the last part of its path; nil unless it is decoded.
   fileprivate var subject: Substring? {

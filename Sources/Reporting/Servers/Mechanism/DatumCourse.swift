@@ -82,7 +82,8 @@ struct DatumCourse: Mechanism {
       return Stage(
         kind: "\(run.role(of: first.sender)) \(first.shape)",
         node: first.isRequest ? first.sender : first.recipient,
-        moment: message.sent, text: words(for: first),
+        moment: message.sent,
+        text: message === first ? words(for: first) : words(forReply: message),
         isReport: false)
     }
     let reports: [Stage] = run.calls.filter {
@@ -147,7 +148,7 @@ struct DatumCourse: Mechanism {
     let count: Int = run.calls.count { $0.function == "done" && since < $0.begins }
     let rest: String =
       "until the run ends at \(time(run.end)), workers finish "
-      + "\(StoryWords.count(count, noun: "other job")), and never \(datum.name)"
+      + "\(StoryWords.count(count, noun: "later job")), and never \(datum.name)"
     guard run.isServer(last.node),
       let start = run.capture.states.first(where: {
         $0.node == last.node && $0.state == .starting && last.moment < $0.moment
@@ -162,6 +163,13 @@ struct DatumCourse: Mechanism {
         "\(rest). \(NodeID(last.node)), which had it last, starts anew at \(time(start))",
         events: recovery)
     ]
+  }
+
+  /// A blocking pop is answered long after it was sent.
+  private func words(forReply reply: CapturedMessage) -> String {
+    "\(NodeID(reply.sender)) answers \(reply.initiative.quoted(to: 50)) of \(reply.address) with "
+      + reply.quoted(to: 70)
+      + (reply.received == nil ? ", which \(reply.address) never reads" : "")
   }
 
   private func words(for message: CapturedMessage) -> String {

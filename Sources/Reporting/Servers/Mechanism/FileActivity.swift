@@ -19,15 +19,18 @@ struct FileActivity {
     }
   }
 
-  static func all(in operations: ArraySlice<Operation>) -> [FileActivity] {
+  /// Only a sync that a power loss cuts short has a line for its beginning.
+  static func all(in operations: ArraySlice<Operation>, untilPowerLoss: Bool = false)
+    -> [FileActivity]
+  {
     var all: [FileActivity] = []
     for (place, operation) in zip(operations.indices, operations) where !operation.isScratch {
-      if operation.kind == .beginSync {
-        // Only a sync that the end cuts short has a line for its beginning.
-        let hasEnded: Bool = operations[(place + 1)...].contains {
-          $0.name == operation.name && $0.endsSync
-        }
-        if hasEnded || !operations.contains(where: { $0.loss != nil }) { continue }
+      if operation.kind == .beginSync,
+        !untilPowerLoss
+          || operations[(place + 1)...].contains(where: { $0.name == operation.name && $0.endsSync }
+          )
+      {
+        continue
       }
       if all.isEmpty || !all[all.count - 1].absorb(operation) {
         all.append(FileActivity(operations: [operation]))
@@ -85,7 +88,7 @@ struct FileActivity {
       : "in \(ranges.count) writes from offset \(ranges[0].lowerBound)"
     let way: String = if case .store = operations[0].kind { " through a mapping" } else { "" }
     let sync: String =
-      syncs == 0 ? "" : endsWithSync ? ", and syncs it" : ", and syncs all but the last"
+      syncs == 0 ? "" : endsWithSync ? ", and syncs it" : ", and has not synced the last"
     return "writes \(size) to \(operations[0].name)\(way) \(place)\(sync)"
   }
 

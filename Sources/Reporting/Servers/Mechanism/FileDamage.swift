@@ -99,13 +99,19 @@ struct FileDamage: Mechanism {
     let loss: Moment? = all[first].loss?.moment
     let last: Int = loss.flatMap { loss in all.lastIndex { $0.moment < loss } } ?? first
     let names: [String] = damage.places.map { all[$0].name }.grouped { $0 }.map { $0[0] }
-    let shown: [Step] = excerpt(of: FileActivity.all(in: all[first...last]))
+    let shown: [Step] = excerpt(
+      of: FileActivity.all(in: all[first...last], untilPowerLoss: loss != nil))
     let sequel: ArraySlice<Operation> = all[(last + 1)...].prefix(400).prefix {
       $0.moment <= story.end
     }
     let fault: [Step] = [loss].compactMap { $0.map { ($0, "LOSES POWER (\(title(of: impact)))") } }
     let before: [Step] = lines(all[..<first].suffix(200)).suffix(2)
-    let events: [Step] = before + shown + fault + lines(sequel).prefix(loss == nil ? 5 : 3)
+    // What is appended behind a hole or a torn write makes it last.
+    let own: [Step] = lines(sequel.filter { $0.name == names[0] }[...])
+    let after: [Step] = (lines(sequel).prefix(3) + own.prefix(2)).grouped(by: \.moment.serial).map {
+      $0[0]
+    }
+    let events: [Step] = before + shown + fault + after
     let deed: String = loss == nil ? "fails operations on" : "undoes unsynced changes to"
     return link(
       "\(title(of: impact)) \(deed) \(Sentence.list(Array(names.prefix(3)))). "
@@ -128,7 +134,9 @@ struct FileDamage: Mechanism {
 
   /// A later change to another file or name that survived, although an earlier one was lost.
   private func reordering(in operations: ArraySlice<Operation>) -> String? {
-    guard let lost = operations.first, lost.loss != nil else { return nil }
+    guard let lost = operations.first, lost.loss != nil,
+      !operations.contains(where: { $0.kind == .failedSync(dropsPages: true) })
+    else { return nil }
     let kept: [Operation] = operations.filter {
       $0.loss == nil && $0.noun != nil && !$0.isScratch && ($0.name != lost.name || $0.range == nil)
     }
@@ -143,6 +151,7 @@ struct FileDamage: Mechanism {
       story.failure.isSilence || story.trail?.datum.call.function == "submit"
     guard let impact = story.named.first?.impact, impact.stops, story.failure.test == nil,
       let node = nodes.first(where: impact.nodes.contains), run.isServer(node),
+      node == story.trail?.server ?? node,
       !isAboutWorkers || story.failure.nodes.contains(node)
     else { return [] }
     let all: [Operation] = run.capture.disk(of: node).operations

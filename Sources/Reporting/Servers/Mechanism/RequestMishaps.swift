@@ -50,10 +50,34 @@ struct RequestMishaps: Mechanism {
           ? "" : ". It follows \(StoryWords.count(failed, noun: "other attempt")) to connect"))
   }
 
+  /// All tries of each request that a failed test had under way when the deciding fault struck.
+  private var triesOfTest: [[CapturedMessage]] {
+    guard story.calls.isEmpty, !story.failure.isSilence, let node = story.failure.nodes.first,
+      !run.isServer(node),
+      let period = story.named.first?.impact.period
+    else { return [] }
+    let all: [CapturedMessage] = run.requests[node].filter { $0.received != nil }
+    return all.prefix { $0.sent.instant <= period.upperBound }.suffix(16)
+      .filter { Setback($0, in: run)?.period.overlaps(period) == true }
+      .map { first in all.filter { first.sent <= $0.sent && $0.text == first.text } }
+  }
+
+  /// What the server of two tries asked of others about the number in them.
+  private func work(on first: CapturedMessage, and second: CapturedMessage) -> [Step] {
+    guard story.clue == nil, first.text == second.text, let start = first.received,
+      let number = first.text.utf8.split(whereSeparator: { !(48...57).contains($0) }).last.map(
+        Array.init)
+    else { return [] }
+    return run.requests[first.recipient].lazy.filter {
+      start < $0.sent && $0.role == .ordinary
+        && ArraySlice($0.text.utf8).place(ofNumber: number) != nil
+    }.prefix(6).map { ($0.sent, story.words(for: $0)) }
+  }
+
   /// A request of the failure that was sent again, although it had been read, or with other bytes.
   private var retry: Story.Link? {
     let sets: [[CapturedMessage]] =
-      story.calls.map { Array(run.traffic(of: $0)) } + [story.clue?.requests ?? []]
+      story.calls.map { Array(run.traffic(of: $0)) } + [story.clue?.requests ?? []] + triesOfTest
     for tries in sets.flatMap({ $0.grouped { "\($0.sender) \($0.shape)" } }) {
       for (first, second) in zip(tries, tries.dropFirst())
       where second.received != nil && first.sent < second.sent && Setback(first, in: run) != nil
@@ -67,7 +91,8 @@ struct RequestMishaps: Mechanism {
           : "but with other content: \(second.bytes.count) bytes, where the first had \(first.bytes.count)"
         return link(
           "\(NodeID(first.sender)) retries a request, \(verdict)",
-          events: [first, second].map { ($0.sent, $0.exchange(to: ServerStory.quote)) })
+          events: [first, second].map { ($0.sent, $0.exchange(to: ServerStory.quote)) }
+            + work(on: first, and: second))
       }
     }
     return nil
