@@ -67,7 +67,7 @@ final class StackReader {
     return !table.isGo && !table.own.isEmpty
   }
 
-  private static func ownFrame(_ frame: CodeFile.SourceFrame) -> ThreadPlace.Frame? {
+  static func ownFrame(_ frame: CodeFile.SourceFrame) -> ThreadPlace.Frame? {
     let name: String = readable(frame.name, local: "lambda")
     guard !name.isEmpty, !foreignNames.contains(where: name.hasPrefix),
       !foreignSources.contains(where: { frame.source?.path.contains($0) == true })

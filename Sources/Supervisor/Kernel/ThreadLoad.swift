@@ -31,6 +31,8 @@ struct ThreadLoad {
   var brokenConnection: Int?
   /// The time that it has been charged since it last waited, or was shown to Go's monitor.
   var unseenTime: Int64 = 0
+  /// How often in a row it ran no goroutine then.
+  var vainSearches: Int = 0
   private var calls: Int64 = 0
   private var callsSinceSend: Int64 = 0
   private var callsSinceData: Int64 = 0

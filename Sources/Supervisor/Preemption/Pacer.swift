@@ -67,7 +67,9 @@ struct Pacer {
         return .goesOn
       }
     }
-    guard thread.load.unseenTime >= Self.goroutineSlice else { return .goesOn }
+    // A ticker keeps the scheduler busy although all goroutines are blocked, and each search takes many steps.
+    guard thread.load.unseenTime >= Self.goroutineSlice << min(thread.load.vainSearches / 8, 10)
+    else { return .goesOn }
     thread.load.unseenTime = 0
     guard thread.isInGoroutine == false, thread.catchesPreemptionSignal else { return .goesOn }
     return preemptor.stepping(thread, work: stallInGoroutine)
@@ -75,10 +77,12 @@ struct Pacer {
 
   /// Go's scheduler and collector make their calls where its monitor sees no goroutine to preempt.
   private func stallInGoroutine(by stepper: Stepper) -> Preemptor.Outcome {
+    stepper.thread.load.vainSearches += 1
     for _ in 0..<Self.mostStepsToGoroutine {
       guard stepper.step() else { break }
       guard stepper.thread.isInGoroutine == true else { continue }
       kernel.log?.notePreemption(of: stepper.thread, saying: "in a busy goroutine")
+      stepper.thread.load.vainSearches = 0
       stall(stepper.thread, for: Self.goroutineSlice)
       return .isPreempted
     }

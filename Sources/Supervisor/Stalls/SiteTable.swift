@@ -151,9 +151,12 @@ final class SiteTable: Sendable {
   }
 
   private func source(at offset: Int, in code: CodeFile) -> String? {
-    (isGo ? GoFunctions.sourceLine(at: offset, in: code) : code.sourceLine(at: offset)).map {
-      "\($0.file):\($0.line)"
+    guard !isGo else {
+      return GoFunctions.sourceLine(at: offset, in: code).map { "\($0.file):\($0.line)" }
     }
+    let own: [ThreadPlace.Frame] = code.sourceFrames(at: offset).compactMap(StackReader.ownFrame)
+    guard let inner = own.first, let line = inner.source else { return nil }
+    return inner.function == site(at: offset)?.site.function ? line : "`\(inner.function)`, \(line)"
   }
 }
 #endif
