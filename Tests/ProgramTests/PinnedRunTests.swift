@@ -115,10 +115,12 @@ struct PinnedRunTests {
   }
 
   @Test(.enabled(if: Workbench.canHost))
-  func `a pinned run is preempted at a function, at a lock and in a spin`() throws {
-    let log = try orrery("replay server-preemption.json5@1 --calls n1").output
-    let absent = ["at store", "at a compare-and-swap", "in a spin"].filter {
-      !log.contains("--- preempted \($0) ---")
+  func `a pinned run is preempted at a store, at a lock and in a spin`() throws {
+    let log = try (1...3).map {
+      try orrery("replay server-preemption.json5@\($0) --calls n1").output
+    }.joined()
+    let absent = ["us in `store`", "us in `acquire`", "preempted in a spin"].filter {
+      !log.contains("\($0) ---")
     }
     #expect(absent == [])
   }

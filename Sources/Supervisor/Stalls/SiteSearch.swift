@@ -66,6 +66,8 @@ struct SiteSearch {
     return credit > 0 ? budget - 1 : min(budget, 64) / 8
   }
 
+  var isTurnOfLibraries: Bool { turns.isMultiple(of: 16 * Self.turnsPerHit) }
+
   /// True at the turns that earn a hit.
   mutating func noteTurn() -> Bool {
     turns += 1

@@ -54,8 +54,11 @@ final class SiteTable: Sendable {
 
   init(of table: FunctionTable, in code: CodeFile, readFrom original: Descriptor) {
     (salt, isGo) = (Digest(of: Array(table.name.utf8)).value, table.isGo)
-    let extents: [Range<Int>] =
-      table.isGo ? Self.extents(of: table.functions) : table.isSearched ? code.functionExtents : []
+    var extents: [Range<Int>] = table.isSearched ? code.functionExtents : []
+    // Go has no unwind tables, and other programs can be built without.
+    if table.isGo || extents.count < table.own.count / 2 {
+      extents = Self.extents(of: table.functions)
+    }
     let all: [(entry: CodeFunction, end: Int)] = extents.compactMap { extent in
       Self.entry(at: extent.lowerBound, of: table, in: code).map { ($0, extent.upperBound) }
     }
@@ -78,7 +81,7 @@ final class SiteTable: Sendable {
   }
 
   private static func extents(of functions: [CodeFunction]) -> [Range<Int>] {
-    let starts: [Int] = functions.map(\.offset).sorted()
+    let starts: [Int] = Set(functions.map(\.offset)).sorted()
     return zip(starts, starts.dropFirst() + starts.suffix(1).map { $0 + 65_536 }).map { $0..<$1 }
   }
 

@@ -40,6 +40,11 @@ final class SiteWatch {
     for place in process.code.indices where hasSiblings || !process.code[place].table.own.isEmpty {
       renew(&process.code[place], functions: hasNews ? 32 : hasEarned ? 1 : 0, in: thread)
     }
+    // Most calls of a library's locks are sites themselves, if the program has any.
+    guard
+      hasNews || stalls.search.isTurnOfLibraries
+        || process.code.first?.sites?.entries.isEmpty == true
+    else { return }
     // The hooks of a runtime know better where its threads may switch.
     guard hasSiblings, stalls.search.credit > 0, process.runtime?.hasHooks != true else { return }
     for place in process.code.indices {

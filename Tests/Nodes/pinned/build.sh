@@ -5,8 +5,9 @@ set -eu
 umask 022
 sources=$(dirname "$0")
 cp "$sources"/*.json5 .
-# Without symbols it gets no breakpoints, whose draws would depend on the compiler.
-${CC:-clang} -static -nostdlib -ffreestanding -fno-stack-protector -s -o pinned "$sources"/*.c
+# Without symbols and unwind tables it gets no breakpoints, whose draws would depend on the compiler.
+${CC:-clang} -static -nostdlib -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables \
+  -s -o pinned "$sources"/*.c
 ${CC:-clang} -static -nostdlib -o race "$sources/race.s"
 
 # An image of two layers, in the format of `docker save`.
