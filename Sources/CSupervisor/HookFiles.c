@@ -3,16 +3,16 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 static const unsigned char entry[] = {
-#embed "../RuntimeHooks/python/entry.py"
+#embed "../OrreryRuntimeHooks/python/entry.py"
 };
 static const unsigned char starts[] = {
-#embed "../RuntimeHooks/python/starts.py"
+#embed "../OrreryRuntimeHooks/python/starts.py"
 };
 static const unsigned char sites[] = {
-#embed "../RuntimeHooks/python/sites.py"
+#embed "../OrreryRuntimeHooks/python/sites.py"
 };
 static const unsigned char agent[] = {
-#embed "../RuntimeHooks/agent.jar"
+#embed "../OrreryRuntimeHooks/agent.jar"
 };
 
 // The folder is on Python's path at first, where a `.txt` hides no module of the user's.

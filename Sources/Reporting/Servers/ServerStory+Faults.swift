@@ -13,16 +13,7 @@ extension ServerStory {
     let ranked: [Suspect] = rankedSuspects
     var blamed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
     if let rerun, ablation == nil, impacts.contains(where: \.hasStruck) {
-      let begun: [Int] = impacts.map(\.entry)
-      let all: [Int] = begun + run.record.plan.entries.indices.filter { !begun.contains($0) }
-      check = FaultCheck(
-        all: all,
-        struck: impacts.filter { $0.hasStruck && $0.moment <= max(end, lastDecisiveMoment) }.map(
-          \.entry),
-        suspects: ranked.map(\.impact.entry), by: rerun)
-      if let first = ranked.first, first.isDirect {
-        check?.prefer(linked: first.impact.entry, among: all, by: rerun)
-      }
+      check = check(ranked, by: rerun)
       blamed = [check?.deciding].compactMap(\.self)
     }
     let open: [Suspect] = ranked.filter {
@@ -49,6 +40,20 @@ extension ServerStory {
       .prefix(max(0, Self.mostNamed - named.count))
     faults.name(
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
+  }
+
+  private func check(_ suspects: [Suspect], by rerun: FaultCheck.Rerun) -> FaultCheck {
+    let begun: [Int] = impacts.map(\.entry)
+    let all: [Int] = begun + run.record.plan.entries.indices.filter { !begun.contains($0) }
+    let struck: [Impact] = impacts.filter {
+      $0.hasStruck && $0.moment <= max(end, lastDecisiveMoment)
+    }
+    var check: FaultCheck = FaultCheck(
+      all: all, struck: struck.map(\.entry), suspects: suspects.map(\.impact.entry), by: rerun)
+    if let first = suspects.first, first.isDirect {
+      check.prefer(linked: first.impact.entry, among: all, by: rerun)
+    }
+    return check
   }
 
   /// A violation without an instant may rest on anything in the run, such as a later read.
