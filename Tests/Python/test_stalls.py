@@ -67,6 +67,13 @@ def test_a_gate_holds_every_thread_between_two_stores(lab):
     assert "signal 6" in fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True)
 
 
+def test_a_thread_that_nobody_joins_gets_to_run(lab):
+    build(lab, "c", """#include <pthread.h>\n#include <stdlib.h>\n#include <unistd.h>
+        void *late(void *unused) { usleep(10000), abort(); }
+        int main(void) { pthread_t thread; pthread_create(&thread, 0, late, 0); }""")
+    assert "in `exit`" in story(lab, fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True))
+
+
 def test_a_goroutine_is_held_between_two_channel_operations(lab):
     build(lab, "go", CLOSE, "-ldflags=-s")
     text = story(lab, fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True))

@@ -55,7 +55,7 @@ struct SiteSearch {
   /// The first budget is keyed by the site alone, so that it stays when a rerun omits stalls.
   mutating func budget(of site: Site, isFirst: Bool) -> Int {
     let luck: Draw = isFirst ? draw.purpose(site.key) : nextDraw()
-    let isLock: Bool = site.kind == .synchronization
+    let isLock: Bool = site.kind == .synchronization || site.kind == .exit
     guard isLock || luck.below(plainSites + 1) < Self.fewSites else { return 0 }
     return depth * (isLock ? 16 : 8) << luck.purpose(1).below(4)
   }

@@ -8,6 +8,8 @@ import Synchronization
 struct Site: Sendable {
   enum Kind {
     case synchronization, store, other
+    /// The end of a process, which would cut its other threads short.
+    case exit
   }
 
   let kind: Kind
@@ -35,7 +37,7 @@ final class SiteTable: Sendable {
   private static let primitives: Set<String> = [
     "pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock", "pthread_cond_wait",
     "pthread_cond_timedwait", "pthread_cond_signal", "pthread_cond_broadcast", "sem_wait",
-    "sem_post",
+    "sem_post", "exit",
   ]
 
   /// The entries of the functions that are searched, in order.
@@ -73,7 +75,9 @@ final class SiteTable: Sendable {
       .flatMap { SiteCode.flagField(setBy: $0, in: code) }
     libraryLocks = table.functions.filter { all.isEmpty && Self.primitives.contains($0.name) }.map {
       (
-        Site(kind: .synchronization, key: Digest(of: Array($0.name.utf8)).value, function: $0.name),
+        Site(
+          kind: $0.name == "exit" ? .exit : .synchronization,
+          key: Digest(of: Array($0.name.utf8)).value, function: $0.name),
         $0
       )
     }

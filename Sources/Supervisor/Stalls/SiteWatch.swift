@@ -115,7 +115,7 @@ final class SiteWatch {
 
   /// A library's lock is a site of each caller, unless the call itself is one.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
-    guard table.entries.isEmpty else { return site }
+    guard table.entries.isEmpty, site.kind != .exit else { return site }
     guard let caller: Int = thread.read(Pointer(thread.registers.stack)),
       let code = thread.process.code.first(where: { $0.addresses.contains(caller) }),
       code.sites?.entries.isEmpty == true

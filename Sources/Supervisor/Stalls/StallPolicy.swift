@@ -45,6 +45,9 @@ struct StallPolicy {
   mutating func stall(of actor: Actor, at site: Site, count: UInt64, by luck: Draw, now: Int64)
     -> Int64?
   {
+    guard site.kind != .exit else {
+      return luck.below(4) == 0 ? nil : afford(1_000 << Self.powers, at: now)
+    }
     let rarity: UInt64 = site.kind == .synchronization ? 1 : site.kind == .store ? 2 : 6
     hits += 1
     switch way {

@@ -36,8 +36,21 @@ struct FileDamage: Mechanism {
       .grouped { $0 }.map { $0[0] }
   }
 
-  private func damages(of node: Int) -> [Damage] {
+  /// If the write of a datum was lost, the contents of other files play no part.
+  private func operations(of node: Int) -> [Operation] {
     let all: [Operation] = run.capture.disk(of: node).operations
+    guard let trail = story.trail, trail.server == node, trail.hasLostWrite else { return all }
+    let names: [String] = trail.writes.map(\.write.file.name) + [""]
+    return all.filter {
+      switch $0.kind {
+      case .rename, .remove, .resize: true
+      default: names.contains($0.name)
+      }
+    }
+  }
+
+  private func damages(of node: Int) -> [Damage] {
+    let all: [Operation] = operations(of: node)
     let own: [Impact] = story.earlier.filter {
       $0.nodes.contains(node) && Self.causes.contains($0.kind)
     }
@@ -85,7 +98,7 @@ struct FileDamage: Mechanism {
 
   /// Whether it left a part of a write, or a hole, in a file that was not cut back or removed by some moment.
   private func isLasting(_ damage: Damage, until end: Moment) -> Bool {
-    let all: [Operation] = run.capture.disk(of: damage.node).operations
+    let all: [Operation] = operations(of: damage.node)
     return damage.places.suffix(64).contains { place in
       all[place].leavesRemains
         && !all[(place + 1)...].prefix { $0.moment < end }.contains { $0.discards(all[place]) }
@@ -93,7 +106,7 @@ struct FileDamage: Mechanism {
   }
 
   private func link(about damage: Damage) -> Story.Link {
-    let all: [Operation] = run.capture.disk(of: damage.node).operations
+    let all: [Operation] = operations(of: damage.node)
     let (node, impact): (NodeID, Impact) = (NodeID(damage.node), damage.impact)
     let first: Int = damage.places[0]
     let loss: Moment? = all[first].loss?.moment
@@ -154,7 +167,7 @@ struct FileDamage: Mechanism {
       node == story.trail?.server ?? node,
       !isAboutWorkers || story.failure.nodes.contains(node)
     else { return [] }
-    let all: [Operation] = run.capture.disk(of: node).operations
+    let all: [Operation] = operations(of: node)
     let before: ArraySlice<Operation> = all.prefix { $0.moment < impact.moment }
     guard before.last?.moment.event ?? 0 > 0 else { return [] }
     let events: [Step] =
