@@ -18,6 +18,7 @@ final class SimulatedKernel {
   let files: FileTable = FileTable()
   var streams: Streams
   var memory: MemoryAccount
+  var hasHadTurn: Bool = false
   var retries: RetryStreak = RetryStreak()
   /// Why the program has ended, or must.
   var failure: ProgramFailure?

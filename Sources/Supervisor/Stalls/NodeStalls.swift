@@ -71,8 +71,26 @@ final class NodeStalls {
     thread.stall(until: kernel.clock.now + Slowness.headStart)
   }
 
-  /// Call before a turn; true if a slow thread has to wait instead.
+  /// Loading takes no virtual time, so no fault could otherwise end a server before it has begun its recovery.
+  private func holdsRestart(of thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
+    guard let host = kernel.host, host.failpoints.hasBooted, host.plan.breakpoints.preempts,
+      !host.plan.breakpoints.slowNodes.contains(node)
+    else { return false }
+    let luck: Draw = count(Actor(thread), at: 2).luck
+    guard
+      let length = grant(
+        policy.stallOfRestart(by: luck), as: luck.bits, to: Actor(thread), at: "at its start",
+        in: kernel)
+    else { return false }
+    thread.stall(until: kernel.clock.now + length)
+    return true
+  }
+
+  /// Call before a turn; true if the thread has to wait instead.
   func holds(_ thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
+    guard exchange(&kernel.hasHadTurn, with: true) else {
+      return holdsRestart(of: thread, in: kernel)
+    }
     guard slowness != nil, !exchange(&thread.hasWaitedForTurn, with: false),
       thread.call?.hasWaited != true || thread.call?.result != nil, kernel.table.threads.count > 1
     else { return false }

@@ -86,6 +86,11 @@ struct StallPolicy {
     return now < gate.opening ? gate.opening - now + Int64(luck.purpose(3).below(50_000)) : nil
   }
 
+  /// Half of the seeds stall every restart.
+  func stallOfRestart(by luck: Draw) -> Int64? {
+    draw.purpose(2).happens(.percent(50)) ? Self.length(by: luck, from: Self.powers - 3) : nil
+  }
+
   private static func length(by luck: Draw, from least: UInt64) -> Int64 {
     1_000 << (least + luck.purpose(1).below(powers - least))
   }
