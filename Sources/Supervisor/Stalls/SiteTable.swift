@@ -150,8 +150,9 @@ final class SiteTable: Sendable {
           ?? SiteCode.slot(ofStubAt: target, in: code).flatMap({ callees[$0] })
         // Go's table has no function in assembly, such as the one that grows a stack; none is a safe point.
       else { return isGo ? nil : .other }
-      let bytes: [UInt8] = Array(name.lowercased().utf8)
-      let has = { (word: String) -> Bool in bytes.contains(word.utf8) }
+      // A generic search would take 7 % of a campaign of etcd.
+      let lowered: String = name.lowercased()
+      let has = { (word: String) -> Bool in strstr(lowered, word) != nil }
       return Self.marks.contains(where: has) && !["unlock", "block", "clock"].contains(where: has)
         ? .synchronization : .other
     }
