@@ -1,10 +1,5 @@
 #if os(Linux)
 extension CodeFile {
-  /// The source of the instruction at an offset, by the file's base name; nil without a readable `.debug_line`.
-  package func sourceLine(at offset: Int) -> (file: String, line: Int)? {
-    source(at: offset).map { ($0.file, $0.line) }
-  }
-
   func source(at offset: Int) -> SourceLine? {
     guard let address = address(of: offset) else { return nil }
     var units: DWARFReader = reader(of: ".debug_line")
