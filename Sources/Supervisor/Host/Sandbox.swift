@@ -21,6 +21,9 @@ final class Sandbox {
   /// The same in a container, which has its own `/tmp` and `/run`.
   static let coveredInImages: [String] = mountPoints.filter { $0 != "/tmp" && $0 != "/run" }
 
+  /// The entries of `/tmp` into which the links on some paths lead.
+  private static let linkedEntries: ProcessCache<[String], [String]> = ProcessCache()
+
   let directories: WorkingDirectories
   let base: LayerBase
   private let root: SandboxRoot
@@ -86,7 +89,9 @@ final class Sandbox {
       .flatMap { $0.utf8.split(whereSeparator: separators.contains) }
       .filter { $0.first == slash }.map { String(decoding: $0, as: UTF8.self) }
     let linked: Set<String> = outwardLinks.temporary.union(programs.temporaryEntries).union(
-      paths.flatMap(OutwardLinks.temporaryEntries).filter { $0.hasPrefix("/tmp/") })
+      Self.linkedEntries.value(for: paths) {
+        paths.flatMap(OutwardLinks.temporaryEntries).filter { $0.hasPrefix("/tmp/") }
+      })
     return linked.union(Self.temporaryFolders(namedIn: paths)).sorted().flatMap {
       (path: String) -> [Mount] in
       var status = stat()

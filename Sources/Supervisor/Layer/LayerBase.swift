@@ -33,6 +33,9 @@ final class LayerBase: @unchecked Sendable {
   /// The folders over which an overlay has failed; each try writes to the kernel's log.
   let unfit: Mutex<Set<String>> = Mutex([])
 
+  private let knownLayers: Mutex<[String: [String]]> = Mutex([:])
+  private let emptiness: Mutex<[String: Bool]> = Mutex([:])
+
   private init() throws(ProgramFailure) {
     space = try MountSpace(in: nil, as: MountSpace.outerUser, at: "/sys", options: "mode=755")
     for name in ["shown", "hidden", "node", "probe", "probe/upper", "probe/work"] {
@@ -57,9 +60,20 @@ final class LayerBase: @unchecked Sendable {
 
   /// The folders that make up one of the machine, from the top down, by their paths in the namespace.
   func layers(of path: String) -> [String] {
+    if let known = knownLayers.withLock({ $0[path] }) { return known }
     let own: [String] = ["shown", "hidden"].map { "\(space.inside)/\($0)\(path)" }
       .filter { FileTree.status(of: reaching($0))?.isDirectory == true }
-    return own + (hidden.contains { path.isPath(within: $0) } ? [] : [path])
+    let all: [String] = own + (hidden.contains { path.isPath(within: $0) } ? [] : [path])
+    knownLayers.withLock { $0[path] = all }
+    return all
+  }
+
+  /// Whether one of those was empty when this process first looked.
+  func isEmpty(_ layer: String) -> Bool {
+    if let known = emptiness.withLock({ $0[layer] }) { return known }
+    let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: reaching(layer))
+    emptiness.withLock { $0[layer] = names?.isEmpty == true }
+    return names?.isEmpty == true
   }
 
   /// Whether the machine has a file that no node sees, since it is the data of one of its services.

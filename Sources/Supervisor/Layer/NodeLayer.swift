@@ -126,9 +126,7 @@ final class NodeLayer {
   private func showFolder(_ path: String) throws(ProgramFailure) {
     let layers: [String] = base.layers(of: path)
     guard let bottom = layers.last else { return }
-    let isEmpty: Bool =
-      (try? FileManager.default.contentsOfDirectory(atPath: base.reaching(bottom)))?.isEmpty == true
-    guard !isEmpty, !overlay(layers, at: path) else { return }
+    guard !base.isEmpty(bottom), !overlay(layers, at: path) else { return }
     let isDivided: Bool =
       base.hasOverlays && Self.divisible.contains(path) || !FileTree.names(in: files + path).isEmpty
     guard isDivided else { return try bind(bottom, at: path, as: orrery_read_only) }
