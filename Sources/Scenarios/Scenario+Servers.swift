@@ -20,6 +20,41 @@ extension Scenario {
   }
 }
 
+/// What a scenario of real servers may leave out: its servers, and its phases.
+extension Scenario {
+  /// Writes out the defaults; without faults and drivers it gets no phases, and is open-ended.
+  static func completing(_ written: JSON5Value) -> JSON5Value {
+    var document: JSON5Value = FaultPreset.completing(written)
+    guard let system = document[["system"]], system[["protocol"]]?.kind == .string(serversProtocol)
+    else { return document }
+    let isEmpty = { (section: JSON5Value?) -> Bool in section?.children.isEmpty ?? true }
+    if isEmpty(system[["roles"]]), isEmpty(system[["options", "programs"]]) {
+      let none: JSON5Value = .object(of: [])
+      document = document.setting(
+        "system",
+        to: system.filled(with: [("roles", none)]).filling("options", with: [("programs", none)]))
+    }
+    let hasDrivers: Bool = document[["clients", "workload"]] != nil
+    guard document[["phases"]] == nil, hasDrivers || !isEmpty(document[["faults"]]) else {
+      return document
+    }
+    return document.filling(
+      "phases", with: [("chaos", .text(hasDrivers ? "30s" : "test")), ("quiet", .text("10s"))])
+  }
+
+  /// A cluster of clients alone has nothing to drive, and no victims for random faults.
+  static func refuseUsesOfServers(in file: inout StrictObject) throws(ScenarioError) {
+    let hint: String = "add one to system.roles"
+    if let workload = file.optional("clients")?.values(of: "workload").first {
+      throw workload.failure("a workload needs a server", hint: hint)
+    }
+    guard let faults = file.optional("faults"),
+      faults.value.children.contains(where: { $0.step != "script" })
+    else { return }
+    throw faults.failure("random faults need a server", hint: hint)
+  }
+}
+
 extension Scenario.System {
   package var isOfServers: Bool { (try? protocolValue.string()) == Scenario.serversProtocol }
 

@@ -131,6 +131,8 @@ public struct Scenario: Sendable {
     public let chaos: Nanoseconds
     /// Whether that is only a bound, since the test program ends the phase.
     package let chaosEndsWithTest: Bool
+    /// Whether there are no phases, so that a test program runs for as long as it makes progress.
+    package let isOpenEnded: Bool
     /// How long the healed world runs, the drain included.
     public let quiet: Nanoseconds
     /// How much of that is only there for backlogs to drain: clients stop changing data as early as without it.
@@ -179,7 +181,7 @@ extension Scenario {
   /// Decodes a document, after migrating it if its file is in the legacy spelling.
   init(_ written: JSON5Value, in source: SourceText, isLegacy: Bool) throws(ScenarioError) {
     try ScenarioFormat.refuseLaterVersion(of: written, in: source)
-    let document = FaultPreset.completing(
+    let document = Self.completing(
       isLegacy ? try LegacySpelling(written: written, source: source).migrated() : written)
     self = try StrictValue(document, label: "a scenario", in: source).object {
       (file) throws(ScenarioError) in try Scenario(file: &file, document: document, source: source)
@@ -199,7 +201,8 @@ extension Scenario {
     let system = try file.required("system", example: example).object(System.init)
     clients = try Self.clients(in: &file, of: system, document: document, source: source)
     let nodes = try system.cluster(with: clients)
-    let world = try World(file: &file, in: nodes)
+    if nodes.servers.isEmpty { try Self.refuseUsesOfServers(in: &file) }
+    let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
     try world.requireTest(in: &file, of: system, clients: clients)
     (self.system, cluster, self.world) = (system, nodes, world)
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
@@ -250,41 +253,13 @@ extension Scenario.System {
   fileprivate init(section: inout StrictObject) throws(ScenarioError) {
     protocolValue = try section.required("protocol")
     rolesValue = try section.required("roles", example: "{ server: 3 }")
-    roles = try rolesValue.roles()
+    roles = try rolesValue.roles(
+      mayBeEmpty: protocolValue.value.kind == .string(Scenario.serversProtocol))
     options = section.optional("options")
     nodes = section.optional("nodes")
     defects =
       try section.optional("defects")?.list { (value) throws(ScenarioError) in
         (try value.string(), value)
       } ?? []
-  }
-}
-
-extension StrictValue {
-  /// Roles with the size of their group, or a list of sizes where there are several groups.
-  fileprivate func roles() throws(ScenarioError) -> [Scenario.Role] {
-    try object { (section) throws(ScenarioError) in
-      var roles: [Scenario.Role] = []
-      for name in section.keys {
-        let value = try section.required(name)
-        guard name != ClusterShape.clientRole else {
-          throw value.failure("clients are counted by the section clients")
-        }
-        let most = ClusterShape.serverLimit
-        let sizes =
-          value.isList
-          ? try value.list { (size) throws(ScenarioError) in try size.integer(in: 1...most) }
-          : [try value.integer(in: 0...most)]
-        roles.append(Scenario.Role(name: name, groups: sizes, value: value))
-      }
-      let servers = roles.flatMap(\.groups).reduce(0, +)
-      guard servers > 0 else { throw failure("\(label) must name at least one server") }
-      guard servers <= ClusterShape.serverLimit else {
-        throw failure(
-          "\(label) must name at most \(ClusterShape.serverLimit) servers, not \(servers)",
-          hint: "most protocols allow 31")
-      }
-      return roles
-    }
   }
 }

@@ -5,7 +5,8 @@ import Simulation
 
 /// How the sections about the world are read.
 extension Scenario.World {
-  init(file: inout StrictObject, in cluster: ClusterShape) throws(ScenarioError) {
+  init(file: inout StrictObject, in cluster: ClusterShape, needsPhases: Bool) throws(ScenarioError)
+  {
     (links, linkExceptions, adversary) =
       try file.optional("network")?.object { (section) throws(ScenarioError) in
         let links = try LinkConditions(section: &section, defaults: .lan)
@@ -26,15 +27,18 @@ extension Scenario.World {
         }
         return (offset, drift, try section.optional("extremes")?.ratio() ?? .zero, sync)
       } ?? (.zero, 0, .zero, nil)
-    let phases = try Self.phases(of: &file)
+    isOpenEnded = !needsPhases && file.optional("phases") == nil
+    let phases: (chaos: Nanoseconds?, quiet: Nanoseconds, drain: Nanoseconds) =
+      isOpenEnded ? (.zero, WorldConfiguration.longestSteering, .zero) : try Self.phases(of: &file)
+    let usualEvents: UInt64 = isOpenEnded ? 20_000_000 : 1_000_000
     chaos = phases.chaos ?? WorldConfiguration.longestSteering
     (chaosEndsWithTest, quiet, drain) = (phases.chaos == nil, phases.quiet, phases.drain)
     (eventLimit, inboxBound) =
       try file.optional("limits")?.object { (section) throws(ScenarioError) in
         let events: UInt64? = try section.optional("events")?.integer(in: 1...1_000_000_000)
         let inbox: Int? = try section.optional("inbox")?.integer(in: 1...1_000_000)
-        return (events ?? 1_000_000, inbox ?? 1_000)
-      } ?? (1_000_000, 1_000)
+        return (events ?? usualEvents, inbox ?? 1_000)
+      } ?? (usualEvents, 1_000)
   }
 
   private static func disk(

@@ -18,6 +18,7 @@ struct ControlOptions: Sendable {
   }
 
   var chaosEndsWithTest: Bool { scenario.world.chaosEndsWithTest }
+  var isOpenEnded: Bool { scenario.world.isOpenEnded }
 
   /// Reads its key of the clients that are test programs.
   mutating func read(_ section: inout StrictObject) throws(ScenarioError) {

@@ -111,7 +111,8 @@ extension [HostedNode] {
         {
           astray.append(
             "\(node.id) connected to localhost:\(rejection.port), but a client is a node of its own: "
-              + "its server is $ORRERY_SERVER")
+              + "add publish: [\"\(rejection.port):\(rejection.port)\"] to its server's role, "
+              + "or connect to $ORRERY_SERVER")
         }
       }
     }

@@ -67,7 +67,7 @@ struct ServerOptions: Sendable {
     guard let options = scenario.system.options else {
       throw scenario.system.protocolValue.failure(
         "real servers need a command for each role",
-        hint: "add options: { programs: { \(roles[0]): { command: [\"./start.sh\"] } } }")
+        hint: "add options: { programs: \(Self.example(ofProgramsOf: roles)) }")
     }
     plan.breakpoints.slowNodes = cluster.serverCount..<cluster.nodeCount
     var read: ServerOptions = self
@@ -97,10 +97,14 @@ struct ServerOptions: Sendable {
     }
   }
 
+  private static func example(ofProgramsOf roles: [String]) -> String {
+    roles.first.map { "{ \($0): { command: [\"./start.sh\"] } }" } ?? "{}"
+  }
+
   private mutating func read(options section: inout StrictObject, roles: [String])
     throws(ScenarioError)
   {
-    let example: String = "{ \(roles[0]): { command: [\"./start.sh\"] } }"
+    let example: String = Self.example(ofProgramsOf: roles)
     programs = try section.required("programs", example: example).object {
       (all) throws(ScenarioError) in
       var programs: [ServerProgram] = []
@@ -167,8 +171,8 @@ struct ServerOptions: Sendable {
     )
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
-    servers = cluster.nodes(of: try role?.choice(of: "role", among: used) ?? used[0])
-      .filter { !isSpare($0) }
+    let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first
+    servers = chosen.map(cluster.nodes(of:))?.filter { !isSpare($0) } ?? []
     if let value = section.optional("templates") {
       try read(templates: value, hasWorkload: name != nil, hasRunner: runner != nil)
     }
@@ -273,7 +277,8 @@ struct ServerOptions: Sendable {
     }
     pairs += clients.variables
     if cluster.clients.contains(node) {
-      pairs += [("ORRERY_SERVER", name(server(of: node))), ("ORRERY_HISTORY", NodePaths.history)]
+      if !servers.isEmpty { pairs.append(("ORRERY_SERVER", name(server(of: node)))) }
+      pairs.append(("ORRERY_HISTORY", NodePaths.history))
     }
     return pairs.map { ServerProgram.Pair(name: $0, text: $1) }
   }

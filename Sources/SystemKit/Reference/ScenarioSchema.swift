@@ -70,7 +70,7 @@ package enum ScenarioSchema {
     let hostname: ValueForm = (system.formOfHostname() ?? .anything).setting("nodes", to: names)
     // An image or `http` takes the place of `command`.
     let options: ValueForm = (ValueForm.union(of: reference.compactMap(\.options)) ?? .anything)
-      .setting("hostnames", to: .map(hostname))
+      .setting("hostnames", to: .map(hostname)).makingOptional("programs")
       .changing(["programs"]) { programs in
         let role: ValueForm = programs.form.keys.first?.form ?? .anything
         programs.form = .map(

@@ -19,6 +19,9 @@ final class TestDeadline {
   /// How long a test program gets to log its traceback.
   static let tracebackTime: Nanoseconds = .seconds(2)
 
+  /// An open-ended test is watched for this long at a time; its author has not said how long it may wait.
+  private static let longestSilence: Nanoseconds = .seconds(300)
+
   /// What the test has logged in its present life.
   var output: TestOutput = TestOutput()
   private let node: HostedNode
@@ -46,6 +49,11 @@ final class TestDeadline {
     cluster.servers.map { $0.reassessment.duration }.max() ?? .zero
   }
 
+  private var isOpenEnded: Bool { options.control.isOpenEnded }
+  private var watchTime: Nanoseconds {
+    isOpenEnded ? max(options.patience, Self.longestSilence) : options.patience
+  }
+
   var hasAskedForTraceback: Bool { if case .askedForTraceback = stage { true } else { false } }
 
   /// When the faults healed, by its node's clock; nil if they have not, and no time is set for it.
@@ -63,8 +71,9 @@ final class TestDeadline {
     guard let heal = healTime(at: effects.now) else { return effects.cancelTimer(NodeTimer.end) }
     let quietStart: LocalTime = options.control.chaosEndsWithTest ? heal : max(heal, options.heal)
     (granted, aftermath) = (settling, cluster.aftermath.end)
-    let deadline: LocalTime =
-      max(quietStart, aftermath) + granted + (options.end - options.heal) + options.testOvertime
+    let allowed: Nanoseconds =
+      isOpenEnded ? options.patience * 2 : (options.end - options.heal) + options.testOvertime
+    let deadline: LocalTime = max(quietStart, aftermath) + granted + allowed
     effects.setTimer(NodeTimer.end, after: max(.zero, deadline - effects.now - options.patience))
   }
 
@@ -113,9 +122,11 @@ final class TestDeadline {
       effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
     case .distant where settling > granted || cluster.aftermath.end > aftermath:
       schedule(with: &effects)
-    case .distant:
-      stage = .watching(TestWatch(from: node.host.survey))
-      effects.setTimer(NodeTimer.end, after: options.patience)
+    case .distant: beginWatch(with: &effects)
+    case .watching(let watch)
+    where isOpenEnded && effects.now + watchTime <= options.end
+      && watch.signOfLife(until: node.host.survey, given: Traceback([])) != nil:
+      beginWatch(with: &effects)
     case .watching(let watch):
       askForTraceback(after: watch, with: &effects)
     case .askedForTraceback(let watch, let survey, let places):
@@ -130,6 +141,11 @@ final class TestDeadline {
       return true
     }
     return false
+  }
+
+  private func beginWatch(with effects: inout Effects<Frame>) {
+    stage = .watching(TestWatch(from: node.host.survey))
+    effects.setTimer(NodeTimer.end, after: watchTime)
   }
 
   private func askForTraceback(after watch: TestWatch?, with effects: inout Effects<Frame>) {
@@ -149,7 +165,8 @@ final class TestDeadline {
       return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
     }
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
-    let head: String = "had not ended \(overtime) after the quiet phase"
+    let head: String =
+      "had not ended" + (isOpenEnded ? "" : " \(overtime) after the quiet phase")
     if let symptom = hang.deadlock(of: cycle ?? []) {
       verdicts.fail(
         .testPasses, symptom.kind, at: node, detail: symptom.detail,
@@ -160,11 +177,10 @@ final class TestDeadline {
         + node.log.ending
       verdicts.leaveUndecided(.testPasses, because: reason)
     } else {
-      let silence: String = DurationText.format(options.patience)
+      let silence: String = DurationText.format(watchTime) + (isOpenEnded ? "" : " (ready_within)")
       verdicts.fail(
         .testPasses, hang.kind, at: node,
-        detail: "\(head), and made no progress in the last \(silence) (ready_within); \(hang.words)"
-      )
+        detail: "\(head), and made no progress in the last \(silence); \(hang.words)")
     }
     for test in output.failedTests {
       test.record(on: node)
