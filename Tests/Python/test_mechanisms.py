@@ -59,9 +59,18 @@ while not time.sleep(0.05):
         ask("HSET", "results", job)
         reports.write(f"done {job[4:]}\\n")
 """
+SET = CLIENT.removesuffix("connect()\n") + """
+def perform(request):
+    with errors_as(CRASH, OSError):
+        connect()
+        if request["type"] == "read":
+            return {"value": [int(word) for word in ask("LRANGE", "set").split()]}
+        ask("RPUSH", "set", str(request["element"]))
+serve(perform)
+"""
 
 
-def mechanism(lab, programs, client, script, **clients):
+def mechanism(lab, programs, client, script, replicas=1, **clients):
     lab.write("driver.py", (Path(__file__).parents[2] / "python/orrery_sim/driver.py").read_text())
     for name, source in {**programs, "client": client}.items():
         lab.write(f"{name}.py", source)
@@ -70,7 +79,7 @@ def mechanism(lab, programs, client, script, **clients):
     lab.write("s.json5", json.dumps({
         "orrery": 1, "name": "s", "faults": {"script": script}, "phases": {"chaos": "6s", "quiet": "2s"},
         "check": {"duplicates": "fail"} if clients.get("workload") == "jobs" else {},
-        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1), "options": {"programs": roles}},
+        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, replicas), "options": {"programs": roles}},
         "clients": {"command": [*PYTHON, "client.py"], "count": 1, **clients}}))
     text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..20 --max-failures 1 --jobs 1", 1)
     assert "MECHANISM" in text, text
@@ -141,3 +150,76 @@ serve(perform)
 """
     text = mechanism(lab, {"store": STORE}, client, [fault("pause", "store", length="500ms")], workload="set", rate=10)
     assert "gives up on a request, but keeps its connection" in text and "the reply to the first" in text, text
+
+
+def test_how_far_a_write_had_got_among_the_replicas(lab):
+    # n1 waits for n2, which alone syncs, and tells n3 nothing.
+    store = STORE.replace("        items.append(value)", """\
+        items.append(value)
+        if os.environ["ORRERY_NODE"] == "n2":
+            os.sync()
+        else:
+            with socket.create_connection(("n2", 7000)) as peer:
+                peer.sendall(b"*2\\r\\n$5\\r\\nRPUSH\\r\\n$3\\r\\nset\\r\\n"), peer.recv(9)""")
+    client = SET.replace('"store"', '"n1"')
+    text = mechanism(lab, {"store": "import os\n" + store}, client, [fault("crash", "n1")], 3, workload="set", rate=4)
+    assert "n1 may have it, but cannot have synced it; n2 may have synced it; n3 cannot have received it" in text, text
+
+
+@pytest.mark.parametrize("verb, expected", [
+    ("RPUSH", "n3 retries a request, and n2 sends `RPUSH charges 41` twice"),
+    ("CREATE", "n3 retries a request, although n2 has read it, so it arrives twice")])
+def test_the_tries_of_a_test_whose_assertion_names_nothing(lab, verb, expected):
+    shop = "import time\ntime.sleep(0.5)\n" + CLIENT + STORE.replace(
+        "items.append(value)", f'ask("{verb}", "charges", value.decode())')
+    client = "import time\ntime.sleep(1)\n" + CLIENT.replace('"store"', '"shop"') + """
+time.sleep(1.5), insist("RPUSH", "orders", "41"), time.sleep(2), insist("GET", "news")
+peer = socket.create_connection(("store", 7000))
+assert len(ask("LRANGE", "charges").split()) < 2 and ask("CREATE", "") != "/ticket-2"
+"""
+    script = [fault("lost-reply", "shop", request="orders"), fault("lost-reply", "shop", "4s", request="news")]
+    text = mechanism(lab, {"store": STORE, "shop": shop}, client, script)
+    assert expected in text, text
+    assert text.count("`RPUSH orders 41` ->") == text.count(f"`{verb} charges 41` ->") == 2, text
+
+
+def durable(recovery, commit):
+    """A store of a set, with code for its start and for each addition."""
+    head = """import os
+def put(name, data, at=0):
+    file = os.open(name, os.O_CREAT | os.O_WRONLY)
+    os.pwrite(file, data, at), os.fdatasync(file), os.close(file)
+def get(name):
+    return open(name, "rb").read() if os.path.exists(name) else b""
+"""
+    return head + STORE.replace("def answer", recovery + "\ndef answer").replace("items.append(value)", commit)
+
+
+def test_a_recovery_that_rolls_back_an_acknowledged_write(lab):
+    store = durable(
+        'put("table", get("journal") or get("table") or b" " * 400), os.sync()\nitems = get("table")[8:].split()',
+        'put("journal", get("table")), items.append(value), '
+        'put("table", bytes([65 + len(items)]) * 8 + b" ".join(items)), os.truncate("journal", 0)')
+    text = mechanism(lab, {"store": store}, SET, [fault("power-loss", "store")], workload="set", rate=4)
+    assert re.search(r"n1 rolls back what it wrote for the value \d+. The truncation of journal, which was lost, "
+                     "would have committed that", text), text
+
+
+def test_a_recovery_that_ends_a_log_too_early(lab):
+    store = durable('items = get("log").split()[:2]',
+                    'put("log", value.ljust(200), 200 * len(items)), items.append(value)')
+    text = mechanism(lab, {"store": store}, SET, [fault("crash", "store", "3s")], workload="set", rate=4)
+    assert re.search(r"n1 takes log to end at offset 40\d of \d+, before the value .* it serves `RPUSH", text), text
+
+
+def test_a_rollback_that_is_not_synced(lab):
+    server = """import os, time
+if os.path.exists("table"):
+    assert open("table").read() == "old" * 4, "the table is corrupt"
+    time.sleep(99)
+for name, text in ("table", "old"), ("journal", "old"), ("table", "new"):
+    os.write(os.open(name, os.O_CREAT | os.O_WRONLY), text.encode() * 4), os.sync(), time.sleep(0.5)
+open("table", "r+").write("old" * 4), time.sleep(99)
+"""
+    text = mechanism(lab, {"db": server}, "import time\ntime.sleep(6)", [fault("power-loss", "db", "3s")])
+    assert "F1 undoes a rollback that n1 has not synced" in text and "old bytes of table in journal" in text, text

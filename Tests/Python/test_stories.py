@@ -96,3 +96,34 @@ def test_a_file_that_a_failed_start_names_is_traced_to_its_lost_write(lab):
              {"db": {"command": [*PYTHON, "db.py"]}}, test="import time\ntime.sleep(3)\n")
     text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..9 --max-failures 1 --jobs 1", 1)
     assert re.search(r"writes 6 bytes to wal at offset 0 \(never synced\).*loses all or part of that write", text), text
+
+
+def test_a_fault_that_was_in_effect_is_named_beside_the_deciding_one(lab):
+    # Only a start needs the broker.
+    lab.write("worker.py", "import socket, time\nsocket.create_connection(('broker', 7000), 1).close()\ntime.sleep(99)\n")
+    programs = {"broker": BROKER, "worker": {"command": [*PYTHON, "worker.py"], "after": "broker"},
+                "other": {"command": ["/bin/sleep", "999"]}}
+    script = [{"at": "1500ms", "for": "5s", "do": "partition", "group": ["n1"], "others": ["n2"]},
+              {"at": "2500ms", "for": "100ms", "do": "crash", "node": "worker"}]
+    scenario(lab, PAUSES + script, programs, test="import time\ntime.sleep(10)\n")
+    text = lab.orrery("run s.json5 --allow-scenario", 1)
+    assert "the crash at 2500.0 ms, is needed" in text and "the pause" not in text, text
+    assert "at 1500.0 ms, is suspected too: it was in effect then" in text, text
+
+
+def test_a_request_that_fails_later_is_not_taken_for_the_one_that_the_assertion_names(lab):
+    test = """import contextlib, socket, time, unittest
+class Suite(unittest.TestCase):
+    def test_orders(self):
+        for order in 1, 2:
+            time.sleep(2)
+            with socket.create_connection(("broker", 7000)) as peer, contextlib.suppress(OSError):
+                peer.send(b"order %d" % order), peer.recv(9)
+        self.fail("order 1 is lost")
+unittest.main()
+"""
+    scenario(lab, [{"at": at, "for": "1s", "do": "lost-reply", "node": "broker"} for at in ("1500ms", "3500ms")],
+             test=test)
+    story = unchecked_story(lab)
+    assert "a request about order 1" in story["cause"]["text"] and "suspected too" not in story["cause"]["text"]
+    assert "(2 such requests from" in " ".join(step["text"] for step in story["happened"])

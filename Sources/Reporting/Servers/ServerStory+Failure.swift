@@ -23,7 +23,9 @@ extension ServerStory {
       let alike: [Setback] = failure.setbacks.filter {
         $0.shape == setback.shape && $0.request?.reply?.text == setback.request?.reply?.text
       }
-      steps.append((setback.moment, setback.words(to: Self.quote) + repeats(alike.map(\.moment))))
+      let isSame: Bool = alike.allSatisfy { $0.request?.text == setback.request?.text }
+      let count: String = repeats(alike.map(\.moment), as: isSame ? "times" : "such requests")
+      steps.append((setback.moment, setback.words(to: Self.quote) + count))
     }
     if let call = failure.lastSuccess, !calls.contains(where: { $0.id == call.id }) {
       let deed: String =
@@ -83,9 +85,9 @@ extension ServerStory {
   }
 
   /// A loop is one step.
-  func repeats(_ moments: [Moment]) -> String {
+  func repeats(_ moments: [Moment], as noun: String = "times") -> String {
     guard moments.count > 1, let first = moments.min(), let last = moments.max() else { return "" }
-    return " (\(moments.count) times from \(time(first)) to \(time(last)))"
+    return " (\(moments.count) \(noun) from \(time(first)) to \(time(last)))"
   }
 
   /// The programs that ended by themselves, each way once; the failing nodes come first.

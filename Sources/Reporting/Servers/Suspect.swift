@@ -22,6 +22,7 @@ extension ServerStory {
       failure.isSilence
       ? (isAboutTime ? ofClocks : []) + ofStalls + ofSetbacks + byTime + ofDatum
       : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
+        + ofRepeatedWrite
         + ofSetbacks + byTime
     var known: Set<Int> = []
     return
@@ -75,6 +76,13 @@ extension ServerStory {
     culprits(
       of: calls.flatMap(run.traffic),
       because: "it struck a request of an operation that shows the violation")
+  }
+
+  private var ofRepeatedWrite: [Suspect] {
+    guard let found = RepeatedWrite.all(in: self).first else { return [] }
+    return culprits(
+      of: found.work.filter { $0.sent < found.write.sent } + found.tries.dropLast(),
+      because: "it struck a request whose retry repeated a write")
   }
 
   private var ofClue: [Suspect] {
@@ -173,10 +181,10 @@ extension ServerStory {
       ? "first request that failed after the last success" : "last request that failed"
     let setbacks: [Setback] = failure.isSilence ? failure.setbacks : failure.setbacks.reversed()
     let all: [Suspect] = culprits(of: Array(setbacks.prefix(32)), because: "it struck the \(which)")
+    // Once the failure is traced to some requests, another that failed later is near it only in time.
+    let isLink: Bool = failure.isSilence || trail == nil && (ofClue + ofRepeatedWrite).isEmpty
     return all.enumerated().map {
-      Suspect(
-        impact: $1.impact, reason: $1.reason,
-        isDirect: $0 == 0 && trail == nil || $0 == 0 && failure.isSilence)
+      Suspect(impact: $1.impact, reason: $1.reason, isDirect: $0 == 0 && isLink)
     }
   }
 

@@ -55,28 +55,28 @@ struct FileActivity {
     return true
   }
 
+  var words: String { deed + fate }
+
   /// What the program does, without a subject.
-  var words: String {
+  var deed: String {
     let first: Operation = operations[0]
     let name: String = first.name.isEmpty ? "a directory or the file system" : first.name
-    let deed: String =
-      switch first.kind {
-      case .write, .store: writing
-      case .shortWrite(let range, let fitting):
-        "tries to write \(range.count) bytes to \(name) at offset \(range.lowerBound): "
-          + (fitting == 0
-            ? "ENOSPC" : "the disk is full, and only the first \(fitting) are written")
-      case .resize(let old, let new):
-        "\(new < old ? "truncates" : "extends") \(name) from \(old) to \(new) bytes"
-      case .rename(let old): "renames \(old) to \(name)"
-      case .failedSync(let drops):
-        "syncs \(name): EIO" + (drops ? ", and those pages never reach the disk" : "")
-      case .create: "creates \(name)"
-      case .remove: "removes \(name)"
-      case .beginSync: "begins a sync of \(name), which does not finish"
-      case .sync: "syncs \(name)"
-      }
-    return deed + fate
+    return switch first.kind {
+    case .write, .store: writing
+    case .shortWrite(let range, let fitting):
+      "tries to write \(range.count) bytes to \(name) at offset \(range.lowerBound): "
+        + (fitting == 0
+          ? "ENOSPC" : "the disk is full, and only the first \(fitting) are written")
+    case .resize(let old, let new):
+      "\(new < old ? "truncates" : "extends") \(name) from \(old) to \(new) bytes"
+    case .rename(let old): "renames \(old) to \(name)"
+    case .failedSync(let drops):
+      "syncs \(name): EIO" + (drops ? ", and those pages never reach the disk" : "")
+    case .create: "creates \(name)"
+    case .remove: "removes \(name)"
+    case .beginSync: "begins a sync of \(name), which does not finish"
+    case .sync: "syncs \(name)"
+    }
   }
 
   private var writing: String {

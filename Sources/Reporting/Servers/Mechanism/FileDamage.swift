@@ -120,10 +120,9 @@ struct FileDamage: Mechanism {
     let fault: [Step] = [loss].compactMap { $0.map { ($0, "LOSES POWER (\(title(of: impact)))") } }
     let before: [Step] = lines(all[..<first].suffix(200)).suffix(2)
     // What is appended behind a hole or a torn write makes it last.
-    let own: [Step] = lines(sequel.filter { $0.name == names[0] }[...])
-    let after: [Step] = (lines(sequel).prefix(3) + own.prefix(2)).grouped(by: \.moment.serial).map {
-      $0[0]
-    }
+    let own: [Step] = lines(sequel.filter { $0.name == names[0] }[...], isAfterStop: loss != nil)
+    let after: [Step] = (lines(sequel, isAfterStop: loss != nil).prefix(3) + own.prefix(2))
+      .grouped(by: \.moment.serial).map { $0[0] }
     let events: [Step] = before + shown + fault + after
     let deed: String = loss == nil ? "fails operations on" : "undoes unsynced changes to"
     return link(
@@ -172,7 +171,7 @@ struct FileDamage: Mechanism {
     guard before.last?.moment.event ?? 0 > 0 else { return [] }
     let events: [Step] =
       lines(before.suffix(200)).suffix(5) + [(impact.moment, "IS STOPPED (\(title(of: impact)))")]
-      + lines(all[before.endIndex...].prefix(200)).prefix(3)
+      + lines(all[before.endIndex...].prefix(200), isAfterStop: true).prefix(3)
     return [
       link(
         "\(title(of: impact)) undoes no change to a file. Around that time, \(NodeID(node))",
@@ -194,8 +193,11 @@ struct FileDamage: Mechanism {
       }.prefix(2).map { ($0.moment, "starts again") }
   }
 
-  private func lines(_ operations: ArraySlice<Operation>) -> [Step] {
-    FileActivity.all(in: operations).map { ($0.moment, $0.words) }
+  /// What is lost after a stop must not be taken for a loss of that fault.
+  private func lines(_ operations: ArraySlice<Operation>, isAfterStop: Bool = false) -> [Step] {
+    FileActivity.all(in: operations).map {
+      ($0.moment, isAfterStop && $0.isLost ? $0.deed + " [a later fault undoes that]" : $0.words)
+    }
   }
 }
 
@@ -231,7 +233,7 @@ extension CapturedDisk.Operation {
   }
 
   /// Nil unless it is a change.
-  fileprivate var noun: String? {
+  var noun: String? {
     switch kind {
     case .write, .store: "write to \(name)"
     case .resize(let old, let new): "\(new < old ? "truncation" : "extension") of \(name)"

@@ -43,7 +43,8 @@ extension ServerStory {
     let contention: Contention = Contention(story: self)
     let all: [any Mechanism] = [
       RequestMishaps(story: self), DatumCourse(story: self), ReplicaReach(story: self),
-      FileDamage(story: self), contention.links.isEmpty ? ClientConduct(story: self) : contention,
+      FileDamage(story: self), Recovery(story: self),
+      contention.links.isEmpty ? ClientConduct(story: self) : contention,
     ]
     return Array(all.flatMap(\.links).prefix(Self.mostLinks))
   }

@@ -15,12 +15,21 @@ struct ReplicaReach: Mechanism {
     let replicas: [Int] = (0..<run.requests.count).filter {
       run.role(of: $0) == run.role(of: trail.server)
     }
+    // Another server may relay it.
     let traffic: [CapturedMessage] = run.capture.messages.filter {
-      replicas.contains($0.sender) && replicas.contains($0.recipient)
+      run.isServer($0.sender) && run.isServer($0.recipient)
     }
-    guard !traffic.isEmpty else { return [] }
+    guard
+      traffic.contains(where: { replicas.contains($0.sender) && replicas.contains($0.recipient) })
+    else { return [] }
     let acknowledgement: Moment = trail.service.upperBound
     var informed: [Int: Moment] = [trail.server: trail.service.lowerBound]
+    // The client may have sent it to several.
+    for request in run.traffic(of: trail.datum.call) where trail.datum.isIn(request) {
+      guard let read = request.received, read < informed[request.recipient] ?? acknowledgement
+      else { continue }
+      informed[request.recipient] = read
+    }
     for message in traffic where informed[message.sender] ?? acknowledgement < message.sent {
       guard let read = message.received, read < informed[message.recipient] ?? acknowledgement
       else { continue }

@@ -6,7 +6,9 @@ import ProtocolKit
 struct RequestMishaps: Mechanism {
   let story: ServerStory
 
-  var links: [Story.Link] { [staleReply, retry ?? emptyRequest].compactMap(\.self) }
+  var links: [Story.Link] {
+    [staleReply, repeatedWrite ?? retry ?? emptyRequest].compactMap(\.self)
+  }
 
   /// The first of an unbroken series of replies that a driver read only during its next operation.
   private var staleReply: Story.Link? {
@@ -50,6 +52,18 @@ struct RequestMishaps: Mechanism {
           ? "" : ". It follows \(StoryWords.count(failed, noun: "other attempt")) to connect"))
   }
 
+  /// Of several, the first that was not over when the deciding fault struck.
+  private var repeatedWrite: Story.Link? {
+    let start: Moment = story.named.first?.impact.moment ?? .boot
+    guard let found = RepeatedWrite.all(in: story).first(where: { start < $0.write.sent })
+    else { return nil }
+    let first: CapturedMessage = found.tries[0]
+    return link(
+      "\(NodeID(first.sender)) retries a request, and \(NodeID(first.recipient)) sends "
+        + "\(found.write.quoted(to: 60)) twice",
+      events: (found.tries + found.work).map { ($0.sent, story.words(for: $0)) })
+  }
+
   /// All tries of each request that a failed test had under way when the deciding fault struck.
   private var triesOfTest: [[CapturedMessage]] {
     guard story.calls.isEmpty, !story.failure.isSilence, let node = story.failure.nodes.first,
@@ -65,8 +79,7 @@ struct RequestMishaps: Mechanism {
   /// What the server of two tries asked of others about the number in them.
   private func work(on first: CapturedMessage, and second: CapturedMessage) -> [Step] {
     guard story.clue == nil, first.text == second.text, let start = first.received,
-      let number = first.text.utf8.split(whereSeparator: { !(48...57).contains($0) }).last.map(
-        Array.init)
+      let number = first.lastNumber
     else { return [] }
     return run.requests[first.recipient].lazy.filter {
       start < $0.sent && $0.role == .ordinary
