@@ -208,8 +208,11 @@ def test_a_recovery_that_rolls_back_an_acknowledged_write(lab):
 def test_a_recovery_that_ends_a_log_too_early(lab):
     store = durable('items = get("log").split()[:2]',
                     'put("log", value.ljust(200), 200 * len(items)), items.append(value)')
-    text = mechanism(lab, {"store": store}, SET, [fault("crash", "store", "3s")], workload="set", rate=4)
+    crashes = [fault("crash", "store", at, "100ms") for at in ("3s", "5s")]
+    text = mechanism(lab, {"store": store}, SET, crashes, workload="set", rate=4)
     assert re.search(r"n1 takes log to end at offset 40\d of \d+, before the value .* it serves `RPUSH", text), text
+    story = json.loads(lab.orrery("run s.json5 --allow-scenario --json", 1))["story"]
+    assert "the crash at 3000.0 ms, is suspected" in story["cause"]["text"]
 
 
 def test_a_rollback_that_is_not_synced(lab):

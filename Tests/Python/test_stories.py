@@ -100,7 +100,7 @@ def test_a_file_that_a_failed_start_names_is_traced_to_its_lost_write(lab):
 
 def test_a_fault_that_was_in_effect_is_named_beside_the_deciding_one(lab):
     # Only a start needs the broker.
-    lab.write("worker.py", "import socket, time\nsocket.create_connection(('broker', 7000), 1).close()\ntime.sleep(99)\n")
+    lab.write("worker.py", "import socket, time\nsocket.create_connection(('broker', 7000), 1)\ntime.sleep(99)\n")
     programs = {"broker": BROKER, "worker": {"command": [*PYTHON, "worker.py"], "after": "broker"},
                 "other": {"command": ["/bin/sleep", "999"]}}
     script = [{"at": "1500ms", "for": "5s", "do": "partition", "group": ["n1"], "others": ["n2"]},

@@ -121,8 +121,10 @@ extension ServerStory {
     let unread: [CapturedMessage] = trail.messages.reversed().filter {
       $0.received == nil || !trail.isByTime.network && $0.isRequest && $0.reply?.received == nil
     }
+    // The read that misses it is no sign of it.
+    let signs: [Moment] = calls.filter { $0.function != "read" }.map(\.begins)
     let lastSign: Instant =
-      (trail.messages.map(\.sent) + calls.map(\.begins).filter { $0 < end }.prefix(2))
+      (trail.messages.map(\.sent) + signs.filter { $0 < end }.prefix(2))
       .map(\.instant).reduce(trail.service.lowerBound.instant, max)
     let holders: [(node: Int, since: Instant)] =
       trail.holders.filter { $0.key != trail.server }.map { ($0.key, $0.value.instant) }
