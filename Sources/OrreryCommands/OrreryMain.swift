@@ -122,6 +122,7 @@ public enum OrreryMain {
   private static func command(_ context: CommandContext) throws(CommandFailure) -> ExitCode {
     switch context.arguments.command.name {
     case "list": try ListCommand(context: context).run()
+    case "test": try TestCommand(context: context).run()
     case "run": try RunCommand(context: context).run()
     case "fuzz": try FuzzCommand(context: context).run()
     case "budget": try BudgetCommand(context: context).run()

@@ -28,6 +28,9 @@ package struct ComposeVariables: Hashable, Sendable {
     values.flatMap { SecretValues.of($1, named: $0, includingLong: false) }.sorted()
   }
 
+  /// The parts of its values that look like keys, whatever their names.
+  package var tokens: [String] { values.values.flatMap(SecretValues.tokens).sorted() }
+
   /// The first variable without a value that a text requires, as by `${NAME:?}`.
   package func missingName(in text: String) -> String? {
     Self.names(in: text).first { name in

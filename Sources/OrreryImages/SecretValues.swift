@@ -25,6 +25,17 @@ package enum SecretValues {
     return found.filter { $0.utf8.count >= shortest && !["true", "false"].contains($0) }
   }
 
+  /// The long runs of letters and digits in a value that is no path, as in an API key or a webhook's URL.
+  static func tokens(in value: String) -> [String] {
+    guard !value.hasPrefix("/") else { return [] }
+    let words: [Substring] = value.split(whereSeparator: { (sign: Character) -> Bool in
+      !sign.isASCII || !sign.isLetter && !sign.isNumber && !"_-+".contains(sign)
+    })
+    return words.map(String.init).filter { (word: String) -> Bool in
+      word.count >= 20 && word.count(where: \.isNumber) > 1 && word.contains(where: \.isLetter)
+    }
+  }
+
   private static func isMarked(_ name: String) -> Bool {
     let words: [Substring] = name.uppercased().split(separator: "_")
     let isSetting: Bool = words.last.map(settingWords.contains) == true || words.first == "MAX"

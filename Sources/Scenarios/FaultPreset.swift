@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 import Simulation
-import Text
+package import Text
 
 /// `faults.preset`: a swarm of the faults that suit a scenario's roles, which the keys beside it override.
 ///
@@ -65,7 +65,7 @@ struct FaultPreset {
 
 extension JSON5Value {
   /// The object with those of some members that it lacks.
-  func filled(with usual: FaultPreset.Members) -> JSON5Value {
+  package func filled(with usual: [(key: String, value: JSON5Value)]) -> JSON5Value {
     usual.filter { self[[$0.key]] == nil }.reduce(self) { $0.setting($1.key, to: $1.value) }
   }
 

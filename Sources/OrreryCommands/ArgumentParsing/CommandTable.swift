@@ -10,7 +10,7 @@ struct CommandTable: Sendable {
   /// The verbs of orrery; a new verb is one more entry here.
   static let orrery = CommandTable(
     groups: [
-      ("Get started", [.new, .list, .museum]),
+      ("Get started", [.test, .new, .list, .museum]),
       ("Test a scenario", [.run, .fuzz, .merge, .compare, .budget]),
       ("Understand a failure", [.explain, .replay, .shrink, .why, .study, .diff, .report, .logs]),
       ("Test a program, a history or a model", [.maelstrom, .check, .exhaust]),

@@ -18,6 +18,7 @@ struct HelpText {
   func introduction() -> String {
     let steps: [(name: String, text: String)] = [
       ("doctor", "Check that real servers can run here"),
+      ("test -- COMMAND", "Find the flaky tests of any test command"),
       ("new cluster app", "Start from an application with a database"),
       ("fuzz SCENARIO", "Search for failures under faults"),
       ("replay SCENARIO@SEED", "Repeat a run exactly"),

@@ -43,6 +43,7 @@ extension OptionName<Int> {
 
 extension OptionName<UInt64> {
   static let seed = OptionName("seed")
+  static let replay: OptionName = OptionName("replay")
   static let expectDigest = OptionName("expect-digest")
 
   private init(_ text: String) {
@@ -101,6 +102,7 @@ extension OptionName<String> {
   static let consistency = OptionName("consistency")
   static let loneCompletions = OptionName("lone-completions")
   static let with = OptionName("with")
+  static let faults: OptionName = OptionName("faults")
   static let orrery = OptionName("orrery")
   static let color = OptionName("color")
   static let directory = OptionName("directory")

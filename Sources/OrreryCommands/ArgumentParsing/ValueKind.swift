@@ -6,6 +6,8 @@ import Scenarios
 /// What the text of an argument has to be.
 enum ValueKind: Sendable {
   case text
+  /// A word of a command, which may be empty.
+  case argument
   case integer(ClosedRange<Int>)
   /// A bound of an exhaustive search: a small number, or `any`.
   case bound
@@ -49,6 +51,7 @@ enum ValueKind: Sendable {
       text.count == 10 && text.hasPrefix("F-") && text.dropFirst(2).allSatisfy(\.isHexDigit)
     switch self {
     case .scenario where isFinding, .runReference where isFinding: return .finding(text)
+    case .argument: return .text(text)
     case .text, .scenario, .word:
       guard !text.isEmpty else { throw MalformedText("must not be empty") }
       return .text(text)

@@ -16,6 +16,8 @@ package enum MachinePath {
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
   }
 
+  package static func isFolder(_ path: String) -> Bool { access(path + "/.", F_OK) == 0 }
+
   /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
   package static func absolute(_ path: String) -> String {
     guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }

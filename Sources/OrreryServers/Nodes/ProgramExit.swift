@@ -34,7 +34,8 @@ struct ProgramExit {
   var hints: [String] {
     let mistakes: Mistakes = node.mistakes(under: cluster.options)
     if isSuccess, step.hasSurvivors { return [mistakes.daemon] }
-    if let cause = mistakes.cause(of: end) { return [cause] }
+    // In a workspace, paths and variables are the user's own.
+    if node.program.layout.workspace == nil, let cause = mistakes.cause(of: end) { return [cause] }
     if isSuccess, node.program.image != nil, !node.program.readiness.isServer {
       return ["a job that is meant to end needs ready: { exit: true }"]
     }

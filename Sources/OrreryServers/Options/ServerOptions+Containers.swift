@@ -63,6 +63,9 @@ extension ServerOptions {
     _ = beside.read("\(plan.folder)/.env")
     var found: [String] = beside.namedSecrets
     found += ComposeVariables(inheriting: programs.flatMap { $0.inherited ?? [] }).namedSecrets
+    for program in programs where program.layout.workspace != nil {
+      found += ComposeVariables(inheriting: program.inherited ?? []).tokens
+    }
     for path in programs.flatMap(\.secretFiles) {
       let values: [String]? = SecretValues.of(
         fileAt: path.hasPrefix("/") ? path : "\(plan.folder)/\(path)")

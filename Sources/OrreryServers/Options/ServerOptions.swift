@@ -83,6 +83,7 @@ struct ServerOptions: Sendable {
       read.programs[read.role(of: NodeID($0))].functionMarks
     }
     findFolder(named: folder, beside: scenario.fileName)
+    if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     addNamesAndPorts()
     try addMocks(at: options)
     try readVariables(at: options)
@@ -169,6 +170,7 @@ struct ServerOptions: Sendable {
     programs.append(
       try ServerProgram(ofClient: &section, running: runner ?? http.map { _ in HTTPClient.command })
     )
+    _ = try section.optional("workspace")?.text()
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first

@@ -31,9 +31,7 @@ extension JUnitReport {
         ? .init(.output, message: "passed in \(test.passed) of \(runs)")
         : .init(.skipped, message: "skipped in every run")
     }
-    let own: [CampaignResult.Group] = groups.filter {
-      "\($0.example.kind.split(separator: Finding.testError)[0]) ".contains("\(test.name) ")
-    }
+    let own: [CampaignResult.Group] = groups.filter { $0.example.isAbout(test) }
     let isKnown: Bool =
       !own.isEmpty && own.allSatisfy(review.isTolerated)
     return JUnitSuite.Element(

@@ -29,6 +29,17 @@ package enum ServerEnvironment {
     "GOMEMLIMIT", "GOTRACEBACK", "RUST_BACKTRACE", "RUST_LOG", "LANG", "TZ",
   ]
 
+  /// What differs from one shell to the next, or describes something that a node has of its own.
+  private static let local: [String] = [
+    "_", "PWD", "OLDPWD", "SHLVL", "USER", "LOGNAME", "TMPDIR", "TMP", "TEMP", "XDG_RUNTIME_DIR",
+    "SSLKEYLOGFILE",
+  ]
+
+  /// The names of all of the user's variables that mean the same on a node.
+  package static let portableNames: [String] = user.map(\.variableName).filter {
+    !local.contains($0) && !$0.hasPrefix("ORRERY_") && !$0.hasPrefix("ANTITHESIS_")
+  }.sorted()
+
   /// The variables that a program inherits: those with some names, or for nil those of the runtimes.
   package static func inherited(named names: [String]?) -> [String] {
     let base: String = "PYTHONUSERBASE"

@@ -174,9 +174,9 @@ final class Host: ServerHost {
   }
 
   func plannedLaunch(of command: ServerCommand) -> Launch {
-    let words: [String] = container == nil ? command.words.map(plan.path) : command.words
-    var launch = Launch(
-      command: words, directory: container?.directory ?? NodePaths.directory, limits: plan.limits)
+    let home: String? = container?.directory ?? layout.workspace
+    let words: [String] = home == nil ? command.words.map(plan.path) : command.words
+    var launch = Launch(command: words, directory: home ?? NodePaths.directory, limits: plan.limits)
     (launch.node, launch.isSetup) = (name, command.isSetup)
     (launch.instruments, launch.secrets) = (instruments, plan.secrets)
     let own: [String] =

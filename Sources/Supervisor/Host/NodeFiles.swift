@@ -51,10 +51,11 @@ final class NodeFiles {
     if let container {
       let isThere: Bool = container.root.status(of: container.directory) != nil
       return try layer.mount(
-        withFolders: Sandbox.mountPoints + layout.disk + (isThere ? [] : [container.directory]))
+        withFolders: Sandbox.mountPoints + layout.disk + (isThere ? [] : [container.directory]),
+        in: layout)
     }
     let lasting: [String] = layout.disk.filter { NodeLayout().isInLayer($0) }
-    try layer.mount(withFolders: Sandbox.mountPoints + lasting)
+    try layer.mount(withFolders: Sandbox.mountPoints + lasting, in: layout)
   }
 
   /// Copies in what the layout places, from the scenario's folder; `directory` is the node's real one.

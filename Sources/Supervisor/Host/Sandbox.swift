@@ -119,10 +119,14 @@ final class Sandbox {
       named += [ServerEnvironment.userPackages].compactMap(\.self)
     }
     // A command may name a folder of the disk that lies in `/tmp`.
-    return mounts
-      + temporaryMounts(for: named).filter { mount in
-        !host.layout.disk.contains { $0.isPath(within: mount.target) }
-      }
+    mounts += temporaryMounts(for: named).filter { mount in
+      !host.layout.disk.contains { $0.isPath(within: mount.target) }
+    }
+    guard let path = host.layout.coveredWorkspace else { return mounts }
+    let above: [Mount] = Self.temporaryFolders(namedIn: [path])
+      .filter { top in !mounts.contains { $0.target == top } }
+      .flatMap { [("", $0, orrery_new_folder), ($0, $0, orrery_read_only)] }
+    return mounts + above + [(NodeLayer.workspace, path, orrery_writable)]
   }
 
   /// Lets some work see how a node's next program is confined; `texts` are its words and environment.

@@ -184,7 +184,7 @@ extension HostPlan {
 
   var zone: NameZone { NameZone(names: names, services: services, hostnames: hostnames) }
 
-  package var hasFolder: Bool { access("\(folder)/.", F_OK) == 0 }
+  package var hasFolder: Bool { MachinePath.isFolder(folder) }
 
   /// Whether a word of a command is the relative path of a file in the folder.
   ///

@@ -14,6 +14,9 @@ final class NodeLayer {
   /// Where the root is in the namespace.
   static let root: String = place + "/root"
 
+  /// A second way to a workspace in `/tmp`, which stays open when the node's own `/tmp` is mounted.
+  static let workspace: String = place + "/workspace"
+
   private static let place: String = "/sys/node"
   /// With a mount in one of these, each of its entries gets an overlay of its own.
   private static let divisible: [String] = [
@@ -28,6 +31,7 @@ final class NodeLayer {
   /// What it has made in place of the machine's entries.
   private var standIns: [String] = []
   private var overlayCount: Int = 0
+  private var workspace: String?
 
   init(over base: LayerBase, showing image: RootFolder?, as user: uid_t) throws(ProgramFailure) {
     (self.base, self.image) = (base, image)
@@ -83,11 +87,14 @@ final class NodeLayer {
   }
 
   /// Puts the root together, with empty folders at some paths.
-  func mount(withFolders folders: [String]) throws(ProgramFailure) {
-    for path in folders where prepare(path) == nil || !makeFolder(path) {
+  func mount(withFolders folders: [String], in layout: NodeLayout) throws(ProgramFailure) {
+    workspace = layout.workspace
+    for path in folders + [workspace].compactMap(\.self)
+    where prepare(path) == nil || !makeFolder(path) {
       throw .notStarted(call: "mkdir \(path)", code: ENOTDIR)
     }
     if let image { try show(image) } else { try showMachine() }
+    if let path = layout.coveredWorkspace { try show(coveredWorkspace: path) }
     for path in standIns { OwnerMark.machine.put(on: files + path) }
     isMounted = true
   }
@@ -98,6 +105,13 @@ final class NodeLayer {
       lower: [lower], upper: Self.place + "/files", work: Self.place + "/work")
     let code: Int32 = space.mount(options, at: Self.root, as: orrery_overlay)
     guard code == 0 else { throw .notStarted(call: "the overlay of its image", code: code) }
+  }
+
+  private func show(coveredWorkspace path: String) throws(ProgramFailure) {
+    try showFolder(path)
+    FileTree.makeFolder(space.outside + "/workspace")
+    let code: Int32 = space.mount(Self.root + path, at: Self.workspace, as: orrery_writable)
+    guard code == 0 else { throw .notStarted(call: "mount", code: code) }
   }
 
   private func showMachine() throws(ProgramFailure) {
@@ -128,7 +142,8 @@ final class NodeLayer {
     guard let bottom = layers.last else { return }
     guard !base.isEmpty(bottom), !overlay(layers, at: path) else { return }
     let isDivided: Bool =
-      base.hasOverlays && Self.divisible.contains(path) || !FileTree.names(in: files + path).isEmpty
+      base.hasOverlays && (Self.divisible.contains(path) || path == workspace)
+      || !FileTree.names(in: files + path).isEmpty
     guard isDivided else { return try bind(bottom, at: path, as: orrery_read_only) }
     for name in FileTree.names(in: base.reaching(bottom)) {
       try show("\(path)/\(name)", from: bottom)

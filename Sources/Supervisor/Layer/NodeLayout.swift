@@ -42,6 +42,8 @@ package struct NodeLayout: Hashable, Sendable {
   /// The reference of the image that it sees in place of the machine, and its working directory in that.
   package var image: String?
   package var directory: String?
+  /// A folder of the machine, without links, in which its program starts; it is writable wherever it lies.
+  package var workspace: String?
   package var hostname: String?
   package var forwards: [Forward] = []
 
@@ -86,11 +88,21 @@ package struct NodeLayout: Hashable, Sendable {
     return Self.isOwn(path) || path == "/" ? "is made by Orrery" : nil
   }
 
+  /// Whether a node can see a folder of the machine under its own path.
+  package static func canShow(_ path: String) -> Bool {
+    path != "/" && (!isOwn(path) || path.isPath(within: "/tmp"))
+  }
+
+  /// The workspace, if the node's own `/tmp` would cover it.
+  var coveredWorkspace: String? { workspace.flatMap { Self.isOwn($0) ? $0 : nil } }
+
+  func isInWorkspace(_ path: String) -> Bool { workspace.map(path.isPath) == true }
+
   /// Whether a path without links is in the node's layer.
   func isInLayer(_ path: String) -> Bool {
     // A container keeps these two through a restart.
     let isKept: Bool = image != nil && ["/tmp", "/run"].contains(where: path.isPath)
-    return path.hasPrefix("/") && (isKept || !Self.isOwn(path))
+    return path.hasPrefix("/") && (isKept || !Self.isOwn(path) || isInWorkspace(path))
       && !disk.contains(where: path.isPath)
   }
 

@@ -14,8 +14,10 @@ struct FuzzCommand {
   private let boots: BootTally = BootTally()
   private let cost: CampaignCost = CampaignCost()
 
-  init(context: CommandContext) {
-    (self.context, servers) = (context, ServerFindings(context))
+  private let tests: TestCampaign?
+
+  init(context: CommandContext, of tests: TestCampaign? = nil) {
+    (self.context, self.tests, servers) = (context, tests, ServerFindings(context))
   }
 
   func run() throws(CommandFailure) -> ExitCode {
@@ -46,7 +48,8 @@ struct FuzzCommand {
     announce(header, of: files)
     var preflight = CampaignPreflight(context: context)
     let goesOn = try preflight.run(files, seeds: extent.seeds, capsules: capsules)
-    var sample = DeterminismSample(every: verifyEvery)
+    let verification: CampaignVerification = CampaignVerification(context: context)
+    var sample = DeterminismSample(every: verification.every)
     var standing =
       earlier?.record?.standing
       ?? CampaignStanding(of: files.map(\.experiment), part: extent.part)
@@ -58,14 +61,16 @@ struct FuzzCommand {
       results?.save(standing, isOver: !Interrupt.isRequested)
     }
     // Before the stories, which take whatever time is left.
-    let mismatch = try differs(sample, files: files)
+    let mismatch = try verification.differs(sample, files: files)
     var review = review(of: standing.result, header: header, since: baseline, after: preflight)
     review.coverage = coverage?.end()
     review.skipsRaces = files.contains { $0.runsServers && !$0.scenario.preemptsServers }
     let headlines = goesOn ? try write(review, of: files, header: header) : [:]
     if goesOn { baseline?.show(review.result, in: context) }
-    if let mismatch { review.checks.append(tell(mismatch, files: files)) }
-    FindingEnd(context).write(review.result, of: header, headlines: headlines, since: baseline)
+    if let mismatch { review.checks.append(verification.tell(mismatch, files: files)) }
+    headlines.map {
+      FindingEnd(context).write(review.result, of: header, headlines: $0, since: baseline)
+    }
     try CampaignOutputs(context).write(review, of: header)
     return .worst([code(of: review, since: baseline)] + codes(of: preflight, and: mismatch))
   }
@@ -80,6 +85,7 @@ struct FuzzCommand {
     after preflight: CampaignPreflight
   ) -> CampaignReview {
     var review = header.review(of: result)
+    if let tests { review.replayOfRun = { tests.replay($1) } }
     review.checks = preflight.kept.map(\.check)
     review.omissions = preflight.omissions
     boots.amend(&review)
@@ -158,7 +164,7 @@ struct FuzzCommand {
     try campaign.run(
       isEnough: {
         progress.show(standing.result)
-        reason = extent.reasonToStop(standing.result)
+        reason = extent.reasonToStop(standing.result) ?? tests?.reasonToStop(standing.result)
         // Workers that are about to be stopped must not compete with a rerun.
         guard reason == nil else { return true }
         servers.check(&standing).forEach(announce)
@@ -182,12 +188,16 @@ struct FuzzCommand {
 
   /// Writes what came of the campaign; people read the summary first, machines last.
   ///
-  /// Returns the headlines of the stories, by signature.
+  /// Returns the headlines of the stories, by signature; nil if the answer is short enough to need no ending.
   private func write(
     _ review: CampaignReview, of files: [ScenarioFile], header: CampaignHeader
-  ) throws(CommandFailure) -> [String: String] {
+  ) throws(CommandFailure) -> [String: String]? {
     let tenths = Int(Date().timeIntervalSince(began) * 10)
     let effort = "\(tenths / 10).\(tenths % 10) s, \(TextLayout.counted(header.jobs, noun: "job"))"
+    if let tests, !context.options.wantsJSON, !context.options.wantsPlain {
+      tests.write(review, effort: effort, in: context)
+      return nil
+    }
     let text = CampaignText(review, in: context, effort: effort, replay: header.replay)
     let stories = CampaignStories(review.result, in: context, files: files, servers: servers)
     if !context.options.wantsJSON { text.write() }
@@ -241,54 +251,12 @@ struct FuzzCommand {
     return review.isInconclusive || !review.omissions.isEmpty ? .inconclusive : .clean
   }
 
-  /// How many runs there are for one that is run again elsewhere; zero for none.
-  private var verifyEvery: Int {
-    if let every = context.arguments[.verifyEvery] { return every }
-    // Where nobody looks on, a campaign should notice by itself that its seeds mean nothing.
-    return ProcessInfo.processInfo.environment["CI"] == nil ? 0 : 100
-  }
-
-  /// Runs the sample again in another process; the first run that differs.
-  private func differs(
-    _ sample: DeterminismSample, files: [ScenarioFile]
-  ) throws(CommandFailure) -> CampaignRun? {
-    guard !sample.runs.isEmpty, !Interrupt.isRequested else { return nil }
-    do throws(CommandFailure) {
-      var worker = try SoleWorker(in: ProcessWorkers(files))
-      return try sample.firstMismatch(with: &worker, isEnough: { Interrupt.isRequested })
-    } catch {
-      guard error.isCutOff else { throw error }
-      let cutOff: CommandFailure = WorkLimits.cutOff("repeating the sample of --verify-every")
-      StandardError.write((context.product.limits.isOver ? cutOff : error).text)
-      return nil
-    }
-  }
-
-  private func tell(_ run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
-    let file = files[run.scenario]
-    let replay: String =
-      context.runnerReplay(of: run.seed) ?? CommandText.replay(file.reference, seed: run.seed)
-    if context.options.wantsJSON {
-      context.print(
-        StableJSON.line(
-          MismatchRecord(scenario: file.scenario.name, seed: RunReport.seedText(run.seed))))
-    }
-    StandardError.write(
-      "NONDETERMINISM  \(file.scenario.name) differed when it was run again in another process\n"
-        + "  look:  \(replay)\n")
-    if file.experiment.runsPerBoot > 1 {
-      StandardError.write("  its snapshot may be the cause; ORRERY_SNAPSHOTS=off rules that out\n")
-    }
-    return SideCheck(
-      "determinism", of: file.path, failure: "a run differed in another process", replay: replay)
-  }
-
   private func announce(_ header: CampaignHeader, of files: [ScenarioFile]) {
     if let notice = files.compactMap(\.realTimeNotice).first {
       StandardError.write(notice[0] + "\n")
     }
     if context.options.wantsJSON { context.print(StableJSON.line(header)) }
-    guard !context.options.isQuiet else { return }
+    guard !context.options.isQuiet, tests == nil else { return }
     let names: String =
       header.scenarios.count > 8
       ? "\(header.scenarios.count) scenarios" : header.scenarios.joined(separator: " ")

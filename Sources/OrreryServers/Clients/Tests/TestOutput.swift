@@ -8,6 +8,8 @@ import OrreryDrivers
 struct TestOutput {
   /// The tests beyond so many share one finding.
   private static let mostNamed: Int = 100
+  /// Further tests that pass are only counted.
+  private static let mostPassed: Int = 10_000
   /// Enough for pytest's reports of that many, since a signature rests on them.
   private static let keptLines: Int = 50_000
 
@@ -16,6 +18,7 @@ struct TestOutput {
   private var spellings: SortedMap<String, [String]> = SortedMap()
   /// The titles of pytest's reports, which stand in for the names if its summary is turned off.
   private var titles: SortedMap<String, Bool> = SortedMap()
+  private var passes: SortedMap<String, Bool> = SortedMap()
   /// Whether the lines follow Cargo's `failures:`.
   private var isInList: Bool = false
   private var lines: [String] = []
@@ -59,8 +62,13 @@ struct TestOutput {
       names[key] = true
     } else if line.hasPrefix("___"), let title = line.after("_ ")?.before(" _"), title.has("test") {
       titles[title.clipped(to: 200)] = true
+    } else if passes.count < Self.mostPassed, let name = PassedTest.name(in: line.trimmed) {
+      passes[name.clipped(to: 200)] = true
     }
   }
+
+  /// A test whose teardown fails is reported both ways.
+  var passedNames: [String] { passes.keys.filter { names[$0] == nil }.map { secrets.masking($0) } }
 
   mutating func expectTraceback() { linesOfTraceback = 0 }
 

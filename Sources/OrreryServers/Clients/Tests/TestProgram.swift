@@ -37,7 +37,8 @@ final class TestProgram: TestClient {
       ran: reported.count - skipped.count, skipped: skipped.count)
     let output: TestOutput = deadline.output
     let count: TestCount? = TestCount.fuller(of: [output.count, reports.isEmpty ? nil : inReports])
-    group.results += reported
+    group.results +=
+      reported.isEmpty ? output.passedNames.map { TestResult($0, status: .passed) } : reported
     if let count { group.count = (group.count ?? TestCount()) + count }
     if !node.sanitizers.symptoms.isEmpty {
       fail(at: exit, hasReport: !reported.isEmpty)

@@ -43,8 +43,11 @@ struct AttributeCalls: ServerCallHandler {
   /// A file of the run whose owner is unknown, such as one that `setup` has made, belongs to the caller.
   func owner(of target: Location.File, known: FileAttributes.Owner?) -> FileAttributes.Owner {
     if let owner = known ?? packagedOwner(of: target) { return owner }
-    let isOfRun: Bool = host.disk[target.status] != nil || target.isMadeByRun
-    return isOfRun ? ownIdentity : FileAttributes.Owner(user: 0, group: 0)
+    // Git refuses a repository that belongs to another user.
+    let isOwn: Bool =
+      host.disk[target.status] != nil || target.isMadeByRun
+      || target.location.resolved.map(host.layout.isInWorkspace) == true
+    return isOwn ? ownIdentity : FileAttributes.Owner(user: 0, group: 0)
   }
 
   /// The system user that a package has given the same path on the machine; start scripts check it.

@@ -1,0 +1,25 @@
+/// The verb that needs no scenario.
+extension CommandSpecification {
+  static let test: CommandSpecification = CommandSpecification(
+    "test", summary: "Run any test command under many seeds, and find flaky tests",
+    positionals: [
+      PositionalSpecification(
+        "COMMAND", kind: .argument, isRepeated: true,
+        help: "The command that runs your tests, after --.")
+    ],
+    options: [
+      .value(
+        .runs, "N", .integer(1...1_000_000),
+        help: "Stop after this many runs (default: 100, or after a minute once 8 have ended)."),
+      .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
+      .value(.seed, "N", .seed, help: "The first seed; the others follow it."),
+      .value(.replay, "SEED", .seed, help: "Repeat one run, with its output and its story."),
+      .value(
+        .faults, "PRESET", .choice(["production", "adversarial"]),
+        help: "Inject the faults of a preset into the servers."),
+      .value(
+        .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
+      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
+    ],
+    example: "\(Program.name) test --runs 20 -- pytest tests/")
+}

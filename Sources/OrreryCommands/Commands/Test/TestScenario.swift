@@ -1,0 +1,62 @@
+import Determinism
+import OrreryLinux
+import Scenarios
+import Text
+
+/// The scenario of `orrery test`; it holds no value of the user's environment.
+struct TestScenario {
+  private typealias Members = [(key: String, value: JSON5Value)]
+
+  private static let folder: String = ".orrery/test"
+  /// Where the current folder is, seen from there.
+  private static let project: String = "../.."
+  /// A test suite may compute, log and allocate more than a server does.
+  private static let options: Members = [
+    ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
+    ("output_mib", .integer(512)), ("spin_limit", .text("60s")),
+  ]
+
+  private let name: String
+  private var document: JSON5Value
+
+  /// `base` is a scenario with the servers, or any part of one; its `clients` may have `env`.
+  init(of command: [String], named program: String, around base: JSON5Value) {
+    let stem: Substring = program.split(separator: "/").last ?? ""
+    name = String(stem.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }.prefix(40))
+    let empty: JSON5Value = .object(of: [])
+    let system: JSON5Value = base[["system"]] ?? .object(of: [("protocol", .text("programs"))])
+    let options: JSON5Value = system[["options"]] ?? empty
+    // Servers from another scenario bring their own folder.
+    let isHere: Bool = options[["folder"]] == nil
+    let first: String =
+      isHere || !command[0].contains("/") ? command[0] : MachinePath.absolute(command[0])
+    let clients: JSON5Value = (base[["clients"]] ?? empty)
+      .setting("command", to: .list(([first] + command.dropFirst()).map(JSON5Value.text)))
+      .setting("workspace", to: .text(isHere ? "." : MachinePath.absolute("")))
+    let head: JSON5Value = .object(of: [("orrery", .integer(1)), ("name", .text(name))])
+    document = head.filled(with: base.children.map { ($0.step, $0.value) })
+      .setting("system", to: system.setting("options", to: options.filled(with: Self.options)))
+      .setting("clients", to: clients)
+  }
+
+  /// A preset fits its faults into the chaos phase, so that gets the length of the tests.
+  ///
+  /// It is rounded up to a power of two, so that a small edit seldom moves the faults.
+  mutating func addFaults(of preset: String, lasting length: Nanoseconds) {
+    let chaos: Int = sequence(first: 128) { $0 * 2 }.first { $0 >= length.count / 1_000_000 } ?? 0
+    let phases: Members = [
+      ("chaos", .text("\(chaos)ms")), ("quiet", .text("\(max(60_000, chaos * 4))ms")),
+    ]
+    document = document.setting("faults", to: .object(of: [("preset", .text(preset))]))
+      .setting("phases", to: .object(of: phases))
+  }
+
+  /// Returns its path. Another command gets another file, so that the replay commands of earlier ones stay true.
+  func write() throws(CommandFailure) -> String {
+    let text: String = JSON5Writer.text(of: document)
+    let path: String =
+      "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
+    try OutputFile.write(text, to: path)
+    return path
+  }
+}
