@@ -23,6 +23,7 @@ struct StallPolicy {
 
   private let way: Way
   private let draw: Draw
+  private var order: StartOrder?
   /// By site: its hits, and when its gate opens.
   private var gates: [UInt64: (hits: UInt64, opening: Int64)] = [:]
   private var ranks: [UInt64: UInt64] = [:]
@@ -31,7 +32,7 @@ struct StallPolicy {
   private var (busyUntil, paidAt): (Int64, Int64) = (0, 0)
 
   init(by draw: Draw) {
-    self.draw = draw
+    (self.draw, order) = (draw, StartOrder(by: draw.purpose(3 << 32)))
     way =
       switch draw.below(10) {
       case 0, 1: .scattered(oneIn: 2 << draw.purpose(1).below(3))
@@ -50,7 +51,12 @@ struct StallPolicy {
     }
     let rarity: UInt64 = site.kind == .synchronization ? 1 : site.kind == .store ? 2 : 6
     hits += 1
-    switch way {
+    if actor.isGoroutine, let length = order?.stall(of: actor, by: luck.purpose(5), now: now) {
+      return afford(length, at: now)
+    }
+    // A long stall would cost those that go ahead their lead.
+    let isAhead: Bool = actor.isGoroutine && order?.isDepthFirst == true
+    switch isAhead ? .interleaved(isAtLocksOnly: true) : way {
     case .scattered(let oneIn):
       guard luck.below(oneIn * rarity * (count + 3)) < 4 else { return nil }
       return afford(Self.length(by: luck, from: 0), at: now)
