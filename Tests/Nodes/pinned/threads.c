@@ -20,9 +20,15 @@ static void wait_with_bits(long bits) {
   see("woken", 100 * bits + CALL(futex, &word, FUTEX_WAIT_BITSET_PRIVATE, 0, 0, 0, bits));
 }
 
+/// Moving the waiters of a word to that same word counts them, and keeps their order.
+static void await_waiters(volatile int *place, long flags, long count) {
+  do nap(MS);
+  while (CALL(futex, place, FUTEX_REQUEUE | flags, 0, count, place) < count);
+}
+
 static void start_waiters(void) {
   for (long bits = 1; bits <= 5; bits++) spawn(wait_with_bits, bits);
-  nap(MS);
+  await_waiters(&word, FUTEX_PRIVATE_FLAG, 5);
 }
 
 void futexes(void) {
@@ -55,7 +61,7 @@ void futexes(void) {
 
   int *shared = (int *)CALL(mmap, 0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (!SEE(fork)) SEE(futex, shared, FUTEX_WAIT, 0), CALL(exit_group, 0);
-  nap(MS);
+  await_waiters(shared, 0, 1);
   SEE(futex, shared, FUTEX_WAKE_PRIVATE, 1);
   SEE(futex, shared, FUTEX_WAKE, 1);
   GET(8, wait4, -1, out, 0, 0);
@@ -97,8 +103,8 @@ void locks(void) {
   // In a child, since the thread's end is not reported to `join_all`.
   if (!SEE(fork)) {
     spawn(die_with_lock, 0);
-    nap(MS);
-    SEE(futex, &word, FUTEX_WAIT, word);
+    while (!word) nap(MS);
+    if (!(word & FUTEX_OWNER_DIED)) SEE(futex, &word, FUTEX_WAIT, word);
     CALL(exit_group, see("word", word) != 0);
   }
   GET(8, wait4, -1, out, 0, 0);
@@ -124,6 +130,7 @@ static void signal_files(long own) {
   SEE(read, file, out, 64);
   LATER(kill, own, SIGUSR2);
   wipe(), SEE(read, file, out, 256), show_record();
+  join_all();
   SEE(signalfd4, eager, MASK(41), 8, 0);
   SEE(signalfd4, 0, MASK(41), 8, 0);
   CALL(rt_sigprocmask, SIG_BLOCK, MASK(41), 0, 8);
@@ -134,7 +141,7 @@ static void signal_files(long own) {
   join_all();
 }
 
-static void await_signal(long unused) { (void)unused, SEE(pause); }
+static void await_signal(long unused) { (void)unused, SEE(pause), other = 1; }
 
 void signals(void) {
   long own = CALL(getpid);
@@ -146,11 +153,15 @@ void signals(void) {
   SEE(rt_sigqueueinfo, own, SIGUSR1, info), SEE(rt_sigqueueinfo, own, 0, info);
   SEE(rt_sigqueueinfo, own + 999, SIGUSR1, info), SEE(rt_sigqueueinfo, own, 65, info), SEE(rt_sigqueueinfo, own, 1, 8);
   for (int way = 0; way < 3; way++) {
+    other = 0;
     long thread = spawn(await_signal, 0);
-    nap(MS);
-    if (way == 0) SEE(tgkill, own, thread, SIGUSR1);
-    if (way == 1) SEE(rt_tgsigqueueinfo, own, thread, SIGUSR1, info);
-    if (way == 2) CALL(rt_sigprocmask, SIG_BLOCK, MASK(SIGUSR1), 0, 8), SEE(kill, own, SIGUSR1);
+    if (way == 2) CALL(rt_sigprocmask, SIG_BLOCK, MASK(SIGUSR1), 0, 8);
+    // A signal that comes before `pause` does not end it.
+    for (nap(MS); !other; nap(MS)) {
+      if (way == 0) SEE(tgkill, own, thread, SIGUSR1);
+      if (way == 1) SEE(rt_tgsigqueueinfo, own, thread, SIGUSR1, info);
+      if (way == 2) SEE(kill, own, SIGUSR1);
+    }
     join_all();
   }
   CALL(rt_sigprocmask, SIG_BLOCK, MASK(SIGUSR2), 0, 8);
@@ -167,12 +178,14 @@ void signals(void) {
   signal_files(own);
 }
 
+static void release_later(long unused) { (void)unused, nap(MS), word = 1, SEE(futex, &word, FUTEX_WAKE, 1); }
+
 void interruptions(void) {
   int ends[2];
   SEE(pipe, ends);
   long poller = SEE(epoll_create, 1), timer = SEE(timerfd_create, CLOCK_MONOTONIC, 0);
-  word = 0;
   for (int restarts = 0; restarts < 2; restarts++) {
+    word = 0;
     handle(SIGALRM, restarts ? SA_RESTART : 0);
     ring(), GET(16, nanosleep, SPAN(MS), out);
     ring(), GET(16, clock_nanosleep, CLOCK_MONOTONIC, 0, SPAN(MS), out);
@@ -181,7 +194,7 @@ void interruptions(void) {
     BREAK(epoll_wait, poller, out, 1, -1);
     BREAK(rt_sigtimedwait, MASK(SIGUSR2), out, 0, 8);
     BREAK(futex, &word, FUTEX_WAIT, 0, SPAN(MS));
-    LATER(futex, &word, FUTEX_WAKE, 1), BREAK(futex, &word, FUTEX_WAIT, 0), join_all();
+    spawn(release_later, 0), BREAK(futex, &word, FUTEX_WAIT, 0), join_all();
     if (restarts) LATER(write, ends[1], "x", 1);
     BREAK(read, ends[0], out, 1), join_all();
     SEE(timerfd_settime, timer, 0, TIMER(MS, 0), 0), BREAK(read, timer, out, 8);
