@@ -13,7 +13,8 @@ extension CodeFile {
       let parent: Int = number(UInt32.self, at: record + 4)
       // Compilers write 32-bit distances. The record of a signal's return begins before its code.
       guard parent != 0, ["zR", "zPLR"].contains(text(at: record + 4 - parent + 9)),
-        let start = offset(of: address &+ record - first + 8 &+ number(Int32.self, at: record + 8)),
+        let start = offset(
+          of: address &+ (record - first + 8 + number(Int32.self, at: record + 8))),
         case let end = start + number(UInt32.self, at: record + 12),
         code.contains(where: { $0.contains(start) && end <= $0.upperBound })
       else { continue }
