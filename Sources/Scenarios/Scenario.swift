@@ -201,7 +201,6 @@ extension Scenario {
     let system = try file.required("system", example: example).object(System.init)
     clients = try Self.clients(in: &file, of: system, document: document, source: source)
     let nodes = try system.cluster(with: clients)
-    if nodes.servers.isEmpty { try Self.refuseUsesOfServers(in: &file) }
     let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
     try world.requireTest(in: &file, of: system, clients: clients)
     (self.system, cluster, self.world) = (system, nodes, world)

@@ -7,6 +7,7 @@ import Simulation
 extension Scenario.World {
   init(file: inout StrictObject, in cluster: ClusterShape, needsPhases: Bool) throws(ScenarioError)
   {
+    if cluster.servers.isEmpty { try Scenario.refuseUsesOfServers(in: &file) }
     (links, linkExceptions, adversary) =
       try file.optional("network")?.object { (section) throws(ScenarioError) in
         let links = try LinkConditions(section: &section, defaults: .lan)

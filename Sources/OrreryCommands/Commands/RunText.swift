@@ -28,9 +28,8 @@ struct RunText {
 
   func write() {
     if context.options.wantsPlain { return writePlain() }
-    context.print(
-      "\(outcome.scenario)  seed \(SeedText.format(outcome.seed))  (\(TextLayout.counted(servers, noun: "server")))"
-    )
+    let size: String = servers == 0 ? "" : "  (\(TextLayout.counted(servers, noun: "server")))"
+    context.print("\(outcome.scenario)  seed \(SeedText.format(outcome.seed))\(size)")
     // There are no facts about a cluster that did not start.
     let start: Finding? = outcome.finding.flatMap { $0.isFailedStart ? $0 : nil }
     if start == nil || context.wantsEveryProperty {

@@ -12,10 +12,11 @@ struct StatusLine {
 
   var text: String {
     let time: String = Self.seconds(cluster.localTime(now).nanoseconds)
+    let length: String = " of \(Self.seconds(cluster.options.end.nanoseconds))"
     let phase: String =
       cluster.isBooting
       ? "boot \(time) of at most \(DurationText.format(cluster.options.patience + cluster.options.settling))"
-      : "run \(time) of \(Self.seconds(cluster.options.end.nanoseconds))"
+      : "run \(time)\(cluster.options.control.isOpenEnded ? "" : length)"
     let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
       state(of: node).map { (node.id, $0) }
     }

@@ -62,7 +62,7 @@ package struct TestTable {
     rows += result.groups.filter { !failing.contains(where: $0.example.isAbout) }.map {
       Row(
         name: $0.example.kindOfCommand, failures: $0.count,
-        runs: max(runs, $0.count), text: $0.example.detail, seed: $0.example.seed,
+        runs: max(runs, $0.count), text: $0.example.timelessDetail, seed: $0.example.seed,
         obstacle: $0.example.replayObstacle)
     }
   }
@@ -95,8 +95,11 @@ extension Finding {
     kind.hasPrefix("client ") ? "the command " + kind.trimmingPrefix("client ") : kind
   }
 
+  fileprivate var timelessDetail: String { detail.replacing(/, at event \d+, [\d.]+ ms/, with: "") }
+
   /// Its detail without the node, the test's name and the runner's exit code.
   fileprivate var reasonOfTest: String {
+    let detail: String = timelessDetail
     let head: Substring = kind.split(separator: Self.testError)[0].drop { $0 != " " }
     let rest: Substring =
       detail.firstRange(of: head).map { detail[$0.upperBound...] } ?? detail[...]

@@ -79,6 +79,9 @@ struct TestCampaign {
   private func notes(on table: TestTable, of review: CampaignReview) -> [(String, [String])] {
     let omitted: Int = table.rows.count - Self.mostRows
     let names: [String] = TextLayout.first(6, of: table.passing).map { "\(PrintableText($0))" }
+    let isSilent: Bool = table.passingCount == nil && table.rows.isEmpty && table.runs > 0
+    let uncounted: [String] =
+      isSilent ? ["the command, by its exit code; its output has no count of tests"] : []
     let hits: [String] = review.result.faults.filter { $0.count > 0 }.map {
       "\($0.name) \($0.count)"
     }
@@ -89,7 +92,7 @@ struct TestCampaign {
       table.rows.isEmpty || review.result.unknown.count > 0 ? review.gaps : review.omissions
     let all: [(String, [String])] = [
       ("fails", omitted > 0 ? ["\(omitted) more, which --junit lists"] : []),
-      ("passes", names.isEmpty ? [] : [names.joined(separator: ", ")]),
+      ("passes", names.isEmpty ? uncounted : [names.joined(separator: ", ")]),
       ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
       ("note", table.rows.contains { !$0.isFlaky && $0.runs > 1 } ? [advice] : []),
       ("untested", review.unexplored), ("undecided", gaps),

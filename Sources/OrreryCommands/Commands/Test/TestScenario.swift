@@ -51,7 +51,9 @@ struct TestScenario {
       .setting("phases", to: .object(of: phases))
   }
 
-  /// Returns its path. Another command gets another file, so that the replay commands of earlier ones stay true.
+  /// Writes it and returns its path.
+  ///
+  /// Another command gets another file, so that the replay commands of earlier ones stay true.
   func write() throws(CommandFailure) -> String {
     let text: String = JSON5Writer.text(of: document)
     let path: String =

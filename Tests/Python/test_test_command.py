@@ -1,0 +1,120 @@
+"""`orrery test`, and the scenarios without servers or phases that it writes."""
+import json
+import re
+import subprocess
+from xml.etree import ElementTree
+
+import pytest
+
+PATH = "/usr/bin:/bin"
+SUITE = """
+import os, threading, time, unittest
+
+class Suite(unittest.TestCase):
+    def test_passes(self):
+        open("made", "w").close()
+
+    def test_fails(self):
+        self.assertEqual(os.environ["API_TOKEN"] + " " + os.environ["PAYMENTS"], "")
+
+    def test_sleeps(self):
+        done = []
+        threading.Thread(target=lambda: done.append(1)).start()
+        time.sleep(0.01)
+        self.assertTrue(done)
+"""
+
+
+def shell(lab, script, code=0, options="--runs 2 --seed 3", **variables):
+    lab.write("suite.sh", script)
+    return lab.orrery(f"test -q --jobs 1 {options} -- sh suite.sh", code, PATH=PATH, **variables)
+
+
+def alone(lab, script, code, **more):
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "system": {"protocol": "programs"}, "clients": {"command": ["sh", "-c", script]},
+        **more}))
+    return lab.orrery("run s.json5 --allow-scenario --no-story", code, PATH=PATH)
+
+
+def test_each_test_gets_its_answer_and_no_secret_is_written(lab):
+    lab.write("test_suite.py", SUITE)
+    variables = {"PATH": PATH, "API_TOKEN": "hunter2hunter", "PAYMENTS": "sk_live_51abcdef0123456789"}
+    text = lab.orrery("test -q --seed 5 --runs 6 --junit j.xml -- python3 -S -m unittest", 1, **variables)
+    assert text.startswith("1 flaky, 1 always fails, 1 always passes (6 runs")
+    assert re.search(r"fails test_fails \S+ failed in all 6 runs", text) and "passes test_passes" in text
+    repeat = re.search(r"flaky test_sleeps \S+ failed in [12] of 6 runs .*? orrery (test .*? -m unittest)", text)[1]
+    cases = {case.get("name").split()[0]: case for case in ElementTree.parse(lab.folder / "j.xml").iter("testcase")}
+    assert repeat in cases["test_sleeps"].find("failure").text and cases["test_passes"].find("failure") is None
+
+    replay = lab.orrery(repeat, 1, **variables)
+    assert "FAIL: test_sleeps" in replay
+    assert not (lab.folder / "made").exists()
+    written = [path.read_bytes() for path in lab.folder.rglob("*") if path.is_file() and not path.is_symlink()]
+    for content in [text.encode(), replay.encode(), *written]:
+        assert b"hunter2" not in content and b"51abcdef" not in content
+
+
+def test_the_command_runs_as_from_the_shell_in_a_private_view(lab):
+    lab.write("data/old", "old")
+    script = f"""set -ex
+        test "$PWD $(pwd -P) $GREETING $HOME $#" = "{lab.folder} {lab.folder} hello /home/me 0"
+        test -O data/old; test ! -e new
+        echo changed >data/old; rm suite.sh; mkdir new
+    """
+    text = shell(lab, script, GREETING="hello", HOME="/home/me")
+    assert text.startswith("no failures (2 runs") and "no count of tests" in text
+    assert (lab.folder / "data/old").read_text() == "old" and not (lab.folder / "new").exists()
+
+
+def test_the_rate_counts_the_runs_that_a_runner_without_names_of_passes_does_not_mention(lab):
+    text = shell(lab, """
+        case $ORRERY_SEED in 0x4) echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'; exit 1; esac
+        echo '3 passed in 0.10s'""", 1, "--runs 4 --seed 1")
+    assert text.startswith("1 flaky, 2 always pass (4 runs") and "failed in 1 of 4 runs (25 %)" in text
+    assert "orrery test --replay 0x4 -- sh suite.sh" in text
+
+
+def test_a_failure_that_names_no_test_has_a_row(lab):
+    text = shell(lab, "echo 'ok 1 - first'; test $ORRERY_SEED = 0x3 || kill -SEGV $$", 1)
+    assert "flaky the command" in text and "failed in 1 of 2 runs" in text and "passes first" in text
+
+
+def test_a_suite_that_skips_everything_is_no_pass(lab):
+    text = shell(lab, "echo '3 skipped in 0.10s'", 2)
+    assert text.startswith("inconclusive (2 runs") and "ran 0 tests" in text
+
+
+@pytest.mark.parametrize("line, code, message", [
+    ("test", 64, "needs a COMMAND"),
+    ("test -- no-such-program", 65, "there is no program no-such-program"),
+    ("test --replay 1 --runs 2 -- true", 64, "--replay and --runs exclude each other"),
+    ("test --faults production -- true", 64, "--faults needs servers"),
+])
+def test_mistakes_are_explained(lab, line, code, message):
+    assert message in lab.orrery(line, code, PATH=PATH)
+
+
+def test_an_argument_may_be_empty(lab):
+    assert lab.orrery("test -q --runs 1 -- test -z ''", PATH=PATH).startswith("no failures")
+
+
+def test_git_accepts_the_workspace(lab):
+    subprocess.run(["git", "init", "-q"], cwd=lab.folder, check=True)
+    shell(lab, "git status", options="--runs 1 --seed 1")
+
+
+def test_without_phases_a_test_runs_while_it_makes_progress(lab):
+    assert "ok every" in alone(lab, "for lap in $(seq 20); do sleep 60; echo $lap; done", 0)
+    text = alone(lab, "while :; do sleep 4; done", 1)
+    assert "had not ended, and made no progress in the last 300s" in text
+
+
+@pytest.mark.parametrize("more, message", [
+    ({"faults": {"preset": "production"}}, "random faults need a server"),
+    ({"clients": {"command": ["true"], "workload": "set"}}, "a workload needs a server"),
+    ({"clients": {"command": ["true"], "workspace": "absent"}}, "there is no folder"),
+    ({"clients": {"command": ["true"], "workspace": "/"}}, "cannot be its workspace"),
+])
+def test_what_a_lone_test_cannot_have_is_refused(lab, more, message):
+    assert message in alone(lab, "true", 65, **more)
