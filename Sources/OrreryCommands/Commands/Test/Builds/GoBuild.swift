@@ -1,0 +1,59 @@
+import OrreryLinux
+
+/// `go test`, which builds natively and hands each package's test program to `-exec`.
+enum GoBuild {
+  /// By default as many tests run in parallel as there are processors, and a node has one.
+  private static let defaults: [String] = ["-test.v=true", "-test.parallel=8"]
+
+  /// Where the options of `go test` may begin, which is after `-C`; nil for any other command.
+  static func start(in words: [String]) -> Int? {
+    let skipFolder = { (place: Int) -> Int in
+      guard place < words.count else { return place }
+      return place + (words[place] == "-C" ? 2 : words[place].hasPrefix("-C=") ? 1 : 0)
+    }
+    let verb: Int = skipFolder(1)
+    guard verb < words.count, words[verb] == "test" else { return nil }
+    return min(skipFolder(verb + 1), words.count)
+  }
+
+  static func command(for words: [String], from start: Int, in context: CommandContext)
+    throws(CommandFailure) -> [String]
+  {
+    let own: ArraySlice<String> = words[start...].prefix {
+      !["-args", "--args", "--"].contains($0)
+    }
+    // The last -exec counts, so the user's would run the tests natively.
+    if own.contains(where: { isOption($0, "exec") }) {
+      throw CommandFailure(
+        "\(Program.name) test: go test cannot have -exec here, since \(Program.name) starts the tests\n",
+        code: .usage)
+    }
+    // With -json the compiler's errors may be JSON too.
+    let rest: [String] = own.filter { !isOption($0, "json") } + words[own.endIndex...]
+    NativeBuild.announce("building the tests with go", in: context)
+    return try RecordedTests.command(for: words, named: "go") {
+      (recorder: String) throws(CommandFailure) in
+      let path: String = MachinePath.absolute(recorder)
+      let quote: String = path.contains("'") ? "\"" : "'"
+      // Go caches no result of a test that -exec starts. Its "ok" only means that the recorder has run.
+      try NativeBuild.run(Array(words[..<start]) + ["-exec", quote + path + quote] + rest) {
+        $0.hasPrefix("ok  \t") || $0.hasPrefix("?   \t") || $0 == "FAIL"
+      }
+    } adjusting: { (launch: inout RecordedTests.Launch) in
+      launch.variables = []
+      launch.arguments =
+        defaults + launch.arguments.filter { !$0.hasPrefix("-test.v=") && !isTemporary($0) }
+    }
+  }
+
+  private static func isOption(_ word: String, _ name: String) -> Bool {
+    word.hasPrefix("-") && word.drop { $0 == "-" }.prefix { $0 != "=" } == name
+  }
+
+  /// Whether it names the folder of one build, such as /tmp/go-build123.
+  private static func isTemporary(_ argument: String) -> Bool {
+    argument.split(separator: "/").contains {
+      $0.hasPrefix("go-build") && $0.last?.isNumber == true
+    }
+  }
+}

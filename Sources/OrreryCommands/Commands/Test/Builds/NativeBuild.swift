@@ -1,0 +1,47 @@
+import OrreryPlatform
+
+/// Runs a build tool on the user's machine, where it has its caches and the network.
+enum NativeBuild {
+  /// Says what is about to happen, since a build is silent unless it fails.
+  static func announce(_ text: String, in context: CommandContext) {
+    if !context.options.isQuiet { StandardError.write(text + "\n") }
+  }
+
+  /// Returns the lines of the command's output. If it fails, they are shown unless `isNoise`.
+  @discardableResult
+  static func run(
+    _ words: [String], variables: [String] = [], hiding isNoise: (String) -> Bool = { _ in false }
+  ) throws(CommandFailure) -> [String] {
+    let child: ChildProcess
+    do throws(ProcessError) {
+      let exports: String = variables.map { "export \(quoted($0)); " }.joined()
+      child = try ChildProcess.spawn(
+        "/bin/sh", arguments: ["-c", exports + #"exec "$@" 2>&1"#, "sh"] + words)
+    } catch {
+      throw CommandFailure("\(Program.name) test: \(error)\n", code: .internalError)
+    }
+    child.closeInput()
+    // Ctrl-C does not reach the child's process group.
+    Interrupt.install()
+    var lines: [String] = []
+    while !child.openDescriptors.isEmpty, !Interrupt.isRequested {
+      let hasEnded: Bool = child.exitIfEnded() != nil
+      let more: [String] = child.readOutput(waitingMilliseconds: 200)
+      // A compiler's daemon may keep the pipe open.
+      if hasEnded, more.isEmpty { break }
+      lines += more
+    }
+    if let code = Interrupt.exitCode {
+      child.signal(SIGINT)
+      _ = child.wait()
+      throw CommandFailure("\(Program.name) test: the build was stopped\n", code: code)
+    }
+    guard child.wait() != .code(0) else { return lines }
+    throw CommandFailure(
+      badInput: lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined()
+        + "\(Program.name) test: the build failed, so no test has run\n")
+  }
+
+  /// A word for any `sh`; `ShellWord` may need bash.
+  static func quoted(_ word: String) -> String { "'\(word.replacing("'", with: #"'\''"#))'" }
+}

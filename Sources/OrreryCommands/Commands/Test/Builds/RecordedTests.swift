@@ -1,0 +1,112 @@
+import OrreryLinux
+import OrreryPlatform
+
+/// Builds test programs with a tool that can start them through a wrapper; ours only notes how.
+enum RecordedTests {
+  /// How the tool would have started one test program.
+  struct Launch {
+    let folder: String
+    let program: String
+    var arguments: [String]
+    /// Those that the tool has set or changed, so none of the user's secrets.
+    var variables: [String]
+    /// Whether it runs where the tool has put it, and not as a copy.
+    var staysInPlace: Bool = false
+    fileprivate let copy: String
+  }
+
+  private static let recorder: String = #"""
+    #!/bin/sh
+    set -e
+    record=${0%/*}/launch-$$
+    mkdir "$record"
+    ln "$1" "$record/program" 2>/dev/null || cp "$1" "$record/program"
+    printf '%s\0' "$(pwd -P)" "$@" >"$record/words"
+    env -0 >"$record/variables"
+
+    """#
+  private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
+
+  /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
+  static func command(
+    for words: [String], named runner: String, build: (String) throws(CommandFailure) -> Void,
+    adjusting adjust: (inout Launch) -> Void
+  ) throws(CommandFailure) -> [String] {
+    let folder: BuildFolder = try BuildFolder(of: words, named: runner)
+    defer { FileTree.remove(folder.scratch) }
+    try OutputFile.write(recorder, to: folder.scratch + "/record")
+    chmod(folder.scratch + "/record", 0o755)
+    try build(folder.scratch + "/record")
+    var steps: [String] = []
+    for var launch in launches(in: folder.scratch) {
+      adjust(&launch)
+      steps.append(try step(launch, number: steps.count + 1, in: folder))
+    }
+    guard !steps.isEmpty else {
+      throw CommandFailure(
+        "\(Program.name) test: \(runner) has found no tests to run\n"
+          + "  check the packages and options in the command\n", code: .inconclusive)
+    }
+    // Without a shell around it, a single program's signal is seen as one.
+    let lines: [String] =
+      steps.count == 1 ? steps : ["code=0"] + steps.map { "(\($0)) || code=$?" } + ["exit $code"]
+    try OutputFile.write(
+      (["top=$PWD"] + lines + [""]).joined(separator: "\n"), to: folder.draft + "/run")
+    try folder.publish()
+    return ["sh", folder.path + "/run"]
+  }
+
+  private static func launches(in scratch: String) -> [Launch] {
+    let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: scratch)) ?? []
+    let own: [String: String] = ProcessInfo.processInfo.environment
+    let all: [Launch] = names.filter { $0.hasPrefix("launch-") }.compactMap { name in
+      let words: [String] = fields(of: "\(scratch)/\(name)/words")
+      guard words.count >= 2 else { return nil }
+      let variables: [String] = fields(of: "\(scratch)/\(name)/variables").filter { entry in
+        let key: String = entry.variableName
+        return !ofShell.contains(key) && entry != own[key].map { "\(key)=\($0)" }
+      }
+      return Launch(
+        folder: words[0], program: words[1], arguments: Array(words[2...]),
+        variables: variables.sorted(), copy: "\(scratch)/\(name)/program")
+    }
+    return all.sorted { ($0.folder, $0.program) < ($1.folder, $1.program) }
+  }
+
+  private static func fields(of path: String) -> [String] {
+    [UInt8](FileManager.default.contents(atPath: path) ?? Data())
+      .split(separator: 0, omittingEmptySubsequences: false).dropLast()
+      .map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  private static func step(_ launch: Launch, number: Int, in folder: BuildFolder)
+    throws(CommandFailure) -> String
+  {
+    guard let place = spelling(of: launch.folder) else {
+      throw CommandFailure(
+        badInput: "\(Program.name) test: a run cannot see \(launch.folder)\n"
+          + "  start the command there, or in a folder above it\n")
+    }
+    var program: String? = launch.staysInPlace ? spelling(of: launch.program) : nil
+    if program == nil {
+      // Tests may expect the name that their tool gives a program, such as NAME.test.
+      let name: String = "\(number)/\(launch.program.split(separator: "/").last ?? "")"
+      guard mkdir("\(folder.draft)/\(number)", 0o755) == 0,
+        rename(launch.copy, "\(folder.draft)/\(name)") == 0
+      else { throw BuildFolder.failure("\(folder.draft)/\(name)") }
+      program = #""$top"/"# + NativeBuild.quoted("\(folder.path)/\(name)")
+    }
+    let exports: [String] = launch.variables.map { "export \(NativeBuild.quoted($0))" }
+    let start: [String] = ["exec", program ?? ""] + launch.arguments.map(NativeBuild.quoted)
+    return (["cd \(place)"] + exports + [start.joined(separator: " ")]).joined(separator: " &&\n  ")
+  }
+
+  /// How the script names a path; nil if a node's own `/tmp` covers it.
+  private static func spelling(of path: String) -> String? {
+    let top: String = FileManager.default.currentDirectoryPath
+    if path.isPath(within: top) {
+      return #""$top""# + NativeBuild.quoted(String(path.trimmingPrefix(top)))
+    }
+    return path.isPath(within: "/tmp") ? nil : NativeBuild.quoted(path)
+  }
+}
