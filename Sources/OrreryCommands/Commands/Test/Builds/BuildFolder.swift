@@ -2,7 +2,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Where the test programs of one command are kept. The path depends only on the command, since a run sees it.
+/// Where the test programs of one command are kept; the path depends only on the command, since a run sees it.
 struct BuildFolder {
   private static let root: String = ".orrery/test/builds"
   private static let mostKept: Int = 4

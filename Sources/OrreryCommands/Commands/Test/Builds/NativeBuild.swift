@@ -7,7 +7,7 @@ enum NativeBuild {
     if !context.options.isQuiet { StandardError.write(text + "\n") }
   }
 
-  /// Returns the lines of the command's output. If it fails, they are shown unless `isNoise`.
+  /// Returns the lines of the command's output; if it fails, they are shown unless `isNoise`.
   @discardableResult
   static func run(
     _ words: [String], variables: [String] = [], hiding isNoise: (String) -> Bool = { _ in false }

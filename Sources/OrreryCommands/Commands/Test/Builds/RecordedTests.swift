@@ -25,6 +25,16 @@ enum RecordedTests {
     env -0 >"$record/variables"
 
     """#
+  /// A program that crashes may name no test, and the log goes on with the next; so it is a failed test, in TAP.
+  ///
+  /// The codes 1 and 101 are how Go and Rust end after failed tests.
+  private static let notes: String = #"""
+    top=$PWD code=0 failed=
+    note() {
+      code=$1 failed="$failed $2"
+      case $1 in 1 | 101) ;; *) echo "not ok - $2, which crashed with code $1" ;; esac
+    }
+    """#
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
 
   /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
@@ -37,23 +47,33 @@ enum RecordedTests {
     try OutputFile.write(recorder, to: folder.scratch + "/record")
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
-    var steps: [String] = []
+    var steps: [(name: String, text: String)] = []
     for var launch in launches(in: folder.scratch) {
       adjust(&launch)
-      steps.append(try step(launch, number: steps.count + 1, in: folder))
+      steps.append((name(of: launch), try step(launch, number: steps.count + 1, in: folder)))
     }
     guard !steps.isEmpty else {
       throw CommandFailure(
         "\(Program.name) test: \(runner) has found no tests to run\n"
           + "  check the packages and options in the command\n", code: .inconclusive)
     }
-    // Without a shell around it, a single program's signal is seen as one.
-    let lines: [String] =
-      steps.count == 1 ? steps : ["code=0"] + steps.map { "(\($0)) || code=$?" } + ["exit $code"]
-    try OutputFile.write(
-      (["top=$PWD"] + lines + [""]).joined(separator: "\n"), to: folder.draft + "/run")
+    try OutputFile.write(script(of: steps), to: folder.draft + "/run")
     try folder.publish()
     return ["sh", folder.path + "/run"]
+  }
+
+  private static func script(of steps: [(name: String, text: String)]) -> String {
+    // Without a shell around it, a single program's signal is seen as one.
+    guard steps.count > 1 else { return "top=$PWD\n\(steps[0].text)\n" }
+    let lines: [String] = steps.map { "(\($0.text)) || note $? \(NativeBuild.quoted($0.name))" }
+    return ([notes] + lines + [#"test "$code" = 0 || echo "FAIL$failed""#, #"exit "$code""#, ""])
+      .joined(separator: "\n")
+  }
+
+  private static func name(of launch: Launch) -> String {
+    let top: String = FileManager.default.currentDirectoryPath
+    let file: Substring = launch.program.split(separator: "/").last ?? ""
+    return String("\(launch.folder)/\(file)".trimmingPrefix(top + "/"))
   }
 
   private static func launches(in scratch: String) -> [Launch] {
