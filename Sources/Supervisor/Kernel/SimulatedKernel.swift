@@ -20,6 +20,7 @@ final class SimulatedKernel {
   var memory: MemoryAccount
   var hasHadTurn: Bool = false
   var retries: RetryStreak = RetryStreak()
+  var debugger: DebuggerPrompt = DebuggerPrompt()
   /// Why the program has ended, or must.
   var failure: ProgramFailure?
   /// Why it cannot be frozen; see `UnrestoredState`.

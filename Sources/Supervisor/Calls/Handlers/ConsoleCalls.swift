@@ -37,5 +37,16 @@ struct ConsoleCalls: CallHandler {
       return answer(got, writingAll: Array(bytes[..<got]), to: buffer)
     }
   }
+
+  /// Serves the read that follows a `DebuggerPrompt`; a daemon's stdin may be `/dev/null` under any number.
+  func answerDebugger(_ access: FileAccess, of file: any OpenFile) -> Treatment? {
+    guard case .buffer(let buffer) = access.transfer, buffer.length > 0, !file.isSocket,
+      access.number == STDIN_FILENO || file is PlainFile, let host = kernel.host,
+      let line = kernel.debugger.answer(
+        to: thread, on: host.name, hasConsole: kernel.instruments.console != nil)
+    else { return nil }
+    let bytes: [UInt8] = Array(line.prefix(buffer.length))
+    return answer(bytes.count, writingAll: bytes, to: buffer.base)
+  }
 }
 #endif

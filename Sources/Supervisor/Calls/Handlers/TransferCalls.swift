@@ -42,7 +42,8 @@ struct TransferCalls: CallHandler {
     guard let file = file(access.number), access.transfer.isPlain || file.isSocket,
       access.offset.map({ $0 >= 0 && file.isSeekable }) ?? true
     else { return .execute }
-    return isWrite ? file.write(access, in: call) : file.read(access, in: call)
+    guard !isWrite else { return file.write(access, in: call) }
+    return ConsoleCalls(call).answerDebugger(access, of: file) ?? file.read(access, in: call)
   }
 }
 #endif

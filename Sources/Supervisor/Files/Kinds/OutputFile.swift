@@ -49,6 +49,10 @@ final class OutputFile: OpenFile {
     call.thread.load.noteLogging()
     // Stdout is the network of a Maelstrom node.
     if stream == 0, call.kernel.host == nil { call.thread.load.noteSend() }
+    if stream == 1, call.kernel.host != nil {
+      call.kernel.debugger.note(
+        bytes, loggedBy: call.thread, hasConsole: call.kernel.instruments.console != nil)
+    }
     do throws(ProgramFailure) {
       try call.kernel.streams.add(bytes[...], to: stream, at: call.clock.now)
       return true
