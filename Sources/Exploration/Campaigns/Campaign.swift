@@ -181,6 +181,10 @@ public struct CampaignRun: Codable, Hashable, Sendable {
   public let scenario: Int
   /// The seed.
   public let seed: UInt64
+
+  package init(ordinal: UInt64, scenario: Int, seed: UInt64) {
+    (self.ordinal, self.scenario, self.seed) = (ordinal, scenario, seed)
+  }
 }
 
 extension Campaign {

@@ -79,6 +79,7 @@ struct RunCommand {
         let verified: Outcome = file.experiment.verifyingReplay(
           of: outcome, by: rerun?.record.outcome)
         guard verified.finding?.hasStory == true, let rerun else { return (verified, nil) }
+        ServerFiles(context: context, file: file).keepPage(of: rerun)
         // Output for programs has no verdict before the story, and so does not wait for a check.
         let checked: Story? =
           context.options.wantsJSON ? nil : try rerun.checking().story(in: file, for: context)

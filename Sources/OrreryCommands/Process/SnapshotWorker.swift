@@ -34,6 +34,8 @@ final class SnapshotWorker: @unchecked Sendable {
   private static let sampleInterval: Int = 50
 
   private let files: [ScenarioFile]
+  /// Whether its scenarios are tests of one cluster, which are sampled as one.
+  private let sharesBoots: Bool
   private lazy var runs: Brancher = makeBrancher { [files] text, context in
     guard let question = StableJSON.read(text, as: Question.self) else {
       preconditionFailure("we wrote it")
@@ -49,14 +51,17 @@ final class SnapshotWorker: @unchecked Sendable {
   private var isTrusted: Bool = true
   private var notes: [String] = []
 
-  init(_ files: [ScenarioFile]) { (self.files, countdowns) = (files, files.map { _ in 2 }) }
+  init(_ files: [ScenarioFile]) {
+    (self.files, countdowns) = (files, files.map { _ in 2 })
+    sharesBoots = SharedCampaigns.suit(files)
+  }
 
   /// Nil if snapshots are of no use for it.
   func answer(_ question: Question) -> Answer? {
     let file: ScenarioFile = files[question.scenario]
     guard file.runsServers, isTrusted else { return nil }
     switch question.matter {
-    case .outcome(nil) where file.experiment.runsPerBoot > 1:
+    case .outcome(nil) where file.experiment.runsPerBoot > 1 || sharesBoots:
       return checkedOutcome(of: question).map(Answer.outcome)
     case .outcomeOf:
       let text: String = runs.answer(StableJSON.line(question), takesSnapshots: true).text
@@ -91,7 +96,7 @@ final class SnapshotWorker: @unchecked Sendable {
 
   /// A check that is due waits one branch for a rewind, since the first branch of a boot inherits nothing.
   private func isSampled(_ question: Question) -> Bool {
-    let scenario: Int = question.scenario
+    let scenario: Int = sharesBoots ? 0 : question.scenario
     let boot: (Int, UInt64) = (scenario, question.seed / files[scenario].experiment.runsPerBoot)
     let isRewound: Bool = lastBoot.map { $0 == boot } ?? false
     lastBoot = boot

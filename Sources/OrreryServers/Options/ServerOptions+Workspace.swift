@@ -25,6 +25,7 @@ extension ServerOptions {
     program.layout.workspace = path
     program.inherited = program.inherited ?? ServerEnvironment.portableNames
     program.environment.insert(ServerProgram.Pair(name: "PWD", text: path), at: 0)
+    program.environment.insert(ServerProgram.Pair(name: "ORRERY_WORKSPACE", text: path), at: 0)
     programs[programs.count - 1] = program
     for client in cluster.clients { plan.layouts[client.denseIndex].workspace = path }
   }

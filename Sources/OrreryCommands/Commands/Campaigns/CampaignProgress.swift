@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import OrreryPlatform
 import Reporting
@@ -6,6 +7,15 @@ import Terminal
 
 /// What a campaign shows while it runs: a status line on a terminal, plain lines elsewhere.
 struct CampaignProgress {
+  /// What a test runner gets in their place.
+  private struct Record: Encodable {
+    let kind: String = "progress"
+    let runs: Int
+    let virtual_ns: Int64
+    let failing_seeds: [String]
+    let status: String?
+  }
+
   /// How often a line is printed where nothing can be repainted.
   private static let plainInterval: TimeInterval = 30
   /// After so long without the end of a run, the status is that of real servers under way.
@@ -22,6 +32,7 @@ struct CampaignProgress {
   private var lastRun: (count: Int, end: Date)
   /// What a worker has said of its run since then.
   private var cluster: String?
+  private var reportedFindings: Int = 0
 
   init(
     _ context: CommandContext, began: Date, extent: CampaignExtent, from earlier: CampaignResult
@@ -36,10 +47,11 @@ struct CampaignProgress {
   }
 
   mutating func show(_ result: CampaignResult) {
-    guard !context.options.isQuiet else { return }
+    guard !context.options.isQuiet || context.options.runner != nil else { return }
     let now = Date()
     cluster = RunProgress.feed.take()?.text ?? cluster
     if result.runs != lastRun.count { (lastRun, cluster) = ((result.runs, now), nil) }
+    guard context.options.runner == nil else { return report(result, at: now) }
     let isFirst: Bool = cluster != nil && lastPlainLine == began
     let interval: TimeInterval = isFirst ? Self.plainIntervalOfFirstRun : Self.plainInterval
     if context.diagnostics.canRepaint {
@@ -50,6 +62,19 @@ struct CampaignProgress {
       lastPlainLine = now
       write(status(result, now: now) + "\n")
     }
+  }
+
+  /// A failing seed is told at once, since the rerun that checks it may be interrupted.
+  private mutating func report(_ result: CampaignResult, at now: Date) {
+    let seeds: [String] = result.groups.map { RunReport.seedText($0.example.seed) }
+    guard seeds.count != reportedFindings || now.timeIntervalSince(lastPlainLine) >= 0.5 else {
+      return
+    }
+    (lastPlainLine, reportedFindings) = (now, seeds.count)
+    let record: Record = Record(
+      runs: result.runs, virtual_ns: result.virtualTime.count, failing_seeds: seeds, status: cluster
+    )
+    context.print(StableJSON.line(record))
   }
 
   /// Tells of a finding as soon as it is made.

@@ -29,14 +29,18 @@ struct FuzzCommand {
       by: WorkLimits(
         deadline: extent.deadline, runTimeout: context.arguments[.runTimeout],
         runMemory: context.arguments[.runMemory]))
-    return try limited.run(within: extent, goingOnWith: earlier)
+    let files: [ScenarioFile] = try limited.openFiles()
+    if context.options.runner != nil, SharedCampaigns.suit(files) {
+      var shared: SharedCampaigns = try SharedCampaigns(of: files, within: extent, in: context)
+      return try shared.run()
+    }
+    return try limited.run(files, within: extent, goingOnWith: earlier)
   }
 
   private func run(
-    within extent: CampaignExtent, goingOnWith earlier: RecordedCampaign?
+    _ files: [ScenarioFile], within extent: CampaignExtent, goingOnWith earlier: RecordedCampaign?
   ) throws(CommandFailure) -> ExitCode {
     var extent = extent
-    let files = try openFiles()
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     var header = CampaignHeader(files, extent: extent, jobs: jobs, arguments: context.arguments)
     try header.requireDistinctNames(at: "\(Program.name) fuzz")

@@ -51,6 +51,9 @@ final class ServerFindings {
           of: seed, in: file, for: context, label: "repeating a failure")
         try ServerFiles(context: context, file: file, recording: rerun.recording)
           .keep(seed: seed, hasFailed: reruns.count < Self.mostKept)
+        if reruns.count < Self.mostKept {
+          ServerFiles(context: context, file: file).keepPage(of: rerun)
+        }
         if reruns.count < Self.mostChecked, StoryTelling(context).isWanted {
           checkable[name] = rerun
         }

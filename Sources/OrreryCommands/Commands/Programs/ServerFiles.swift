@@ -117,6 +117,16 @@ struct ServerFiles {
     }
   }
 
+  /// Adds the page of a failed run to its kept files, for a test runner, whose users have no `report`.
+  func keepPage(of rerun: ServerRerun) {
+    let seed: UInt64 = rerun.record.outcome.seed
+    guard let replay = context.runnerReplay(of: seed), let story = rerun.story else { return }
+    let page: RunPage = RunPage(
+      rerun.record, story: story, diary: nil,
+      log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)
+    try? OutputFile.write(page.html, to: "\(folder(of: seed))/report.html")
+  }
+
   /// Says where `keep` has put them.
   func tellWhere(seed: UInt64, hasFailed: Bool) {
     guard file.runsServers else { return }
