@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from orrery_sim._campaign import program
+from orrery_sim._program import program
 
 SCENARIO = """{
   orrery: 1, name: "shop", phases: { chaos: "5s", quiet: "2s" },
@@ -111,7 +111,7 @@ def test_a_failure_replays_among_new_files_and_in_the_debugger(run, tmp_path):
     output = run(LOSS)
     assert "= 1 failed" in output and '>       assert ask() == "1"' in output and "WHAT HAPPENED" in output, output
     assert "clients.runner" not in output and "Orrery's fault" not in output, output
-    more = shlex.split(re.search("^more +orrery (.*)", output, re.M)[1])
+    more = shlex.split(re.search("^more +orrery (.*)", output.replace("\\\n", ""), re.M)[1])
     assert b"serving" in subprocess.run([program(), *more], cwd=tmp_path, capture_output=True).stdout
     message = re.search(r"lost at \d+ \d+ with \w+", output)[0]
     replay = shlex.split(re.search("^replay +pytest (.*)", output, re.M)[1])
@@ -155,7 +155,7 @@ def test_unmarked(cluster): pass
     for text in "undecided, which is no pass", "no scenario absent.json5", "exited with code 65", "mark it with":
         assert text in output, output
     assert "NEVER HIT: restarts" in output and 'unknown key "nonsense"' in output, output
-    assert "pytest test_shop.py::test_never_starts --orrery-seed 0x" in output, output
+    assert re.search(r"pytest test_shop.py::test_never_starts[ \\\n]+--orrery-seed 0x", output), output
     assert "clients.runner" not in output and "orrery replay" not in output, output
 
 
@@ -239,4 +239,5 @@ def test_storm(cluster, ask):
         try: ask(); break
         except ConnectionRefusedError: pass
 """, "-Werror::UserWarning")
-    assert "1 passed" in output and re.search(r"retry-storm in seed 0x\w+: n2 .* \d+ times a second", output), output
+    words = " ".join(output.split())
+    assert "1 passed" in output and re.search(r"retry-storm in seed 0x\w+: n2 .* \d+ times a second", words), output

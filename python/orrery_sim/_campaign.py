@@ -1,46 +1,24 @@
-"""Has the `orrery` program run one marked test, and passes on its verdict."""
+"""Has the `orrery` program run one test, and passes on its verdict."""
 from __future__ import annotations
 
 import contextlib
-import importlib.metadata
-import json
 import os
-import re
-import shlex
 import shutil
-import subprocess
-import sys
 import tempfile
 import warnings
-import zlib
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 
-from ._options import Options
-
-
-class Finding(AssertionError):
-    """A run has violated a property."""
-
-
-class NoVerdict(Exception):
-    """Orrery could not run the test, or not decide it."""
-
-
-def program() -> str:
-    if "ORRERY_PROGRAM" in os.environ:
-        return os.environ["ORRERY_PROGRAM"]
-    for package in importlib.metadata.distributions(name="orrery-sim"):
-        for file in package.files or []:
-            if file.name == "orrery" and os.path.isfile(file.locate()):
-                return os.path.normpath(file.locate())
-    if found := shutil.which("orrery"):
-        return found
-    raise NoVerdict("there is no program orrery; install the wheel, or set ORRERY_PROGRAM")
+from . import _capsule, _program, _sharing
+from ._program import Finding, NoVerdict, Output
+from ._progress import Progress, virtual_time
+from ._subject import Subject
+from ._text import command, counted, fit, wrap
+from ._timeout import limit_times
+from .plugin import NOTES, SHARE, session_of
 
 
 def elements(reports: list[Path], *tags: str) -> list[ElementTree.Element]:
@@ -52,175 +30,208 @@ def elements(reports: list[Path], *tags: str) -> list[ElementTree.Element]:
     return found
 
 
-class Output:
-    """What `orrery --runner` has printed. Only the exit code and the fields of records decide; text is only shown."""
-
-    def __init__(self, code: int, stdout: str, warnings: str) -> None:
-        self.code = code
-        self.warnings = warnings
-        # A program that was killed may leave an unfinished last line.
-        self.records: list[dict[str, Any]] = [json.loads(line) for line in stdout.split("\n")[:-1]]
-
-    def first(self, kind: str) -> dict[str, Any]:
-        return next((record for record in self.records if record.get("kind", "run") == kind), {})
-
-    @property
-    def finding(self) -> dict[str, str]:
-        return self.first("run").get("finding") or self.first("finding")
-
-    @property
-    def doubts(self) -> list[str]:
-        properties = self.first("run").get("properties", [])
-        own = [each["detail"] for each in properties if each["standing"] == "unknown" and each["kind"] != "sometimes"]
-        return own or list(self.first("summary").get("gaps", []))
-
-    @property
-    def text(self) -> str:
-        story, verdict = self.first("story"), self.first("summary") or self.first("run")
-        records = [story] if story and self.code == 1 else [verdict, story]
-        return "\n".join([self.warnings, *(record.get("text", "") for record in records)]).strip()
-
-
 class Campaign:
-    def __init__(self, item: pytest.Item, node_id: str, scenario: str | os.PathLike[str], runs: int = 10) -> None:
-        self.item, self.config = item, item.config
-        self.folder = self.config.invocation_params.dir
-        self.runs = runs if self.config.option.orrery_runs is None else self.config.option.orrery_runs
-        name = re.sub("[^a-z0-9]+", "-", item.name.lower())[:40].strip("-") + f"-{zlib.crc32(node_id.encode()):x}"
-        # Tests may share a scenario and a seed, so each keeps its runs in a folder of its own.
-        self.home = Path(".orrery", "pytest", name)
-        file, _, settings = os.fspath(scenario).partition("?")
-        # pytest 6 has only the older name.
-        source = Path(getattr(item, "path", None) or getattr(item, "fspath"))
-        places = [source.parent / file, self.config.rootpath / file]
-        path = next((place for place in places if place.is_file()), None)
-        if path is None:
-            raise NoVerdict(f"there is no scenario {file} beside {source.name} or in {self.config.rootpath}")
-        options = Options(self.config).shared()
-        command = [sys.executable, "-m", "orrery_sim._node", str(self.folder), node_id.partition("::")[2],
-                   str(source), f"--rootdir={self.config.rootpath}", *options]
-        command += ["-c", str(self.config.inipath)] if self.config.inipath else []
-        runner = "clients.runner=" + json.dumps(command).replace("&", r"\u0026")
-        self.overrides = "?" + "&".join(filter(None, [settings, runner]))
-        self.reference = f"{path}{self.overrides}"
-        self.pytest = shlex.join(["pytest", self.config.cwd_relative_nodeid(node_id), *options])
-        self.replay = f"{self.pytest} --orrery-seed"
-        # Drawn here, so that the seeds are known however Orrery ends.
-        self.seed_from = self.config.option.orrery_seed_from or os.urandom(8).hex()
+    def __init__(self, subject: Subject) -> None:
+        self.subject, self.item, self.config = subject, subject.item, subject.config
+        self.home = subject.folder / subject.home
+        self.progress = Progress(subject)
+        # The latest call of Orrery, and its seed if it has only one.
+        self.output = Output()
+        self.seed: str | None = None
 
     def run(self) -> None:
         try:
             self.simulate()
         except pytest.fail.Exception as error:
             # That is how pytest-timeout ends a test.
-            hint = "The limit covers all runs, in real time; @pytest.mark.timeout(0) lifts it."
-            raise NoVerdict(f"undecided, which is no pass: {error}\n{hint}\n\n{self.repetition()}") from None
+            hint = ("The limit covers all runs, in real time. --orrery-for ends them in time, and "
+                    "@pytest.mark.timeout(0) lifts it.")
+            heading = wrap(f"undecided, which is no pass: {error}")
+            raise NoVerdict(f"{heading}\n{wrap(hint)}\n\n{self.so_far()}") from None
+        except KeyboardInterrupt:
+            if not session_of(self.config).told:
+                session_of(self.config).tell(self.so_far())
+            raise
+
+    def so_far(self) -> str:
+        """What has run when the work is cut short; a seed that has failed is kept."""
+        seeds, runs = self.output.progress.get("failing_seeds", []), self.output.total("runs")
+        seed = self.output.finding.get("seed") or next(iter(seeds), None)
+        if seed:
+            self.store(seed)
+        heading = (f"{self.item.name} was interrupted after {counted(runs, 'run')} ({virtual_time(self.output)}), "
+                   f"with {'a' if seed else 'no'} finding.")
+        return wrap(heading) + "\n" + (self.subject.replay_of(seed) if seed else self.repetition())
+
+    def store(self, seed: str) -> None:
+        """A seed that was given counts as found in the last of the mark's runs. A capsule keeps its own."""
+        if seed != getattr(self.item, "first_seed", None):
+            self.subject.seeds.add(seed, (self.subject.runs or 1) if self.seed else self.output.total("runs"))
 
     def repetition(self) -> str:
-        if seed := self.config.option.orrery_seed:
-            return f"replay  {self.replay} {seed}"
-        return f"repeat  {self.pytest} --orrery-runs={self.runs} --orrery-seed-from={shlex.quote(self.seed_from)}"
+        return self.subject.replay_of(self.seed) if self.seed else self.subject.repetition(self.output.total("runs"))
 
     def simulate(self) -> None:
-        seed, is_worker = self.config.option.orrery_seed, hasattr(self.config, "workerinput")
-        shutil.rmtree(self.folder / self.home / ".orrery/runs", ignore_errors=True)
-        (self.folder / self.home).mkdir(parents=True, exist_ok=True)
-        if seed and not is_worker:
+        subject, own = self.subject, getattr(self.item, "first_seed", None)
+        shutil.rmtree(self.home / ".orrery/runs", ignore_errors=True)
+        with contextlib.suppress(OSError):
+            (self.home / "logs").unlink()
+        if seed := self.config.option.orrery_seed:
+            return self.replay(seed)
+        if self.config.getoption("cacheclear", False):
+            subject.seeds.save([])
+        _sharing.share(subject, self.progress)
+        # A test that pytest repeats gets runs of its own.
+        shared: Output | None = getattr(self.item, SHARE, None)
+        setattr(self.item, SHARE, None)
+        found = [each["seed"] for each in shared.first("summary")["findings"][:1]] if shared else []
+        for seed in dict.fromkeys([*found, *filter(None, [own]), *subject.seeds.all]):
+            self.retry(seed, is_recent=seed in found)
+        if shared:
+            self.output, self.seed = shared, None
+        else:
+            self.search()
+        self.judge()
+        self.note_clean_runs()
+
+    def call(self, words: list[str], seed: str | None, label: str) -> None:
+        self.output, self.seed = Output(), seed
+        runs = None if seed else self.subject.runs or 0
+        self.progress.run(words, [self.subject.reference], self.output, label, runs)
+
+    def replay(self, seed: str) -> None:
+        if not hasattr(self.config, "workerinput"):
             self.debug(seed)
+        self.call(["run", f"--seed={seed}", "--keep"], seed, f"replaying seed {seed}")
+        if self.output.code == 0:
+            self.require_run(self.kept_reports(seed))
+        self.judge()
+
+    def retry(self, seed: str, is_recent: bool) -> None:
+        """Returns if a seed that has failed passes now."""
+        self.call(["fuzz", f"--seeds={seed}..{seed}", "--jobs=1"], seed, f"retrying seed {seed}")
+        summary = self.output.first("summary")
+        # One run need not meet every fault of the scenario.
+        if self.output.code not in (0, 2) or summary.get("runs") != 1 or summary.get("unknown"):
+            return self.judge()
+        if is_recent:
+            raise NoVerdict(f"NOT REPLAYABLE: seed {seed} failed, and then passed\n\n{self.repetition()}")
+
+    def search(self) -> None:
         with tempfile.TemporaryDirectory() as scratch:
             junit = Path(scratch, "junit")
-            search = ["fuzz", f"--runs={self.runs}", "--max-failures=1", f"--junit={junit}"]
-            search += ["--jobs=1"] if is_worker else []
-            search += [f"--seed-from={self.seed_from}"]
-            words = ["run", f"--seed={seed}", "--keep"] if seed else search
-            output = self.orrery(*words, "--no-diagram", f"--runner={self.replay}")
-            reports = self.kept_reports(seed) if seed else list(filter(Path.exists, [junit]))
-            if output.code == 0:
-                self.require_run(reports)
-        self.warn(output)
-        self.judge(output, seed)
+            self.call(["fuzz", *self.subject.search(), "--max-failures=1", f"--junit={junit}"], None, "")
+            if self.output.code == 0:
+                self.require_run(list(filter(Path.exists, [junit])))
 
-    def warn(self, output: Output) -> None:
-        run = output.first("run")
+    def note_clean_runs(self) -> None:
+        standings = self.subject.seeds.count_clean(self.output.total("runs"), session_of(self.config).seed_from)
+        for seed, clean, needed in standings[:1]:
+            text = (f"{self.item.name} no longer fails with seed {seed}, but an edit can move a run. So far it has "
+                    f"passed {clean} of the {needed} fresh seeds that would rule its bug out.")
+            words = [*self.subject.pytest, f"--orrery-runs={needed - clean}"]
+            setattr(self.item, NOTES, f"{wrap(text)}\n{command('settle  ', words)}")
+
+    def warn(self) -> None:
+        run = self.output.first("run")
         found = [(run["seed"], each) for each in run.get("warnings", [])]
-        found += [(each["seed"], each["first"]) for each in output.first("summary").get("warnings", [])]
+        found += [(each["seed"], each["first"]) for each in self.output.first("summary").get("warnings", [])]
         with warnings.catch_warnings():
             # Only the scenario's `severity` makes a failure of it, and no filter of the project.
             warnings.simplefilter("always")
             for seed, warning in found:
-                text = f"{warning['name']} in seed {seed}: {warning['detail']}\nreplay  {self.replay} {seed}"
-                self.item.warn(pytest.PytestWarning(text))
+                # pytest puts a path before the text, and indents it.
+                text = wrap(f"{warning['name']} in seed {seed}: {warning['detail']}", "  ")
+                replay = command("  replay  ", [*self.subject.replay, seed])
+                self.item.warn(pytest.PytestWarning(f"\n{text}\n{replay}".replace("\n  ", "\n")))
 
-    def judge(self, output: Output, seed: str | None) -> None:
+    def shown(self, text: str) -> str:
         # Orrery names a scenario with its overrides, which here include the whole command of the test program.
-        text = output.text.replace(self.overrides, "")
-        finding = output.finding
+        return fit(text.replace(self.subject.overrides, ""), self.subject.replay)
+
+    def judge(self) -> None:
+        """Returns only for a pass."""
+        self.warn()
+        output, finding, text = self.output, self.output.finding, self.shown(self.output.text)
         if output.code == 0:
             return self.item.add_report_section("call", "orrery", text)
-        if finding:
-            text = self.describe(seed or finding["seed"], text, None if seed else finding["signature"])
-        else:
-            text += f"\n\n{self.repetition()}"
         if output.code == 130:
-            raise KeyboardInterrupt(self.repetition())
+            raise KeyboardInterrupt
+        seed: str = self.seed or finding.get("seed") or ""
+        if finding and finding.get("property") != "cluster-starts":
+            self.store(seed)
+        text = self.describe(seed, text) if finding else f"{text}\n\n{self.repetition()}"
         if output.code == 2:
-            heading = "\n".join(["undecided, which is no pass", *output.doubts]).replace(self.overrides, "")
-            raise NoVerdict(f"{heading}\n\n{text}")
+            self.pass_on_skip()
+            raise NoVerdict(self.shown("\n".join(["undecided, which is no pass", *output.doubts])) + f"\n\n{text}")
         if output.code != 1 or not finding:
             raise NoVerdict(f"orrery exited with code {output.code}\n\n{text}")
         if finding["property"] == "cluster-starts":
             raise NoVerdict(f"the cluster did not start\n\n{text}")
-        if self.config.option.usepdb and not seed:
-            self.debug(finding["seed"])
+        if self.config.option.usepdb and not self.config.option.orrery_seed:
+            self.debug(seed)
+        if self.config.option.orrery_capsule and not hasattr(self.item, "first_seed"):
+            text += "\n" + _capsule.save(self.subject, seed, self.progress)
         raise Finding(text)
 
-    def orrery(self, verb: str, *options: str, captures: bool = True) -> Output:
-        # The scenario's `python3` is that of the virtual environment, whether or not that is activated.
-        path = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", os.defpath)])
-        with subprocess.Popen(
-            [program(), verb, "--allow-scenario", "--color=never", *options, "--", self.reference],
-            cwd=self.folder / self.home, env={**os.environ, "PATH": path}, encoding="utf-8", errors="replace",
-            stdout=subprocess.PIPE if captures else None, stderr=subprocess.PIPE if captures else None,
-        ) as child:
-            try:
-                stdout, stderr = child.communicate()
-            except BaseException:
-                child.terminate()
-                child.communicate()
-                raise
-        return Output(child.returncode, stdout or "", stderr or "")
+    def pass_on_skip(self) -> None:
+        """An ordinary test has its user's environment, so it may skip itself, if it does so in every run."""
+        summary, seed = self.output.first("summary"), self.seed or "0x1"
+        if not self.subject.is_ordinary or summary.get("unknown") != summary.get("runs") or summary.get("runs") == 0:
+            return
+        if summary:
+            self.progress.run(["run", f"--seed={seed}", "--keep"], [self.subject.reference], Output(), "")
+        for skip in elements(self.kept_reports(seed), "skipped"):
+            pytest.skip(f"on its node: {skip.get('message', '')}")
 
     def debug(self, seed: str) -> None:
         capture = self.config.pluginmanager.getplugin("capturemanager")
+        when = "failures" if self.config.option.usepdb else "breakpoints"
+        words = ["run", f"--seed={seed}", f"--console={when}", "--quiet", "--", self.subject.reference]
         if capture:
             capture.suspend_global_capture(in_=True)
         try:
-            when = "failures" if self.config.option.usepdb else "breakpoints"
-            self.orrery("run", f"--seed={seed}", f"--console={when}", "--quiet", captures=False)
+            with limit_times(0, self.item), _program.start(words, self.subject.prepare()) as child:
+                self.seed = seed
+                try:
+                    child.wait()
+                finally:
+                    child.terminate()
         finally:
             if capture:
                 capture.resume_global_capture()
 
-    def kept(self, seed: str) -> Path:
-        runs = (self.folder / self.home).glob(f".orrery/runs/*@{int(seed, 0):#x}")
-        return next((run.relative_to(self.folder) for run in runs), self.home)
+    def kept(self, seed: str) -> list[Path]:
+        return list(self.home.glob(f".orrery/runs/*@{int(seed, 0):#x}"))[:1]
 
     def kept_reports(self, seed: str) -> list[Path]:
-        return sorted((self.folder / self.kept(seed)).glob("*/pytest.xml"))
+        return sorted(report for run in self.kept(seed) for report in run.glob("*/pytest.xml"))
 
     def require_run(self, reports: list[Path]) -> None:
         """The node's pytest also exits with 0 for a test that did not come to its end."""
+        name = self.subject.test.partition("[")[0].rpartition("::")[2]
         # A reported name has asterisks in place of secrets.
         cases = [case for case in elements(reports, "testcase")
-                 if fnmatchcase(self.item.name.partition("[")[0], case.get("name", "").partition("[")[0])]
+                 if fnmatchcase(name, case.get("name", "").partition("[")[0])]
         if any(case.find("skipped") is not None for case in cases):
             raise NoVerdict(f"the test was skipped on its node; see clients.inherit\n\n{self.repetition()}")
         if not cases:
             raise NoVerdict(f"the test's process exited before the test had ended\n\n{self.repetition()}")
 
-    def describe(self, seed: str, story: str, signature: str | None) -> str:
+    def describe(self, seed: str, story: str) -> str:
         failures = elements(self.kept_reports(seed), "failure", "error")
-        assertions = ["{}\n\n{}".format(each.get("message", "").partition("\n")[0], each.text) for each in failures]
-        steps = [f"replay  {self.replay} {seed}", f"logs    {self.kept(seed)}/"]
-        steps += [f"more    orrery -C {self.home} logs {signature} --allow-scenario"] if signature else []
+        assertions = ["{}\n\n{}".format(wrap(each.get("message", "").partition("\n")[0]), each.text)
+                      for each in failures]
+        steps, logs = [self.subject.replay_of(seed)], self.subject.home / "logs"
+        for run in self.kept(seed):
+            # The folder's own name is too long for a line.
+            try:
+                (self.home / "logs").symlink_to(os.path.relpath(run, self.home))
+            except OSError:
+                logs = run.relative_to(self.subject.folder)
+            steps += [f"report  {logs}/report.html"] if (run / "report.html").exists() else []
+            steps += [f"logs    {logs}/"]
+        if signature := self.output.first("finding").get("signature"):
+            more = ["orrery", "-C", str(self.subject.home), "logs", signature, "--allow-scenario"]
+            steps.append(command("more    ", more))
         return "\n\n".join([*assertions, story, "\n".join(steps)])

@@ -15,6 +15,9 @@ import pytest  # noqa: E402
 
 
 class OneTest:
+    # pytest registers it under this name, by which the plugin knows that the cluster is this test's own.
+    __name__ = "orrery-node"
+
     def __init__(self, name: str) -> None:
         self.name = name
         self.is_skipped = False
