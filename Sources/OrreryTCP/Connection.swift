@@ -17,6 +17,8 @@ package final class Connection {
   package let local: Endpoint
   package let remote: Endpoint
   package let isLocal: Bool
+  /// The address of loopback to which the program connected, if that is a published port.
+  package var published: Endpoint?
   let token: UInt32
   /// That of its socket; one of IPv6 may have addresses of IPv4.
   var family: Int32 = AF_INET

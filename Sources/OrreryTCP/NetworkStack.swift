@@ -166,14 +166,14 @@ package final class NetworkStack {
     socket.backlog = nil
   }
 
-  /// Acts on a change by the program: within the node at once, and otherwise when the step ends.
+  /// Acts on a change by the program: on loopback at once, which keeps their order, and otherwise when the step ends.
   package func push(_ connection: Connection) {
-    if isOwn(connection.remote) { transmit(connection) }
+    if isOwn(connection.remote) || connection.published != nil { transmit(connection) }
   }
 
   private func transmit(_ connection: Connection) {
     var segments: [Segment] = []
-    let isSplit: Bool = !isOwn(connection.remote)
+    let isSplit: Bool = !isOwn(connection.remote) && connection.published == nil
     connection.transmit(at: now, into: &segments) { count in
       guard isSplit, count > 1, case let draw = draw(), draw.happens(.percent(5)) else {
         return count

@@ -41,7 +41,8 @@ extension Simulator {
     network.shape(&fate, from: sender, to: node, bytes: bytes, at: now, by: randomness)
     if fate.isThrottled { evidence[host: .segmentsThrottled] += 1 }
     if fate.isQueued { evidence[.messagesQueued] += 1 }
-    if fate.isLinedUp { evidence[.messagesLinedUp] += 1 }
+    // For the TCP of real servers, order is a kindness and no fault.
+    if fate.isLinedUp, deployment.programs?.areServers != true { evidence[.messagesLinedUp] += 1 }
     if network.isCut(from: sender, to: node) { fate.lose(.cut) }
     return fate
   }

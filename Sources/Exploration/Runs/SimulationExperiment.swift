@@ -62,11 +62,11 @@ public struct SimulationExperiment: Sendable {
     let owed =
       ofKinds + presetEvidence.filter { !ofKinds.contains($0) } + world.links.owedEvidence
       + drifts + domains
-    guard deployment.programs?.areServers == false else { return owed }
+    guard let programs = deployment.programs else { return owed }
     // A correct program may send its peers nothing, and Maelstrom's links are in order by default.
     let (cut, ordered) = (FaultEvidence.Effect.messagesCut, FaultEvidence.Effect.messagesLinedUp)
     return owed.filter { $0 != ordered.name }
-      .map { $0 == cut.name ? FaultEvidence.Effect.linksCut.name : $0 }
+      .map { $0 == cut.name && !programs.areServers ? FaultEvidence.Effect.linksCut.name : $0 }
   }
 
   /// A preset cannot know which of its kinds can hit; `adversarial` owes restarts and partitions, or else all.

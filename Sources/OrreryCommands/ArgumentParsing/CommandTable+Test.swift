@@ -9,6 +9,10 @@ extension CommandSpecification {
     ],
     options: [
       .value(
+        .with, "SERVERS", .text,
+        help: "Start servers on localhost: a list such as postgres,redis, or a scenario, "
+          + "a Compose file or a GitHub workflow."),
+      .value(
         .runs, "N", .integer(1...1_000_000),
         help: "Stop after this many runs (default: 100, or after a minute once 8 have ended)."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),

@@ -60,7 +60,7 @@ struct ComposeImport {
         + "Change them, or give them a profile, in a second Compose file after the first.\n")
   }
 
-  private func ordered(servicesOf project: ComposeProject) throws(CommandFailure)
+  func ordered(servicesOf project: ComposeProject) throws(CommandFailure)
     -> [ComposeService]
   {
     let names: [String] = project.resolved[["services"]]?.children.map(\.step) ?? []

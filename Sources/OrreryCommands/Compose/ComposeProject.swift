@@ -16,6 +16,12 @@ struct ComposeProject {
   private(set) var variableFiles: [String] = []
   /// What those set, if the project came as JSON, where only a value itself tells that it is from there.
   private var known: [(name: String, text: String)] = []
+  var isOfWorkflow: Bool = false
+
+  init(resolved: JSON5Value, written: JSON5Value, folder: String, variableFiles: [String]) {
+    (self.resolved, self.written) = (resolved, written)
+    (self.folder, self.variableFiles) = (folder, variableFiles)
+  }
 
   static func isFile(_ path: String) -> Bool {
     [".yaml", ".yml", ".json"].contains(where: path.hasSuffix)
@@ -55,7 +61,7 @@ struct ComposeProject {
   }
 
   /// Compose merges it into a file with a default name, but not once that is named with `-f`.
-  private static func override(of paths: [String]) -> [String] {
+  static func override(of paths: [String]) -> [String] {
     guard paths.count == 1,
       let stem = paths[0].wholeMatch(of: /((?:.*\/)?(?:docker-)?compose)\.ya?ml/)?.1
     else { return [] }
@@ -63,7 +69,7 @@ struct ComposeProject {
       ["yml", "yaml"].map { "\(stem).override.\($0)" }.filter(ScenarioFile.isFile).prefix(1))
   }
 
-  private static func compose() throws(CommandFailure) -> [String] {
+  static func compose() throws(CommandFailure) -> [String] {
     let all: [[String]] = [["docker", "compose"], ["docker-compose"]]
     if let found = all.first(where: { (try? MachineTool.output(of: $0 + ["version"])) != nil }) {
       return found

@@ -106,17 +106,30 @@ extension [HostedNode] {
           hidden.append(
             "\(node.id) listens on port \(rejection.port) on loopback only, so it "
               + "refused \(self[sender].id): let it listen on 0.0.0.0 or $ORRERY_ADDRESS")
-        } else if node.isClient, rejection.sender == nil,
-          contains(where: { !$0.isClient && $0.host.isListening(on: rejection.port) })
-        {
-          astray.append(
-            "\(node.id) connected to localhost:\(rejection.port), but a client is a node of its own: "
-              + "add publish: [\"\(rejection.port):\(rejection.port)\"] to its server's role, "
-              + "or connect to $ORRERY_SERVER")
+        } else if node.isClient, rejection.sender == nil {
+          astray += [advice(to: node, refusedAt: rejection.port)].compactMap(\.self)
         }
       }
     }
     return [hidden.first, astray.first].compactMap(\.self)
+  }
+
+  /// For a client that found nothing at a port of its own `localhost`.
+  private func advice(to node: HostedNode, refusedAt port: UInt16) -> String? {
+    let hasWorkspace: Bool = node.program.layout.workspace != nil
+    guard contains(where: { !$0.isClient && $0.host.isListening(on: port) }) else {
+      guard hasWorkspace, let usual = UsualServer.allCases.first(where: { $0.port == port })
+      else { return nil }
+      return
+        "\(node.id) was refused at localhost:\(port), and cannot reach your machine's servers: "
+        + "orrery test --with \(usual.rawValue) starts one"
+    }
+    let head: String =
+      "\(node.id) connected to localhost:\(port), but a client is a node of its own: "
+    let key: String = "publish: [\"\(port):\(port)\"]"
+    return hasWorkspace
+      ? head + "map that port in the file of --with, by a service's ports or a role's \(key)"
+      : head + "add \(key) to its server's role, or connect to $ORRERY_SERVER"
   }
 
   /// The first error of a server, as a clause; a client that fails may only have met its consequence.

@@ -82,6 +82,9 @@ struct ServerOptions: Sendable {
     plan.breakpoints.marks = (0..<cluster.nodeCount).map {
       read.programs[read.role(of: NodeID($0))].functionMarks
     }
+    plan.breakpoints.steadyNodes = (0..<cluster.serverCount).filter {
+      !read.programs[read.role(of: NodeID($0))].isPreempted
+    }
     findFolder(named: folder, beside: scenario.fileName)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     addNamesAndPorts()

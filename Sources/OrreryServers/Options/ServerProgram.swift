@@ -40,6 +40,7 @@ struct ServerProgram: Hashable, Sendable {
   /// The roles that must be ready before this one starts for the first time, and those that need only have started.
   var after: [String] = []
   var afterStart: [String] = []
+  var isPreempted: Bool = true
   var restarts: Bool = false
   var restartsAfterSuccess: Bool = false
   var restartPolicy: RestartPolicy = RestartPolicy()
@@ -126,6 +127,7 @@ struct ServerProgram: Hashable, Sendable {
     restartPolicy = policy ?? restartPolicy
     restarts = try section.optional("restart")?.boolean() ?? (policy != nil)
     restartsAfterSuccess = try section.optional("restart_after_success")?.boolean() ?? restarts
+    isPreempted = try section.optional("preemption")?.boolean() ?? true
     grace = try section.optional("stop_grace")?.duration()
     leaderLine = try section.optional("leader")?.text()
     actions = try RoleActions(&section, of: nodes)

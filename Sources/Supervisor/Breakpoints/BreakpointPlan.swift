@@ -10,6 +10,8 @@ package struct BreakpointPlan: Hashable, Sendable {
 
   /// Whether threads and goroutines are stalled between their system calls.
   package var preempts: Bool = false
+  /// The nodes that are spared from that; finding the places in a large program is dear.
+  package var steadyNodes: [Int] = []
   /// The nodes on which some seeds starve a thread or process for up to seconds.
   package var slowNodes: Range<Int> = 0..<0
   /// Whether rare functions and file operations reach marks.

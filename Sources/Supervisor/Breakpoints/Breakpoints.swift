@@ -19,8 +19,9 @@ struct Breakpoints {
     guard let host = kernel.host, !launch.isSetup else { return nil }
     let isDriver: Bool = launch.server?.1 == true
     (self.kernel, failpoints) = (kernel, host.failpoints)
+    let isSteady: Bool = host.plan.breakpoints.steadyNodes.contains(host.place)
     watch = kernel.stalls.flatMap {
-      host.plan.breakpoints.preempts ? SiteWatch(of: kernel, granting: $0) : nil
+      host.plan.breakpoints.preempts && !isSteady ? SiteWatch(of: kernel, granting: $0) : nil
     }
     hasRareFunctions = failpoints.isAutomatic && !isDriver
     guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }

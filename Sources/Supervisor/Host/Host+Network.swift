@@ -7,6 +7,8 @@ import OrreryTCP
 extension Host: NetworkFaultTarget {
   /// What makes a comment of a line in `/etc/hosts` while its name is to fail.
   private static let hidingMark: [UInt8] = Array("#dns-failure ".utf8)
+  /// How long a reader of loopback takes to wake, so that it sees a reply together with the FIN behind it.
+  private static let wakeUpTime: Int64 = 5_000
 
   func begin(_ fault: ConnectionFault) {
     middlebox.orders.append(Middlebox.Order(fault: fault))
@@ -31,9 +33,12 @@ extension Host: NetworkFaultTarget {
 
   func deliver(_ segment: Segment) {
     let before: Int = stack.changes
-    stack.deliver(segment)
+    let isPublished: Bool = stack.deliver(segment)?.published != nil
     if program != nil { capturedFlow(of: segment)?.receive(datagram: segment.payload) }
-    if stack.changes != before { wakeProgram() }
+    guard stack.changes != before else { return }
+    let planned: Int64 = programWake ?? .max
+    wakeProgram()
+    if isPublished { programWake = min(planned, stack.now + Self.wakeUpTime) }
   }
 
   func begin(_ fault: NameFault) {

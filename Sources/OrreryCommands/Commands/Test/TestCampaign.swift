@@ -23,7 +23,7 @@ struct TestCampaign {
     let first: UInt64 = arguments[.seed] ?? UInt64.random(in: 1...0xffff_ffff)
     seeds = first...(first + min(UInt64(count - 1), .max - first))
     hasLimit = isTimed || arguments[.runs] != nil
-    let options: [String] = [OptionName<String>.faults].flatMap { option in
+    let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
     repetition = (options, arguments.words)

@@ -20,9 +20,10 @@ struct TestCommand {
     try ProgramPermission.requireProgram(context.arguments.words[0])
     // Whoever types the command has allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
+    let base: JSON5Value = try servers()
     var scenario: TestScenario = TestScenario(
       of: try TestRunner.prepare(context.arguments.words, in: context),
-      named: context.arguments.words[0], around: .object(of: []))
+      named: context.arguments.words[0], around: base)
     if let preset = context.arguments[.faults] {
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
     }
@@ -41,6 +42,18 @@ struct TestCommand {
     else { return }
     throw CommandFailure(
       "\(Program.name) test: --replay and --\(rival) exclude each other\n", code: .usage)
+  }
+
+  private func servers() throws(CommandFailure) -> JSON5Value {
+    guard let text = context.arguments[.with] else { return .object(of: []) }
+    do throws(CommandFailure) {
+      return try TestServices(text, for: context.arguments.words, in: context).scenario
+    } catch {
+      // The reader of Compose files speaks for `new`.
+      let name: String = Program.name
+      throw CommandFailure(
+        error.text.replacing("\(name) new:", with: "\(name) test:"), code: error.code)
+    }
   }
 
   /// How long the tests take in virtual time, without faults.

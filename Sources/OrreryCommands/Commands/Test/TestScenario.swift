@@ -43,7 +43,7 @@ struct TestScenario {
   ///
   /// It is rounded up to a power of two, so that a small edit seldom moves the faults.
   mutating func addFaults(of preset: String, lasting length: Nanoseconds) {
-    let chaos: Int = sequence(first: 128) { $0 * 2 }.first { $0 >= length.count / 1_000_000 } ?? 0
+    let chaos: Int = sequence(first: 2) { $0 * 2 }.first { $0 > length.count / 1_000_000 } ?? 0
     let phases: Members = [
       ("chaos", .text("\(chaos)ms")), ("quiet", .text("\(max(60_000, chaos * 4))ms")),
     ]

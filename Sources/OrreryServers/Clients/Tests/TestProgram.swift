@@ -37,6 +37,12 @@ final class TestProgram: TestClient {
       ran: reported.count - skipped.count, skipped: skipped.count)
     let output: TestOutput = deadline.output
     let count: TestCount? = TestCount.fuller(of: [output.count, reports.isEmpty ? nil : inReports])
+    if !exit.isSuccess || count?.ran == 0, node.sanitizers.symptoms.isEmpty,
+      let doubt = MissingDocker.doubt(about: node, logging: output.maskedLines)
+    {
+      verdicts.leaveUndecided(.testPasses, because: doubt)
+      return judgeHistory()
+    }
     group.results +=
       reported.isEmpty ? output.passedNames.map { TestResult($0, status: .passed) } : reported
     if let count { group.count = (group.count ?? TestCount()) + count }
@@ -69,9 +75,13 @@ final class TestProgram: TestClient {
     guard skipped > 0 || reason != nil else {
       return "\(node.id) ran 0 tests; check the paths and filters in its command"
     }
+    let remedy: String =
+      node.program.layout.workspace != nil
+      ? "set the variables that they need, and start their servers with orrery test --with"
+      : "name the variables that they need in clients.inherit or clients.env, "
+        + "and the ports that they seek on localhost in a role's publish"
     return "\(node.id) ran 0 tests, and skipped \(skipped > 0 ? String(skipped) : "all")\(quote); "
-      + "name the variables that they need in clients.inherit or clients.env, "
-      + "and the ports that they seek on localhost in a role's publish"
+      + remedy
   }
 
   /// Each test that has failed is a finding of its own, so that a known one hides no other.

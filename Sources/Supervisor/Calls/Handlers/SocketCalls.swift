@@ -95,9 +95,7 @@ struct SocketCalls: ServerCallHandler {
     guard socket.netlink == nil else {
       return NetlinkCalls(call).name(socket, ofPeer: ofPeer, into: buffer)
     }
-    let isConnected: Bool = socket.connection?.state == .established
-    let peer: Endpoint? = isConnected ? socket.connection?.remote : socket.peer
-    guard let name = ofPeer ? peer : socket.local else { return .failure(ENOTCONN) }
+    guard let name = ofPeer ? socket.peerName : socket.ownName else { return .failure(ENOTCONN) }
     return buffer.fill(with: name.socketAddress(in: socket.family), in: thread)
       ? .answer(0) : .failure(EFAULT)
   }
@@ -129,7 +127,10 @@ struct SocketCalls: ServerCallHandler {
       if let refusal = refusal(toReach: endpoint, from: socket) { return refusal }
       guard clock.maySend else { return .postpone }
       noteUse(of: socket, for: .binding)
-      let error: Int32 = file.stack.connect(socket, to: forwarded(endpoint, in: file.stack))
+      let error: Int32 =
+        forwarded(endpoint, in: file.stack).map {
+          file.stack.connect(socket, to: $0, publishedAt: endpoint)
+        } ?? file.stack.connect(socket, to: endpoint)
       kernel.scheduler.noteChange()
       guard error == 0, socket.isStream else { return .failure(error) }
       return file.isBlocking ? connect(number, to: address) : .failure(EINPROGRESS)
@@ -146,11 +147,11 @@ struct SocketCalls: ServerCallHandler {
   }
 
   /// Where a published port leads, unless the node itself listens on it.
-  private func forwarded(_ endpoint: Endpoint, in stack: NetworkStack) -> Endpoint {
+  private func forwarded(_ endpoint: Endpoint, in stack: NetworkStack) -> Endpoint? {
     guard let forward = host.layout.forwards.first(where: { $0.port == endpoint.port }),
       endpoint.isLoopback || endpoint.address == 0, !endpoint.isOfService,
       !stack.isListening(on: endpoint.port)
-    else { return endpoint }
+    else { return nil }
     return forward.target
   }
 

@@ -122,8 +122,7 @@ struct SocketOptionCalls: ServerCallHandler {
 
   /// The value of an option that follows from the state of the socket; nil for any other.
   private func state(of socket: Socket, level: Int32, name: Int32) -> [UInt8]? {
-    let open: Connection? = socket.connection?.state == .established ? socket.connection : nil
-    let peer: Endpoint? = open?.remote ?? socket.peer
+    let peer: Endpoint? = socket.peerName
     let word: Int32
     switch (level, name) {
     case (SOL_SOCKET, SO_ERROR):
