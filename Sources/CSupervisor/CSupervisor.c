@@ -109,6 +109,8 @@ static const char *confine(const struct orrery_sandbox *sandbox) {
   for (int place = 0; orrery_node_limit(place, &usual, &granted); place++)
     setrlimit(limits[place].resource, &(struct rlimit){granted, granted});
   umask(022);
+  // The supervisor may have the trap on, and nobody would emulate the instruction for a child that is not traced.
+  prctl(PR_SET_TSC, PR_TSC_ENABLE);
   return 0;
 }
 

@@ -18,3 +18,11 @@ uint64_t orrery_checksum(const char *path) {
   fclose(file);
   return absorb(sum, length);
 }
+
+uint64_t orrery_checksum_of(const uint8_t *bytes, unsigned long count) {
+  uint64_t sum = 0, word;
+  for (; count >= 8; bytes += 8, count -= 8) memcpy(&word, bytes, 8), sum = absorb(sum, word);
+  word = (uint64_t)count << 56;
+  if (count) memcpy(&word, bytes, count);
+  return absorb(sum, word);
+}

@@ -14,6 +14,11 @@ static const unsigned char sites[] = {
 static const unsigned char agent[] = {
 #embed "../OrreryRuntimeHooks/agent.jar"
 };
+static const unsigned char compiler[] = {
+#embed "../OrreryRuntimeHooks/python/compiler.py" suffix(, 0)
+};
+
+const char *orrery_compiler_script(void) { return (const char *)compiler; }
 
 // The folder is on Python's path at first, where a `.txt` hides no module of the user's.
 static const struct orrery_hook_file files[] = {

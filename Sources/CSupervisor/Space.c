@@ -112,6 +112,8 @@ int orrery_mount_in(const struct orrery_space *space, const struct orrery_mount 
   return run(&(struct errand){mount_in, space, entry});
 }
 
+int orrery_make_opaque(const char *path) { return lsetxattr(path, "user.overlay.opaque", "y", 1, 0); }
+
 void orrery_copy_opacity(const char *source, const char *target) {
   char value;
   if (lgetxattr(source, "user.overlay.opaque", &value, 1) == 1) lsetxattr(target, "user.overlay.opaque", &value, 1, 0);

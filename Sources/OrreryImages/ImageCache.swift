@@ -25,14 +25,10 @@ final class ImageCache {
 
   /// `announce` is called before any slow work.
   init(announce: @escaping () -> Void) throws(ImageError) {
-    let homes: [String?] = [
-      UserEnvironment.value(of: "XDG_CACHE_HOME"),
-      UserEnvironment.value(of: "HOME").map { $0 + "/.cache" },
-    ]
-    guard let home = homes.compactMap(\.self).first(where: { $0.hasPrefix("/") }) else {
+    guard let home = UserEnvironment.cacheFolder else {
       throw ImageError("there is no place for the cache; set XDG_CACHE_HOME")
     }
-    path = home + "/orrery/images"
+    path = home + "/images"
     self.announce = announce
     // Images have folders in which everybody may write.
     for folder in FileTree.ancestors(of: path + "/") { mkdir(folder, 0o700) }

@@ -1,7 +1,7 @@
 import CSupervisor
 
 /// The digest by which images name their parts.
-struct SHA256 {
+package struct SHA256 {
   private var state: [UInt32] = [
     0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a, 0x510e_527f, 0x9b05_688c, 0x1f83_d9ab,
     0x5be0_cd19,
@@ -10,7 +10,7 @@ struct SHA256 {
   private var rest: [UInt8] = []
   private var count: Int = 0
 
-  init(_ bytes: [UInt8] = []) { add(bytes) }
+  package init(_ bytes: [UInt8] = []) { add(bytes) }
 
   mutating func add(_ bytes: [UInt8]) {
     let all: [UInt8] = rest.isEmpty ? bytes : rest + bytes
@@ -19,7 +19,7 @@ struct SHA256 {
     count = count + bytes.count
   }
 
-  var hex: String {
+  package var hex: String {
     var last: SHA256 = self
     last.add([0x80] + repeatElement(0, count: (119 - rest.count) % 64))
     last.add(withUnsafeBytes(of: (count * 8).bigEndian) { Array($0) })

@@ -37,6 +37,9 @@ package struct Launch: Sendable {
     (self.command, self.directory, self.limits) = (command, directory, limits)
   }
 
+  /// The path for `execve`.
+  var program: String { path ?? words[0] }
+
   /// The words for `execve`.
   private var words: [String] {
     guard path == nil else { return command }

@@ -97,7 +97,9 @@ package final class Workbench {
     let process = Process()
     process.executableURL = program
     process.arguments = line.split(separator: " ").map(String.init) + words
-    process.environment = ProcessInfo.processInfo.environment.merging(environment) { $1 }
+    // A scratch `XDG_CACHE_HOME` would also take Go's cache away.
+    process.environment = ProcessInfo.processInfo.environment
+      .merging(["ORRERY_CACHE_MIB": "0"]) { $1 }.merging(environment) { $1 }
     process.currentDirectoryURL = folder
     process.standardInput = try FileHandle(forReadingFrom: folder.appending(path: names[0]))
     process.standardOutput = try FileHandle(forWritingTo: folder.appending(path: names[1]))

@@ -44,7 +44,7 @@ def call(command: list[str], folder: Path) -> None:
 
 
 def precompile(folder: Path, depth: int | None = None) -> None:
-    """Nodes see other times of files, so Python would reject a .pyc that is checked by the time of its source."""
+    """For native runs, and for releases in which nodes reject a .pyc that is checked by the time of its source."""
     compileall.compile_dir(folder, maxlevels=depth, force=True, quiet=2,
                            invalidation_mode=py_compile.PycInvalidationMode.UNCHECKED_HASH)
 

@@ -35,6 +35,13 @@ void orrery_release_forks(void);
 /// A checksum of a file's content, against accidents; 0 if the file cannot be read.
 uint64_t orrery_checksum(const char *_Nonnull path);
 
+/// The same for bytes in memory.
+uint64_t orrery_checksum_of(const uint8_t *_Nonnull bytes, unsigned long count);
+
+/// Encrypts or decrypts bytes with a key of 32 bytes; no two texts may share a key, a nonce and a part.
+void orrery_cipher(const uint8_t *_Nonnull key, uint64_t nonce, uint32_t part, uint8_t *_Nonnull bytes,
+                   unsigned long count);
+
 /// Adds blocks of 64 bytes to the eight words of a SHA-256 state.
 void orrery_sha256(uint32_t *_Nonnull state, const uint8_t *_Nonnull bytes, unsigned long blocks);
 
@@ -74,6 +81,9 @@ int orrery_attach(const struct orrery_mount *_Nonnull entry);
 /// Makes a folder of an overlay hide the layers below it if another folder does.
 void orrery_copy_opacity(const char *_Nonnull source, const char *_Nonnull target);
 
+/// The same whatever another does; returns 0, or -1 with an errno.
+int orrery_make_opaque(const char *_Nonnull path);
+
 /// A space's user namespace and new mount, network, IPC and UTS namespaces; a mount of the space becomes the root.
 struct orrery_sandbox {
   struct orrery_space space;
@@ -92,6 +102,9 @@ struct orrery_hook_file {
 };
 
 const struct orrery_hook_file *_Nonnull orrery_hook_files(long *_Nonnull count);
+
+/// The text of the script that compiles Python's modules for nodes.
+const char *_Nonnull orrery_compiler_script(void);
 
 /// Starts a program in a process group (0 for a new one), with three descriptors and no others.
 ///

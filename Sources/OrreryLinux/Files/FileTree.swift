@@ -63,12 +63,17 @@ extension FileTree {
     return mkdir(made, 0o700) == 0 ? chmod(made, mode) == 0 : errno == EEXIST
   }
 
-  /// Copies files, directories and symbolic links, with their modes and holes.
+  /// Copies files, directories and symbolic links, with their modes and holes, but no entry with some names.
   @discardableResult
-  package static func copy(_ source: String, to target: String) -> Bool {
+  package static func copy(_ source: String, to target: String, without names: [String] = [])
+    -> Bool
+  {
     var status = stat()
     return stat(source, &status) == 0 && copy(source, to: target, as: status)
-      && entries(of: source).allSatisfy { copy("\(source)/\($0)", to: "\(target)/\($0)", as: $1) }
+      && entries(of: source).allSatisfy { path, status in
+        names.contains { path.split(separator: "/").contains($0[...]) }
+          || copy("\(source)/\(path)", to: "\(target)/\(path)", as: status)
+      }
   }
 
   /// Copies one entry, given its status; a directory stays empty, and a filter must keep the length of its bytes.

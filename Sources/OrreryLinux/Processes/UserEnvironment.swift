@@ -41,6 +41,12 @@ package enum UserEnvironment {
     return entries.filter { !overridden.contains($0.variableName) } + kept.filter { !$0.isEmpty }
   }
 
+  /// Where Orrery keeps what outlasts a command; it may not exist yet.
+  package static var cacheFolder: String? {
+    let homes: [String?] = [value(of: "XDG_CACHE_HOME"), value(of: "HOME").map { $0 + "/.cache" }]
+    return homes.compactMap(\.self).first { $0.hasPrefix("/") }.map { $0 + "/orrery" }
+  }
+
   package static func isOfRuntime(_ entry: String) -> Bool {
     runtimeNames.contains(entry.variableName) || runtimePrefixes.contains(where: entry.hasPrefix)
   }

@@ -39,6 +39,7 @@ package enum RealCall: Int {
   case takeSignal = 128
   case queueSignal = 129
   case signalStack = 131
+  case personality = 135
   case getPriority = 140
   /// `mlock`.
   case lockMemory = 149
@@ -80,6 +81,8 @@ package enum RealCall: Int {
   case getProcessor = 309
   case readMemory = 310
   case writeMemory = 311
+  /// `memfd_create`.
+  case createMemoryFile = 319
   case executeAt = 322
   case openProcess = 434
   case clone3 = 435

@@ -22,10 +22,8 @@ struct Installer {
       SetupResult.Recipe(
         plan: plan, node: node.id.denseIndex, user: node.program.user, files: node.program.files,
         command: command), instruments: cluster.context.instruments
-    ) { step, now in
-      for line in step.errors {
-        cluster.log.recording?.add(line.text, of: node.id.denseIndex, at: nil)
-      }
+    ) { lines, now in
+      for line in lines { cluster.log.recording?.add(line, of: node.id.denseIndex, at: nil) }
       cluster.offerStatus(at: now) { $0.text(ofSetupOf: node) }
     }
     cluster.log.add(output: prepared.checksum, of: node, at: 0, isOfSetup: true)

@@ -34,6 +34,13 @@ final class FileView {
     root?.openAsRoot(path, resolving: flags) ?? -Int(EBADF)
   }
 
+  /// The regular file at a path, open for reading.
+  func reading(_ path: String) -> Descriptor? {
+    guard let handle = open(path), handle.status.isRegular else { return nil }
+    defer { withExtendedLifetime(handle) {} }
+    return Descriptor.open("/proc/self/fd/\(handle.number)", flags: O_RDONLY)
+  }
+
   /// The status of a path whose folders are no links; that of a link itself, if it ends in one.
   func status(of path: String) -> stat? {
     var status: stat = stat()
@@ -55,11 +62,15 @@ extension FileView {
   }
 
   /// An absolute path without links and dots; nil if it leads to a pipe or a file without a name.
-  func resolve(_ path: String, follows: Bool, in call: CallContext) -> String? {
+  ///
+  /// `passing` is given each link on the way.
+  func resolve(
+    _ path: String, follows: Bool, in call: CallContext, passing: ((String) -> Void)? = nil
+  ) -> String? {
     let isOfProc: Bool = path.isPath(within: "/proc")
     if !isOfProc, Self.isCanonical(path), !passesLink(path) { return path }
     let follows: Bool = follows || path.hasSuffix("/")
-    if !isOfProc, follows, let found = open(path)?.path { return found }
+    if !isOfProc, follows, passing == nil, let found = open(path)?.path { return found }
     var done: [Substring] = []
     var links: Int = 0
     var ahead: [Substring] = path.split(separator: "/").reversed()
@@ -69,6 +80,7 @@ extension FileView {
       done.append(name)
       guard follows || !ahead.isEmpty, let target = target(of: done, in: call) else { continue }
       links += 1
+      passing?("/" + done.joined(separator: "/"))
       let isNamed: Bool = target.hasPrefix("/") && !target.hasSuffix(" (deleted)")
       guard links <= Self.mostLinks, done[0] != "proc" || isNamed else { return nil }
       done.removeLast(target.hasPrefix("/") ? done.count : 1)
@@ -103,5 +115,10 @@ extension FileView {
     else { return nil }
     return FileTree.link(at: "/proc/\(owner.identifier)/" + inner.joined(separator: "/"))
   }
+}
+
+extension TracedThread {
+  /// What a path of its node is for this process, if the folders in it are no links.
+  func real(_ path: String) -> String { "/proc/\(identifier)/root\(path)" }
 }
 #endif

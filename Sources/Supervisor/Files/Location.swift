@@ -29,6 +29,9 @@ final class Location {
     self.descriptor = descriptor
     self.follows = follows
     self.call = call
+    if let text {
+      call.kernel.host?.inputs?.note(text, from: descriptor, follows: follows, in: call)
+    }
   }
 
   var isDescriptor: Bool { text == "" && descriptor != AT_FDCWD }

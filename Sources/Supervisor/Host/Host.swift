@@ -56,6 +56,8 @@ final class Host: ServerHost {
   private var syncCount: Int = 0
   /// The key logs that a fault may erase, which are read whenever the program ends.
   var ownKeyLogs: [String] = []
+  /// What its setup command looks at, while that is recorded.
+  var inputs: SetupInputs?
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(
@@ -122,7 +124,7 @@ final class Host: ServerHost {
   func install(_ copies: [(source: String, name: String)]) -> Bool {
     installedCopies = copies
     return replaceFiles {
-      copies.allSatisfy { FileTree.copy($0, to: "\(directory)/\($1)") }
+      copies.allSatisfy { NodeFiles.copy($0, to: "\(directory)/\($1)") }
         && files.place(from: plan.folder, beside: directory)
     }
   }
@@ -134,7 +136,7 @@ final class Host: ServerHost {
   }
 
   /// Empties all folders and the layer, and takes what some work then puts there as synced.
-  private func replaceFiles(by work: () -> Bool) -> Bool {
+  func replaceFiles(by work: () -> Bool) -> Bool {
     precondition(program == nil, "files are installed while nothing runs")
     let old: NodeDisk = disk
     for folder in [old.root, "\(annex)/aside"] {

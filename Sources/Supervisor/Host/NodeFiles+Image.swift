@@ -6,7 +6,7 @@ import OrreryPlatform
 /// The mounts of a container, as copies.
 extension NodeFiles {
   /// They change from one command to the next, and may be large.
-  static let leftOut: [String] = [".orrery", ".git"]
+  static let leftOut: [String] = [".orrery", ".git"] + BytecodeCalls.leftovers
 
   /// Fills volumes from the image and bind mounts from a folder; an inner mount covers an outer one.
   func mount(in container: Container, from folder: String) -> Bool {

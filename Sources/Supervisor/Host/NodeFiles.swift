@@ -64,14 +64,19 @@ final class NodeFiles {
     return layout.placements.allSatisfy { placement in
       let (path, source) = (placement.path, "\(folder)/\(placement.source)")
       guard !layout.isInLayer(path) else {
-        return (try? ownLayer())?.prepare(path).map { FileTree.copy(source, to: $0) } ?? false
+        return (try? ownLayer())?.prepare(path).map { Self.copy(source, to: $0) } ?? false
       }
       let (root, rest): (String, String) =
         path.isPath(within: NodePaths.directory)
         ? (directory, String(path.dropFirst(NodePaths.directory.count))) : (volumes, path)
       for above in FileTree.ancestors(of: rest) { FileTree.makeFolder(root + above) }
-      return FileTree.copy(source, to: root + rest)
+      return Self.copy(source, to: root + rest)
     }
+  }
+
+  /// Copies some of the user's files.
+  static func copy(_ source: String, to target: String) -> Bool {
+    FileTree.copy(source, to: target, without: BytecodeCalls.leftovers)
   }
 
   /// Takes over what another node with the same layout has.

@@ -38,6 +38,8 @@ final class Sandbox {
     getrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
     limit.rlim_cur = limit.rlim_max
     setrlimit(Int32(RLIMIT_NOFILE.rawValue), &limit)
+    // A node may see the place of the cache, which must not appear between two runs.
+    _ = ResultCache.shared
     programs = try ProgramFolder.shared.get()
     base = try LayerBase.shared.get()
     directories = try WorkingDirectories()

@@ -43,25 +43,16 @@ extension ServerHost {
 }
 
 #if os(Linux)
-extension SupervisedProgram {
-  /// The command joins the real process group too, so whatever ends the program ends it.
-  fileprivate func execute(_ launch: Launch, on host: Host) throws(ProgramFailure) -> Int {
-    guard kernel.failure == nil, let layer = host.files.layer else {
-      throw .notStarted(call: "setns", code: ESRCH)
-    }
-    let first: Descriptor = Descriptor(
-      owning: Int32(RealCall.openProcess(Int(kernel.table.group), 0)))
+extension Host {
+  /// `Launch.spawn` in the namespaces of one of its processes.
+  func spawn(
+    _ launch: Launch, beside process: pid_t, streams: [Int32], group: pid_t, filter: [UInt]?
+  ) throws(ProgramFailure) -> pid_t {
+    guard let layer = files.layer else { throw .notStarted(call: "setns", code: ESRCH) }
+    let first: Descriptor = Descriptor(owning: Int32(RealCall.openProcess(Int(process), 0)))
     guard first.number >= 0 else { throw .notStarted(call: "pidfd_open", code: -first.number) }
-    let input: InputPipe = try InputPipe()
-    let output: (reading: Descriptor, writing: Descriptor) = try Descriptor.programPipe()
-    let replies: (reading: Descriptor, writing: Descriptor)? =
-      launch.server?.replies == true ? try Descriptor.programPipe() : nil
-    defer { withExtendedLifetime((first, input, output, replies)) {} }
-    let filter: [UInt] = CallTable.of(host).filter(showingAnswers: kernel.log != nil)
-    let identifier: pid_t = try launch.spawn(
-      streams: [input.reading.number, (replies ?? output).writing.number, output.writing.number],
-      group: kernel.table.group, filter: kernel.table.hasFilter ? filter : []
-    ) { _, work in
+    defer { withExtendedLifetime(first) {} }
+    return try launch.spawn(streams: streams, group: group, filter: filter) { _, work in
       "".withCString { unused in
         let sandbox: orrery_sandbox = orrery_sandbox(
           space: layer.space.handles, root: unused, host_name: unused, mounts: nil, mount_count: 0,
@@ -69,6 +60,23 @@ extension SupervisedProgram {
         return withUnsafePointer(to: sandbox, work)
       }
     }
+  }
+}
+
+extension SupervisedProgram {
+  /// The command joins the real process group too, so whatever ends the program ends it.
+  fileprivate func execute(_ launch: Launch, on host: Host) throws(ProgramFailure) -> Int {
+    guard kernel.failure == nil else { throw .notStarted(call: "setns", code: ESRCH) }
+    let input: InputPipe = try InputPipe()
+    let output: (reading: Descriptor, writing: Descriptor) = try Descriptor.programPipe()
+    let replies: (reading: Descriptor, writing: Descriptor)? =
+      launch.server?.replies == true ? try Descriptor.programPipe() : nil
+    defer { withExtendedLifetime((input, output, replies)) {} }
+    let filter: [UInt] = CallTable.of(host).filter(showingAnswers: kernel.log != nil)
+    let identifier: pid_t = try host.spawn(
+      launch, beside: kernel.table.group,
+      streams: [input.reading.number, (replies ?? output).writing.number, output.writing.number],
+      group: kernel.table.group, filter: kernel.table.hasFilter ? filter : [])
     let number: Int = try tracer.adopt(command: identifier, writingTo: output.reading)
     if let replies {
       _ = kernel.addCommand(writingTo: replies.reading)

@@ -1,7 +1,7 @@
 import Determinism
 import Synchronization
 
-/// The result of a setup command, which this process keeps for all of its runs.
+/// The result of a setup command, which this process keeps for all of its runs, and `SetupStore` for others.
 ///
 /// The command runs supervised, alone and with one seed, so its result is the same in every process.
 package final class SetupResult: @unchecked Sendable {
@@ -16,10 +16,27 @@ package final class SetupResult: @unchecked Sendable {
       (self.plan, self.node, self.user) = (plan, node, user)
       (self.files, self.command) = (files, command)
     }
+
+    /// A node with the files that the command begins with.
+    func makeHost(instruments: Instruments) throws(ProgramFailure) -> any ServerHost {
+      let users: [String] = plan.names.indices.map { $0 == node ? user : "" }
+      let host: any ServerHost =
+        try plan.makeHosts(users: users, seed: 0, instruments: instruments)[node]
+      _ = host.install(plan.copies(of: files))
+      return host
+    }
+
+    func start(on host: any ServerHost) throws(ProgramFailure) {
+      var setup: ServerCommand = command
+      setup.isSetup = true
+      try host.start(setup, seed: UInt64(node))
+    }
   }
 
   private static let all: Mutex<[SetupResult]> = Mutex([])
   private static let timeLimit: Int64 = 600_000_000_000
+  /// A result with a longer log is not stored.
+  private static let mostLogBytes: Int = 16 << 20
 
   let recipe: Recipe
   package private(set) var host: (any ServerHost)?
@@ -35,8 +52,8 @@ package final class SetupResult: @unchecked Sendable {
   private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
 
-  /// Sees each step of the command, at a time of its clock, if the command has to run.
-  package typealias Watcher = (ProgramStep, Int64) -> Void
+  /// Sees the lines of the command, at a time of its clock, unless this process has the result already.
+  package typealias Watcher = ([String], Int64) -> Void
 
   package static func cached(_ recipe: Recipe, instruments: Instruments, watcher: Watcher)
     -> SetupResult
@@ -51,16 +68,50 @@ package final class SetupResult: @unchecked Sendable {
 
   init(_ recipe: Recipe, instruments: Instruments, watcher: Watcher) {
     self.recipe = recipe
+    #if os(Linux)
+    // The call log and a debugger want to see the command run.
+    if instruments.callLog == nil, instruments.handOver == nil, let store = SetupStore(for: recipe)
+    {
+      obtain(through: store, instruments: instruments, watcher: watcher)
+      return
+    }
+    #endif
+    make(instruments: instruments, watcher: watcher, start: recipe.start)
+  }
+
+  #if os(Linux)
+  private func obtain(through store: SetupStore, instruments: Instruments, watcher: Watcher) {
+    if let (found, report) = store.load(waiting: { watcher([], 0) }),
+      let sum = UInt64(report[0].joined())
+    {
+      host = found
+      end = .exited(code: 0)
+      (digest, refusedCalls, assertions) = (Digest(resuming: sum), report[1], report[2])
+      return watcher(report[3], 0)
+    }
+    var (log, size): ([String], Int) = ([], 0)
+    make(instruments: instruments) { lines, now in
+      size += lines.reduce(0) { $0 + $1.utf8.count + 1 }
+      if size <= Self.mostLogBytes { log += lines }
+      watcher(lines, now)
+    } start: { (host) throws(ProgramFailure) in
+      if let host = host as? Host { try store.start(on: host) }
+    }
+    guard let made = host as? Host else { return }
+    made.inputs = nil
+    guard complaint == nil, size <= Self.mostLogBytes else { return }
+    store.save(made, report: [["\(checksum)"], refusedCalls, assertions, log])
+  }
+  #endif
+
+  private func make(
+    instruments: Instruments, watcher: Watcher,
+    start: (any ServerHost) throws(ProgramFailure) -> Void
+  ) {
     do throws(ProgramFailure) {
-      let users: [String] = recipe.plan.names.indices.map { $0 == recipe.node ? recipe.user : "" }
-      let hosts: [any ServerHost] = try recipe.plan.makeHosts(
-        users: users, seed: 0, instruments: instruments)
-      let host: any ServerHost = hosts[recipe.node]
+      let host: any ServerHost = try recipe.makeHost(instruments: instruments)
       self.host = host
-      _ = host.install(recipe.plan.copies(of: recipe.files))
-      var command: ServerCommand = recipe.command
-      command.isSetup = true
-      try host.start(command, seed: UInt64(recipe.node))
+      try start(host)
       defer { host.stop() }
       try run(host, watcher: watcher)
     } catch {
@@ -74,7 +125,7 @@ package final class SetupResult: @unchecked Sendable {
     var next: Int64? = 0
     while let now = next, now <= Self.timeLimit {
       let step: HostStep = host.run(at: now, wallClock: now - Self.timeLimit)
-      watcher(step.program, now)
+      watcher(step.program.errors.map(\.text), now)
       digest.absorb(step.program.digest.value)
       lastLines = (lastLines + step.program.errors.map(\.text)).suffix(100)
       refusedCalls += step.program.refusedCalls.filter { !refusedCalls.contains($0) }

@@ -16,6 +16,7 @@ final class SimulatedKernel {
   let signals: SignalDelivery
   let terminals: TerminalTable = TerminalTable()
   let files: FileTable = FileTable()
+  let bytecode: BytecodeStore = BytecodeStore()
   var streams: Streams
   var memory: MemoryAccount
   var hasHadTurn: Bool = false

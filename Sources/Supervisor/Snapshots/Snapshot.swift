@@ -20,6 +20,7 @@ final class Snapshot {
     (self.tape, depth, budget) = (
       tape, earlier.map { $0.depth + 1 } ?? 0, earlier?.budget ?? SnapshotBudget()
     )
+    for case let host as Host in tape.hosts { host.program?.kernel.bytecode.stopCompilers() }
     let own: [(number: Int32, inode: Inode)] = FrozenDescriptors.ownNumbers
     for case let host as Host in tape.hosts {
       hosts.append(try FrozenHost(host, own: own, within: &budget))

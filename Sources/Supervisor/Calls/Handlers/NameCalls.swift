@@ -33,6 +33,7 @@ struct NameCalls: ServerCallHandler {
 
   func remove(_ path: Location) -> Treatment {
     change(path, failingInProc: EACCES) {
+      BytecodeCalls(call).clearIfOnlyHidden(path)
       let removal: Treatment =
         path.diskName.map { .recording(host.disk.beginRemoval(of: $0)) }
         ?? LayerCalls(call).change(path)

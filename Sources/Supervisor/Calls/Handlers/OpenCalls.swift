@@ -67,6 +67,11 @@ struct OpenCalls: CallHandler {
       if let place, flags & Linux.pathOnly == 0, let copy = call.host.trust?.substitute(for: path) {
         return thread.opening(copy, asArgument: place - 1)
       }
+      if let place, flags & (Linux.pathOnly | O_DIRECTORY) == 0,
+        let compiled = BytecodeCalls(call).open(path, at: call[place - 1], flags: flags)
+      {
+        return compiled
+      }
       return layer.read(path, arguments: arguments)
     }
     call.host.localState.note(writingTo: path.resolved)

@@ -66,6 +66,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     let parent: Int = onDisk?.number ?? files.number(of: directory.status.inode)
     // Orrery's own folder appears between a run and its replay.
     return directory.entries().filter { onDisk != nil || !$0.name.elementsEqual(".orrery".utf8) }
+      .filter { !BytecodeCalls(call).hides(FileName.text(of: $0.name), in: path.whole) }
       .sorted { $0.name.lexicographicallyPrecedes($1.name) }
       .map { head, name in
         var status: stat = stat()

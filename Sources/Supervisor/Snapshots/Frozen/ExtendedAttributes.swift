@@ -21,6 +21,8 @@ struct ExtendedAttributes: Equatable {
   }
 
   var names: [[UInt8]] { values.keys.sorted { $0.lexicographicallyPrecedes($1) } }
+  /// Each name, and then its value.
+  var bytes: [[UInt8]] { names.flatMap { [$0, values[$0] ?? []] } }
 
   /// The call takes a buffer's address and size, and without a buffer tells the size that it needs.
   private static func answer(of call: (Int, Int) -> Int) -> [UInt8] {

@@ -1,0 +1,137 @@
+#if os(Linux)
+import CSupervisor
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// The paths that a setup command has looked at, with what each was before the command began.
+///
+/// That is told by a witness: a node like the command's, whose program is started but never runs. So it takes no rule
+/// about mounts, layers and images to check them later, and what the command has made itself is simply missing.
+final class SetupInputs {
+  /// The first character of an input, which the path follows.
+  private enum Use: Character {
+    case status = "s"
+    case content = "c"
+    case listing = "l"
+  }
+
+  private static let statusCalls: Set<String> = [
+    "stat", "lstat", "newfstatat", "statfs", "access", "faccessat", "faccessat2", "readlink",
+    "readlinkat", "chdir", "getdents64",
+  ]
+  /// An installed file beyond this size is told by its inode and times, and not read.
+  private static let largestRead: Int = 1 << 20
+  /// As many as Linux follows.
+  private static let mostInterpreters: Int = 5
+
+  let witness: Host
+  private(set) var paths: [String] = []
+  private(set) var fingerprints: [String] = []
+  private var known: Set<String> = []
+
+  init(witness: Host) { self.witness = witness }
+
+  /// Call before the kernel executes a call with this location.
+  func note(_ text: String, from descriptor: Int32, follows: Bool, in call: CallContext) {
+    let isExec: Bool = call.name.hasPrefix("execve")
+    // What has been opened is known already.
+    guard !text.isEmpty || isExec || call.name == "getdents64" else { return }
+    let path: String = call.kernel.view.whole(text, in: descriptor, for: call.thread)
+    guard !isExec else { return note(program: path, in: call) }
+    let use: Use =
+      text.isEmpty ? .listing : Self.statusCalls.contains(call.name) ? .status : .content
+    note(path, as: use, follows: follows, in: call)
+  }
+
+  /// Linux opens the interpreters of scripts and of ELF files by itself.
+  func note(program: String, in call: CallContext) {
+    var next: String? = program
+    for _ in 0...Self.mostInterpreters {
+      guard let path = next.map({ call.kernel.view.whole($0, for: call.thread) }),
+        let end = note(path, as: .content, follows: true, in: call)
+      else { return }
+      next = call.kernel.view.reading(end).flatMap(Self.interpreter)
+    }
+  }
+
+  /// Returns where the path ends.
+  @discardableResult
+  private func note(_ path: String, as use: Use, follows: Bool, in call: CallContext) -> String? {
+    let end: String? = call.kernel.view.resolve(path, follows: follows, in: call) {
+      self.add($0, as: .status)
+    }
+    if let end { add(end, as: use) }
+    return end
+  }
+
+  /// The disk is compared as a whole, and the kernel's folders are simulated.
+  private func add(_ path: String, as use: Use) {
+    guard witness.layout.name(onDisk: path) == nil,
+      !["/proc", "/sys", "/dev"].contains(where: path.isPath),
+      case let input = "\(use.rawValue)\(path)", known.insert(input).inserted
+    else { return }
+    paths.append(input)
+    fingerprints.append(fingerprint(of: input))
+  }
+
+  /// Whether some inputs are now as they were.
+  func confirms(_ paths: [String], _ fingerprints: [String]) -> Bool {
+    paths.elementsEqual(fingerprints) { fingerprint(of: $0) == $1 }
+  }
+
+  private func fingerprint(of input: String) -> String {
+    guard let call = witness.firstCall else { preconditionFailure("a witness has its program") }
+    let use: Use? = input.first.flatMap(Use.init)
+    let location: Location = Location(String(input.dropFirst()), follows: false, in: call)
+    guard let path = location.resolved, let file = location.file else { return "" }
+    let (status, real): (stat, String) = (file.status, call.thread.real(path))
+    let time: Int64 = AttributeCalls(call).attributes(of: file).modified
+    let facts: String = "\(path) \(status.st_mode) \(status.st_uid) \(status.st_gid) \(time) "
+    if status.isDirectory {
+      guard use == .listing else { return facts }
+      let names: [String] = FileTree.names(in: real).filter {
+        !BytecodeCalls(call).hides($0, in: path) && $0 != ".orrery"
+      }
+      return facts
+        + names.map { "\($0)/\((FileTree.status(of: "\(real)/\($0)")?.st_mode ?? 0) & S_IFMT)/" }
+        .joined()
+    }
+    guard status.isRegular else { return facts + (FileTree.link(at: real) ?? "") }
+    guard use == .content else { return facts + "\(status.st_size)" }
+    // Each process has its own copy of `/etc`.
+    let isRead: Bool =
+      status.st_size <= Self.largestRead || file.isMadeByRun
+      || [NodePaths.scenario, "/etc"].contains(where: path.isPath)
+    let content: String =
+      isRead ? "\(orrery_checksum(FileName.bytes(of: real)))" : "\(FileIdentity(status))"
+    return facts + "\(status.st_size) \(content) \(ExtendedAttributes(at: real).bytes)"
+  }
+
+  private static func interpreter(of file: Descriptor) -> String? {
+    let head: [UInt8] = file.bytes(at: 0, count: 256)
+    if head.starts(with: "#!".utf8) {
+      return head.dropFirst(2).split(whereSeparator: " \t\n\0".utf8.contains).first.map {
+        FileName.text(of: $0)
+      }
+    }
+    let number = { (offset: Int, size: Int) -> Int in
+      file.bytes(at: offset, count: size).reversed().reduce(0) { $0 << 8 | Int($1) }
+    }
+    guard head.starts(with: "\u{7f}ELF".utf8) else { return nil }
+    // `e_phoff`, `e_phnum` and `PT_INTERP`, whose `p_offset` follows.
+    let headers: [Int] = (0..<min(number(56, 2), 64)).map { number(32, 4) + 56 * $0 }
+    return headers.first { number($0, 4) == 3 }.map { header in
+      FileName.text(of: file.bytes(at: number(header + 8, 4), count: 4_096).prefix { $0 != 0 })
+    }
+  }
+}
+
+extension Host {
+  /// Stands for a call of its program, which has just been started.
+  var firstCall: CallContext? {
+    guard let kernel = program?.kernel, let thread = kernel.table.threads.first else { return nil }
+    return CallContext(thread: thread, kernel: kernel)
+  }
+}
+#endif

@@ -1,0 +1,107 @@
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// Gives Python a valid `.pyc` for each module, whatever `__pycache__` holds on the machine.
+///
+/// Compiling leaves another heap than loading does, and so do two valid files for one source. A run is therefore the
+/// same everywhere only if Python always loads, and always the same bytes.
+struct BytecodeCalls: ServerCallHandler {
+  /// What running Python and pytest natively leaves in a project; nodes get no copy, and find none in a listing.
+  static let leftovers: [String] = ["__pycache__", ".pytest_cache"]
+  private static let largestSource: Int = 64 << 20
+
+  /// The parts of a path such as `app/__pycache__/shop.cpython-311.opt-1.pyc`.
+  private struct Name {
+    let source: String
+    /// From `.cpython` on.
+    let suffix: String
+    /// What follows the version.
+    let variant: Substring
+
+    var isOfPytest: Bool { variant.hasPrefix("-pytest-") }
+    /// Other import hooks have variants of their own.
+    var isKnown: Bool { isOfPytest || [".pyc", ".opt-1.pyc", ".opt-2.pyc"].contains(variant) }
+
+    /// Nil for any other path, and before Python 3.7.
+    init?(_ path: String) {
+      let (cache, tag): (String, String) = ("__pycache__", ".cpython-3")
+      guard path.hasSuffix(".pyc"), case let folder = FileTree.folder(of: path),
+        folder == cache || folder.hasSuffix("/" + cache),
+        case let name = path.dropFirst(folder.count + 1),
+        let start = name.indices.last(where: { name[$0] == "." && name[$0...].hasPrefix(tag) }),
+        case let version = name[start...].dropFirst(tag.count).prefix(while: \.isNumber),
+        Int(version) ?? 0 >= 7
+      else { return nil }
+      source = "\(folder.dropLast(cache.count))\(name[..<start]).py"
+      (suffix, variant) = (String(name[start...]), name[version.endIndex...])
+    }
+  }
+
+  let call: CallContext
+
+  /// Decides `open` for reading, whose path is at an address; nil if the real file will do.
+  func open(_ path: Location, at address: Int, flags: Int32) -> Treatment? {
+    guard let text = path.text, let name = Name(text) else { return nil }
+    kernel.bytecode.noteImport(of: name.source)
+    let location: Location = Location(name.source, from: path.descriptor, follows: true, in: call)
+    guard let source = location.file, let real = location.resolved, source.status.isRegular,
+      source.status.st_size <= Self.largestSource
+    else { return nil }
+    let time: timespec = FileAttributes.parts(
+      of: AttributeCalls(call).attributes(of: source).modified)
+    let stamp: [UInt8] = [time.tv_sec, source.status.st_size]
+      .map { UInt32(truncatingIfNeeded: $0) }.withUnsafeBytes { Array($0) }
+    if !name.isOfPytest, isValid(path, for: stamp) { return nil }
+    // A module that a test has just written is used once, and the test may look for what Python does with it.
+    if NodeLayout.temporaryFolders.contains(where: real.isPath), source.isMadeByRun { return nil }
+    guard name.isKnown else { return path.file.map(isLeftover) == true ? .failure(ENOENT) : nil }
+    guard let bytes = kernel.view.reading(real)?.bytes(at: 0, count: source.status.st_size),
+      var code = kernel.bytecode.bytecode(of: bytes, at: name.source, suffix: name.suffix, in: call)
+    else { return nil }
+    guard !code.isEmpty else { return .failure(ENOENT) }
+    code.replaceSubrange(8..<16, with: stamp)
+    // The end of the path serves as an empty name, and 1 is `MFD_CLOEXEC`.
+    let arguments: [Int: Int] = [
+      0: address + FileName.bytes(of: text).count - 1, 1: flags & O_CLOEXEC == 0 ? 0 : 1,
+    ]
+    return Treatment.rewrite(call: .createMemoryFile, arguments: arguments).onSuccess { [code] in
+      _ = (try? process.copy(of: Int32($0)))?.put(code, at: 0)
+    }
+  }
+
+  /// Whether a `.pyc` is the same in every run, and either has a hash or the time and size of its source.
+  private func isValid(_ path: Location, for stamp: [UInt8]) -> Bool {
+    guard let file = path.file, !isLeftover(file),
+      let head = path.resolved.flatMap(kernel.view.reading)?.bytes(at: 0, count: 16),
+      head.count == 16
+    else { return false }
+    return head[4] != 0 || Array(head[8...]) == stamp
+  }
+
+  /// Whether it may come from a native run; what is in an image or in `/usr` was put there with its package.
+  private func isLeftover(_ file: Location.File) -> Bool {
+    guard let path = file.location.resolved else { return false }
+    let isOfPackage: Bool =
+      (host.container != nil || path.isPath(within: "/usr"))
+      && !path.isPath(within: NodePaths.scenario) && !host.layout.isInWorkspace(path)
+    return !isOfPackage && !file.isMadeByRun
+  }
+
+  /// Whether a listing leaves out an entry.
+  func hides(_ name: String, in folder: @autoclosure () -> String) -> Bool {
+    Self.leftovers.contains(name)
+      && Location("\(folder())/\(name)", follows: false, in: call).file.map(isLeftover) == true
+  }
+
+  /// Call before a folder of the layer is removed, which must succeed if it looks empty.
+  func clearIfOnlyHidden(_ path: Location) {
+    guard let folder = path.layerPath, path.file?.status.isDirectory == true,
+      case let names = FileTree.names(in: thread.real(folder)),
+      names.allSatisfy({ hides($0, in: folder) })
+    else { return }
+    for name in names { FileTree.remove(thread.real("\(folder)/\(name)")) }
+  }
+}
+#endif
