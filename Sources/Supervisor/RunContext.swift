@@ -22,6 +22,7 @@ package struct Instruments: @unchecked Sendable {
   package var callLog: CallLog?
   package var console: TestConsole?
   package var handOver: HandOver?
+  package var debugger: Debugger?
   package var coverage: CoverageLog?
   /// For a rerun: the only stalls that it has, as lengths by their keys.
   package var stalls: [UInt64: Int64]?

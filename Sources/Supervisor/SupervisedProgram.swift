@@ -40,6 +40,7 @@ final class SupervisedProgram: ExternalProgram {
       handOver.release(kernel)
       return ProgramStep()
     }
+    kernel.debugger?.willRun(kernel, watchedBy: watchdog)
     let began: ContinuousClock.Instant = .now
     let wake: Int64? = TimeStampTrap.sharing(runThreads)
     watchdog.pause()

@@ -35,8 +35,9 @@ struct HelpTextTests {
 
     USAGE
       orrery replay RUN... [--seed N] [--log] [--properties] [--record]
-             [--expect-digest HEX] [--debug EVENT] [--calls NODE] [--keep]
-             [--follow] [--pcap FILE] [--no-story] [--no-diagram] [--width N]
+             [--expect-digest HEX] [--debug EVENT] [--gdb NODE] [--calls NODE]
+             [--keep] [--follow] [--pcap FILE] [--no-story] [--no-diagram]
+             [--width N]
 
     ARGUMENTS
       RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
@@ -49,6 +50,7 @@ struct HelpTextTests {
       --expect-digest HEX  Fail with exit code 3 on any other digest.
       --debug EVENT        Stop an external program before this event, for gdb or
                            delve.
+      --gdb NODE           Debug a node, or NODE:PROGRAM, while the run goes on.
       --calls NODE         Print the system calls of an external program.
       --keep               Keep the logs and files of real servers, even if the run
                            passes.

@@ -64,6 +64,7 @@ extension CommandSpecification {
       .value(
         .debug, "EVENT", .integer(1 ... .max),
         help: "Stop an external program before this event, for gdb or delve."),
+      .value(.gdb, "NODE", .text, help: "Debug a node, or NODE:PROGRAM, while the run goes on."),
       .value(.calls, "NODE", .text, help: "Print the system calls of an external program."),
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .flag(.follow, help: "Print the logs of real servers while they run."),

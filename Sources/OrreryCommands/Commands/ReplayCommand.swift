@@ -18,7 +18,7 @@ struct ReplayCommand {
       context.arguments.has(.log) || context.arguments[.expectDigest] != nil
       || context.arguments[.debug] != nil || context.arguments[.pcap] != nil
       || context.arguments.has(.keep) || context.arguments[.calls] != nil
-      || context.arguments.has(.follow)
+      || context.arguments.has(.follow) || context.arguments[.gdb] != nil
     if runs.isEmpty, context.arguments.has(.record) {
       throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
@@ -28,10 +28,11 @@ struct ReplayCommand {
         "\(Program.name) replay: one SCENARIO@SEED at a time, or any number of capsules\n",
         code: .usage)
     }
-    if let event = context.arguments[.debug] {
-      return try DebuggerHandOver(context: context).run(before: UInt64(event))
+    let (file, run): (ScenarioFile, RunReference) = try context.run()
+    if let event = context.arguments[.debug], context.arguments[.gdb] == nil, !file.runsServers {
+      return try DebuggerHandOver(context: context).run(run.seed, of: file, before: UInt64(event))
     }
-    return try replay(context.run().run)
+    return try replay(run)
   }
 
   private func replay(_ reference: RunReference) throws(CommandFailure) -> ExitCode {
@@ -40,23 +41,26 @@ struct ReplayCommand {
     var files: ServerFiles = files(of: file)
     try files.prepare()
     let calls: CallPrinter? = try CallPrinter(context, for: file)
+    let gdb: DebugSession? = try DebugSession(context, for: file)
     let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
     // A capsule bears the name of its origin, but is another run.
     let recorded = file.scenario.capsule == nil ? try golden.read() : nil
-    let level: RecordingLevel = wantsLog || files.details != nil ? .events : .digests
+    let needsEvents: Bool = wantsLog || files.details != nil || gdb != nil
     func ownRun() throws(CommandFailure) -> RunRecord {
-      try files.run(seed: seed, level: level, calls: calls)
+      try files.run(seed: seed, level: needsEvents ? .events : .digests, calls: calls, gdb: gdb)
     }
     // A trap cannot be caught, so the other process goes first; real servers cannot trap ours, and are slow.
     let start: Date = Date()
     let early: RunRecord? = file.runsServers ? try ownRun() : nil
-    let seconds: TimeInterval = Date().timeIntervalSince(start)
-    if let early { announce(early.outcome) }
+    var seconds: TimeInterval = Date().timeIntervalSince(start)
+    if let early, gdb == nil { announce(early.outcome) }
     var worker = try SoleWorker(in: ProcessWorkers([file]))
     let reply = try RunProgress.during("in another process", of: file, in: context) {
       () throws(CommandFailure) in try worker.digests(of: 0, seed: seed)
     }
+    // The time at a prompt says nothing about the cost of a rerun.
+    if gdb != nil { seconds = Date().timeIntervalSince(start) - seconds }
     let others: [UInt64]
     switch reply {
     case .answered(let digests): others = digests
@@ -66,6 +70,7 @@ struct ReplayCommand {
     }
     let record: RunRecord = if let early { early } else { try ownRun() }
     if let position = DeterminismComparison.firstDivergence(record.recorder.digests, others) {
+      if let gdb { return gdb.tellDifference(at: position) }
       let other = try worker.event(position, of: 0, seed: seed).answer
       return tell(Divergence(event: position, other: other), file: file, seed: seed)
     }

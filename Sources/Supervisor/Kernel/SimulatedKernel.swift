@@ -30,6 +30,7 @@ final class SimulatedKernel {
   unowned let host: Host?
   let instruments: Instruments
   let log: CallLogger?
+  let debugger: GDBStub?
   /// Nil for a driver, a setup command and a Maelstrom node.
   private(set) var stalls: NodeStalls?
   private(set) var breakpoints: Breakpoints?
@@ -50,6 +51,7 @@ final class SimulatedKernel {
       streams.outputs.map(\.status.inode) + [host?.assertionsInode].compactMap(\.self)
     for (stream, inode) in outputs.enumerated() { files.record(of: inode).output = stream }
     instruments = launch.instruments
+    debugger = launch.isSetup ? nil : launch.instruments.debugger?.stub
     let hasFilter: Bool = instruments.handOver == nil
     let listener: CallLog? = instruments.callLog?.covering(launch.node)
     let filter: [UInt] = CallTable.of(host).filter(showingAnswers: listener != nil)

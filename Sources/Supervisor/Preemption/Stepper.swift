@@ -54,6 +54,8 @@ final class Stepper {
   func step() -> Bool {
     guard next != nil else { return false }
     steps += 1
+    thread.process.debugger?.beginStep(of: thread)
+    defer { thread.process.debugger?.endStep(of: thread, isDone: unexpected == nil) }
     thread.trace(.step)
     // The death of a first thread is reported only after those of the others.
     guard let report = reaper.nextReport() else { return false }

@@ -56,6 +56,7 @@ struct Reaper {
     let process: TracedProcess = thread.process
     guard death.thread == process.identifier else { return }
     kernel.log?.noteEnd(of: thread, status: death.status)
+    process.debugger?.noteEnd(of: process, status: death.status)
     process.end()
     process.proxy?.end(with: death.status)
     for child in kernel.table.processes where child.parent === process && !child.hasEnded {

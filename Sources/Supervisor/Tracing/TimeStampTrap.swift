@@ -29,6 +29,9 @@ enum TimeStampTrap {
     return true
   }
 
+  /// For a process that ends within `sharing`.
+  static func lift() { RealCall.control(setMode, enabled) }
+
   static func sharing<Result>(_ work: () -> Result) -> Result {
     guard isSafe else { return work() }
     var (blocked, before) = (sigset_t(), sigset_t())

@@ -47,6 +47,8 @@ final class TracedProcess {
   var lastInput: Int64?
   /// Nil while they are those of the node's user.
   var credentials: Credentials?
+  /// Nil unless gdb sees it; a fork inherits that.
+  var debugger: GDBStub?
   private(set) var hasExecuted: Bool = false
   private var handle: Descriptor?
 
@@ -59,7 +61,7 @@ final class TracedProcess {
     (session, group) = (parent?.session ?? Int(virtual), parent?.group ?? Int(virtual))
     credentials = parent?.credentials
     (clockAddress, code) = (parent?.clockAddress, parent?.code ?? [])
-    lastCall = parent?.lastCall
+    (lastCall, debugger) = (parent?.lastCall, parent?.debugger)
     self.files = files
     memory = MemoryGauge(of: identifier)
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))

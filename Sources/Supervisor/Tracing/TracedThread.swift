@@ -94,6 +94,7 @@ final class TracedThread {
 
   /// Lets it run, with a signal if that is not zero.
   func proceed(with signal: Int32 = 0) {
+    if let debugger = process.debugger { return debugger.resume(self, with: signal) }
     trace(sequel == nil && process.hasFilter ? .resume : .resumeToCall, data: Int(signal))
   }
 
@@ -166,6 +167,8 @@ final class TracedThread {
   /// Whether a stop at a call is at its beginning.
   var isEnteringCall: Bool { kindOfStop == 1 }
   var isLeavingCall: Bool { kindOfStop == 2 }
+  /// Whether it will end a call before it runs an instruction; a birth leaves a sequel.
+  var isInCall: Bool { sequel != nil || [1, 3].contains(kindOfStop) }
 
   /// `PTRACE_SYSCALL_INFO_…`.
   private var kindOfStop: UInt8 {

@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// Runs one thread to its next stop, and follows the calls, signals and births on the way.
 final class Tracer {
-  private let kernel: SimulatedKernel
+  let kernel: SimulatedKernel
   private let calls: CallTable
   private let reaper: Reaper
   private let watchdog: Watchdog
@@ -109,7 +109,10 @@ final class Tracer {
   private func nextReport(whileRunning thread: TracedThread) -> Reaper.Report? {
     watchdog.interrupter.begin(thread)
     defer { if watchdog.interrupter.end() { thread.awaitsInterruption = true } }
-    return reaper.nextReport(of: isAwaitedAlone(thread) ? thread.identifier : nil)
+    while let report = reaper.nextReport(of: isAwaitedAlone(thread) ? thread.identifier : nil) {
+      if thread.process.debugger?.takes(report, of: thread) != true { return report }
+    }
+    return nil
   }
 
   /// Acts on a stop during a thread's turn; returns whether the turn goes on.
@@ -223,22 +226,6 @@ final class Tracer {
     return true
   }
 
-  private func passOn(_ signal: Int32, to thread: TracedThread) {
-    kernel.log?.noteSignal(signal, to: thread)
-    var info = SignalInfo()
-    withUnsafeMutablePointer(to: &info) { pointer in
-      thread.trace(.getSignalInfo, data: Int(bitPattern: pointer))
-      kernel.signals.disguise(&pointer.pointee, takenBy: thread.process)
-      thread.trace(.setSignalInfo, data: Int(bitPattern: pointer))
-    }
-    if let restart = thread.restart.take() {
-      thread.transferRegisters(.getRegisters)
-      if thread.registers.instruction == restart.instruction { thread.registers = restart }
-      thread.transferRegisters(.setRegisters)
-    }
-    thread.proceed(with: signal)
-  }
-
   /// Notes the function that a thread is in; an interpreter knows better, and is asked for its traceback.
   private func locateSpin(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
@@ -293,6 +280,7 @@ final class Tracer {
     thread.process.clockAddress = ProgramImage(thread: thread, on: kernel.host)
       .prepare(by: kernel.randomness, isInExec: isInExec)
     kernel.breakpoints?.loadProgram(of: thread)
+    kernel.debugger?.noteExec(of: thread, in: kernel, watchedBy: watchdog)
   }
 }
 #endif

@@ -57,7 +57,8 @@ final class Watchdog: Sendable {
   private let turn: Atomic<Int> = Atomic(0)
   /// The process of the running thread.
   private let process: Atomic<pid_t> = Atomic(0)
-  private let node: String
+  let node: String
+  private let isHeld: Atomic<Bool> = Atomic(false)
   private let signsOfLife: Atomic<Int> = Atomic(0)
   /// How often the program has been idle: now, and at the last sample.
   private let idlePauses: Atomic<Int> = Atomic(0)
@@ -101,6 +102,17 @@ final class Watchdog: Sendable {
     let steps: Int64 = stepper.steps
     interrupter.excuse(time)
     stepping.withLock { $0 = Stepping(steps: $0.steps + steps, time: $0.time + time) }
+  }
+
+  /// Lets no limit apply while a debugger holds the program, nor add up the processor time of its stops.
+  func holding(_ work: () -> Void) {
+    isHeld.store(true, ordering: .relaxed)
+    work()
+    turn.wrappingAdd(1 << 32, ordering: .relaxed)
+    stretch.withLock { $0.times = [:] }
+    // A spin must still be interrupted; the next time is four times as late, and so before the limit.
+    if interrupter.usedTime > limits.spin / 8 { interrupter.noteProgress() }
+    isHeld.store(false, ordering: .relaxed)
   }
 
   /// Notes that a thread of a process is resumed.
@@ -157,7 +169,7 @@ final class Watchdog: Sendable {
   private func look() {
     let turn = turn.load(ordering: .relaxed)
     let thread = pid_t(truncatingIfNeeded: turn)
-    guard thread != 0 else { return }
+    guard thread != 0, !isHeld.load(ordering: .relaxed) else { return }
     guard verdict == nil else {
       let looks: Int = looksSinceVerdict.add(1, ordering: .relaxed).newValue
       if looks > Self.lastLooks { kill(-group, SIGKILL) }

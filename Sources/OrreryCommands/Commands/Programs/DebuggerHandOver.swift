@@ -5,19 +5,19 @@ import Simulation
 import Supervisor
 import Terminal
 
-/// `orrery replay --debug`: runs up to an event, and leaves its node to a debugger.
+/// `orrery replay --debug` of Maelstrom nodes: runs up to an event, and leaves its node to a debugger.
 struct DebuggerHandOver {
   let context: CommandContext
 
-  func run(before event: UInt64) throws(CommandFailure) -> ExitCode {
-    let (file, run) = try context.run()
-    try file.requireReplay()
+  func run(_ seed: UInt64, of file: ScenarioFile, before event: UInt64) throws(CommandFailure)
+    -> ExitCode
+  {
     let handOver: HandOver = HandOver()
     let experiment: Experiment = file.running { $0.instruments.handOver = handOver }.experiment
-    guard file.runsPrograms, let simulation = experiment.simulation?(run.seed) else {
+    guard file.runsPrograms, let simulation = experiment.simulation?(seed) else {
       throw failure("it is for external programs; \(Program.name) study steps through other runs")
     }
-    var world: Simulator = simulation.world(seed: run.seed, recording: .none)
+    var world: Simulator = simulation.world(seed: seed, recording: .none)
     try? world.run(before: EventID(event))
     guard world.eventCount == event - 1 else {
       throw failure("the run ends after \(TextLayout.counted(world.eventCount, noun: "event"))")

@@ -40,29 +40,34 @@ struct ServerFiles {
   }
 
   /// Makes a run, prints what the options ask for, and notes what it leaves if it is one of real servers.
-  mutating func run(seed: UInt64, level: RecordingLevel, calls: CallPrinter? = nil)
-    throws(CommandFailure) -> RunRecord
-  {
+  mutating func run(
+    seed: UInt64, level: RecordingLevel, calls: CallPrinter? = nil, gdb: DebugSession? = nil
+  ) throws(CommandFailure) -> RunRecord {
     let wantsLog: Bool = context.arguments.has(.log)
     let recording: ServerRecording? = file.runsServers ? followedRecording(of: seed) : nil
     self.recording = recording
     let observed: ScenarioFile = file.running {
       $0.recording = recording
       $0.instruments.callLog = calls?.log(beside: recording)
+      $0.instruments.debugger = gdb?.debugger
     }
     func run() -> RunRecord { observed.experiment.run(seed: seed, recording: level) }
     var written: Int = 0
     func printed() -> RunRecord {
       // The calls of a node would be mixed with the events.
-      guard wantsLog, recording != nil, calls == nil else { return run() }
+      let prints: Bool = wantsLog && recording != nil && calls == nil
+      guard prints || gdb?.countsEvents == true else { return run() }
       return Experiment.observingEvents(
         by: { event in
+          gdb?.observe(event)
+          guard prints else { return }
           StandardOutput.write(EventLog.lines(event).map { $0 + "\n" }.joined())
           written += 1
         }, during: run)
     }
     let record: RunRecord = try RunProgress.during(of: file, in: context) { printed() }
     calls?.end(after: recording)
+    try gdb?.end(after: record.outcome.events)
     if let recording { TLSDecryption.offer(to: recording) }
     if wantsLog { EventLog(context).write(record, after: written) }
     return record

@@ -1,0 +1,151 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+
+/// Breakpoints and steps, below the tracer, which hears of none of them.
+///
+/// gdb's breakpoints are in memory only while a thread runs its own code: each stop and each system call lifts them.
+/// So no fork inherits one, and the supervisor never reads or overwrites one. Where the supervisor has a breakpoint
+/// too, that comes first, and gdb stops when the instruction is really about to run.
+extension GDBStub {
+  /// What has been set up for the thread that runs.
+  struct Stretch {
+    var planted: [(address: Int, byte: UInt8)] = []
+    var watched: [Watchpoint] = []
+    var isStep: Bool = false
+    /// Its mask of signals, if SIGTRAP had to be unblocked; see `Stepper`.
+    var mask: UInt64?
+  }
+
+  /// `SI_KERNEL`, which the SIGTRAP of a breakpoint has, and that of a step or a watchpoint has not.
+  private static let breakpointCode: Int32 = 0x80
+
+  private func isShown(_ thread: TracedThread) -> Bool {
+    thread.process.debugger != nil && order.shown?.contains(thread.virtualIdentifier) != false
+  }
+
+  private func isStepping(_ thread: TracedThread) -> Bool {
+    order.step?.thread == thread.virtualIdentifier
+  }
+
+  /// Takes the place of `TracedThread.proceed`.
+  func resume(_ thread: TracedThread, with signal: Int32) {
+    let isInCall: Bool = thread.isInCall
+    if signal != 0 {
+      let isPassed: Bool = passedSignals.contains(Self.number(ofSignal: signal))
+      if isStepping(thread) || isShown(thread) && !isPassed { stop(thread, for: signal) }
+    } else if isStepping(thread), !isInCall, order.step?.start != thread.place {
+      // A system call is over, or the supervisor has emulated the instruction.
+      stop(thread, for: SIGTRAP)
+    } else {
+      attend(to: thread)
+    }
+    stretch = Stretch()
+    guard thread.process.debugger != nil else { return thread.proceed(with: signal) }
+    if !isInCall, isShown(thread) { prepare(thread, isSignalled: signal != 0) }
+    thread.trace(stretch.isStep ? .step : .resumeToCall, data: Int(signal))
+  }
+
+  private func prepare(_ thread: TracedThread, isSignalled: Bool) {
+    watch(thread)
+    guard isStepping(thread) else { return plant(at: breakpoints.sorted(), in: thread) }
+    // The trap flag of a step must reach neither the kernel nor the stack.
+    let next: Instruction? = isSignalled ? nil : thread.instruction(at: thread.place)
+    if next?.movesFlags == true { return plant(at: [thread.place + 1], in: thread) }
+    stretch.isStep = next?.entersKernel != true
+    let (mask, trap): (UInt64, UInt64) = (thread.signalMask, 1 << UInt64(SIGTRAP - 1))
+    guard stretch.isStep, !isSignalled, mask & trap != 0 else { return }
+    (stretch.mask, thread.signalMask) = (mask, mask & ~trap)
+  }
+
+  private func plant(at addresses: [Int], in thread: TracedThread) {
+    for address in addresses {
+      guard let byte: UInt8 = thread.read(Pointer(address)), byte != BreakpointCode.trap else {
+        continue
+      }
+      thread.overwriteCode(with: BreakpointCode.trap, at: address)
+      stretch.planted.append((address, byte))
+    }
+  }
+
+  private func watch(_ thread: TracedThread) {
+    stretch.watched = watchpoints
+    if !watchpoints.isEmpty { Watchpoint.arm(watchpoints, in: thread.identifier) }
+  }
+
+  /// Undoes what was set up; returns the reason for a stop if a watchpoint has trapped.
+  private func lift(from thread: TracedThread) -> String? {
+    defer { stretch = Stretch() }
+    for (address, byte) in stretch.planted
+    where thread.read(Pointer<UInt8>(address)) == BreakpointCode.trap {
+      thread.overwriteCode(with: byte, at: address)
+    }
+    if let mask = stretch.mask { thread.signalMask = mask }
+    guard !stretch.watched.isEmpty else { return nil }
+    return Watchpoint.disarm(stretch.watched, in: thread.identifier).map {
+      "watch:\(String($0.address, radix: 16));"
+    }
+  }
+
+  /// Looks at a report while a thread runs; true if that was only for gdb, and the thread runs again.
+  func takes(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
+    guard report.thread == thread.identifier, report.isStop else { return false }
+    let before: Stretch = stretch
+    let access: String? = lift(from: thread)
+    guard report.event == nil else { return false }
+    if report.signal == PtraceEvent.callSignal {
+      guard thread.sequel == nil else { return false }
+    } else if report.signal != SIGTRAP {
+      return false
+    } else if case let code = thread.signalCode, code != Self.breakpointCode {
+      guard code > 0, before.isStep || access != nil else { return false }
+      stop(thread, for: SIGTRAP, access ?? "")
+    } else {
+      var registers: Registers = thread.realRegisters
+      guard before.planted.contains(where: { $0.address == registers.breakpointAddress }) else {
+        return false
+      }
+      registers.repeatBreakpoint()
+      thread.realRegisters = registers
+      stop(thread, for: SIGTRAP, isStepping(thread) ? "" : "swbreak:;")
+    }
+    thread.proceed()
+    return true
+  }
+
+  /// Call before a single step of the supervisor's own.
+  func beginStep(of thread: TracedThread) {
+    if isShown(thread), !isStepping(thread), !thread.isInCall, breakpoints.contains(thread.place) {
+      stop(thread, for: SIGTRAP, "swbreak:;")
+    }
+    stretch = Stretch()
+    if isShown(thread) { watch(thread) }
+  }
+
+  func endStep(of thread: TracedThread, isDone: Bool) {
+    let access: String? = lift(from: thread)
+    if isDone, access != nil || isStepping(thread) { stop(thread, for: SIGTRAP, access ?? "") }
+  }
+}
+
+extension TracedThread {
+  /// Its registers now; `registers` belongs to the tracer.
+  fileprivate var realRegisters: Registers {
+    get {
+      var values: Registers = Registers()
+      withUnsafeMutablePointer(to: &values) { _ = trace(.getRegisters, data: Int(bitPattern: $0)) }
+      return values
+    }
+    set { withUnsafePointer(to: newValue) { _ = trace(.setRegisters, data: Int(bitPattern: $0)) } }
+  }
+
+  /// The address of its next instruction.
+  var place: Int { realRegisters.instruction }
+
+  fileprivate var signalCode: Int32 {
+    var info: SignalInfo = SignalInfo()
+    withUnsafeMutablePointer(to: &info) { _ = trace(.getSignalInfo, data: Int(bitPattern: $0)) }
+    return info.code
+  }
+}
+#endif
