@@ -31,7 +31,7 @@ if "WAITS" in os.environ:
     time.sleep(60)
 if re.search(os.environ["FAILS"], line):
     record("finding", seed="{seed}", signature="F-12345678", property="test-passes")
-    record("summary", runs=4)
+    record("summary", runs=4, text="in shop?" + sys.argv[-1].partition("?")[2].replace(" ", "\\n  ") + " at last")
     sys.exit(1)
 for path in re.findall(r"--junit=(\\S+)", line):
     open(path, "w").write('<testcase name="*"/>')
@@ -80,6 +80,7 @@ def test_lines_fit_and_their_commands_run(run, calls, monkeypatch):  # noqa: F81
     output = run(MARKED.replace("test_a", name), "--flavour=a b", "-rN")
     lines = output[output.index("\nreplay") + 1:].splitlines()
     assert max(map(len, lines)) <= 80 and f"--orrery-seed {SEED}" in output and "F-12345678" in output, output
+    assert "\nin shop at last\n" in output, output
     replay = re.search(r"^replay +((.*\\\n)*.*)", output, re.M)[1]
     assert words_of(replay) == ["pytest", f"test_shop.py::{name}", "--flavour=a b", "--orrery-seed", SEED]
     odd = ["pytest", "a.py::b[it's $odd " * 12 + "]", "-x"]

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shutil
 import tempfile
 import warnings
@@ -147,7 +148,9 @@ class Campaign:
 
     def shown(self, text: str) -> str:
         # Orrery names a scenario with its overrides, which here include the whole command of the test program.
-        return fit(text.replace(self.subject.overrides, ""), self.subject.replay)
+        # It may have broken that into lines.
+        overrides = r"\s*".join(map(re.escape, "".join(self.subject.overrides.split())))
+        return fit(re.sub(overrides, "", text), self.subject.replay)
 
     def judge(self) -> None:
         """Returns only for a pass."""
