@@ -110,6 +110,11 @@ def test_without_phases_a_test_runs_while_it_makes_progress(lab):
     assert "had not ended, and made no progress in the last 300s" in text
 
 
+def test_defaults_are_no_deprecated_spelling(lab):
+    alone(lab, "true", 0)
+    assert "deprecated" not in lab.orrery("run 's.json5?name=other' --allow-scenario", PATH=PATH)
+
+
 @pytest.mark.parametrize("more, message", [
     ({"faults": {"preset": "production"}}, "random faults need a server"),
     ({"clients": {"command": ["true"], "workload": "set"}}, "a workload needs a server"),

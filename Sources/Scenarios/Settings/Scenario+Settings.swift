@@ -42,8 +42,8 @@ extension Scenario {
       scenario.variations += stress
     }
     if isLegacy || !settings.isEmpty {
-      // The phases that a preset supplies are no migration.
-      let completed: JSON5Value = FaultPreset.completing(written)
+      // Defaults, such as the phases that a preset supplies, are no migration.
+      let completed: JSON5Value = Self.completing(written)
       scenario.deprecationWarning = LegacySpelling(written: completed, source: source)
         .warning(migratedTo: scenario.unstressedDocument ?? scenario.document)
     }

@@ -22,7 +22,7 @@ final class DebugSession {
       .split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     let event: UInt64? = context.arguments[.debug].map { UInt64($0) }
     guard target != nil || event != nil else { return nil }
-    try context.requirePeople(for: target == nil ? "--debug" : "--gdb")
+    if target != nil { try context.requirePeople(for: "--gdb") }
     let names: [String] = file.experiment.programs?.nodes ?? []
     guard !names.isEmpty else {
       throw Self.failure(
