@@ -21,7 +21,7 @@ final class SimulatedKernel {
   var memory: MemoryAccount
   var hasHadTurn: Bool = false
   var retries: RetryStreak = RetryStreak()
-  var debugger: DebuggerPrompt = DebuggerPrompt()
+  var prompt: DebuggerPrompt = DebuggerPrompt()
   /// Why the program has ended, or must.
   var failure: ProgramFailure?
   /// Why it cannot be frozen; see `UnrestoredState`.

@@ -89,10 +89,10 @@ struct FuzzCommand {
     after preflight: CampaignPreflight
   ) -> CampaignReview {
     var review = header.review(of: result)
-    if let tests { review.replayOfRun = { tests.replay($1) } }
     review.checks = preflight.kept.map(\.check)
     review.omissions = preflight.omissions
     boots.amend(&review)
+    tests?.amend(&review)
     review.processorMilliseconds = cost.milliseconds
     review.isPart = header.part != .all
     review.baseline = baseline?.signatures

@@ -30,14 +30,20 @@ struct TestCampaign {
   }
 
   func reasonToStop(_ result: CampaignResult) -> String? {
-    let isOver: Bool =
-      !hasLimit && result.runs >= Self.leastRuns
-      && Date().timeIntervalSince(began) >= Self.usualSeconds
+    guard !hasLimit, result.runs >= Self.leastRuns else { return nil }
+    guard result.unknown.count < result.runs else { return "no run could be judged" }
+    let isOver: Bool = Date().timeIntervalSince(began) >= Self.usualSeconds
     return isOver ? "a minute is over; --runs or --for searches longer" : nil
   }
 
+  /// The tests start after the boot, so that few boots leave nothing about them untested.
+  func amend(_ review: inout CampaignReview) {
+    review.replayOfRun = { replay($1) }
+    review.bootShortages = []
+  }
+
   /// The command that repeats a run; it needs no file, so it also works in another checkout.
-  func replay(_ seed: UInt64) -> String {
+  private func replay(_ seed: UInt64) -> String {
     CommandText.line(
       ["test"] + repetition.options + ["--replay", SeedText.format(seed), "--"]
         + repetition.command, permissions: [])

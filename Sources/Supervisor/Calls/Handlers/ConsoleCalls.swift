@@ -42,7 +42,7 @@ struct ConsoleCalls: CallHandler {
   func answerDebugger(_ access: FileAccess, of file: any OpenFile) -> Treatment? {
     guard case .buffer(let buffer) = access.transfer, buffer.length > 0, !file.isSocket,
       access.number == STDIN_FILENO || file is PlainFile, let host = kernel.host,
-      let line = kernel.debugger.answer(
+      let line = kernel.prompt.answer(
         to: thread, on: host.name, hasConsole: kernel.instruments.console != nil)
     else { return nil }
     let bytes: [UInt8] = Array(line.prefix(buffer.length))

@@ -50,7 +50,7 @@ final class OutputFile: OpenFile {
     // Stdout is the network of a Maelstrom node.
     if stream == 0, call.kernel.host == nil { call.thread.load.noteSend() }
     if stream == 1, call.kernel.host != nil {
-      call.kernel.debugger.note(
+      call.kernel.prompt.note(
         bytes, loggedBy: call.thread, hasConsole: call.kernel.instruments.console != nil)
     }
     do throws(ProgramFailure) {
