@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 import Simulation
-package import Text
+import Text
 
 /// `faults.preset`: a swarm of the faults that suit a scenario's roles, which the keys beside it override.
 ///
@@ -64,11 +64,6 @@ struct FaultPreset {
 }
 
 extension JSON5Value {
-  /// The object with those of some members that it lacks.
-  package func filled(with usual: [(key: String, value: JSON5Value)]) -> JSON5Value {
-    usual.filter { self[[$0.key]] == nil }.reduce(self) { $0.setting($1.key, to: $1.value) }
-  }
-
   /// Fills the object under a key; any other value stays, for its reader to refuse.
   func filling(_ key: String, with usual: FaultPreset.Members) -> JSON5Value {
     let own: JSON5Value = self[[key]] ?? .object(of: [])

@@ -58,3 +58,10 @@ extension Scenario {
     let _: Int = try section.required("count").integer(in: 1...32)
   }
 }
+
+extension JSON5Value {
+  /// The object with those of some members that it lacks.
+  package func filled(with usual: [(key: String, value: JSON5Value)]) -> JSON5Value {
+    usual.filter { self[[$0.key]] == nil }.reduce(self) { $0.setting($1.key, to: $1.value) }
+  }
+}

@@ -80,6 +80,22 @@ def test_a_failure_that_names_no_test_has_a_row(lab):
     assert "flaky the command" in text and "failed in 1 of 2 runs" in text and "passes first" in text
 
 
+def test_each_way_of_failing_has_its_seed_and_a_parent_is_not_counted_beside_its_subtest(lab):
+    text = shell(lab, """
+        case $ORRERY_SEED in 0x1) why='too slow';; 0x3) why='wrong count';; *)
+            echo '--- PASS: TestA (0.00s)'; echo '    --- PASS: TestA/one (0.00s)'; exit; esac
+        echo '=== RUN   TestA/one'; echo "    a_test.go:7: $why"
+        echo '--- FAIL: TestA (0.00s)'; echo '    --- FAIL: TestA/one (0.00s)'; exit 1""", 1, "--runs 4 --seed 1")
+    assert text.startswith("1 flaky (4 runs") and "TestA/one failed in 2 of 4 runs" in text
+    assert re.search("too slow.*? --replay 0x1 ", text) and re.search("wrong count.*? --replay 0x3 ", text)
+
+
+def test_what_was_refused_stands_above_all_failures(lab):
+    text = shell(lab, "python3 -Sc 'import _socket; _socket.socket(17, 3)'", 1, "--runs 1 --seed 1")
+    assert re.match(r"1 failed \(1 run.*?\) doubt The supervisor refused AF_PACKET .* may be Orrery's fault", text)
+    assert "accept_refusals" not in text
+
+
 def test_a_suite_that_skips_everything_is_no_pass(lab):
     text = shell(lab, "echo '3 skipped in 0.10s'", 2)
     assert text.startswith("inconclusive (2 runs") and "ran 0 tests" in text

@@ -22,6 +22,13 @@ package struct TestTally: Codable, Hashable, Sendable {
     failure = failed > 0 ? Failure(message: result.message, seed: seed, ordinal: ordinal) : nil
   }
 
+  /// Whether a finding is a failure of it; a JUnit report has only the last part of the name that a log has.
+  package func isSubject(of finding: Finding) -> Bool {
+    let words: String = "\(finding.kind.split(separator: Finding.testError).first ?? "") "
+    return words.contains("failed the test ")
+      && [" ", ".", "::"].contains { words.contains("\($0)\(name) ") }
+  }
+
   /// One tally for each test, in the order of their names.
   static func merged(_ tallies: [TestTally]) -> [TestTally] {
     tallies.sorted { ($0.group, $0.name) < ($1.group, $1.name) }.reduce(into: []) { all, tally in

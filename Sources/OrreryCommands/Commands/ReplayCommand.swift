@@ -32,17 +32,15 @@ struct ReplayCommand {
     if let event = context.arguments[.debug], context.arguments[.gdb] == nil, !file.runsServers {
       return try DebuggerHandOver(context: context).run(run.seed, of: file, before: UInt64(event))
     }
-    return try replay(run)
+    return try replay(run.seed, of: file)
   }
 
-  private func replay(_ reference: RunReference) throws(CommandFailure) -> ExitCode {
+  private func replay(_ seed: UInt64, of file: ScenarioFile) throws(CommandFailure) -> ExitCode {
     let wantsLog = try context.wantsLog()
-    let file = try context.product.scenario(reference.scenario)
     var files: ServerFiles = files(of: file)
     try files.prepare()
     let calls: CallPrinter? = try CallPrinter(context, for: file)
     let gdb: DebugSession? = try DebugSession(context, for: file)
-    let seed = reference.seed
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
     // A capsule bears the name of its origin, but is another run.
     let recorded = file.scenario.capsule == nil ? try golden.read() : nil

@@ -78,18 +78,18 @@ struct ServerOptions: Sendable {
     try read.readClients(of: scenario, roles: roles)
     try scenario.requireFixedBoots(at: options)
     self = read
-    plan.layouts = (0..<cluster.nodeCount).map { read.programs[read.role(of: NodeID($0))].layout }
-    plan.breakpoints.marks = (0..<cluster.nodeCount).map {
-      read.programs[read.role(of: NodeID($0))].functionMarks
-    }
-    plan.breakpoints.steadyNodes = (0..<cluster.serverCount).filter {
-      !read.programs[read.role(of: NodeID($0))].isPreempted
-    }
+    planNodes()
     findFolder(named: folder, beside: scenario.fileName)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     addNamesAndPorts()
     try addMocks(at: options)
     try readVariables(at: options)
+  }
+
+  private mutating func planNodes() {
+    let all: [ServerProgram] = (0..<cluster.nodeCount).map { programs[role(of: NodeID($0))] }
+    (plan.layouts, plan.breakpoints.marks) = (all.map(\.layout), all.map(\.functionMarks))
+    plan.breakpoints.steadyNodes = (0..<cluster.serverCount).filter { !all[$0].isPreempted }
   }
 
   private mutating func readClients(of scenario: Scenario, roles: [String]) throws(ScenarioError) {

@@ -3,6 +3,7 @@ package import ProtocolKit
 
 /// The system calls that the supervisor has refused in a run; they may explain a finding.
 package struct RefusedCalls: Sendable {
+  package static let opening: String = "The supervisor refused "
   /// What follows the mention of something that is not simulated.
   package static let doubt: String = "this verdict may be Orrery's fault"
 
@@ -21,6 +22,6 @@ package struct RefusedCalls: Sendable {
     let calls: [String] = callers.map { call, nodes in
       "\(call) (\(nodes.count == 1 ? "\(nodes[0])" : "\(nodes.count) nodes"))"
     }
-    return ["The supervisor refused \(Sentence.list(calls)), which it does not simulate; \(doubt)"]
+    return ["\(Self.opening)\(Sentence.list(calls)), which it does not simulate; \(doubt)"]
   }
 }

@@ -31,7 +31,7 @@ extension JUnitReport {
         ? .init(.output, message: "passed in \(test.passed) of \(runs)")
         : .init(.skipped, message: "skipped in every run")
     }
-    let own: [CampaignResult.Group] = groups.filter { $0.example.isAbout(test) }
+    let own: [CampaignResult.Group] = groups.filter { test.isSubject(of: $0.example) }
     let isKnown: Bool =
       !own.isEmpty && own.allSatisfy(review.isTolerated)
     return JUnitSuite.Element(

@@ -16,6 +16,8 @@ struct FuzzCommand {
 
   private let tests: TestCampaign?
 
+  private var verification: CampaignVerification { CampaignVerification(context: context) }
+
   init(context: CommandContext, of tests: TestCampaign? = nil) {
     (self.context, self.tests, servers) = (context, tests, ServerFindings(context))
   }
@@ -52,7 +54,6 @@ struct FuzzCommand {
     announce(header, of: files)
     var preflight = CampaignPreflight(context: context)
     let goesOn = try preflight.run(files, seeds: extent.seeds, capsules: capsules)
-    let verification: CampaignVerification = CampaignVerification(context: context)
     var sample = DeterminismSample(every: verification.every)
     var standing =
       earlier?.record?.standing
@@ -72,8 +73,8 @@ struct FuzzCommand {
     let headlines = goesOn ? try write(review, of: files, header: header) : [:]
     if goesOn { baseline?.show(review.result, in: context) }
     if let mismatch { review.checks.append(verification.tell(mismatch, files: files)) }
-    headlines.map {
-      FindingEnd(context).write(review.result, of: header, headlines: $0, since: baseline)
+    if let headlines {
+      FindingEnd(context).write(review.result, of: header, headlines: headlines, since: baseline)
     }
     try CampaignOutputs(context).write(review, of: header)
     return .worst([code(of: review, since: baseline)] + codes(of: preflight, and: mismatch))

@@ -9,7 +9,7 @@ struct TestCampaign {
   /// Without limits it ends after this time, once it has had two seeds that starve a thread.
   private static let usualSeconds: TimeInterval = 60
   private static let leastRuns: Int = 8
-  private static let mostRows: Int = 20
+  private static let (mostRows, mostExamples): (Int, Int) = (20, 3)
 
   let seeds: ClosedRange<UInt64>
   private let hasLimit: Bool
@@ -60,6 +60,7 @@ struct TestCampaign {
     context.print(
       context.palette.apply(style, to: counts.joined(separator: ", "))
         + " (\(TextLayout.counted(review.result.runs, noun: "run")), \(effort))")
+    if let doubt = table.doubt { text.write("doubt", sentences: ["\(PrintableText(doubt))."]) }
     let rows: [TestTable.Row] = table.rows.filter(\.isFlaky) + table.rows.filter { !$0.isFlaky }
     for row in rows.prefix(Self.mostRows) {
       context.print()
@@ -75,11 +76,13 @@ struct TestCampaign {
     let wrap = { (words: String) -> [String] in
       TextLayout.wrap("\(PrintableText(words))", width: text.width)
     }
-    let ending: [String] =
-      row.obstacle.map { $0.lines.flatMap(wrap) + ["seed \(SeedText.format(row.seed))"] } ?? [
-        replay(row.seed)
-      ]
-    return wrap(row.name) + [row.rate] + wrap(row.text) + ending
+    let examples: [String] = row.examples.prefix(Self.mostExamples).flatMap { example in
+      let obstacle: [String]? = example.obstacle.map {
+        $0.lines.flatMap(wrap) + ["seed \(SeedText.format(example.seed))"]
+      }
+      return wrap(example.text) + (obstacle ?? [replay(example.seed)])
+    }
+    return wrap(row.name) + [row.rate] + examples
   }
 
   private func notes(on table: TestTable, of review: CampaignReview) -> [(String, [String])] {

@@ -18,7 +18,7 @@ struct TestCommand {
   func run() throws(CommandFailure) -> ExitCode {
     try refuseContradictions()
     try ProgramPermission.requireProgram(context.arguments.words[0])
-    // Whoever types the command has allowed it.
+    // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
     let base: JSON5Value = try servers()
     var scenario: TestScenario = TestScenario(

@@ -10,10 +10,10 @@ struct TestScenario {
   private static let folder: String = ".orrery/test"
   /// Where the current folder is, seen from there.
   private static let project: String = "../.."
-  /// A test suite may compute, log and allocate more than a server does.
+  /// A test suite may log and allocate more than a server does.
   private static let options: Members = [
     ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
-    ("output_mib", .integer(512)), ("spin_limit", .text("60s")),
+    ("output_mib", .integer(512)),
   ]
 
   private let name: String
