@@ -43,12 +43,11 @@ struct BuildFolder {
   private static func hold(_ folder: String) { flock(open(folder, O_RDONLY | O_CLOEXEC), LOCK_SH) }
 
   private static func removeOldBuilds() {
-    let manager: FileManager = FileManager.default
-    let names: [String] = (try? manager.contentsOfDirectory(atPath: root)) ?? []
-    let builds: [(made: Date, name: String)] = names.filter { !$0.hasPrefix("scratch-") }
-      .filter { $0 != ".gitignore" }.map { name in
-        let made: Any? = try? manager.attributesOfItem(atPath: "\(root)/\(name)")[.modificationDate]
-        return (made as? Date ?? .distantPast, name)
+    let names: [String] = FileTree.names(in: root)
+    let builds: [(seconds: Int, nanoseconds: Int, name: String)] =
+      names.filter { !$0.hasPrefix("scratch-") && $0 != ".gitignore" }.map { name in
+        let made: timespec = FileTree.status(of: "\(root)/\(name)")?.st_mtim ?? timespec()
+        return (made.tv_sec, made.tv_nsec, name)
       }
     let kept: [String] = builds.sorted { $0 > $1 }.prefix(mostKept).map(\.name) + [".gitignore"]
     for name in names where !kept.contains(name) {
