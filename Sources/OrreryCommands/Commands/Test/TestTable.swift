@@ -121,8 +121,8 @@ extension Finding {
 
   /// Without the time and the doubt.
   fileprivate var plainDetail: String {
-    String(detail[..<(rangeOfDoubt?.lowerBound ?? detail.endIndex)])
-      .replacing(/, at event \d+, [\d.]+ ms/, with: "")
+    let own: Substring = rangeOfDoubt.map { detail[..<$0.lowerBound].dropLast(2) } ?? detail[...]
+    return String(own.replacing(/, at event \d+, [\d.]+ ms/, with: ""))
   }
 
   /// Also without the node, the test's name and the runner's exit code.
