@@ -46,6 +46,7 @@ package final class Connection {
   private(set) var lastData: (sent: Int64, received: Int64)
   var dialogue: Dialogue
   var proxy: HTTPProxy?
+  var urgency: Urgency = Urgency()
   private(set) var acknowledged: Int = 0
 
   private(set) var sent: Int = 0
@@ -291,7 +292,7 @@ package final class Connection {
     return Segment(
       kind: kind, source: local, destination: remote, connection: token, acceptance: acceptance,
       sequence: sent, acknowledged: received, window: window, blocks: inflow.blocks,
-      echo: inflow.echo)
+      echo: inflow.echo, urgent: urgency.sent < acknowledged ? nil : urgency.sent)
   }
 }
 #endif

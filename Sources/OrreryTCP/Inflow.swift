@@ -16,6 +16,10 @@ struct Inflow {
   private var early: [Segment] = []
   /// What the program has read in the current round trip.
   private var round: (start: Int64, count: Int) = (0, 0)
+  /// The place of the next byte that the program reads.
+  private(set) var consumed: Int = 0
+  /// The place of the last urgent byte.
+  private(set) var mark: Int = -1
 
   var hasGap: Bool { !early.isEmpty }
 
@@ -32,6 +36,7 @@ struct Inflow {
   /// Takes data or a FIN.
   mutating func add(_ segment: Segment) {
     echo = max(echo, segment.stamp)
+    mark = max(mark, segment.urgent ?? -1)
     guard !early.contains(where: { $0.range == segment.range }) else { return }
     early.insert(segment, at: early.firstIndex { $0.sequence > segment.sequence } ?? early.count)
     var count: Int = 0
@@ -49,6 +54,7 @@ struct Inflow {
   /// Like Linux, lets the buffer grow to twice what the program reads in one round trip.
   mutating func consume(_ count: Int, at now: Int64, roundTrip: Int64) {
     bytes.removeFirst(count)
+    consumed += count
     round = now - round.start > roundTrip ? (now, count) : (round.start, round.count + count)
     tunedBuffer = max(tunedBuffer, min(2 * round.count, Self.largestBuffer))
   }

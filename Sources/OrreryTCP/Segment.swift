@@ -78,6 +78,8 @@ package struct Segment: Hashable, Sendable {
   /// When its data was sent, and the greatest such stamp that its sender has received.
   var stamp: Int64 = -1
   var echo: Int64 = -1
+  /// The place of the last urgent byte, until that is acknowledged.
+  var urgent: Int?
   package var payload: [UInt8] = []
   /// The time to live and the type of service of a datagram.
   var hops: UInt8 = 64

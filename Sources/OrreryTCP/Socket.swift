@@ -125,7 +125,8 @@ package final class Socket {
     )
     var events: Int32 = connection.error == 0 ? 0 : POLLERR
     if isAtEnd { events |= readable | Self.peerHasClosed | (isDone ? POLLHUP : 0) }
-    if !connection.incoming.isEmpty { events |= readable }
+    if connection.isReadable { events |= readable }
+    if connection.hasUrgentByte { events |= POLLPRI }
     if isDone || connection.isWritable { events |= writable }
     return events
   }

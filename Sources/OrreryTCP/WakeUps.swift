@@ -1,5 +1,6 @@
 #if os(Linux)
 import OrreryLinux
+import OrreryPlatform
 
 /// Counts the occasions on which Linux would wake those who wait for a socket; each is an edge for `EPOLLET`.
 package struct WakeUps {
@@ -14,7 +15,7 @@ package struct WakeUps {
 
   /// Those that wake a waiter for some events.
   func count(for events: Int32) -> Int {
-    state + (events & PollEvents.readable == 0 ? 0 : input)
+    state + (events & (PollEvents.readable | POLLPRI) == 0 ? 0 : input)
       + (events & PollEvents.writable == 0 ? 0 : output)
   }
 }

@@ -59,6 +59,26 @@ def reading():
 
 
 @probe
+def urgent_data():
+    def state(sock):
+        marks = [struct.unpack("i", fcntl.ioctl(sock, request, b"1234")) for request in (0x8905, termios.FIONREAD)]
+        return [list(map(len, select.select([sock], [], [sock], 0))), marks]
+
+    seen = []
+    for inline, takes in (0, True), (0, False), (1, True):
+        a, b = pair()
+        a.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        b.setsockopt(socket.SOL_SOCKET, socket.SO_OOBINLINE, inline)
+        b.setblocking(False)
+        seen += [attempt(b.recv, 1, socket.MSG_OOB), a.send(b"ab!", socket.MSG_OOB), a.send(b"cd"), state(b)]
+        if takes:
+            seen += [attempt(b.recv, 9, socket.MSG_OOB | flag) for flag in (socket.MSG_PEEK, 0, 0)]
+        seen += [state(b), b.recv(9), state(b), b.recv(9, socket.MSG_PEEK), b.recv(9), state(b)]
+        seen += [a.send(b"?", socket.MSG_OOB), state(b), attempt(b.recvmsg, 9, 0, socket.MSG_OOB), attempt(b.recv, 9)]
+    return seen
+
+
+@probe
 def half_close():
     a, b = pair()
     a.send(b"x")

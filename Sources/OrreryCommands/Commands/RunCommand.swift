@@ -1,3 +1,5 @@
+import Determinism
+import OrreryCapture
 import OrreryPlatform
 import Scenarios
 import Exploration
@@ -25,7 +27,7 @@ struct RunCommand {
     }
     var files = ServerFiles(context: context, file: file, keepsAlways: context.arguments.has(.keep))
     try files.prepare()
-    let record = try files.run(seed: seed, level: wantsLog ? .events : .none)
+    let (record, repetition) = try run(seed, leaving: &files, wantsLog: wantsLog)
     ScenarioFile.reportHiddenField(in: record)
     file.warnIfMoved(record.outcome)
     let (telling, hasFailed) = (StoryTelling(context), record.outcome.finding != nil)
@@ -34,7 +36,7 @@ struct RunCommand {
     let text: RunText = RunText(record.outcome, of: file, in: context)
     if isEarly { text.write() }
     try files.keep(seed: seed, hasFailed: hasFailed)
-    let (outcome, told): (Outcome, Story?) = try repeating(record.outcome, of: file)
+    let (outcome, told): (Outcome, Story?) = try repeating(record.outcome, of: file, as: repetition)
     let story: Story?
     if isEarly {
       text.writeNextStep(unless: outcome.finding?.replayObstacle?.lines ?? file.realTimeNotice)
@@ -47,6 +49,27 @@ struct RunCommand {
     files.tellWhere(seed: seed, hasFailed: hasFailed)
     if let story { telling.end(outcome, story: story, in: file) }
     return outcome.finding?.replayObstacle?.code ?? Self.code(of: outcome.verdict)
+  }
+
+  /// A seed that is known to fail is recorded at once; if it fails as before, it is its own rerun.
+  private func run(_ seed: UInt64, leaving files: inout ServerFiles, wantsLog: Bool)
+    throws(CommandFailure) -> (record: RunRecord, repetition: ServerRerun?)
+  {
+    let isTold: Bool = files.file.runsServers && StoryTelling(context).isWanted
+    let known: String? = isTold ? Self.failure(of: seed, in: files.file).digest : nil
+    if known != nil {
+      files.file.adoptNodeNames()
+      files.details = RunCapture()
+    }
+    let start: Date = Date()
+    let record: RunRecord = try files.run(
+      seed: seed, level: wantsLog || known != nil ? .events : .none)
+    guard known == record.outcome.digest.description else { return (record, nil) }
+    return (record, ServerRerun(record, in: files.recording, since: start))
+  }
+
+  private static func failure(of seed: UInt64, in file: ScenarioFile) -> RepeatedFailure {
+    RepeatedFailure(ofRun: "\(file.scenario.name)@\(seed)")
   }
 
   /// What the user does in a debugger can change the run, so it has no verdict.
@@ -66,8 +89,8 @@ struct RunCommand {
   /// The same outcome; its finding says so if the seed gives another run.
   ///
   /// For real servers the same rerun gives the story.
-  private func repeating(_ outcome: Outcome, of file: ScenarioFile) throws(CommandFailure)
-    -> (Outcome, Story?)
+  private func repeating(_ outcome: Outcome, of file: ScenarioFile, as repetition: ServerRerun?)
+    throws(CommandFailure) -> (Outcome, Story?)
   {
     guard outcome.finding?.isFailedStart == false else { return (outcome, nil) }
     let wantsStory: Bool = StoryTelling(context).isWanted
@@ -75,10 +98,14 @@ struct RunCommand {
       return try RunProgress.during("repeating the failure", of: file, in: context) {
         () throws(CommandFailure) in
         let rerun: ServerRerun? =
-          file.runsServers && wantsStory ? ServerRerun(of: outcome.seed, in: file) : nil
+          repetition
+          ?? (file.runsServers && wantsStory ? ServerRerun(of: outcome.seed, in: file) : nil)
         let verified: Outcome = file.experiment.verifyingReplay(
           of: outcome, by: rerun?.record.outcome)
         guard verified.finding?.hasStory == true, let rerun else { return (verified, nil) }
+        if verified.finding?.replayObstacle == nil {
+          Self.failure(of: outcome.seed, in: file).remember(digest: outcome.digest.description)
+        }
         ServerFiles(context: context, file: file).keepPage(of: rerun)
         // Output for programs has no verdict before the story, and so does not wait for a check.
         let checked: Story? =

@@ -31,7 +31,7 @@ struct SocketRefusalTests {
       "AF_PACKET": "socket, AF_PACKET, SOCK_RAW", "SOCK_RAW": "socket, AF_INET, SOCK_RAW, 1",
       "IPPROTO_SCTP": "socket, AF_INET, SOCK_STREAM, 132",
       "O_ASYNC": "fcntl.fcntl, near, fcntl.F_SETFL, os.O_ASYNC",
-      "splice": "os.splice, udp.fileno(), os.pipe()[1], 1", "MSG_OOB": "a.send, b'x', MSG_OOB",
+      "splice": "os.splice, udp.fileno(), os.pipe()[1], 1",
       "IP_MULTICAST": "udp.sendto, b'x', ('224.0.0.1', 9)",
       "SO_RCVLOWAT": "a.setsockopt, SOL_SOCKET, SO_RCVLOWAT, 9",
       "SO_LINGER": "a.setsockopt, SOL_SOCKET, SO_LINGER, struct.pack('ii', 1, 5)",

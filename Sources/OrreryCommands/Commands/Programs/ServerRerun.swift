@@ -26,7 +26,14 @@ struct ServerRerun: Sendable {
     TLSDecryption.offer(to: recording)
   }
 
-  /// The same with progress, and within the limits of the command.
+  /// A run that has been made with everything recorded.
+  init?(_ record: RunRecord, in recording: ServerRecording?, since start: Date) {
+    guard let recording, let capture = recording.details else { return nil }
+    (self.record, self.capture, self.recording) = (record, capture, recording)
+    seconds = Date().timeIntervalSince(start)
+  }
+
+  /// Makes it with progress, and within the limits of the command.
   init(of seed: UInt64, in file: ScenarioFile, for context: CommandContext, label: String)
     throws(CommandFailure)
   {

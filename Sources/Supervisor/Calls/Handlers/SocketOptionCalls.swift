@@ -174,7 +174,8 @@ struct SocketOptionCalls: ServerCallHandler {
       guard socket.isStream, request == Self.isAtMark || request == Self.countNotSent else {
         return .execute
       }
-      let count: Int = request == Self.isAtMark ? 0 : socket.connection?.unsentCount ?? 0
+      let isAtMark: Int = socket.connection?.distanceToMark == 0 ? 1 : 0
+      let count: Int = request == Self.isAtMark ? isAtMark : socket.connection?.unsentCount ?? 0
       return answer(0, writing: Int32(count), to: value)
     }
     let count: Int?
@@ -186,7 +187,7 @@ struct SocketOptionCalls: ServerCallHandler {
       return .execute
     case (_, let file?) where file.socket.backlog != nil: return .failure(EINVAL)
     case (.countUnread, let file?):
-      count = file.socket.connection?.incoming.count ?? file.socket.datagrams.first?.payload.count
+      count = file.socket.connection?.unreadCount ?? file.socket.datagrams.first?.payload.count
     case (.countUnsent, let file?): count = file.socket.connection?.outgoing.count
     }
     return answer(0, writing: Int32(count ?? 0), to: value)

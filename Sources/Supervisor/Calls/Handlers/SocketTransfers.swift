@@ -20,24 +20,16 @@ struct SocketTransfers: ServerCallHandler {
       return receive(datagramAt: socket, into: transfer, buffers: buffers, room: room)
     }
     let mayWait: Bool = file.isBlocking && flags & MSG_DONTWAIT == 0
-    var done: Int = thread.call?.progress ?? 0
-    while let connection = socket.connection, !connection.incoming.isEmpty, done < room {
-      let bytes: [UInt8] = connection.incoming.bytes(atMost: room - done)
-      // `MSG_TRUNC` discards the bytes of a stream.
-      guard flags & MSG_TRUNC != 0 || scatter(bytes, over: buffers, from: done) else {
-        return .failure(EFAULT)
-      }
-      done += bytes.count
-      guard flags & MSG_PEEK == 0 else { break }
-      file.stack.attempts.note(reading: bytes, from: connection)
-      connection.consume(bytes.count, at: file.stack.now)
-      if connection.isLocal { kernel.scheduler.noteChange() }
-      file.stack.push(connection)
+    guard flags & MSG_OOB == 0 || !socket.isStream else {
+      return receive(urgentByteAt: socket, into: transfer, buffers: buffers, room: room)
+    }
+    guard let done = readStream(of: file, into: buffers, room: room, flags: flags) else {
+      return .failure(EFAULT)
     }
     guard done == 0 else {
       thread.call?.progress = done
       if mayWait, flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL, done < room,
-        socket.events & Socket.peerHasClosed == 0,
+        socket.events & Socket.peerHasClosed == 0, socket.connection?.distanceToMark != 0,
         case .hold(let wait) = wait(on: file, atMost: SO_RCVTIMEO)
       {
         return .hold(wait)
@@ -50,8 +42,40 @@ struct SocketTransfers: ServerCallHandler {
     return treatment
   }
 
+  /// Returns how many bytes the call has read in all; nil for a bad address.
+  private func readStream(of file: SocketFile, into buffers: [IOVector], room: Int, flags: Int)
+    -> Int?
+  {
+    var done: Int = thread.call?.progress ?? 0
+    while let connection = file.socket.connection, !connection.incoming.isEmpty, done < room,
+      done == 0 || connection.distanceToMark != 0
+    {
+      let bytes: [UInt8] = connection.nextBytes(atMost: room - done)
+      // `MSG_TRUNC` discards the bytes of a stream.
+      guard flags & MSG_TRUNC != 0 || scatter(bytes, over: buffers, from: done) else { return nil }
+      done += bytes.count
+      guard flags & MSG_PEEK == 0 else { break }
+      file.stack.attempts.note(reading: bytes, from: connection)
+      connection.consume(bytes.count + (connection.skipsNextByte ? 1 : 0), at: file.stack.now)
+      if connection.isLocal { kernel.scheduler.noteChange() }
+      file.stack.push(connection)
+    }
+    return done
+  }
+
+  private func receive(
+    urgentByteAt socket: Socket, into transfer: Transfer, buffers: [IOVector], room: Int
+  ) -> Treatment {
+    guard let connection = socket.connection else {
+      return .failure(socket.backlog == nil ? EINVAL : ENOTCONN)
+    }
+    let (byte, error) = connection.takeUrgentByte(onlyPeeks: transfer.flags & MSG_PEEK != 0)
+    guard let byte else { return .failure(error) }
+    name([], isCut: room == 0, after: transfer)
+    return scatter([byte], over: buffers, from: 0) ? .answer(min(1, room)) : .failure(EFAULT)
+  }
+
   private func refusal(ofReceiving flags: Int, at socket: Socket) -> Treatment? {
-    if flags & MSG_OOB != 0, socket.isStream { return kernel.refuse("MSG_OOB", with: EINVAL) }
     guard flags & MSG_ERRQUEUE != 0 else { return nil }
     return socket.isStream ? .failure(EAGAIN) : kernel.refuse("IP_RECVERR", with: EAGAIN)
   }
@@ -119,6 +143,7 @@ struct SocketTransfers: ServerCallHandler {
       thread.write(all: control.bytes, to: header.control)
       header.controlLength = control.bytes.count
       header.flags = Int32((isCut ? MSG_TRUNC : 0) | (control.isCut ? MSG_CTRUNC : 0))
+      if sender.isEmpty { header.flags |= Int32(transfer.flags & MSG_OOB) }
       thread.write(header, to: pointer)
       guard !header.name.isNull else { return }
       buffer = AddressBuffer(header.name, length: pointer.field(\.nameLength))
@@ -134,7 +159,6 @@ struct SocketTransfers: ServerCallHandler {
     clock.noteOutput()
     clock.noteProgress()
     guard file.socket.isStream else { return send(datagram: transfer, through: file) }
-    if transfer.flags & MSG_OOB != 0 { return kernel.refuse("MSG_OOB", with: EOPNOTSUPP) }
     if transfer.flags & MSG_FASTOPEN != 0 { return kernel.refuse("MSG_FASTOPEN", with: EOPNOTSUPP) }
     return send(through: file, flags: transfer.flags) {
       transfer.bytes(in: thread, from: $0, atMost: $1)
@@ -162,6 +186,7 @@ struct SocketTransfers: ServerCallHandler {
       file.stack.attempts.note(writing: bytes, to: connection, at: file.stack.now)
       connection.write(bytes, wantsMore: hasMore)
       if !bytes.isEmpty { thread.load.noteSend() }
+      if flags & MSG_OOB != 0, !bytes.isEmpty { connection.markUrgent() }
       done += bytes.count
       if connection.isLocal, !bytes.isEmpty { kernel.scheduler.noteChange() }
       file.stack.push(connection)
