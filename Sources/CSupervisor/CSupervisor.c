@@ -106,9 +106,16 @@ static const char *confine(const struct orrery_sandbox *sandbox) {
   const char *step = sandbox->joined < 0 ? make_namespaces(sandbox) : 0;
   if (step) return step;
   unsigned long usual, granted;
-  for (int place = 0; orrery_node_limit(place, &usual, &granted); place++)
+  struct rlimit files;
+  getrlimit(RLIMIT_NOFILE, &files);
+  for (int place = 0; orrery_node_limit(place, &usual, &granted); place++) {
+    if (limits[place].resource == RLIMIT_NOFILE && sandbox->descriptors)
+      granted = files.rlim_max < sandbox->descriptors ? files.rlim_max : sandbox->descriptors;
     setrlimit(limits[place].resource, &(struct rlimit){granted, granted});
+  }
   umask(022);
+  // With huge pages, the machine would decide how much of a program's memory is resident.
+  prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
   // The supervisor may have the trap on, and nobody would emulate the instruction for a child that is not traced.
   prctl(PR_SET_TSC, PR_TSC_ENABLE);
   return 0;

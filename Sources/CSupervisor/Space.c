@@ -45,12 +45,14 @@ int orrery_attach(const struct orrery_mount *entry) {
   case orrery_overlay: return mount("overlay", entry->target, "overlay", 0, entry->source);
   case orrery_link: return cover_link(entry);
   case orrery_new_folder: return (mkdir(entry->target, 0755) && errno != EEXIST) ? -1 : chmod(entry->target, 0755);
+  case orrery_mount_point: return mkdir(entry->target, 0755) ? -(errno != EEXIST) : chmod(entry->target, 0755);
   case orrery_new_file: return mknod(entry->target, S_IFREG | 0644, 0);
   default: break;
   }
   if (mount(entry->source, entry->target, 0, MS_BIND | MS_REC, 0)) return -1;
   if (entry->kind == orrery_writable) return 0;
-  return syscall(/* mount_setattr */ 442, AT_FDCWD, entry->target, /* AT_RECURSIVE */ 0x8000, read_only, 32);
+  int flags = entry->kind == orrery_sealed ? 0 : /* AT_RECURSIVE */ 0x8000;
+  return syscall(/* mount_setattr */ 442, AT_FDCWD, entry->target, flags, read_only, 32);
 }
 
 static int put(const char *path, const char *text) {

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
@@ -29,7 +30,12 @@ package final class DataFile {
   package private(set) var isWritten: Bool = false
   /// How many of its real links are ours, to undo a removal.
   package var linksAside: Int = 0
-  var hasName: Bool = true
+  package internal(set) var hasName: Bool = true
+  /// On a shared volume: the node in whose page cache its unsynced changes are, and those that have mapped it.
+  package internal(set) var user: Int?
+  package var mappers: Set<Int> = []
+  /// That of the node that has changed it last.
+  weak var capture: CapturedDisk?
   /// False once it has lost its last name and been closed.
   var takesRoom: Bool = true
   /// Our copy of the descriptor that last wrote to it; nil once the program has closed that.
@@ -51,7 +57,7 @@ package final class DataFile {
     blocks.write(0..<size)
   }
 
-  var isDirty: Bool { !log.isEmpty }
+  package var isDirty: Bool { !log.isEmpty }
 
   /// What a range holds now, and the handle by which a change of it can be undone.
   func save(_ range: Range<Int>, through copy: Descriptor) -> Saved {

@@ -29,7 +29,7 @@ extension NodeDisk {
     _ fate: (Moment) -> CapturedDisk.Write.Fate, of file: DataFile,
     in range: Range<Int> = UndoLog.everything, through sequence: Int
   ) {
-    capture?.settle(file: file.number, as: fate) {
+    file.capture?.settle(file: file.number, as: fate) {
       $0 <= sequence && $1.overlaps(FileBlocks.covering(range))
     }
   }

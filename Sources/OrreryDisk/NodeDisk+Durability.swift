@@ -109,9 +109,7 @@ extension NodeDisk {
     }
     for file in dirty
     where file.log.changes.first.map({ isOld($0.stamp, Self.writeBackAge) }) == true {
-      commit(with: file.log.changes[...])
-      file.sync(through: sequence)
-      capture({ .writtenBack($0) }, of: file, through: sequence)
+      writeBack(file)
     }
     if let last = journal.entries.prefix(while: { isOld($0.stamp, commitAge) }).last {
       journal.commit(through: isExt4 ? sequence : last.stamp.sequence)
@@ -120,8 +118,15 @@ extension NodeDisk {
     if dirty.isEmpty || undoBytes > Self.mostUndoBytes { undoBytes = 0 }
   }
 
+  /// The caller takes the file out of `dirty`.
+  func writeBack(_ file: DataFile) {
+    commit(with: file.log.changes[...])
+    file.sync(through: sequence)
+    capture({ .writtenBack($0) }, of: file, through: sequence)
+  }
+
   /// Finds all stores, and stops watching the files that can get no more.
-  private func scanMappings() {
+  func scanMappings() {
     for file in mapped { findStores(in: file) }
     let writable: Set<Int> = writablyMappedFiles()
     for file in mapped where !writable.contains(file.number) { file.stopWatching() }

@@ -9,8 +9,9 @@ extension NodeDisk {
   package func noteMade(_ path: String) {
     guard let status = status(of: path) else { return }
     let stamp: DiskStamp = stamp()
-    // A real inode number may have belonged to a file that is gone.
-    if status.isDirectory || status.st_nlink == 1 {
+    // An overlay gives a folder a new inode once it has left the cache.
+    if status.isDirectory ? upper == nil : status.st_nlink == 1 {
+      // A real inode number may have belonged to a file that is gone.
       release(status.inode)
       let file: DataFile = makeFile(path)
       file.creation = stamp.sequence

@@ -43,8 +43,15 @@ package final class NodeDisk {
   /// The numbers of the orphans that programs have open or mapped, and of the files that they can store to.
   package var heldOrphans: () -> Set<Int> = { [] }
   package var writablyMappedFiles: () -> Set<Int> = { [] }
-  package private(set) var hasExceededCapacity: Bool = false
-  private(set) var sequence: Int = 0
+  /// Hears that a range of a file is about to change, or its size from there on.
+  package var willChange: (DataFile, Range<Int>, Descriptor, _ isResize: Bool) -> Void = {
+    _, _, _, _ in
+  }
+  package internal(set) var hasExceededCapacity: Bool = false
+  package let counter: DiskCounter
+  var sequence: Int { counter.last }
+  /// Nil unless it is a container's layer: it then has only the files that it adopts, which this folder lists.
+  let upper: String?
 
   package internal(set) var files: [Inode: DataFile] = [:]
   /// The files without a name that a program may still hold.
@@ -58,14 +65,15 @@ package final class NodeDisk {
   var undoBytes: Int = 0
   /// When the mapped files are next searched for stores.
   var scanTime: Int64?
-  private var used: Int = 0
-  private var fileCount: Int = 0
+  var used: Int = 0
+  private var fileCount: Int
 
   /// Takes all that is in its folders as synced; they and `aside` are on one file system.
   package init(
     root: String, volumes: (paths: [String], root: String), aside: String, capacity: Int,
-    isExt4: Bool
+    isExt4: Bool, counter: DiskCounter = DiskCounter(), firstNumber: Int = 0, upper: String? = nil
   ) {
+    (self.counter, fileCount, self.upper) = (counter, firstNumber, upper)
     self.volumes = volumes
     self.root = root
     self.aside = aside
@@ -86,43 +94,6 @@ package final class NodeDisk {
     return isFull ? 0 : max(0, capacity - used)
   }
 
-  /// The real path of a name.
-  package func real(_ name: String) -> String {
-    name.utf8.first == UInt8(ascii: "/") ? volumes.root + name : "\(root)/\(name)"
-  }
-
-  /// All names, those of its folders too.
-  package var entries: [(path: String, status: stat)] {
-    (["."] + volumes.paths).flatMap { (folder: String) -> [(path: String, status: stat)] in
-      let prefix: String = folder == "." ? "" : folder + "/"
-      return [(folder, FileTree.status(of: real(folder)) ?? stat())]
-        + FileTree.entries(of: real(folder)).map { (prefix + $0.path, $0.status) }
-    }
-  }
-
-  /// Makes the table agree with the directory.
-  func survey() {
-    let known: [Inode: DataFile] = files
-    files = [:]
-    orphans = [:]
-    used = 0
-    for (path, status) in entries where self[status] == nil {
-      let file: DataFile =
-        known[status.inode] ?? makeFile(path, size: status.isRegular ? status.st_size : 0)
-      file.name = path
-      file.takesRoom = true
-      file.hasName = true
-      files[status.inode] = file
-      used += file.blocks.bytes
-    }
-  }
-
-  /// Follows files to the inodes that they have in a branch of a snapshot.
-  package func follow(_ moves: [Inode: Inode]) {
-    files.follow(moves)
-    orphans.follow(moves)
-  }
-
   func makeFile(_ name: String, size: Int = 0) -> DataFile {
     fileCount += 1
     return DataFile(number: fileCount, name: name, size: size, modified: time.wall)
@@ -130,7 +101,7 @@ package final class NodeDisk {
 
   func stamp() -> DiskStamp {
     noteClosedFiles()
-    sequence = sequence + 1
+    counter.last += 1
     hasChanged = true
     return DiskStamp(sequence: sequence, time: time.now)
   }
@@ -147,7 +118,7 @@ package final class NodeDisk {
     let closed: [DataFile] = rewritten.filter { $0.writer == nil && $0.size > 0 }
     rewritten.removeAll { file in !file.isDirty || closed.contains { $0 === file } }
     for file in closed where file.log.allocates() {
-      sequence += 1
+      counter.last += 1
       journal.append(.flushed(file), at: DiskStamp(sequence: sequence, time: time.now))
     }
   }
@@ -202,6 +173,7 @@ package final class NodeDisk {
     let part: Range<Int> = fit(range, of: file)
     if part != range { capture?.add(.shortWrite(range, fitting: part.count), of: file.name) }
     guard !part.isEmpty else { return nil }
+    willChange(file, part, copy, false)
     let old: DataFile.Saved = file.save(part, through: copy)
     return DiskChange(range: part) { [self] count in
       guard count > 0 else { return }
@@ -229,6 +201,7 @@ package final class NodeDisk {
     let tail: Range<Int> = min(size, file.size)..<UndoLog.everything.upperBound
     // The stores so far come before it, as far as it touches their pages.
     findStores(in: file, range: tail)
+    willChange(file, tail, copy, true)
     let old: DataFile.Saved = file.save(tail, through: copy)
     return DiskChange { [self] result in
       guard result >= 0 else { return }
@@ -266,6 +239,7 @@ package final class NodeDisk {
     let known: Int = file.log.changes.count
     let cost: Int = work()
     guard cost > 0 else { return }
+    file.capture = capture
     captureWrites(to: file, after: known)
     file.modified = time.wall
     undoBytes = undoBytes + cost

@@ -102,7 +102,7 @@ extension ServerSession: Hosts, LoggingHosts {
 
   func flipBit(of id: NodeID, at place: UInt64) -> String? {
     guard let node = booted(id), let name = node.host.flipBit(at: place) else { return nil }
-    node.damage = "bit-rot"
+    for victim in [id] + cluster.options.nodes(sharing: name) { cluster[victim].damage = "bit-rot" }
     return name
   }
 

@@ -12,7 +12,11 @@ package final class NetworkStack {
   package static let mostBuffered: Int = 256 << 20
   static let ephemeralPorts: Range<UInt16> = 32_768..<61_000
 
+  let place: Int
   let address: UInt32
+  package var addresses: MovingAddresses = MovingAddresses()
+  /// The node that listens on a port in place of one whose network it shares, if that one does not.
+  package var findListener: ((_ node: Int, _ port: UInt16) -> Int?)?
   /// The node's monotonic clock.
   package var now: Int64 = 0
   /// The instance of the node's program that acts; each has ports and a loopback of its own, like a pod.
@@ -30,7 +34,7 @@ package final class NetworkStack {
   private(set) var traffic: Traffic = Traffic()
   private(set) var connections: [Connection] = []
   private(set) var timeWait: TimeWait = TimeWait()
-  private var outbox: [Segment] = []
+  var outbox: [Segment] = []
   package var capture: RunCapture?
   weak var middlebox: Middlebox?
   var lastPort: UInt16 = 0
@@ -41,14 +45,15 @@ package final class NetworkStack {
 
   init(node: Int, among nodeCount: Int, seed: UInt64, resolver: Resolver = Resolver()) {
     self.resolver = resolver
-    address = Endpoint.address(ofNode: node)
+    (place, address) = (node, Endpoint.address(ofNode: node))
     self.nodeCount = nodeCount
     randomness = Randomness(seed: seed)
     lastPort = Self.ephemeralPorts.lowerBound + UInt16(draw().below(20_000))
   }
 
   package var deadline: Int64? {
-    let own: Int64? = connections.lazy.compactMap { $0.deadline }.min()
+    let first: Int64? = connections.lazy.compactMap { $0.deadline }.min()
+    let own: Int64? = addresses.nextAnnouncement.map { min($0, first ?? .max) } ?? first
     return control.deadline(after: now).map { min($0, own ?? .max) } ?? own
   }
 
@@ -63,6 +68,9 @@ package final class NetworkStack {
       + connections.reduce(0) { $0 + $1.wakeUps.total }
   }
   private var retiredChanges: Int = 0
+
+  /// For a socket without a port, which `changes` does not look at.
+  func noteChange() { retiredChanges += 1 }
 
   package func isListening(on port: UInt16) -> Bool {
     sockets.contains {
@@ -102,24 +110,6 @@ package final class NetworkStack {
     attempts.noteConnect(of: connection, at: now)
     connections.append(connection)
     push(connection)
-    return 0
-  }
-
-  package func send(
-    _ payload: [UInt8], from socket: Socket, to wanted: Endpoint,
-    with header: DatagramHeader = DatagramHeader()
-  ) -> Int32 {
-    guard let (usual, remote) = route(socket, to: wanted) else { return ENETUNREACH }
-    var local: Endpoint = usual
-    if let source = header.source, !remote.isIPv6 { local.address = source }
-    guard local.isLoopback ? isOwn(remote) : header.source == nil || isOwn(local) else {
-      return EINVAL
-    }
-    var datagram = Segment(kind: .datagram, source: local, destination: remote, payload: payload)
-    datagram.hops = header.hops
-    datagram.trafficClass = header.trafficClass
-    emit([datagram])
-    socket.wakeUps.output += 1
     return 0
   }
 
@@ -183,7 +173,8 @@ package final class NetworkStack {
     if !segments.isEmpty { emit(segments) }
   }
 
-  private func emit(_ segments: [Segment]) {
+  func emit(_ given: [Segment]) {
+    let segments: [Segment] = addresses.isUsed ? given.compactMap(addressed) : given
     for segment in segments where !isOwn(segment.destination) {
       outbox.append(segment)
       traffic.sent.add(segment)
@@ -195,6 +186,7 @@ package final class NetworkStack {
 
   /// The segments that are due.
   func takeSegments() -> [Segment] {
+    announceAddresses()
     control.advance(among: connections, at: now)
     for connection in connections { transmit(connection) }
     for connection in connections where connection.state == .closed {
@@ -212,6 +204,7 @@ package final class NetworkStack {
   /// Takes in a segment; returns the connection that may have an answer.
   @discardableResult
   package func deliver(_ segment: Segment) -> Connection? {
+    guard admits(segment) else { return nil }
     if isOwn(segment.source) { traffic.looped.add(segment) } else { traffic.received.add(segment) }
     guard segment.kind != .datagram, segment.kind != .unreachable else {
       deliver(datagram: segment)
@@ -274,23 +267,6 @@ package final class NetworkStack {
       from: segment.source, to: segment.destination, token: connection.token)
     connections.append(connection)
     return connection
-  }
-
-  private func deliver(datagram: Segment) {
-    guard datagram.destination != Resolver.endpoint else {
-      guard let answer = resolver.answer(datagram) else { return }
-      attempts.note(answerToLookup: answer.payload, at: now)
-      return emit([answer])
-    }
-    let socket: Socket? = receiver(of: datagram)
-    if datagram.kind == .unreachable {
-      if socket?.peer != nil { socket?.fail(with: ECONNREFUSED) }
-    } else if let socket {
-      socket.add(datagram)
-    } else {
-      noteRejection(of: datagram)
-      emit([datagram.answered(with: .unreachable)])
-    }
   }
 }
 #endif

@@ -10,7 +10,9 @@ package struct PacketCapture: Sendable {
   }
 
   package mutating func add(_ segment: Segment, at time: Int64, since epoch: Int64) {
-    let packet: [UInt8] = Self.packet(of: segment)
+    // ARP is no IP, and the messages of NFS only stand for real ones.
+    guard segment.kind.hasPorts || segment.kind == .raw else { return }
+    let packet: [UInt8] = segment.kind == .raw ? segment.payload : Self.packet(of: segment)
     let (seconds, rest) = (epoch + time).quotientAndRemainder(dividingBy: 1_000_000_000)
     let header: [Int] = [Int(seconds), Int(rest), packet.count, packet.count]
     bytes += header.flatMap { Self.field($0, size: 4) } + packet
@@ -84,7 +86,7 @@ package struct PacketCapture: Sendable {
     return fields + (isOpening ? [1, 3, 3, windowShift] : [])
   }
 
-  private static func checksummed(_ bytes: [UInt8], at place: Int) -> [UInt8] {
+  static func checksummed(_ bytes: [UInt8], at place: Int) -> [UInt8] {
     let sum: Int = bytes.enumerated().reduce(0) {
       $0 + Int($1.element) << ($1.offset % 2 == 0 ? 8 : 0)
     }

@@ -54,6 +54,8 @@ extension NetworkStack {
 
   /// Remembers a SYN or a datagram that no socket takes.
   func noteRejection(of segment: Segment) {
+    // A sidecar has reached the loopback that it shares.
+    guard segment.source.holder == nil || !segment.source.isLoopback else { return }
     let (sender, port): (Int?, UInt16) = (segment.source.node, segment.destination.port)
     let isHidden: Bool = openPorts.contains { $0.port == port && $0.isLoopbackOnly }
     let known: Int? = rejections.firstIndex {

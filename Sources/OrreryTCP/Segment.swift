@@ -1,53 +1,3 @@
-/// An IP address and a port.
-///
-/// As in a container without an IPv6 network, a node has only `::1` of IPv6, so 32 bits tell its addresses apart.
-package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
-  static let loopback: UInt32 = 0x7f00_0001
-  /// What stands for all groups of IPv6, and for all its other addresses but `::` (0) and `::1` (1).
-  static let (someGroup, someStranger): (UInt32, UInt32) = (0xe000_0000, 2)
-
-  package var address: UInt32
-  package var port: UInt16
-  /// False for an IPv4-mapped address, which is an address of IPv4.
-  package var isIPv6: Bool
-
-  package init(address: UInt32, port: UInt16, isIPv6: Bool = false) {
-    self.address = address
-    self.port = port
-    self.isIPv6 = isIPv6
-  }
-
-  /// The address of the node at a place: 10.0.0.1 and on, with 250 nodes for each third byte.
-  package static func address(ofNode place: Int) -> UInt32 {
-    10 << 24 | UInt32(place / 250) << 8 | UInt32(place % 250 + 1)
-  }
-
-  /// The place of the node that would have this address.
-  package var node: Int? {
-    let place: Int = Int(address >> 8 & 0xff) * 250 + Int(address & 0xff) - 1
-    guard place >= 0 else { return nil }
-    let own: UInt32 = isPublic ? Self.publicAddress(ofNode: place) : Self.address(ofNode: place)
-    return own == address ? place : nil
-  }
-
-  /// An address with dots.
-  package static func text(of address: UInt32) -> String {
-    [24, 16, 8, 0].map { "\(address >> $0 & 0xff)" }.joined(separator: ".")
-  }
-
-  package var isLoopback: Bool { isIPv6 ? address == 1 : address >> 24 == 127 }
-  package var isMulticast: Bool { address >> 28 == 0xe }
-  /// No node's address ends in 255.
-  package var isBroadcast: Bool { address == .max || address >> 24 == 10 && address & 0xff == 0xff }
-
-  package var description: String {
-    guard isIPv6 else { return "\(Self.text(of: address)):\(port)" }
-    return "[\(address == 0 ? "::" : isLoopback ? "::1" : "IPv6")]:\(port)"
-  }
-
-  func with(port: UInt16) -> Endpoint { Endpoint(address: address, port: port, isIPv6: isIPv6) }
-}
-
 /// What one node's kernel sends to another's.
 package struct Segment: Hashable, Sendable {
   package enum Kind: UInt8, Sendable {
@@ -60,11 +10,20 @@ package struct Segment: Hashable, Sendable {
     case datagram
     /// ICMP's answer to a datagram for a closed port.
     case unreachable
+    /// A packet of a raw socket, with its protocol in place of both ports.
+    case raw
+    /// Gratuitous ARP: its source address is now that of its sender.
+    case announcement
+    /// A request to an NFS server, or its answer.
+    case fileCall
+
+    /// Whether it is of TCP or UDP.
+    package var hasPorts: Bool { rawValue <= Self.unreachable.rawValue }
   }
 
   package let kind: Kind
-  package let source: Endpoint
-  package let destination: Endpoint
+  package internal(set) var source: Endpoint
+  package internal(set) var destination: Endpoint
   /// The initial sequence numbers of the two ends, which tell connections between the same endpoints apart.
   var connection: UInt32 = 0
   var acceptance: UInt32 = 0
@@ -101,6 +60,29 @@ package struct Segment: Hashable, Sendable {
     Segment(
       kind: kind, source: destination, destination: source, connection: connection,
       acceptance: acceptance, sequence: acknowledged)
+  }
+}
+
+extension Segment {
+  /// A request to an NFS server.
+  package init(
+    ofKernel text: String, numbered number: Int, from source: (node: Int, port: UInt16),
+    to target: (node: Int, port: UInt16)
+  ) {
+    let end = { (node: Int, port: UInt16) -> Endpoint in
+      Endpoint(address: Endpoint.address(ofNode: node), port: port)
+    }
+    self.init(
+      kind: .fileCall, source: end(source.node, source.port),
+      destination: end(target.node, target.port),
+      sequence: number, payload: Array(text.utf8))
+  }
+
+  /// Its answer.
+  package var echoed: Segment {
+    Segment(
+      kind: kind, source: destination, destination: source, sequence: sequence,
+      payload: payload + " done".utf8)
   }
 }
 

@@ -11,6 +11,8 @@ package final class Socket {
   package let family: Int32
   /// Nil unless its family is `AF_NETLINK`.
   package var netlink: Netlink.Binding?
+  /// Nil unless it is a raw socket of IPv4.
+  package var rawProtocol: UInt8?
   /// What the tables in `/proc` say about it, once it is an open file.
   package var inode: Int = 0
   package var user: uid_t = 0

@@ -45,6 +45,8 @@ package struct SocketOptions {
   var reusesAddress: Bool { number(SOL_SOCKET, SO_REUSEADDR) != 0 }
   /// `IP_FREEBIND` or `IPV6_FREEBIND`.
   var bindsAnyAddress: Bool { number(Linux.ip, 15) != 0 || number(Linux.ipv6, 78) != 0 }
+  /// `IP_MTU_DISCOVER` with `IP_PMTUDISC_DO`, `PROBE` or `INTERFACE`.
+  var forbidsFragments: Bool { (2...4).contains(number(Linux.ip, 10)) }
   var isIPv6Only: Bool { number(Linux.ipv6, IPV6_V6ONLY) != 0 }
   var resetsOnClose: Bool { self[SOL_SOCKET, SO_LINGER] == [UInt8](words: [1, 0]) }
   var synRetries: Int { Int(number(Linux.tcp, TCP_SYNCNT)) }

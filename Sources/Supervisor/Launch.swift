@@ -23,6 +23,9 @@ package struct Launch: Sendable {
   /// What its call log must not show.
   var secrets: Secrets = Secrets()
   var isSetup: Bool = false
+  var isProcessOne: Bool = false
+  /// Whether its stdin is `/dev/null`.
+  var hasEmptyInput: Bool = false
   /// Where the program lies in its image, if it has one.
   var path: String?
   /// What differs for a real server, whose paths are those of its sandbox: variables, and the use of stdout.

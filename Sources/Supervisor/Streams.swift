@@ -52,8 +52,11 @@ struct Streams {
     defer { theirs = [] }
     // A server logs on both streams, and the order of its lines matters.
     let ends: [Descriptor] = launch.server?.replies == false ? [theirs[1], theirs[1]] : theirs
+    let empty: Descriptor? =
+      launch.hasEmptyInput ? Descriptor(owning: open("/dev/null", O_RDWR | O_CLOEXEC)) : nil
+    defer { withExtendedLifetime(empty) {} }
     return try launch.spawn(
-      streams: ([input.reading] + ends).map(\.number), group: group, filter: filter,
+      streams: ([empty ?? input.reading] + ends).map(\.number), group: group, filter: filter,
       confine: confine)
   }
 

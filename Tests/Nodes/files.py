@@ -8,7 +8,7 @@ import socket
 import stat
 import struct
 
-from probing import AT_FDCWD, NUMBERS, attempt, call, in_child, later, probe, report, room, vectors
+from probing import AT_FDCWD, MS, NUMBERS, attempt, call, in_child, later, probe, report, room, vectors
 
 NUMBERS.update(mprotect=10, msync=26, mknod=133, mknodat=259, pkey_mprotect=329)
 
@@ -192,7 +192,28 @@ def calls_that_a_kernel_may_lack():
     return [
         call("statx", AT_FDCWD, b"absent", 0, 0, room()) in ("ENOENT", "ENOSYS"),
         call("openat2", AT_FDCWD, b"absent", bytes(24), 24) in ("ENOENT", "ENOSYS"),
-        call("io_setup", 0, room()) in ("EINVAL", "ENOSYS")]
+        call(333, 0, 0, 0, 0, 0, 0) in ("EINVAL", "ENOSYS")]
+
+
+@probe
+def asynchronous_io():
+    destroy, wait, submit, cancel = 207, 208, 209, 210
+    place, events, back, counter = room("Q", 0), room(), room("9x"), os.eventfd(0)
+    file, text = os.open("async", os.O_RDWR | os.O_CREAT | os.O_DSYNC), room("5s", b"entry")
+    parts = ctypes.create_string_buffer(vectors(text, text))
+    seen = [call("io_setup", 0, place), call("io_setup", 4, place), call("io_setup", 4, place)]
+    context = struct.unpack("Q", place)[0]
+    seen += [call(wait, context, 0, 4, events, 0), call(wait, context, 1, 4, events, room("qq", 0, MS))]
+    for operation, number, buffer, count, offset in [
+            (1, file, text, 5, 0), (8, file, parts, 2, 3), (2, file, None, 0, 0), (3, file, None, 0, 0),
+            (0, file, back, 9, 6), (0, file, back, 9, 99), (1, 999, text, 5, 0), (1, file, text, 5, -1)]:
+        address = ctypes.addressof(buffer) if buffer else 0
+        request = room("QIIHhIQQqQII", 7, 0, 0, operation, 0, number, address, count, offset, 0, 1, counter)
+        seen.append(call(submit, context, 1, room("P", ctypes.addressof(request))))
+        if seen[-1] == 1:
+            seen += [os.eventfd_read(counter), call(cancel, context, request, events),
+                     call(wait, context, 1, 4, events, 0), struct.unpack_from("Q8xqq", events)]
+    return seen + [back.raw, call(wait, context, 2, 1, events, 0), call(destroy, context), call(destroy, context)]
 
 
 @probe

@@ -96,3 +96,42 @@ def scratch_cache(tmp_path_factory):
     home = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
     os.environ.setdefault("GOCACHE", home + "/go-build")
     os.environ["XDG_CACHE_HOME"] = str(tmp_path_factory.mktemp("cache"))
+
+
+STEERING = """
+import json, os, socket, time
+def call(path, body=None):
+    data = b"" if body is None else json.dumps(body).encode()
+    with socket.create_connection(("127.0.0.12", 7700)) as link:
+        link.sendall(b"%s %s HTTP/1.0\\r\\nContent-Length: %d\\r\\n\\r\\n%s"
+                     % (b"GET" if body is None else b"POST", path.encode(), len(data), data))
+        head, _, content = link.makefile("rb").read().partition(b"\\r\\n\\r\\n")
+    return content if head.split()[1] == b"200" else int(head.split()[1])
+def run(node, script):
+    done = json.loads(call("/commands/" + node, {"command": ["sh", "-ec", script]}))
+    return done["output"].strip() if done["exit_code"] == 0 else done["exit_code"]
+def fault(kind, lasts=None, **keys):
+    answer = call("/faults", {"do": kind, **({"for": lasts} if lasts else {}), **keys})
+    assert json.loads(answer)["outcome"] != "missed", answer
+def heal():
+    call("/heal", {}); call("/healed")
+def equal(seen, wanted):
+    assert seen == wanted, f"{seen!r} is not {wanted!r}"
+"""
+
+
+@pytest.fixture
+def steer(lab):
+    """Runs a test that steers idle nodes by commands; each keyword is a role, with its `count` among its keys."""
+    def steer(test, verb="run --no-story", code=0, options=None, client=None, **roles):
+        lab.write("test.py", STEERING + test)
+        counts = {name: role.pop("count", 1) for name, role in roles.items()}
+        programs = {name: role if "exports" in role else {"command": ["sleep", "9999"], **role}
+                    for name, role in roles.items()}
+        lab.write("s.json5", json.dumps({
+            "orrery": 1, "name": "s", "phases": {"chaos": "test", "quiet": "600s"},
+            "system": {"protocol": "programs", "roles": counts, "options": {"programs": programs, **(options or {})}},
+            "clients": {"command": ["/usr/bin/python3", "-S", "test.py"], **(client or {})}}))
+        return lab.orrery(f"{verb} s.json5 --allow-scenario", code, PATH=f"{lab.folder}/tools:/usr/bin:/bin",
+                          ORRERY_SNAPSHOTS="log")
+    return steer

@@ -5,9 +5,9 @@ PYTEST_DONT_REWRITE: a node imports this package before pytest starts, which wou
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from .cluster import Cluster, ControlError, Fault
+    from .cluster import Cluster, Command, ControlError, Fault
 
-__all__ = ["Cluster", "ControlError", "Fault"]
+__all__ = ["Cluster", "Command", "ControlError", "Fault"]
 
 
 def __getattr__(name: str) -> Any:

@@ -19,6 +19,13 @@ class Fault(NamedTuple):
     reason: str | None
 
 
+class Command(NamedTuple):
+    """How a command on a node has ended; `output` has its stdout and stderr."""
+
+    exit_code: int
+    output: str
+
+
 def _duration(span: str | float | None) -> str | None:
     return span if span is None or isinstance(span, str) else f"{round(span * 1e6)}us"
 
@@ -105,19 +112,34 @@ class Cluster:
         """The lines of a node's log, without the first `since`."""
         return self._call(f"/logs/{urllib.parse.quote(node)}?since={since}").split("\n")[:-1]
 
+    def read(self, node: str, path: str) -> bytes:
+        """The contents of a node's file, by its absolute path. The node may be down."""
+        return self._request(f"/files/{urllib.parse.quote(node)}/{urllib.parse.quote(path.lstrip('/'))}")
+
+    def listdir(self, node: str, path: str) -> list[str]:
+        """The sorted entries of a node's folder; those of folders end with a slash."""
+        return list(json.loads(self.read(node, path)))
+
+    def run(self, node: str, *command: str) -> Command:
+        """Runs a command beside a server, as `docker exec` does, once the server is ready."""
+        return Command(**json.loads(self._call(f"/commands/{urllib.parse.quote(node)}", {"command": command})))
+
     def record(self, type: str, f: str, value: Any = None, **fields: Any) -> None:
         """Adds a Jepsen event (invoke, ok, fail or info) to the history that `clients.checker` judges."""
         self._call("/operations", {"type": type, "f": f, "value": value, **fields})
 
     def _call(self, path: str, body: dict[str, Any] | None = None) -> str:
+        return self._request(path, body).decode(errors="replace")
+
+    def _request(self, path: str, body: dict[str, Any] | None = None) -> bytes:
         # No proxy and no default timeout of the test's may apply.
         connection = http.client.HTTPConnection(self._address, timeout=None)
         try:
             connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body))
             response = connection.getresponse()
-            text = response.read().decode(errors="replace")
+            content = response.read()
         finally:
             connection.close()
         if response.status != 200:
-            raise ControlError(text.strip())
-        return text
+            raise ControlError(content.decode(errors="replace").strip())
+        return content

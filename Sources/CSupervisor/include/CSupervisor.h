@@ -48,9 +48,11 @@ void orrery_sha256(uint32_t *_Nonnull state, const uint8_t *_Nonnull bytes, unsi
 /// How a path of the machine appears in a sandbox; a temporary one is a new, empty tmpfs.
 ///
 /// The source of an overlay is its options. A link covers a symbolic link with another. A new folder and a new file
-/// are no mounts: they are made, empty, in a temporary one.
+/// are no mounts: they are made, empty, in a temporary one. A mount point is a folder that keeps its mode if it exists.
+/// What is sealed is read-only, but for the mounts in it.
 typedef enum {
-  orrery_read_only, orrery_writable, orrery_temporary, orrery_overlay, orrery_link, orrery_new_folder, orrery_new_file
+  orrery_read_only, orrery_writable, orrery_temporary, orrery_overlay, orrery_link, orrery_new_folder, orrery_new_file,
+  orrery_mount_point, orrery_sealed
 } orrery_mount_kind;
 
 struct orrery_mount {
@@ -92,6 +94,8 @@ struct orrery_sandbox {
   int mount_count;
   /// The pidfd of a process whose namespaces are joined in place of new ones, or -1.
   int joined;
+  /// Its `RLIMIT_NOFILE`, as far as ours allows; 0 for the usual one.
+  unsigned long descriptors;
 };
 
 /// A file that CPython or a JVM loads, so that its threads can be preempted.

@@ -26,6 +26,14 @@ package struct SignalInfo: BitwiseCopyable {
     self.value = value
   }
 
+  /// About the end of a child, with `CLD_EXITED` or `CLD_KILLED`.
+  package init(ofChild child: Int32, status: Int32) {
+    let signal: Int32 = status & 0x7f
+    self.init(
+      signal: SIGCHLD, code: signal == 0 ? 1 : 2, sender: child,
+      value: Int64(signal == 0 ? status >> 8 & 0xff : signal))
+  }
+
   package var isAboutChild: Bool { signal == SIGCHLD && code > 0 }
 }
 

@@ -12,6 +12,8 @@ package struct Mapping {
   package let inode: ino_t
   /// Empty for anonymous memory.
   package var path: String
+  /// The bytes of its anonymous pages that have been written to; only `smaps` tells.
+  package var touched: Int = 0
 
   package var isAccessible: Bool { !permissions.hasPrefix("---") }
   package var isWritable: Bool { permissions.contains("w") }

@@ -34,7 +34,7 @@ package struct ProcessFile {
 
   package var lines: [[UInt8]] { bytes.split(separator: UInt8(ascii: "\n")).map(Array.init) }
 
-  /// If this is `maps`.
+  /// If this is `maps` or `smaps`.
   package func mappings(onlyShared: Bool) -> [Mapping] {
     Self.mappings(in: bytes, onlyShared: onlyShared)
   }
@@ -45,7 +45,14 @@ package struct ProcessFile {
       while let base = text.baseAddress, let end = memchr(base + start, 10, text.count - start) {
         let length: Int = UnsafeRawPointer(end) - UnsafeRawPointer(base + start)
         let line = UnsafeBufferPointer(start: base + start, count: length)
-        if let mapping = Mapping(line, onlyShared: onlyShared) { mappings.append(mapping) }
+        if let mapping = Mapping(line, onlyShared: onlyShared) {
+          mappings.append(mapping)
+        } else if !onlyShared, !mappings.isEmpty, length > 10,
+          memcmp(base + start, "Anonymous:", 10) == 0 || memcmp(base + start, "Swap:", 5) == 0
+        {
+          mappings[mappings.count - 1].touched +=
+            line.reduce(0) { $1 &- 48 < 10 ? 10 * $0 + Int($1 - 48) : $0 } << 10
+        }
         start += length + 1
       }
       return mappings

@@ -150,6 +150,7 @@ struct Boot {
       cluster.log.add(segmentOfBoot: segment, at: now)
       agenda.append((now + Self.latency, cluster[segment.recipient], .arrival(segment)))
     }
+    for id in cluster.takeAlerts() { agenda.append((now, cluster[id], .wake)) }
     if let number = activity.step.sync {
       agenda.append((now + Self.syncLatency, node, .synced(number)))
     }

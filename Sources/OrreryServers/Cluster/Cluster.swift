@@ -36,6 +36,8 @@ final class Cluster {
   private var head: TapeHead?
   /// Nil unless the drivers send their operations in bursts.
   var pacer: Pacer?
+  /// The nodes that need a step at once, because of what another has done.
+  private var alerted: [NodeID] = []
   /// Nil unless a nemesis watches the run.
   var lookout: Lookout?
 
@@ -84,6 +86,15 @@ final class Cluster {
 
   /// How far graceful stops and backoffs reach beyond the quiet phase; `ready_within` begins that much later.
   var overrun: Nanoseconds { max(.zero, max(endOfStops, aftermath.end) - options.end) }
+
+  var hasAlerts: Bool { !alerted.isEmpty }
+
+  func alert(_ node: NodeID) { if !alerted.contains(node) { alerted.append(node) } }
+
+  func takeAlerts() -> [NodeID] {
+    defer { alerted = [] }
+    return alerted
+  }
 
   /// In a branch, this process may become a snapshot here; the call then never returns.
   func beginStep(at now: Int64) {

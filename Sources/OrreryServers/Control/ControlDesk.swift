@@ -10,17 +10,20 @@ import Text
 /// The control interface of one run: it answers the requests of all nodes, or hands them on.
 final class ControlDesk {
   private static let overview: String =
-    "there are POST /faults, POST /heal, GET /healed, GET /logs/NODE and POST /operations"
+    "there are POST /faults, POST /heal, GET /healed, GET /logs/NODE, GET /files/NODE/PATH, "
+    + "POST /commands/NODE and POST /operations"
 
   let steerer: Steerer
   /// The words of the faults `command` that programs have asked for.
   private(set) var askedCommands: [[String]] = []
+  private let cluster: Cluster
   private let options: ServerOptions
   private let log: ClusterLog
   private let verdicts: Verdicts
   private var logs: [NodeLog]
 
   init(of cluster: Cluster) {
+    self.cluster = cluster
     options = cluster.options
     log = cluster.log
     verdicts = cluster.verdicts
@@ -46,7 +49,14 @@ final class ControlDesk {
       try request.require("GET", parameter: "since")
       return caller.call.response = try lines(for: request)
     }
-    guard ["/faults", "/heal", "/healed", "/operations"].contains(request.path) else {
+    if request.path.hasPrefix("/files/") {
+      try request.require("GET")
+      let (target, path): (NodeID, Substring) = try self.node(in: request)
+      return caller.call.response = try NodeAccess(cluster: cluster, node: cluster[target]).file(
+        at: path.isEmpty ? "/" : path)
+    }
+    let isCommand: Bool = request.path.hasPrefix("/commands/")
+    guard isCommand || ["/faults", "/heal", "/healed", "/operations"].contains(request.path) else {
       throw HTTPResponse(.notFound, text: "no such path; \(Self.overview)")
     }
     try request.require(request.path == "/healed" ? "GET" : "POST")
@@ -58,6 +68,8 @@ final class ControlDesk {
         .conflict, text: "\(request.path) is for test programs, and this scenario has a workload")
     }
     switch request.path {
+    case _ where isCommand:
+      try NodeAccess(cluster: cluster, node: cluster[self.node(in: request).node]).run(for: caller)
     case "/faults":
       try steerer.inject(fault(in: request), for: caller)
       log.add(mark: FaultRequest.mark, of: node)
@@ -110,8 +122,11 @@ final class ControlDesk {
     return HTTPResponse(json: "{}")
   }
 
-  private func lines(for request: HTTPRequest) throws(HTTPResponse) -> HTTPResponse {
-    let name: String = String(request.path.dropFirst("/logs/".count))
+  /// The node that the second part of a path names, and what follows that.
+  private func node(in request: HTTPRequest) throws(HTTPResponse) -> (node: NodeID, rest: Substring)
+  {
+    let tail: Substring = request.path.dropFirst().drop { $0 != "/" }.dropFirst()
+    let name: String = String(tail.prefix { $0 != "/" })
     guard let nodes = options.cluster.nodes(named: name), let node = nodes.first else {
       throw HTTPResponse(.notFound, text: "unknown node \"\(name)\"; there are \(options.cluster)")
     }
@@ -119,6 +134,11 @@ final class ControlDesk {
       let all: String = Sentence.list(nodes.map(\.description))
       throw HTTPResponse(.badRequest, text: "\(name) stands for \(all); name one of them")
     }
+    return (node, tail.dropFirst(name.count))
+  }
+
+  private func lines(for request: HTTPRequest) throws(HTTPResponse) -> HTTPResponse {
+    let node: NodeID = try node(in: request).node
     let digits: Substring = request.query.isEmpty ? "0" : request.query.dropFirst("since=".count)
     guard let first = Int(digits), first >= 0 else {
       throw HTTPResponse(.badRequest, text: "since must be a number of lines, as in ?since=120")

@@ -73,7 +73,7 @@ final class Steerer {
   /// Whether the world has something to do or to answer.
   var needsWorld: Bool {
     hasNewCall || !waiters.isEmpty && heal.isInEffect && readiness != nil
-      || cluster.pacer?.unalerted.isEmpty == false
+      || cluster.pacer?.unalerted.isEmpty == false || cluster.hasAlerts
   }
 
   /// Whether the world should ask for orders now; a new request counts only once.
@@ -103,6 +103,7 @@ final class Steerer {
     if heal.update(isInEffect: state.hasHealed) {
       orders += options.cluster.clients.map { .alert($0) }
     }
+    orders += cluster.takeAlerts().map { .alert($0) }
     if state.isChaosOver { cluster.lookout = nil }
     cluster.aftermath.follow(state)
     if let pacer = cluster.pacer {

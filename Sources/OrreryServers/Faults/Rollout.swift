@@ -105,7 +105,7 @@ final class Rollout {
       if !instance.hasSignal { node.waive("had an old instance exit beside the new one") }
     default:
       let (kind, detail): (String, String) = end.words(
-        under: cluster.options.plan.limits, place: nil)
+        under: cluster.options.plan.limits(ofNode: node.id.denseIndex), place: nil)
       cluster.verdicts.fail(.withinLimits, kind, at: node, detail: detail, cause: end)
     }
   }

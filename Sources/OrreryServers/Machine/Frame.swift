@@ -29,6 +29,12 @@ struct Frame: WireMessage, CustomReflectable {
   var customMirror: Mirror { Mirror(self, children: ["context": context]) }
 
   var description: String {
+    switch segment.kind {
+    case .raw: return "IP protocol \(segment.source.port), \(segment.payload.count) bytes"
+    case .announcement: return "ARP: has \(Endpoint.text(of: segment.source.address))"
+    case .fileCall: return String(decoding: segment.payload, as: UTF8.self)
+    default: break
+    }
     let names: [String] = [
       "SYN", "SYN-ACK", "ACK", "FIN", "RST", "probe", "UDP", "port unreachable",
     ]

@@ -33,7 +33,7 @@ extension HostedNode {
 
   func noteHabits(in step: HostStep, of cluster: Cluster) {
     habits.localState = step.localState
-    for segment in step.segments where segment.kind == .syn || segment.kind == .datagram {
+    for segment in step.segments where [.syn, .datagram, .raw].contains(segment.kind) {
       let other: HostedNode = cluster[segment.recipient]
       if other.role == role {
         (habits.hasPeers, other.habits.hasPeers) = (true, true)

@@ -40,6 +40,8 @@ final class NodeCommand {
   private(set) var outcome: Outcome?
   /// The end of its output.
   private(set) var lines: [String] = []
+  /// Hears each line of it.
+  var listener: ((String) -> Void)?
   private var finish: ((Outcome) -> Void)?
 
   /// How a story names it.
@@ -57,6 +59,7 @@ final class NodeCommand {
   var deadline: Int64? { start.flatMap { start in timeLimit.map { start.time + $0 } } }
 
   func add(_ line: String) {
+    listener?(line)
     lines.append(line)
     if lines.count > Self.mostLines { lines.removeFirst() }
   }

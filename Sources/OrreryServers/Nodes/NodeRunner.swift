@@ -36,6 +36,8 @@ struct NodeRunner {
     if let time = node.startTime, time <= now { start(node, at: now) }
     cluster.offerStatus(at: now) { $0.text }
     let hostStep: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
+    for place in hostStep.alerted { cluster.alert(NodeID(place)) }
+    for deed in hostStep.deeds { node.tell(ending: deed) }
     let step: ProgramStep = hostStep.program
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
     let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
@@ -67,6 +69,7 @@ struct NodeRunner {
   private func runKernel(of node: HostedNode, at now: Int64, wallClock: Int64) -> Activity {
     let step: HostStep = cluster.watchStep(of: node, at: now, wallClock: wallClock)
     cluster.log.add(step, lines: [], of: node, at: now)
+    for place in step.alerted { cluster.alert(NodeID(place)) }
     let end: ProgramFailure? = judgeEnd(in: step.program, of: node, at: now)
     return Activity(
       step: step, lines: [], wake: step.program.failure == nil ? step.program.wake : now, end: end)

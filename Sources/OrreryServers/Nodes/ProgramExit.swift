@@ -17,7 +17,7 @@ struct ProgramExit {
   let cluster: Cluster
 
   private var verdicts: Verdicts { cluster.verdicts }
-  private var limits: ProgramLimits { cluster.options.plan.limits }
+  private var limits: ProgramLimits { cluster.options.plan.limits(ofNode: node.id.denseIndex) }
 
   var kind: String { end.words(under: limits, place: step.spinningPlace).0 }
   var detail: String { end.words(under: limits, place: step.spinningPlace).1 }

@@ -46,15 +46,29 @@ extension ServerOptions {
       }
       for path in variableFiles ?? [] { _ = try read(path) }
       if variableFiles != nil, program.image != nil { programs[index].variables = variables }
-      let texts: [String] = program.commands.joined() + program.environment.map(\.text)
+      let texts: [String] =
+        program.commands.joined() + program.environment.map(\.text)
+        + program.layout.placements.compactMap(\.content)
       if let name = texts.compactMap({ programs[index].variables?.missingName(in: $0) }).first {
         throw place.failure(
           "the variable \(name) is required", hint: "set it in .env, or in your shell")
       }
       for path in program.environmentFiles { programs[index].fileEnvironment += try read(path) }
-      secrets += variables.secrets
+      secrets += variables.secrets + expandInlineFiles(ofRole: index)
     }
     plan.secrets = try Secrets(secrets + otherSecrets(at: place))
+  }
+
+  /// Returns what those in `/run/secrets` hold.
+  private mutating func expandInlineFiles(ofRole role: Int) -> [String] {
+    guard let variables = programs[role].variables else { return [] }
+    var placements: [NodeLayout.Placement] = programs[role].layout.placements
+    for place in placements.indices {
+      placements[place].content = placements[place].content.map { variables.expanding($0[...]) }
+    }
+    for node in cluster.roles[role].nodes { plan.layouts[node.denseIndex].placements = placements }
+    return placements.filter { $0.path.hasPrefix(NodePaths.secrets + "/") }.compactMap(\.content)
+      .filter { $0.utf8.count >= 4 }
   }
 
   /// Those of secret files, of inherited variables, and of a `.env` that programs may load by themselves.

@@ -35,6 +35,8 @@ struct ServerOptions: Sendable {
   private(set) var servers: [NodeID] = []
   /// The refusals that no finding is to name.
   private(set) var acceptedRefusals: [String] = []
+  /// What the import from Compose has left out and could stop the project; findings recall it.
+  private(set) var omissions: [String] = []
   private(set) var severity: WarningLevels = WarningLevels()
   private(set) var hostnames: [Hostname] = []
   private(set) var date: StartDate = StartDate()
@@ -83,6 +85,7 @@ struct ServerOptions: Sendable {
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     addNamesAndPorts()
     try addMocks(at: options)
+    try planSharing(at: options)
     try readVariables(at: options)
   }
 
@@ -138,6 +141,7 @@ struct ServerOptions: Sendable {
       try section.optional("accept_refusals")?.list { (name) throws(ScenarioError) in
         try name.string()
       } ?? []
+    omissions = try section.optional("not_carried_over")?.words() ?? []
     if let value = section.optional("severity") { severity = try WarningLevels(value) }
     try read(supervision: &section)
   }
@@ -246,45 +250,5 @@ struct ServerOptions: Sendable {
     }.filter { $0.hasFolder }
     let counts: [Int] = plans.map { words.count(where: $0.hasFile) }
     plan = counts.max().flatMap(counts.firstIndex).map { plans[$0] } ?? plan
-  }
-
-  /// The place of a node's role.
-  func role(of node: NodeID) -> Int {
-    guard let place = cluster.roles.firstIndex(where: { $0.nodes.contains(node) }) else {
-      preconditionFailure("every node has a role")
-    }
-    return place
-  }
-
-  /// The server that a client is to use at first.
-  func server(of client: NodeID) -> NodeID {
-    servers[(client.denseIndex - cluster.serverCount) % servers.count]
-  }
-
-  /// What the programs of a node find in their environment, besides that of their role.
-  func variables(of node: NodeID) -> [ServerProgram.Pair] {
-    let name = { [plan] (node: NodeID) -> String in plan.names[node.denseIndex] }
-    let own: ClusterShape.Role = cluster.roles[role(of: node)]
-    var pairs: [(String, String)] = [
-      ("ORRERY_NODE", name(node)), ("ORRERY_ROLE", own.name),
-      ("ORRERY_INDEX", "\((own.nodes.firstIndex(of: node) ?? 0) + 1)"),
-      ("ORRERY_ADDRESS", Endpoint.text(of: Endpoint.address(ofNode: node.denseIndex))),
-      ("ORRERY_FOLDER", NodePaths.scenario), ("ANTITHESIS_SDK_LOCAL_OUTPUT", NodePaths.assertions),
-      ("ANTITHESIS_OUTPUT_DIR", NodePaths.output),
-    ]
-    for (role, program) in zip(cluster.roles, programs) {
-      let suffix: String = role.name.uppercased().replacing("-", with: "_")
-      let spares: [String] = program.actions.spares.map(name)
-      let first: [String] = role.nodes.dropLast(spares.count).map(name)
-      pairs.append(("ORRERY_NODES_\(suffix)", first.joined(separator: ",")))
-      guard program.actions.fewestMembers != nil else { continue }
-      pairs.append(("ORRERY_SPARES_\(suffix)", spares.joined(separator: ",")))
-    }
-    pairs += clients.variables
-    if cluster.clients.contains(node) {
-      if !servers.isEmpty { pairs.append(("ORRERY_SERVER", name(server(of: node)))) }
-      pairs.append(("ORRERY_HISTORY", NodePaths.history))
-    }
-    return pairs.map { ServerProgram.Pair(name: $0, text: $1) }
   }
 }

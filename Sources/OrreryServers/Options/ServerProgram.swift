@@ -58,6 +58,8 @@ struct ServerProgram: Hashable, Sendable {
 
   var image: RoleImage?
   var aliases: [String] = []
+  /// The role whose network it shares.
+  var networkOwner: String?
   var published: [Published] = []
   /// The paths of `env_file`, and what those set.
   var environmentFiles: [String] = []
@@ -70,7 +72,7 @@ struct ServerProgram: Hashable, Sendable {
   /// Whether it stands for an outside service.
   var isMock: Bool { service != nil }
   /// All paths in the scenario's folder that are copied.
-  var sources: [String] { files + layout.placements.map(\.source) }
+  var sources: [String] { files + layout.placements.filter { $0.content == nil }.map(\.source) }
   var commands: [[String]] {
     [command] + [upgrade, setup, image == nil ? readiness.command : nil].compactMap(\.self)
   }
@@ -99,10 +101,13 @@ struct ServerProgram: Hashable, Sendable {
       try name.inheritedName()
     }
     try section.optional("disk")?.addFolders(to: &layout)
+    try section.readMounts(into: &layout)
+    try section.readMachine(into: &layout)
     files = try section.optional("files")?.files(placingIn: &layout) ?? []
     secretFiles = try (section.optional("secret_files")?.words() ?? []) + layout.secretSources
     stopSignal = try section.optional("stop_signal")?.choice(of: "signal")
     (marks, functionMarks) = try section.optional("marks")?.marks() ?? ([], [])
+    networkOwner = try section.optional("network_of")?.text()
     layout.hostname = try section.optional("hostname")?.hostName()
     aliases =
       try section.optional("aliases")?.list { (name) throws(ScenarioError) in try name.hostName() }
@@ -115,7 +120,12 @@ struct ServerProgram: Hashable, Sendable {
   init(ofServer section: inout StrictObject, on nodes: [NodeID], after roles: [String])
     throws(ScenarioError)
   {
-    try self.init(ofClient: &section)
+    let exports: [VolumeExport]? = try section.optional("exports")?.exports()
+    // The supervisor is the NFS server, for as long as some program runs on its node.
+    let isIdle: Bool =
+      exports != nil && !section.keys.contains { ["command", "image"].contains($0) }
+    try self.init(ofClient: &section, running: isIdle ? ["sleep", "infinity"] : nil)
+    layout.exports = exports ?? []
     let head: [String] = image?.head ?? []
     upgrade = (try section.optional("upgrade")?.command()).map { head + $0 }
     setup = (try section.optional("setup")?.command()).map { head.prefix(1) + $0 }

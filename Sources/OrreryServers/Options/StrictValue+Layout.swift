@@ -3,23 +3,27 @@ import Text
 
 /// The keys `disk` and `files` of a role.
 extension StrictValue {
+  private static let folderHint: String = #"name a server's own folder, as in "/var/lib/mysql""#
+
   func addFolders(to layout: inout NodeLayout) throws(ScenarioError) {
-    _ = try list { (value) throws(ScenarioError) in
-      let (written, hint) = (
-        try value.text(), #"name a server's own folder, as in "/var/lib/mysql""#
-      )
-      guard written.hasPrefix("/"), !written.climbs else {
-        throw value.failure(
-          "a folder of the disk needs an absolute path without \"..\"", hint: hint)
-      }
-      // The links of an image are known only when it runs.
-      guard layout.image == nil else { return layout.disk.append(written) }
-      let path: String = NodeLayout.spelling(of: written)
-      if let objection = layout.objection(toDisk: path) {
-        throw value.failure("\(written) \(objection)", hint: hint)
-      }
-      layout.disk.append(path)
+    _ = try list { (value) throws(ScenarioError) in try value.addFolder(value.text(), to: &layout) }
+  }
+
+  func addFolder(_ written: String, to layout: inout NodeLayout) throws(ScenarioError) {
+    let path: String = try folder(at: written, in: layout)
+    if layout.image == nil, let objection = layout.objection(toDisk: path) {
+      throw failure("\(written) \(objection)", hint: Self.folderHint)
     }
+    layout.disk.append(path)
+  }
+
+  /// The links of an image are known only when it runs.
+  func folder(at written: String, in layout: NodeLayout) throws(ScenarioError) -> String {
+    guard written.hasPrefix("/"), !written.climbs else {
+      let what: String = label.contains("disk") ? "a folder of the disk" : "a mount"
+      throw failure("\(what) needs an absolute path without \"..\"", hint: Self.folderHint)
+    }
+    return layout.image == nil ? NodeLayout.spelling(of: written) : written
   }
 
   /// Returns the paths of a list; an object, which has them under their places, goes into the layout.
@@ -36,8 +40,9 @@ extension StrictValue {
   }
 
   private func place(at written: String, in layout: inout NodeLayout) throws(ScenarioError) {
+    let content: String? = try inlineContent()
     let (source, hint) = (
-      try layout.image == nil ? source() : text(),
+      try content != nil ? "" : layout.image == nil ? source() : text(),
       #"write the node's path first, as in { "/etc/x.conf": "x.conf" }"#
     )
     guard !written.isEmpty, !written.climbs, !written.utf8.contains(0) else {
@@ -47,14 +52,23 @@ extension StrictValue {
       guard written.hasPrefix("/") else {
         throw failure("a place in an image must be an absolute path")
       }
-      return layout.placements.append(NodeLayout.Placement(path: written, source: source))
+      return layout.placements.append(
+        NodeLayout.Placement(path: written, source: source, content: content))
     }
     let path: String = NodeLayout.spelling(
       of: written.hasPrefix("/") ? written : "\(NodePaths.directory)/\(written)")
     if let objection = layout.objection(toPlacing: path) {
       throw failure("\(written) \(objection)", hint: "choose another place")
     }
-    layout.placements.append(NodeLayout.Placement(path: path, source: source))
+    layout.placements.append(NodeLayout.Placement(path: path, source: source, content: content))
+  }
+
+  /// Nil unless it is `{ content: "…" }`.
+  private func inlineContent() throws(ScenarioError) -> String? {
+    guard case .object = value.kind else { return nil }
+    return try object { (section) throws(ScenarioError) in
+      try section.required("content", example: #""debug=1""#).text(mayBeEmpty: true)
+    }
   }
 
   private func source() throws(ScenarioError) -> String {

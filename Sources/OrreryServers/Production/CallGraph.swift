@@ -20,6 +20,7 @@ struct CallGraph {
   /// Takes in a segment; returns its link, unless it is a datagram or nothing tells which end is the server.
   mutating func link(of segment: Segment, from sender: NodeID) -> Link? {
     let recipient: NodeID = segment.recipient
+    guard segment.kind.hasPorts else { return nil }
     guard segment.kind != .datagram else {
       datagramUsers += [sender, recipient].filter { !datagramUsers.contains($0) }
       return nil

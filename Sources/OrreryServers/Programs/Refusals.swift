@@ -20,7 +20,7 @@ struct Refusals {
   ///
   /// The families with numbers are those that `ifconfig` tries, such as AppleTalk.
   private static let dispensable: [Substring] = """
-    io_uring_setup io_setup splice tee vmsplice sendfile copy_file_range O_TMPFILE fallocate adjtimex
+    io_uring_setup splice tee vmsplice sendfile copy_file_range O_TMPFILE fallocate adjtimex
     clock_adjtime IPPROTO_MPTCP TCP_DEFER_ACCEPT TCP_NOTSENT_LOWAT TCP_INQ TCP_ULP SO_MEMINFO SO_ZEROCOPY AF_ALG
     setrlimit mlock* setpriority sched_set* ioprio_set perf_event_open
     AF_3 AF_4 AF_5 AF_6 AF_9 AF_11 AF_18 AF_19

@@ -81,6 +81,7 @@ struct ServerRules: Invariants {
     caveats.remarks =
       (session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
+      + remarksOnImport
     cluster.addWarnings(to: &caveats)
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all
@@ -91,6 +92,15 @@ struct ServerRules: Invariants {
     }
     caveats.metrics += session.verdicts.refusals.metrics
     return caveats
+  }
+
+  private var remarksOnImport: [String] {
+    let omissions: [String] = cluster.options.omissions
+    guard !omissions.isEmpty else { return [] }
+    return [
+      "the import from Compose left out \(omissions.joined(separator: "; ")); if the project needs that, "
+        + "this verdict is not its fault (not_carried_over has the list)"
+    ]
   }
 
   private var doubtAboutEnd: String? {

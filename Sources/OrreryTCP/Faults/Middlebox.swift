@@ -142,8 +142,7 @@ package final class Middlebox {
 
   /// Whether a connection leads to another node.
   func passes(_ connection: Connection, of stack: NetworkStack) -> Bool {
-    (connection.local.address == stack.address || connection.local.isPublic)
-      && !stack.isOwn(connection.remote)
+    !connection.local.isLoopback && !stack.isOwn(connection.remote)
       && connection.remote.node ?? .max < names.count
   }
 

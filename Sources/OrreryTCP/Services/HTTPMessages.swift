@@ -49,6 +49,12 @@ package struct HTTPResponse: Error, Sendable {
     body = Array(text.utf8) + (text.utf8.last ?? 10 == 10 ? [] : [10])
   }
 
+  package init(file: [UInt8]) {
+    status = .ok
+    type = "application/octet-stream"
+    body = file
+  }
+
   package init(json: String) {
     status = .ok
     type = "application/json"

@@ -78,6 +78,7 @@ package enum Netlink {
   enum Reply {
     case one(Message)
     case dump([Message])
+    case done
     case failure(Int32)
   }
 
@@ -87,11 +88,6 @@ package enum Netlink {
   package static let (routing, diagnosis): (Int32, Int32) = (0, 4)
   /// `NLMSG_ERROR`, `NLMSG_DONE` and `NLM_F_MULTI`.
   private static let (error, done, isPart): (UInt16, UInt16, UInt16) = (2, 3, 2)
-
-  /// The names of those routing requests that would change something, and so fail.
-  package static func changes(in requests: [UInt8]) -> [String] {
-    Message.all(in: requests).filter(\.isRequest).compactMap(RoutingService.change)
-  }
 
   private static func aligned(_ bytes: [UInt8]) -> [UInt8] {
     bytes.padded(to: (bytes.count + 3) & ~3)
@@ -108,14 +104,15 @@ package enum Netlink {
     let encode = { (type: UInt16, flags: UInt16, body: [UInt8]) -> [UInt8] in
       Message(type: type, flags: flags, sequence: request.sequence, port: port, body: body).bytes
     }
+    // `NLM_F_CAPPED`: an acknowledgement quotes only the header.
+    let receipts: [[UInt8]] =
+      request.wantsAcknowledgement
+      ? [encode(error, 0x100, [0, 0, 0, 0] + request.bytes.prefix(16))] : []
     switch reply {
+    case .done: return receipts
     case .failure(let code):
       return [encode(error, 0, [UInt8](integer: -code) + request.bytes)]
-    case .one(let message):
-      // `NLM_F_CAPPED`: an acknowledgement quotes only the header.
-      let receipt: [UInt8] = encode(error, 0x100, [0, 0, 0, 0] + request.bytes.prefix(16))
-      return [encode(message.type, 0, message.body)]
-        + (request.wantsAcknowledgement ? [receipt] : [])
+    case .one(let message): return [encode(message.type, 0, message.body)] + receipts
     case .dump(let messages):
       let parts: [UInt8] = messages.flatMap { encode($0.type, isPart, $0.body) }
       return (parts.isEmpty ? [] : [parts]) + [encode(done, isPart, [0, 0, 0, 0])]
@@ -137,16 +134,23 @@ extension NetworkStack {
     return 0
   }
 
+  /// The names of those routing requests that would make a change which is not simulated.
+  package func refusals(in requests: [UInt8]) -> [String] {
+    Netlink.Message.all(in: requests).filter(\.isRequest).compactMap(
+      RoutingService(stack: self).refusal)
+  }
+
   /// Queues the kernel's replies to what a bound netlink socket sends.
   ///
   /// The diagnosis of sockets fails as without its modules, after which `ss` reads the tables in `/proc`.
-  package func answer(_ requests: [UInt8], of socket: Socket) {
+  package func answer(_ requests: [UInt8], of socket: Socket, isPrivileged: Bool) {
     guard let binding = socket.netlink else { return }
     let kernel = Endpoint(address: 0, port: 0)
     for request in Netlink.Message.all(in: requests) where request.isRequest {
       let reply: Netlink.Reply =
         binding.protocolNumber == Netlink.routing
-        ? RoutingService(stack: self).reply(to: request) : .failure(ENOENT)
+        ? RoutingService(stack: self).reply(to: request, isPrivileged: isPrivileged)
+        : .failure(ENOENT)
       for payload in Netlink.datagrams(of: reply, to: request, at: binding.port) {
         socket.add(Segment(kind: .datagram, source: kernel, destination: kernel, payload: payload))
       }

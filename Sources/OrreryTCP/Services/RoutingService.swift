@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// What `NETLINK_ROUTE` tells about a node's interfaces, addresses and routes.
 ///
-/// As in a container without `CAP_NET_ADMIN`, nothing can be changed.
+/// Only the further addresses of `eth0` can be changed.
 struct RoutingService {
   private typealias Attributes = [(type: UInt16, value: [UInt8])]
 
@@ -17,18 +17,38 @@ struct RoutingService {
 
   let stack: NetworkStack
 
-  /// The name of a request that would change something; nil for one that only asks.
-  static func change(by request: Netlink.Message) -> String? {
-    guard request.type >= link, request.type & 3 != 2 else { return nil }
+  /// The name of a request for a change that is not simulated; nil for any other.
+  func refusal(of request: Netlink.Message) -> String? {
+    guard request.type >= Self.link, request.type & 3 != 2, address(changedBy: request) == nil
+    else { return nil }
     let verb: String = ["NEW", "DEL", "GET", "SET"][Int(request.type & 3)]
     let objects: [String] = [
       "LINK", "ADDR", "ROUTE", "NEIGH", "RULE", "QDISC", "TCLASS", "TFILTER",
     ]
-    let object: String? = objects.dropFirst(Int(request.type - link) / 4).first
+    let object: String? = objects.dropFirst(Int(request.type - Self.link) / 4).first
     return object.map { "RTM_\(verb)\($0)" } ?? "RTM_\(request.type)"
   }
 
-  func reply(to request: Netlink.Message) -> Netlink.Reply {
+  /// What `RTM_NEWADDR` or `RTM_DELADDR` names, if that is an address that can move.
+  private func address(changedBy request: Netlink.Message) -> MovingAddresses.Own? {
+    // `IFA_LOCAL`, `IFA_ADDRESS` and `IFA_LABEL`.
+    guard request.type & ~1 == Self.address, request.body.count >= 8, request.body[0] == Self.ipv4,
+      request.body[1] <= 32, request.body.integer(Int32.self, at: 4) == stack.ethernet.index,
+      let given = request.attribute(2, behind: 8) ?? request.attribute(1, behind: 8),
+      case let address = given.integer(UInt32.self).bigEndian, stack.mayAdd(address)
+    else { return nil }
+    return (address, request.body[1], request.attribute(3, behind: 8))
+  }
+
+  func reply(to request: Netlink.Message, isPrivileged: Bool) -> Netlink.Reply {
+    if isPrivileged, let own = address(changedBy: request) {
+      // `NLM_F_REPLACE`.
+      let error: Int32 =
+        request.type == Self.address
+        ? stack.addresses.add(own, replacing: request.flags & 0x100 != 0)
+        : stack.addresses.remove(own.address)
+      return error == 0 ? .done : .failure(error)
+    }
     guard request.type & 3 == 2 else { return .failure(EPERM) }
     let family: UInt8 = request.body.first ?? 0
     let ofFamily = { (all: [Netlink.Message]) -> Netlink.Reply in
@@ -97,7 +117,13 @@ struct RoutingService {
       own.append((3, Array(interface.name.utf8) + [0]))
       return message([Self.ipv4, interface.prefixLength], interface, own)
     }
-    return ofIPv4 + [message([Self.ipv6, 128], stack.loopback, [(1, Self.loopback6)])]
+    let further: [Netlink.Message] = stack.addresses.own.map { address, length, label in
+      let own: Attributes = [
+        (1, bytes(of: address)), (2, bytes(of: address)), (3, label ?? Array("eth0\0".utf8)),
+      ]
+      return message([Self.ipv4, length], stack.ethernet, own)
+    }
+    return ofIPv4 + further + [message([Self.ipv6, 128], stack.loopback, [(1, Self.loopback6)])]
   }
 
   /// A route to the addresses with some prefix; those to the node itself are in the local table.

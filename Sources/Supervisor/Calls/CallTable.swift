@@ -73,7 +73,13 @@ final class CallTable: Sendable {
 
   /// Whether the call of a thread is decided as soon as it is trapped.
   func isImmediate(_ row: SystemCall, in context: CallContext) -> Bool {
-    switch handling(of: row).action {
+    if context.kernel.host?.mounts.isEmpty == false, case .trap = handling(of: row).action,
+      !VolumeCalls(context).targets.isEmpty
+    {
+      context.thread.call?.usesVolume = true
+      return false
+    }
+    return switch handling(of: row).action {
     case .allow, .answer, .trap(.immediate, _): true
     case .trap(.step, _), .trap(.poll, _): false
     case .trap(.immediateIf(let condition), _): condition(context)
@@ -90,7 +96,9 @@ final class CallTable: Sendable {
         context.kernel.procMount.charge(
           context.thread, until: context.clock.reading(of: .processor))
       }
-      let treatment: Treatment = handler(context)
+      let treatment: Treatment =
+        context.thread.call?.usesVolume == true
+        ? VolumeCalls(context).decide { handler(context) } : handler(context)
       return context.thread.call?.isMalformed == true ? .failure(EINVAL) : treatment
     }
   }

@@ -75,5 +75,23 @@ enum Transfer {
     }
     return (bytes, hasMore)
   }
+
+  /// How many bytes one read may put into some buffers.
+  static func room(in buffers: [IOVector]) -> Int {
+    buffers.reduce(0) { min($0 + min($1.length, 1 << 30), 1 << 30) }
+  }
+}
+
+extension TracedThread {
+  /// Writes bytes into the buffers of a read, from a place on; false for a bad address.
+  func scatter(_ bytes: [UInt8], over buffers: [IOVector], from start: Int = 0) -> Bool {
+    var (rest, toSkip): (ArraySlice<UInt8>, Int) = (bytes[...], start)
+    return buffers.allSatisfy { buffer in
+      let skipped: Int = min(toSkip, buffer.length)
+      let room: Int = buffer.length - skipped
+      defer { (rest, toSkip) = (rest.dropFirst(room), toSkip - skipped) }
+      return write(all: Array(rest.prefix(room)), to: buffer.base.advanced(by: skipped))
+    }
+  }
 }
 #endif

@@ -63,7 +63,9 @@ extension SimulatedKernel {
     if let stream = files[status.inode]?.output { return OutputFile(copy, stream: stream) }
     switch status.st_mode & S_IFMT {
     case S_IFREG, S_IFBLK:
-      if let data = host?.disk[status] { return DiskFile(copy, of: data) }
+      if let (disk, data) = host?.journaled(status) {
+        return DiskFile(copy, of: data, on: disk, isShared: host?.mount(of: disk) != nil)
+      }
       guard host != nil, let path = procMount.path(behind: copy.path) else { return PlainFile() }
       return ProcFile(copy, at: path)
     case S_IFDIR: return copy.flags & Linux.pathOnly == 0 ? DirectoryFile() : PlainFile()

@@ -7,6 +7,7 @@ import OrreryPlatform
 struct FileHolders {
   /// What a shared mapping shows of a file.
   struct MappedPart {
+    let disk: NodeDisk
     let file: DataFile
     let range: Range<Int>
     let isWritable: Bool
@@ -15,6 +16,15 @@ struct FileHolders {
 
   let kernel: SimulatedKernel
   let disk: NodeDisk
+
+  /// Lets a disk ask the programs of the nodes that have it.
+  static func watch(_ disk: NodeDisk, on hosts: @escaping () -> [Host]) {
+    let all = { [unowned disk] () -> [FileHolders] in
+      hosts().compactMap(\.program).map { FileHolders(kernel: $0.kernel, disk: disk) }
+    }
+    disk.heldOrphans = { Set(all().flatMap(\.orphans)) }
+    disk.writablyMappedFiles = { Set(all().flatMap(\.writablyMapped)) }
+  }
 
   /// The numbers of the files without a name that are open or mapped.
   var orphans: Set<Int> {
@@ -48,15 +58,26 @@ struct FileHolders {
       }
       let start: Int = mapping.offset + (part.lowerBound - mapping.addresses.lowerBound)
       return MappedPart(
-        file: file, range: start..<start + part.count, isWritable: mapping.isWritable,
+        disk: disk, file: file, range: start..<start + part.count, isWritable: mapping.isWritable,
         handle: handle)
     }
   }
 
   private func mappings(of thread: TracedThread, onlyShared: Bool) -> [Mapping] {
-    let folders: [String] = [NodePaths.directory] + disk.volumes.paths
-    return ProcessFile("maps", of: thread.identifier).mappings(onlyShared: onlyShared)
-      .filter { $0.offset < 1 << 56 && folders.contains(where: $0.path.isPath) }
+    ProcessFile("maps", of: thread.identifier).mappings(onlyShared: onlyShared)
+      .filter { $0.offset < 1 << 56 && mayBeOnDisk($0) }
+  }
+
+  /// An inode number alone could be that of a file on another device.
+  private func mayBeOnDisk(_ mapping: Mapping) -> Bool {
+    guard let host = kernel.host else { return false }
+    if let (mount, _) = host.mount(at: mapping.path) { return mount.volume.disk === disk }
+    guard disk !== host.disk else {
+      return host.layout.diskFolders.contains(where: mapping.path.isPath)
+    }
+    return disk === host.layerDisk?.disk && host.layout.isInLayer(mapping.path)
+      && !MemoryAccount.sharedNames.contains(where: mapping.path.hasPrefix)
+      && (mapping.isShared || mapping.path.hasSuffix(" (deleted)"))
   }
 
   /// The path may have been removed; the number may be another than `stat` gives, as on overlayfs.

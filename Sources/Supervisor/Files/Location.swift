@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
@@ -48,8 +49,10 @@ final class Location {
   /// Its way through `/proc` and `/sys`; nil if it cannot enter them.
   private(set) lazy var walk: ProcWalk? = ProcCalls(call).walk(self)
 
-  /// What the disk calls it; nil outside of the disk.
-  var diskName: String? { text == "" ? nil : resolved.flatMap(call.host.layout.name) }
+  /// The disk that journals its name, and what that calls it.
+  var diskPlace: (disk: NodeDisk, name: String)? {
+    text == "" ? nil : resolved.flatMap(call.host.diskPlace)
+  }
 
   /// The resolved path, if that lies in the node's layer.
   var layerPath: String? { resolved.flatMap { call.host.layout.isInLayer($0) ? $0 : nil } }

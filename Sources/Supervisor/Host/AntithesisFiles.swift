@@ -60,7 +60,7 @@ extension ServerHost {
     guard let host = self as? Host else { return found }
     let tree: MountedTree = MountedTree(
       layers: [host.files.layer?.files, image?.folder].compactMap(\.self),
-      mounts: host.layout.disk.map { (path: $0, real: host.files.volumes + $0) })
+      mounts: host.mountedDisks)
     found.read(tree, over: image)
     let output: RootFolder = RootFolder(host.annex + "/out")
     found.unreadOutput = output.names(in: "/").first { name in

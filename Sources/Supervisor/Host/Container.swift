@@ -6,6 +6,9 @@ import OrreryPlatform
 
 /// An image as one node runs it: the user, the folders and the variables that follow from both.
 struct Container {
+  /// Orrery's folders, in which an image or its mounts may have files of their own instead.
+  private static let yielding: [String] = [NodePaths.directory, NodePaths.scenario, "/orrery"]
+
   let image: ContainerImage
   let root: RootFolder
   /// That of the role, with the image's volumes, and without the image's links in its paths.
@@ -21,29 +24,42 @@ struct Container {
     self.image = image
     root = RootFolder(image.folder)
     layout = written
-    layout.placements = []
-    for placement in written.placements {
-      layout.placements.append(.init(path: try place(placement.path), source: placement.source))
+    try placeMounts(of: written)
+    let start: String = written.directory ?? image.settings.directory ?? ""
+    if start.contains(where: { $0 != "/" && $0 != "." }) { directory = try place(start) }
+    let used: [String] = volumes + layout.temporary + layout.placements.map(\.path) + [directory]
+    layout.yielded = Self.yielding.filter { folder in
+      root.status(of: folder) != nil
+        || used.contains { $0.isPath(within: folder) && $0 != directory }
+        || directory.hasPrefix(folder + "/")
     }
-    for path in written.disk
-      + (image.settings.volumes ?? [:]).keys.filter({ !$0.hasPrefix("/sys/") })
-    {
-      volumes.append(try place(path))
+    try become(user.isEmpty ? image.settings.user ?? "" : user)
+  }
+
+  private mutating func placeMounts(of written: NodeLayout) throws(ImageError) {
+    for (index, old) in written.placements.enumerated() {
+      layout.placements[index] = .init(
+        path: try place(old.path), source: old.source, content: old.content)
     }
-    volumes = Set(volumes).sorted()
+    for index in layout.shared.indices {
+      layout.shared[index].path = try place(layout.shared[index].path)
+    }
+    layout.temporary = try written.temporary.map(place)
+    layout.readOnly = try written.readOnly.map(place)
+    let declared: [String] = (image.settings.volumes ?? [:]).keys.filter { !$0.hasPrefix("/sys/") }
+    volumes = Set(try (written.disk + declared).map(place)).subtracting(layout.temporary).sorted()
     layout.disk = volumes.filter { path in
       !volumes.contains { $0 != path && path.isPath(within: $0) }
     }
-    let start: String = written.directory ?? image.settings.directory ?? ""
-    if start.contains(where: { $0 != "/" && $0 != "." }) { directory = try place(start) }
-    try become(user.isEmpty ? image.settings.user ?? "" : user)
+    let shared: [String] = layout.shared.map(\.path)
+    layout.unshared = volumes.filter { !shared.contains($0) && shared.contains(where: $0.isPath) }
   }
 
   private func place(_ path: String) throws(ImageError) -> String {
     let names: [String] = path.utf8.split(separator: 47).map(FileName.text).filter { $0 != "." }
     guard path.utf8.count < 1_024, !names.contains(".."), !path.utf8.contains(0),
       case let found = root.resolved("/" + names.joined(separator: "/")), !found.isEmpty,
-      !Sandbox.coveredInImages.contains(where: found.isPath)
+      !["/dev", "/proc", "/sys", NodePaths.output].contains(where: found.isPath)
     else { throw ImageError("a node cannot have its own \(path.prefix(200))") }
     return found
   }

@@ -21,13 +21,14 @@ package struct DiskActivity: Hashable, Sendable {
 
 #if os(Linux)
 extension DiskActivity {
-  /// Takes what has happened on a disk since the last step.
-  init(takingFrom disk: NodeDisk) {
-    let files: [DataFile] = disk.exposedFiles
+  /// Takes what has happened since the last step; the others have reported to the first disk, which is the node's own.
+  init(takingFrom disks: [NodeDisk], ofNode node: Int) {
+    let disk: NodeDisk = disks[0]
+    let files: [DataFile] = disks.flatMap(\.exposedFiles).filter { $0.user ?? node == node }
     signature = disk.lastOperation?.signature(dirtyFiles: files.count)
     dirtyFiles = files.count
     crossesPage = disk.hasWriteAcrossPage(in: files)
-    hasUncommittedName = disk.hasUncommittedName
+    hasUncommittedName = disks.contains { $0.hasUncommittedName }
     canTear = disk.canTear(files)
     hasFailedCall = disk.hasFailedCall
     disk.lastOperation = nil

@@ -24,9 +24,14 @@ extension Host {
   }
 
   var writtenXML: [[UInt8]] {
-    let onDisk: [String] = disk.entries.filter { path, status in
-      path.hasSuffix(".xml") && status.isRegular && disk[status]?.isWritten == true
-    }.map { path, _ in disk.real(path) }
+    let onDisk: [String] = ([disk] + volumes.map(\.disk)).flatMap { (disk: NodeDisk) -> [String] in
+      disk.entries.filter { path, status in
+        guard path.hasSuffix(".xml"), status.isRegular, let file = disk[status] else {
+          return false
+        }
+        return file.isWritten && file.user ?? place == place
+      }.map { path, _ in disk.real(path) }
+    }
     let originals: OriginalFiles = self.originals
     let inLayer: [String] = (files.layer?.contents ?? []).filter {
       $0.path.hasSuffix(".xml") && !originals.isUnchanged($0.path, at: $0.real)

@@ -23,8 +23,10 @@ extension Host {
     var entries: [(path: String, real: String)] = (files.layer?.contents ?? []).filter {
       !NodeSettings.paths.contains($0.path) && access($0.real, R_OK) == 0
     }
-    for path in [NodePaths.directory] + layout.disk {
-      let real: String = path == NodePaths.directory ? disk.root : files.volumes + path
+    // A shared volume is kept with the first of its nodes.
+    let others: [String] = mounts.map(\.volume).filter { $0.hosts.first !== self }.map(\.folder)
+    for (path, real) in mountedDisks where !others.contains(real) && !layout.unshared.contains(path)
+    {
       entries.append((path, real))
       entries += FileTree.entries(of: real).map { ("\(path)/\($0.path)", "\(real)/\($0.path)") }
     }
@@ -37,7 +39,7 @@ extension Host {
         return true
       }
       let (root, rest): (String, String) =
-        path.isPath(within: NodePaths.directory)
+        layout.hasDirectory && path.isPath(within: NodePaths.directory)
         ? (folder, String(path.dropFirst(NodePaths.directory.count))) : (folder + ".root", path)
       for above in [""] + FileTree.ancestors(of: rest) { FileTree.makeFolder(root + above) }
       return FileTree.copy(real, to: root + rest, as: status, through: masking)

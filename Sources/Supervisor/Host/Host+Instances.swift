@@ -48,7 +48,9 @@ extension Host {
     program.take()?.kill()
     programWake = nil
     collectKeys(at: ownKeyLogs, into: capture)
-    if instances.old == nil { capture?.note(.down, of: place) }
+    guard instances.old == nil else { return }
+    stack.addresses.dropOwn()
+    capture?.note(.down, of: place)
   }
 
   /// Makes the program the old instance, so that another can start.

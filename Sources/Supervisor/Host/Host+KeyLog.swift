@@ -36,8 +36,7 @@ extension Host {
     guard let capture else { return }
     let tree: MountedTree = MountedTree(
       layers: [files.layer?.files].compactMap(\.self),
-      mounts: [(NodePaths.directory, disk.root), (NodePaths.output, annex + "/out")]
-        + layout.disk.map { ($0, disk.real($0)) })
+      mounts: [(NodePaths.output, annex + "/out")] + mountedDisks)
     for real in paths.compactMap(tree.real) where FileTree.status(of: real)?.isRegular == true {
       guard let file = Descriptor.open(real, flags: O_RDONLY | O_NONBLOCK | O_NOFOLLOW) else {
         continue

@@ -25,6 +25,8 @@ extension Host: NetworkFaultTarget {
 
   func receive(_ segment: Segment, at now: Int64) {
     stack.now = now
+    guard segment.kind != .fileCall else { return receive(fileCall: segment, at: now) }
+    guard segment.kind.hasPorts else { return deliver(segment) }
     let isDatagram: Bool = segment.kind == .datagram
     if isDatagram ? middlebox.admit(datagram: segment, at: now) : middlebox.admit(segment) {
       deliver(segment)

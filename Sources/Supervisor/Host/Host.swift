@@ -9,18 +9,6 @@ import OrreryTCP
 
 /// A node of a real server on Linux.
 final class Host: ServerHost {
-  /// An fsync under way.
-  final class Sync {
-    fileprivate let number: Int
-    fileprivate let finish: () -> Int32
-    /// Its errno, once it has ended.
-    fileprivate(set) var error: Int32?
-
-    fileprivate init(number: Int, finish: @escaping () -> Int32) {
-      (self.number, self.finish) = (number, finish)
-    }
-  }
-
   let name: String
   let userName: String
   let sandbox: Sandbox
@@ -40,7 +28,7 @@ final class Host: ServerHost {
   private(set) var installedCopies: [(source: String, name: String)] = []
   /// The first file in its layer that it has synced, or else the first that it has written.
   var strayData: StrayData?
-  private var hasMetDiskFault: Bool = false
+  var hasMetDiskFault: Bool = false
   let place: Int
   let plan: HostPlan
   let instruments: Instruments
@@ -52,8 +40,13 @@ final class Host: ServerHost {
   var instances: Instances = Instances()
   var localState: LocalState = LocalState()
   var descriptorLimit: DescriptorLimit = DescriptorLimit()
-  private var syncs: [Sync] = []
-  private var syncCount: Int = 0
+  var syncs: SyncQueue = SyncQueue()
+  /// Nil for the lone node of a setup command, whose volumes are its own.
+  let commons: Commons?
+  let mounts: [VolumeMount]
+  /// Nil unless it is a container whose layer is mounted.
+  private(set) var layerDisk: LayerDisk?
+  var links: CommonsLinks = CommonsLinks()
   /// The key logs that a fault may erase, which are read whenever the program ends.
   var ownKeyLogs: [String] = []
   /// What its setup command looks at, while that is recorded.
@@ -62,8 +55,9 @@ final class Host: ServerHost {
 
   init(
     _ place: Int, of plan: HostPlan, user: String, running container: Container?,
-    in sandbox: Sandbox, seed: UInt64, instruments: Instruments
+    in sandbox: Sandbox, at commons: Commons?, seed: UInt64, instruments: Instruments
   ) {
+    self.commons = commons
     self.instruments = instruments
     self.container = container
     credentials = container?.credentials ?? Credentials(of: user == "root" ? 0 : 1_000)
@@ -85,18 +79,20 @@ final class Host: ServerHost {
       in: annex + "/volumes",
       over: sandbox.base, of: container, as: credentials.users.real)
     let root: String = sandbox.directories.directory(of: name)
-    disk = Self.disk(at: root, with: files, beside: annex, of: plan)
+    disk = Self.disk(at: root, with: files, beside: annex, of: plan, at: commons)
+    mounts = commons?.mounts(in: files.layout, seed: own) ?? []
+    joinCommons()
   }
 
   /// The program ends before its files are removed.
   deinit { for instance in [instances.old, program] { instance?.kill() } }
 
   private static func disk(
-    at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan
+    at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan, at commons: Commons?
   ) -> NodeDisk {
     NodeDisk(
       root: root, volumes: (files.layout.disk, files.volumes), aside: "\(annex)/aside",
-      capacity: plan.diskSize << 20, isExt4: plan.isExt4)
+      capacity: plan.diskSize << 20, isExt4: plan.isExt4, counter: commons?.counter ?? DiskCounter())
   }
 
   /// Its user and group ID.
@@ -104,7 +100,7 @@ final class Host: ServerHost {
   var uncopiedPath: String? { files.uncopiedPath }
   var image: ContainerImage? { container?.image }
   var layout: NodeLayout { files.layout }
-  var doubtAboutDisk: String? { hasMetDiskFault ? strayData?.doubt : nil }
+  var doubtAboutDisk: String? { hasMetDiskFault && container == nil ? strayData?.doubt : nil }
   var unresolvedMarks: [BreakpointPlan.Mark] { failpoints.unresolved }
   var directory: String { disk.root }
   var hasExceededCapacity: Bool { disk.hasExceededCapacity }
@@ -114,8 +110,6 @@ final class Host: ServerHost {
     let file: Descriptor? = Descriptor.open("\(annex)/out/history", flags: O_RDONLY | O_NONBLOCK)
     return file.map { $0.bytes(at: 0, count: min($0.status.st_size, 1 << 30)) }
   }
-
-  private var holders: FileHolders? { program.map { FileHolders(kernel: $0.kernel, disk: disk) } }
 
   var assertionsInode: Inode? {
     Descriptor.open("\(annex)/out/assertions.jsonl", flags: O_RDONLY)?.status.inode
@@ -143,9 +137,10 @@ final class Host: ServerHost {
       FileTree.remove(folder)
       mkdir(folder, 0o700)
     }
+    layerDisk = nil
     files.clear()
     let isCopied: Bool = work()
-    disk = Self.disk(at: old.root, with: files, beside: annex, of: plan)
+    disk = Self.disk(at: old.root, with: files, beside: annex, of: plan, at: commons)
     (disk.errors, disk.isFull, disk.failureDropsPages) = (
       old.errors, old.isFull, old.failureDropsPages
     )
@@ -164,6 +159,10 @@ final class Host: ServerHost {
   func launch(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
     precondition(program == nil, "a node runs one program at a time")
     try files.mountLayer(of: self)
+    if container != nil, commons != nil, layerDisk == nil, let layer = files.layer {
+      layerDisk = LayerDisk(of: layer, beside: disk, isExt4: plan.isExt4)
+    }
+    for mount in mounts { mount.volume.noteStart(ofNode: place) }
     if nameView.hasFaults { hideFailingNames() }
     trust?.noteBundles(namedIn: (image?.settings.environment ?? []) + command.environment)
     program = try SupervisedProgram(
@@ -171,28 +170,8 @@ final class Host: ServerHost {
     programWake = 0
     capture?.note(.starting, of: place)
     disk.observe = { [unowned self] in program?.kernel.reachFileChange(by: $0) }
-    disk.heldOrphans = { [unowned self] in holders?.orphans ?? [] }
-    disk.writablyMappedFiles = { [unowned self] in holders?.writablyMapped ?? [] }
-  }
-
-  func plannedLaunch(of command: ServerCommand) -> Launch {
-    let home: String? = container?.directory ?? layout.workspace
-    let words: [String] = home == nil ? command.words.map(plan.path) : command.words
-    var launch = Launch(command: words, directory: home ?? NodePaths.directory, limits: plan.limits)
-    (launch.node, launch.isSetup) = (name, command.isSetup)
-    (launch.instruments, launch.secrets) = (instruments, plan.secrets)
-    let own: [String] =
-      container?.environment(named: hostname) ?? [
-        "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
-      ]
-    let usual: [String] =
-      [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
-    launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
-    launch.server?.environment += command.hookVariables(in: plan)
-    launch.path = container?.path(
-      ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
-    noteKeyLog(of: launch)
-    return launch
+    for own in ownDisks { FileHolders.watch(own) { [unowned self] in [self] } }
+    noteLackOfDescriptors()
   }
 
   func endBoot(drawingFrom seed: UInt64?) {
@@ -212,30 +191,16 @@ final class Host: ServerHost {
 
   func isListening(on port: UInt16) -> Bool { stack.isListening(on: port) }
 
-  func beginSync(of scope: NodeDisk.SyncScope) -> Sync {
-    let (needsDevice, finish) = disk.beginSync(of: scope)
-    localState.hasSynced = true
-    if needsDevice { syncCount += 1 }
-    let sync: Sync = Sync(number: syncCount, finish: finish)
-    if needsDevice { syncs.append(sync) } else { sync.error = finish() }
-    return sync
-  }
-
-  func finishSyncs(through number: Int) {
-    while let sync = syncs.first, sync.number <= number {
-      syncs.removeFirst()
-      sync.error = sync.finish()
-      wakeProgram()
-    }
-  }
-
   func run(at now: Int64, wallClock: Int64) -> HostStep {
-    var (step, syncsBefore) = (HostStep(), syncCount)
+    var (step, syncsBefore) = (HostStep(), syncs.count)
     (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
-    disk.writeBack()
+    prepareSideDisks()
+    for each in disks { each.writeBack() }
     nameView.now = now
+    takeSharedInput(at: now)
     for datagram in middlebox.takeDatagrams(at: now) { deliver(datagram) }
     if middlebox.act(on: stack) { wakeProgram() }
+    let changesBefore: Int? = program?.kernel.scheduler.changes
     if let program, !instances.arePaused, programWake ?? .max <= now {
       step.program = program.run(at: now, wallClock: wallClock)
       if !plan.secrets.isEmpty { step.program.mask(plan.secrets) }
@@ -243,6 +208,7 @@ final class Host: ServerHost {
       if stack.bufferedBytes > NetworkStack.mostBuffered { step.program.failure = .exceedsBuffers }
     }
     runOldInstance(at: now, wallClock: wallClock, into: &step)
+    reportSideDisks()
     // Linux sends the signal at the store; we learn of that only later.
     if disk.hasOverflowed, program != nil { step.program.failure = .killed(signal: SIGBUS) }
     if step.program.failure != nil, files.layer?.isFull == true {
@@ -250,44 +216,42 @@ final class Host: ServerHost {
     }
     if step.program.failure != nil { stopProgram() }
     disk.hasOverflowed = false
-    disk.noteClosedFiles()
+    for each in disks { each.noteClosedFiles() }
+    if disk.hasChanged || program?.kernel.scheduler.changes != changesBefore { wakeSharers() }
     // A connection may time out, and the program then has something to see.
     let before: Int = stack.changes
     step.segments = middlebox.takeSegments(
-      of: stack, hasWritten: disk.hasChanged, isSyncing: !syncs.isEmpty)
+      of: stack, hasWritten: disk.hasChanged, isSyncing: syncs.isBusy)
     for segment in step.segments { capturedFlow(of: segment)?.send(datagram: segment.payload) }
     if stack.changes != before { wakeProgram() }
     let wake: Int64 = min(
-      processWake, stack.deadline ?? .max,
-      disk.writeBackTime ?? .max, middlebox.deadline)
+      processWake, stack.deadline ?? .max, middlebox.deadline,
+      disks.compactMap(\.writeBackTime).min() ?? .max, sendShared(from: &step, at: now))
     step.program.wake = wake == .max ? nil : max(wake, now)
-    (step.hasWritten, step.sync) = (disk.hasChanged, syncCount > syncsBefore ? syncCount : nil)
+    (step.hasWritten, step.sync) = (disk.hasChanged, syncs.count > syncsBefore ? syncs.count : nil)
     step.setbacks = takeSetbacks()
-    (step.disk, step.localState) = (DiskActivity(takingFrom: disk), localState)
+    (step.disk, step.localState) = (DiskActivity(takingFrom: disks, ofNode: place), localState)
     return step
   }
 
   func losePower(seed: UInt64, tears: Bool) -> (items: [String], isTorn: Bool) {
     let draw: Draw = Randomness(seed: seed).draw(.powerLoss)
     stop()
-    (syncs, hasMetDiskFault) = ([], true)
+    syncs.dropAll()
+    (links, hasMetDiskFault) = (CommonsLinks(), true)
     nameView.forget()
-    let limits: [ConnectionLimit] = stack.limits
+    let old: NetworkStack = stack
     middlebox.losePower()
     stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
-    stack.limits = limits
+    (stack.limits, stack.addresses) = (old.limits, old.addresses)
+    joinCommons()
     attachCapture()
-    return disk.losePower(by: draw.purpose(2), tears: tears)
+    return loseUnsynced(by: draw, tears: tears)
   }
 
   func setDisk(isFull: Bool, failureDropsPages: Bool?) {
     (disk.isFull, disk.failureDropsPages) = (isFull, failureDropsPages)
     if isFull || failureDropsPages != nil { hasMetDiskFault = true }
-  }
-
-  func flipBit(at place: UInt64) -> String? {
-    hasMetDiskFault = true
-    return disk.flipBit(at: place)
   }
 }
 #endif

@@ -20,7 +20,14 @@ final class NodeFiles {
     as user: uid_t
   ) {
     self.container = container
-    (self.layout, self.volumes, self.base, self.user) = (layout, volumes, base, user)
+    (self.volumes, self.base, self.user) = (volumes, base, user)
+    var own: NodeLayout = layout
+    for (place, inline) in layout.placements.enumerated() {
+      guard let content = inline.content else { continue }
+      own.placements[place] = NodeLayout.Placement(path: inline.path, source: "\(volumes).\(place)")
+      FileTree.write(content, to: own.placements[place].source)
+    }
+    self.layout = own
     clear()
   }
 
@@ -50,11 +57,12 @@ final class NodeFiles {
     }
     if let container {
       let isThere: Bool = container.root.status(of: container.directory) != nil
+      let folders: [String] = Sandbox.mountPoints + [LayerDisk.aside] + layout.disk
       return try layer.mount(
-        withFolders: Sandbox.mountPoints + layout.disk + (isThere ? [] : [container.directory]),
-        in: layout)
+        withFolders: folders + layout.temporary + (isThere ? [] : [container.directory]), in: layout
+      )
     }
-    let lasting: [String] = layout.disk.filter { NodeLayout().isInLayer($0) }
+    let lasting: [String] = (layout.disk + layout.temporary).filter { NodeLayout().isInLayer($0) }
     try layer.mount(withFolders: Sandbox.mountPoints + lasting, in: layout)
   }
 
@@ -62,7 +70,7 @@ final class NodeFiles {
   func place(from folder: String, beside directory: String) -> Bool {
     if let container { return mount(in: container, from: folder) }
     return layout.placements.allSatisfy { placement in
-      let (path, source) = (placement.path, "\(folder)/\(placement.source)")
+      let (path, source) = (placement.path, placement.source(in: folder))
       guard !layout.isInLayer(path) else {
         return (try? ownLayer())?.prepare(path).map { Self.copy(source, to: $0) } ?? false
       }

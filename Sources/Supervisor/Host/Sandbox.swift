@@ -106,12 +106,11 @@ final class Sandbox {
   /// What a node has besides its layer and its disk; a container sees none of the machine's programs.
   private func commonMounts(for host: Host, texts: [String]) -> [Mount] {
     guard host.container == nil else {
-      return shared.filter {
-        Self.coveredInImages.contains(where: $0.target.isPath) && $0.target != SearchPath.ownFolder
-      }
+      return containerMounts(for: host.layout)
     }
     var mounts: [Mount] = shared
-    for path in host.layout.disk where NodeLayout.temporaryFolders.contains(where: path.isPath) {
+    for path in host.layout.disk + host.layout.temporary
+    where NodeLayout.temporaryFolders.contains(where: path.isPath) {
       mounts += (FileTree.ancestors(of: path).dropFirst() + [path]).map {
         ("", $0, orrery_new_folder)
       }
@@ -131,14 +130,51 @@ final class Sandbox {
     return mounts + above + [(NodeLayer.workspace, path, orrery_writable)]
   }
 
+  /// In an `/orrery` of the image, only what lies in ours is mounted.
+  private func containerMounts(for layout: NodeLayout) -> [Mount] {
+    let common: [Mount] = shared.filter {
+      Self.coveredInImages.contains(where: $0.target.isPath) && $0.target != SearchPath.ownFolder
+        && $0.target != "/orrery"
+        && !(layout.yielded.contains(NodePaths.scenario)
+          && $0.target.isPath(within: NodePaths.scenario))
+    }
+    guard layout.yielded.contains("/orrery") else {
+      return [(root.path + "/orrery", "/orrery", orrery_read_only)] + common
+    }
+    let inner: [String] = FileTree.entries(of: root.path + "/orrery").filter(\.status.isDirectory)
+      .map(\.path)
+    return inner.map { ("", "/orrery/" + $0, orrery_new_folder) } + common
+  }
+
+  /// Its disk, its shared volumes and its tmpfs folders, each after those that it lies in.
+  private func dataMounts(for host: Host) -> [Mount] {
+    let layout: NodeLayout = host.layout
+    var mounts: [Mount] = (layout.disk + layout.unshared).map {
+      (host.disk.real($0), $0, orrery_writable)
+    }
+    if layout.hasDirectory { mounts.append((host.disk.root, NodePaths.directory, orrery_writable)) }
+    mounts += host.mounts.map { ($0.volume.folder, $0.path, orrery_writable) }
+    mounts += layout.temporary.map { ("tmpfs", $0, orrery_temporary) }
+    // The sort is stable, so a shared volume covers its folder of the disk.
+    let ordered: [Mount] = mounts.sorted { $0.target.utf8.count < $1.target.utf8.count }.flatMap {
+      (mount: Mount) -> [Mount] in
+      let outer: String? = mounts.map(\.target).last { mount.target.hasPrefix($0 + "/") }
+      guard let outer else { return [mount] }
+      let missing: [String] = FileTree.ancestors(of: mount.target).filter {
+        $0.hasPrefix(outer + "/")
+      }
+      return (missing + [mount.target]).map { ("", $0, orrery_mount_point) } + [mount]
+    }
+    return ordered + layout.readOnly.map { (NodeLayer.root + $0, $0, orrery_sealed) }
+  }
+
   /// Lets some work see how a node's next program is confined; `texts` are its words and environment.
   func confining<Result>(
     _ host: Host, texts: [String], work: (UnsafePointer<orrery_sandbox>) -> Result
   ) -> Result {
     guard let layer = host.files.layer else { preconditionFailure("the layer is mounted first") }
     var mounts: [Mount] = commonMounts(for: host, texts: texts)
-    mounts += [(host.disk.root, NodePaths.directory, orrery_writable)]
-    mounts += host.layout.disk.map { (host.disk.real($0), $0, orrery_writable) }
+    mounts += dataMounts(for: host)
     mounts += [("\(host.annex)/out", "/orrery/out", orrery_writable)]
     for (source, target) in host.trust?.mounts ?? [] {
       mounts.append((source, target, orrery_read_only))
@@ -155,7 +191,8 @@ final class Sandbox {
     return plain.withUnsafeBufferPointer { plain in
       let sandbox = orrery_sandbox(
         space: layer.space.handles, root: keep(NodeLayer.root), host_name: keep(host.hostname),
-        mounts: plain.baseAddress, mount_count: Int32(plain.count), joined: -1)
+        mounts: plain.baseAddress, mount_count: Int32(plain.count), joined: -1,
+        descriptors: UInt(host.layout.settings.descriptors ?? 0))
       return withUnsafePointer(to: sandbox, work)
     }
   }

@@ -56,7 +56,7 @@ extension Host {
       "".withCString { unused in
         let sandbox: orrery_sandbox = orrery_sandbox(
           space: layer.space.handles, root: unused, host_name: unused, mounts: nil, mount_count: 0,
-          joined: first.number)
+          joined: first.number, descriptors: UInt(self.layout.settings.descriptors ?? 0))
         return withUnsafePointer(to: sandbox, work)
       }
     }

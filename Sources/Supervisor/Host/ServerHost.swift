@@ -89,6 +89,10 @@ package struct HostStep: Sendable {
   package var localState: LocalState = LocalState()
   /// Why the instance that a deployment replaces is gone, if it has ended in this step.
   package var endOfOldInstance: ProgramFailure?
+  /// The other nodes that have something to see at once, through a shared volume or a shared loopback.
+  package var alerted: [Int] = []
+  /// What it has done to other nodes, each as the rest of a sentence about it.
+  package var deeds: [String] = []
 }
 
 /// The machine of a real server: a kernel with sockets and a disk, and its supervised program.
@@ -143,8 +147,8 @@ package protocol ServerHost: NetworkFaultTarget {
 
 extension HostPlan {
   /// Makes the nodes, each with a user's name; their files are removed with the last of them.
-  func makeHosts(users: [String], seed: UInt64, instruments: Instruments) throws(ProgramFailure)
-    -> [any ServerHost]
+  func makeHosts(users: [String], seed: UInt64, instruments: Instruments, areAlone: Bool = false)
+    throws(ProgramFailure) -> [any ServerHost]
   {
     #if os(Linux)
     var containers: [Container?] = names.map { _ in nil }
@@ -160,9 +164,10 @@ extension HostPlan {
     let sandbox = try Sandbox(
       folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty, hasHooks: breakpoints.preempts
     )
+    let commons: Commons? = areAlone ? nil : Commons(of: self, in: sandbox.directories)
     return names.indices.map {
       Host(
-        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, seed: seed,
+        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, at: commons, seed: seed,
         instruments: instruments)
     }
     #else

@@ -21,7 +21,7 @@ package final class SetupResult: @unchecked Sendable {
     func makeHost(instruments: Instruments) throws(ProgramFailure) -> any ServerHost {
       let users: [String] = plan.names.indices.map { $0 == node ? user : "" }
       let host: any ServerHost =
-        try plan.makeHosts(users: users, seed: 0, instruments: instruments)[node]
+        try plan.makeHosts(users: users, seed: 0, instruments: instruments, areAlone: true)[node]
       _ = host.install(plan.copies(of: files))
       return host
     }

@@ -50,7 +50,7 @@ struct Credentials {
   /// With the numbers of `CAP_CHOWN` and its kin.
   enum Capability: UInt64 {
     case changeOwner = 0, overrideModes = 1, kill = 5, setGroup = 6, setUser = 7
-    case administerNetwork = 12, lockMemory = 14, changeRoot = 18, administer = 21
+    case administerNetwork = 12, rawSockets = 13, lockMemory = 14, changeRoot = 18, administer = 21
     case raisePriority = 23, raiseLimits = 24, makeDevice = 27
   }
 

@@ -12,6 +12,7 @@ final class ProcessTable {
   var group: pid_t
   /// False if they stop at every call instead; see `HandOver`.
   let hasFilter: Bool
+  private let hasProcessOne: Bool
   /// Every thread that has not ended, in the order of creation.
   private(set) var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
@@ -23,8 +24,8 @@ final class ProcessTable {
   private var processCount: pid_t
   private var threadCount: pid_t
 
-  init(group: pid_t, hasFilter: Bool, randomness: ProgramRandomness) {
-    (self.group, self.hasFilter) = (group, hasFilter)
+  init(group: pid_t, hasFilter: Bool, hasProcessOne: Bool, randomness: ProgramRandomness) {
+    (self.group, self.hasFilter, self.hasProcessOne) = (group, hasFilter, hasProcessOne)
     processCount =
       TracedProcess.leastVirtualIdentifier
       + pid_t(randomness.draw(.processIdentifier).below(1_000_000))
@@ -76,11 +77,23 @@ final class ProcessTable {
       .virtualIdentifier ?? identifier
   }
 
+  /// The same as a process sees it, to which one of another node has the ID 0.
+  func visibleIdentifier(ofProcess identifier: pid_t) -> pid_t {
+    let known: pid_t = virtualIdentifier(ofProcess: identifier)
+    return identifier > 0 && known == identifier ? 0 : known
+  }
+
+  /// What `getppid` returns; in a container, what comes from outside has the parent 0.
+  func parentIdentifier(of process: TracedProcess) -> pid_t {
+    guard let parent = process.parent else { return hasProcessOne ? 0 : 1 }
+    return parent.hasEnded ? 1 : parent.virtualIdentifier
+  }
+
   /// Adds a process; returns its thread.
   func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedThread {
     processCount += 1
     let process = TracedProcess(
-      identifier, virtual: processCount, parent: parent,
+      identifier, virtual: hasProcessOne && births == 0 ? 1 : processCount, parent: parent,
       files: parent?.files.unshared() ?? DescriptorTable(inFlight: inFlight), hasFilter: hasFilter)
     processes.append(process)
     return add(TracedThread(identifier, of: process))
@@ -140,7 +153,7 @@ final class ProcessTable {
 
   /// Call right after a process has ended or been waited for, before the machine can use its ID again.
   func noteReaping() {
-    for process in processes where process.hasEnded && !process.isReaped {
+    for process in processes where process.hasEnded && !process.isReaped && !process.isAdopted {
       process.isReaped = kill(process.childIdentifier, 0) != 0
     }
   }
@@ -158,11 +171,18 @@ final class ProcessTable {
   }
 
   /// Follows the kernel in giving the children of an ended process to a subreaper; returns that one.
+  ///
+  /// Process 1 adopts the others only in the table, since a real subreaper could not be restored from a snapshot.
   func rehome(childrenOf process: TracedProcess) -> TracedProcess? {
     var adopter: TracedProcess?
     for child in processes where child.parent === process {
       let parent: pid_t? = ProcessFile("status", of: child.identifier).identifier(named: "PPid")
       guard let found = processes.first(where: { $0.identifier == parent && !$0.hasEnded }) else {
+        guard let first = processes.first, first.isProcessOne, !child.isReaped,
+          child.traits.command == nil
+        else { continue }
+        (child.parent, child.isAdopted, child.exitSignal) = (first, true, SIGCHLD)
+        if child.hasEnded { child.forgetRealZombie() }
         continue
       }
       (child.parent, adopter) = (found, found)

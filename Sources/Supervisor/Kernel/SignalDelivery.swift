@@ -19,6 +19,9 @@ struct SignalDelivery {
   private static let ignoredByDefault: UInt64 =
     [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP].reduce(0) { $0 | 1 << ($1 - 1) }
 
+  /// On Linux, `abort` ends process 1 only by a crash in libc, which would hide the cause.
+  private static let fatalToProcessOne: UInt64 = 1 << (SIGKILL - 1) | 1 << (SIGABRT - 1)
+
   let table: ProcessTable
   let clock: VirtualClock
 
@@ -40,8 +43,19 @@ struct SignalDelivery {
     thread.mayHaveSignal = false
     let sets: [UInt64] = ProcessFile("status", of: thread.identifier)
       .signalSets(["SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"])
-    let ignored: UInt64 = sets[3] | Self.ignoredByDefault & ~sets[4]
+    let harmless: UInt64 =
+      thread.process.isProcessOne ? ~Self.fatalToProcessOne : Self.ignoredByDefault
+    let ignored: UInt64 = sets[3] | harmless & ~sets[4]
     return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
+  }
+
+  /// Process 1 gets only the signals for which it has a handler, and the faults of its own instructions.
+  func isDropped(_ info: SignalInfo, by thread: TracedThread) -> Bool {
+    guard thread.process.isProcessOne,
+      info.code <= 0 || ![SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS].contains(info.signal)
+    else { return false }
+    let caught: UInt64 = ProcessFile("status", of: thread.identifier).signalSets(["SigCgt"])[0]
+    return (caught | Self.fatalToProcessOne) >> (info.signal - 1) & 1 == 0
   }
 
   /// Like the kernel, it prefers the first thread; whichever we resumed next would take a shared signal.

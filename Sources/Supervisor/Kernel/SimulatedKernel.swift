@@ -58,7 +58,9 @@ final class SimulatedKernel {
     let group: pid_t = try streams.connect(
       to: launch, group: 0, filter: hasFilter ? filter : [],
       confine: host.map { host in { host.sandbox.confining(host, texts: $0, work: $1) } })
-    table = ProcessTable(group: group, hasFilter: hasFilter, randomness: randomness)
+    table = ProcessTable(
+      group: group, hasFilter: hasFilter, hasProcessOne: launch.isProcessOne, randomness: randomness
+    )
     scheduler = ThreadScheduler(of: table, randomness: randomness, switching: switching)
     futexes = FutexQueues(of: table)
     signals = SignalDelivery(table: table, clock: clock)

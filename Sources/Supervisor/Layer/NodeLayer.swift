@@ -188,7 +188,9 @@ final class NodeLayer {
   /// The regular files that it holds, each with the path that the node sees and its path for this process.
   var contents: [(path: String, real: String)] {
     FileTree.entries(of: files).filter { $1.isRegular && OwnerMark(of: $1) == nil }
-      .map { ("/" + $0.path, "\(files)/\($0.path)") }
+      .map { ("/" + $0.path, "\(files)/\($0.path)") }.filter {
+        !$0.0.isPath(within: LayerDisk.aside)
+      }
   }
 }
 #endif

@@ -7,12 +7,24 @@ package struct NodeLayout: Hashable, Sendable {
   package struct Placement: Hashable, Sendable {
     package let path: String
     package let source: String
+    /// What the file holds, if it has no source.
+    package var content: String?
 
-    package init(path: String, source: String) { (self.path, self.source) = (path, source) }
+    package init(path: String, source: String, content: String? = nil) {
+      (self.path, self.source, self.content) = (path, source, content)
+    }
 
     func source(in folder: String) -> String {
       source.hasPrefix("/") ? source : "\(folder)/\(source)"
     }
+  }
+
+  /// Where a node has a volume that others may have too.
+  package struct Mount: Hashable, Sendable {
+    package let volume: String
+    package var path: String
+
+    package init(of volume: String, at path: String) { (self.volume, self.path) = (volume, path) }
   }
 
   /// A port of its loopback interface that leads to another node, as one that Docker has published.
@@ -38,7 +50,19 @@ package struct NodeLayout: Hashable, Sendable {
 
   /// The folders that are on its disk.
   package var disk: [String] = []
+  /// Each covers a folder of the disk, which has what the node puts into the volume at first.
+  package var shared: [Mount] = []
+  /// The volumes of a container that lie in shared ones, and are its own.
+  var unshared: [String] = []
+  /// The volumes that it serves by NFS.
+  package var exports: [VolumeExport] = []
+  /// The folders with a tmpfs, besides `temporaryFolders`.
+  package var temporary: [String] = []
+  package var readOnly: [String] = []
   package var placements: [Placement] = []
+  /// Those of Orrery's folders in which a container has files of its own.
+  var yielded: [String] = []
+  package var settings: NodeOptions = NodeOptions()
   /// The reference of the image that it sees in place of the machine, and its working directory in that.
   package var image: String?
   package var directory: String?
@@ -52,7 +76,8 @@ package struct NodeLayout: Hashable, Sendable {
   /// The user's files that it finds where Compose puts secrets.
   package var secretSources: [String] {
     let folders: [String] = [NodePaths.secrets, "/var" + NodePaths.secrets]
-    return placements.filter { folders.contains(where: $0.path.isPath) }.map(\.source)
+    return placements.filter { $0.content == nil && folders.contains(where: $0.path.isPath) }
+      .map(\.source)
   }
 
   /// An absolute path as the node's kernel spells it: the machine's links to the folders above it are resolved.
@@ -101,9 +126,11 @@ package struct NodeLayout: Hashable, Sendable {
   /// Whether a path without links is in the node's layer.
   func isInLayer(_ path: String) -> Bool {
     // A container keeps these two through a restart.
-    let isKept: Bool = image != nil && ["/tmp", "/run"].contains(where: path.isPath)
+    let isKept: Bool =
+      image != nil && (["/tmp", "/run"] + yielded).contains(where: path.isPath)
+      && !path.isPath(within: NodePaths.output)
     return path.hasPrefix("/") && (isKept || !Self.isOwn(path) || isInWorkspace(path))
-      && !disk.contains(where: path.isPath)
+      && !disk.contains(where: path.isPath) && !temporary.contains(where: path.isPath)
   }
 
   /// What the disk calls a path without links: relative in the node's directory, and as it is in another folder.
@@ -111,8 +138,34 @@ package struct NodeLayout: Hashable, Sendable {
   /// It is nil for the folders themselves, and for all outside of them.
   func name(onDisk path: String) -> String? {
     let prefix: String = NodePaths.directory + "/"
-    if path.utf8.starts(with: prefix.utf8) { return String(path.utf8.dropFirst(prefix.utf8.count)) }
+    if temporary.contains(where: { path.isPath(within: $0) && !hasDisk(at: path, below: $0) }) {
+      return nil
+    }
+    if hasDirectory, path.utf8.starts(with: prefix.utf8) {
+      return String(path.utf8.dropFirst(prefix.utf8.count))
+    }
     return disk.contains { path != $0 && path.isPath(within: $0) } ? path : nil
+  }
+
+  private func hasDisk(at path: String, below folder: String) -> Bool {
+    disk.contains { path.isPath(within: $0) && $0.isPath(within: folder) }
+  }
+
+  /// Whether `/node` is the node's directory.
+  var hasDirectory: Bool { !yielded.contains(NodePaths.directory) }
+
+  /// The paths at which its own disk is mounted.
+  var diskFolders: [String] { (hasDirectory ? [NodePaths.directory] : []) + disk }
+
+  /// The shared volume in which a path without links lies.
+  func mount(of path: String) -> Mount? {
+    let inner: Mount? = shared.filter { path.isPath(within: $0.path) }
+      .max { $0.path.utf8.count < $1.path.utf8.count }
+    guard let inner else { return nil }
+    let isCovered: Bool = (unshared + temporary).contains {
+      path.isPath(within: $0) && $0.isPath(within: inner.path)
+    }
+    return isCovered ? nil : inner
   }
 
   private static func isOwn(_ path: String) -> Bool {

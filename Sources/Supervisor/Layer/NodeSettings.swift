@@ -24,7 +24,8 @@ enum NodeSettings {
     let groups: [String] =
       own.map { "\($0):x:\($1):" } + systemGroups.filter(isOther).map { "\($0[0]):x:\($0[2]):" }
     let files: [[String]] = [
-      hosts(of: host.plan), ["multi on"], [host.hostname], ["nameserver 127.0.0.11"],
+      hosts(of: host.plan, with: host.layout.settings.extraHosts), ["multi on"], [host.hostname],
+      ["nameserver 127.0.0.11"],
       ["passwd: files", "group: files", "hosts: files dns", "services: files"], users, groups,
     ]
     return files.prefix(host.container == nil ? files.count : 4).map {
@@ -32,9 +33,11 @@ enum NodeSettings {
     }
   }
 
-  private static func hosts(of plan: HostPlan) -> [String] {
-    ["127.0.0.1 localhost", "::1 localhost ip6-localhost ip6-loopback"]
-      + addresses(of: plan).map(\.line)
+  private static func hosts(of plan: HostPlan, with extra: [String]) -> [String] {
+    // An entry of `extra_hosts` wins over a node's or a role's name, as it does over Docker's DNS.
+    let given: [Substring] = extra.compactMap { $0.split(separator: " ").last }
+    return ["127.0.0.1 localhost", "::1 localhost ip6-localhost ip6-loopback"] + extra
+      + addresses(of: plan).filter { !given.contains($0.name[...]) }.map(\.line)
   }
 
   /// The lines of `/etc/hosts` for nodes and services.

@@ -54,7 +54,7 @@ struct DescriptorFiles {
       return ProcWalk.Place(path: path, entry: .text("")).inode
     }
     return status(of: number).map {
-      tree.host.disk[$0]?.number ?? tree.kernel.files.number(of: $0.inode)
+      tree.host.file($0)?.number ?? tree.kernel.files.number(of: $0.inode)
     } ?? 0
   }
 

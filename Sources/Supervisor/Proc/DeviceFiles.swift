@@ -85,36 +85,45 @@ struct DeviceFiles {
     }
   }
 
-  /// Its usage is that of the whole machine.
+  /// Its limits and its usage are those of the whole machine.
   private var controlGroup: ProcEntry.Listing {
-    let used: Int = Machine.memory - Machine.freeMemory
-    let busy: Int64 = tree.kernel.clock.reading(of: .processor) / 1_000
     let table: String = """
-      cgroup.controllers cpuset cpu memory pids\ncpu.max max 100000\ncpu.weight 100\ncpuset.cpus \(list)
-      cpuset.cpus.effective \(list)\ncpuset.mems 0\ncpuset.mems.effective 0\nmemory.current \(used)
-      memory.high max\nmemory.low 0\nmemory.max max\nmemory.min 0\nmemory.swap.current 0\nmemory.swap.max max
-      pids.current \(tree.kernel.table.threads.count)\npids.max max
+      cgroup.controllers cpuset cpu memory pids\ncpu.max \(machine.processors * 100_000) 100000\ncpu.weight 100
+      cpuset.cpus \(list)\ncpuset.cpus.effective \(list)\ncpuset.mems 0\ncpuset.mems.effective 0
+      memory.high max\nmemory.low 0\nmemory.max \(machine.memory)\nmemory.min 0\nmemory.swap.current 0
+      memory.swap.max 0\npids.current \(tree.kernel.table.threads.count)\npids.max max
       """
+    let busy: Int64 = tree.kernel.clock.reading(of: .processor) / 1_000
     let time: String =
       "usage_usec \(busy)\nuser_usec \(busy)\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0"
-    let memory: String = """
-      anon \(used)\nfile 0\nkernel 0\nsock 0\nshmem 0\nfile_dirty 0\ninactive_anon 0\nactive_anon \(used)
-      inactive_file 0\nactive_file 0\nunevictable 0\nslab_reclaimable 0
-      """
-    let statistics: ProcEntry.Listing = [("cpu.stat", .line(time)), ("memory.stat", .line(memory))]
+    let statistics: ProcEntry.Listing = [
+      ("cpu.stat", .line(time)), ("memory.current", .line("\(MemoryMap.usage(in: tree))")),
+      ("memory.stat", .line(memoryStatistics)),
+    ]
     return ProcEntry.tree(table) + statistics
   }
 
+  private var memoryStatistics: String {
+    let used: Int = MemoryMap.usage(in: tree)
+    return """
+      anon \(used)\nfile 0\nkernel 0\nsock 0\nshmem 0\nfile_dirty 0\ninactive_anon 0\nactive_anon \(used)
+      inactive_file 0\nactive_file 0\nunevictable 0\nslab_reclaimable 0
+      """
+  }
+
+  private var memoryOfNode: String {
+    let (all, used): (Int, Int) = (machine.memory >> 10, MemoryMap.usage(in: tree) >> 10)
+    return
+      "Node 0 MemTotal: \(all) kB\nNode 0 MemFree: \(all - used) kB\nNode 0 MemUsed: \(used) kB"
+  }
+
   private var nodes: ProcEntry.Listing {
-    let (all, free): (Int, Int) = (Machine.memory >> 10, Machine.freeMemory >> 10)
-    let memory: ProcEntry = .line(
-      "Node 0 MemTotal: \(all) kB\nNode 0 MemFree: \(free) kB\nNode 0 MemUsed: \(all - free) kB")
     let node: ProcEntry = .listing {
       let links: ProcEntry.Listing = (0..<machine.processors).map {
         ("cpu\($0)", .link("../../cpu/cpu\($0)"))
       }
       return links + ProcEntry.tree("cpulist \(list)\ncpumap \(bits)\ndistance 10") + [
-        ("meminfo", memory)
+        ("meminfo", .line(memoryOfNode))
       ]
     }
     return ProcEntry.tree("has_cpu 0\nhas_memory 0\nonline 0\npossible 0") + [("node0", node)]

@@ -1,15 +1,16 @@
 #if os(Linux)
 /// The hardware that a program is told of.
 struct Machine {
-  static let memory: Int = 8 << 30
-  static let freeMemory: Int = 4 << 30
   static let pageSize: Int = 4_096
 
   /// At most 64; threads run one at a time however many there are.
   let processors: Int
+  /// In bytes; a server is told of no more than it may use.
+  let memory: Int
 
   init(of host: Host?) {
-    processors = host?.plan.processors ?? 1
+    processors = host?.layout.settings.processors ?? host?.plan.processors ?? 1
+    memory = host.map { $0.limits.memory << 20 } ?? 8 << 30
   }
 
   /// A bit for each processor.

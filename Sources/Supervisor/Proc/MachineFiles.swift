@@ -9,6 +9,11 @@ struct MachineFiles {
   /// The `st_dev` of the two file systems; the machine's files have 1, and those of the node's disk 2.
   static let devices: (proc: dev_t, sys: dev_t) = (3, 4)
 
+  /// The JVM reads no limits unless all of these are listed.
+  private static let controllers: String =
+    "#subsys_name\thierarchy\tnum_cgroups\tenabled"
+    + ["cpuset", "cpu", "cpuacct", "blkio", "memory", "pids"].map { "\n\($0)\t0\t1\t1" }.joined()
+
   let tree: ProcTree
 
   private var clock: VirtualClock { tree.kernel.clock }
@@ -17,7 +22,7 @@ struct MachineFiles {
 
   var entries: ProcEntry.Listing {
     [
-      ("cgroups", .line("#subsys_name\thierarchy\tnum_cgroups\tenabled")),
+      ("cgroups", .line(Self.controllers)),
       ("cmdline", .line("root=/dev/root rw")),
       ("cpuinfo", .text((0..<tree.machine.processors).map(describe).joined())),
       (
@@ -25,8 +30,8 @@ struct MachineFiles {
         .line("Character devices:\n  1 mem\n  5 /dev/tty\n136 pts\n\nBlock devices:\n254 virtblk")
       ),
       ("diskstats", .line(" 254       0 vda" + String(repeating: " 0", count: 17))),
-      ("filesystems", .line("nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4")),
-      ("loadavg", .line(load)), ("meminfo", .text(Self.memory)), ("modules", .text("")),
+      ("filesystems", .line("nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\nnodev\tcgroup2\n\text4")),
+      ("loadavg", .line(load)), ("meminfo", .text(memory)), ("modules", .text("")),
       (
         "partitions",
         .line("major minor  #blocks  name\n\n 254        0 \(tree.host.disk.capacity >> 10) vda")
@@ -35,7 +40,7 @@ struct MachineFiles {
       ("swaps", .line("Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority")),
       ("sys", .listing { KernelSettings(tree: tree).entries }), ("uptime", .line(uptime)),
       ("version", .line("Linux version \(KernelSettings.release) (orrery@orrery) (gcc) #1 SMP")),
-      ("vmstat", .text(Self.paging)),
+      ("vmstat", .text(paging)),
     ]
   }
 
@@ -43,7 +48,19 @@ struct MachineFiles {
     [
       (1, "/dev/root", "/", "ext4"), (Self.devices.proc, "proc", "/proc", "proc"),
       (Self.devices.sys, "sysfs", "/sys", "sysfs"),
-    ] + ([NodePaths.directory] + tree.host.layout.disk).map { (2, "/dev/vda", $0, "ext4") }
+      (Self.devices.sys, "cgroup2", "/sys/fs/cgroup", "cgroup2"),
+    ] + tree.host.layout.diskFolders.map(describe(diskAt:))
+      + tree.host.layout.temporary.map { (1, "tmpfs", $0, "tmpfs") }
+  }
+
+  private func describe(diskAt path: String) -> (
+    device: dev_t, source: String, path: String, type: String
+  ) {
+    guard let volume = tree.host.mount(at: path)?.mount.volume else {
+      return (2, "/dev/vda", path, "ext4")
+    }
+    guard let server = volume.server else { return (volume.device, "/dev/vdb", path, "ext4") }
+    return (volume.device, "\(tree.host.plan.names[server.node]):/\(volume.name)", path, "nfs4")
   }
 
   var mountList: String {
@@ -91,11 +108,11 @@ struct MachineFiles {
     return row(" ", count) + (0..<count).map { row("\($0)", 1) }.joined() + rest
   }
 
-  private static let memory: String = {
-    let used: Int = Machine.memory - Machine.freeMemory
+  private var memory: String {
+    let (all, used): (Int, Int) = (tree.machine.memory, MemoryMap.usage(in: tree))
     let sizes: [Substring: Int] = [
-      "MemTotal": Machine.memory, "MemFree": Machine.freeMemory, "MemAvailable": Machine.freeMemory,
-      "Active": used, "Active(anon)": used, "AnonPages": used, "CommitLimit": Machine.memory / 2,
+      "MemTotal": all, "MemFree": all - used, "MemAvailable": all - used,
+      "Active": used, "Active(anon)": used, "AnonPages": used, "CommitLimit": all / 2,
       "Committed_AS": used, "VmallocTotal": 1 << 45 - 1,
     ]
     let names: [Substring] = """
@@ -109,13 +126,14 @@ struct MachineFiles {
     }
     return names.map { String(amount: String($0), bytes: sizes[$0] ?? 0) }.joined() + huge.joined()
       + String(amount: "Hugepagesize", bytes: 2 << 20)
-  }()
+  }
 
-  private static let paging: String =
-    "nr_free_pages \(Machine.freeMemory / Machine.pageSize)\n"
+  private var paging: String {
+    "nr_free_pages \((tree.machine.memory - MemoryMap.usage(in: tree)) / Machine.pageSize)\n"
       + """
       nr_inactive_anon nr_active_anon nr_inactive_file nr_active_file nr_mlock nr_mapped nr_file_pages nr_dirty
       nr_writeback nr_shmem pgpgin pgpgout pswpin pswpout pgfree pgfault pgmajfault oom_kill
       """.split(whereSeparator: \.isWhitespace).map { "\($0) 0\n" }.joined()
+  }
 }
 #endif

@@ -6,12 +6,17 @@ import OrreryPlatform
 
 /// What `/proc` tells of the memory of a process.
 ///
-/// Which pages are really resident depends on the machine, so that is estimated from the mappings alone:
-/// each counts in full if it is accessible, up to a bound for reservations and a smaller one for stacks.
+/// Private anonymous memory counts by its touched pages, which the program alone decides. Which pages of files and of
+/// shared memory are mapped depends on the machine's page cache, and those of stacks on its processor, so these count
+/// up to a bound.
 struct MemoryMap {
   private typealias Part = (mapping: Mapping, resident: Int)
 
-  private static let mostResident: Int = 256 << 20
+  private static let mostResident: Int = 8 << 20
+  /// A signal's frame may touch a page more on another processor, so touched memory is rounded up to this.
+  private static let grain: Int = 1 << 20
+  /// For how long `stat` repeats its figures while no mapping changes, since servers poll it.
+  private static let interval: Int64 = 1_000_000_000
   private static let mostResidentStack: Int = 64 << 10
   private static let largestGuard: Int = 64 << 10
 
@@ -24,32 +29,56 @@ struct MemoryMap {
     let counts: [ArraySlice<UInt8>]
     let size: Int
     let resident: Int
+    let time: Int64
   }
 
-  /// Reads the mappings only if those counts have changed, since servers poll `stat`.
   static func totals(of process: TracedProcess, in tree: ProcTree) -> Totals {
     // The other fields count resident pages, which depend on the machine.
     let counts: [ArraySlice<UInt8>] = Array(ProcessFile("statm", of: process.identifier).text.utf8)
       .split(separator: 32).enumerated().filter { [0, 3, 5].contains($0.offset) }.map(\.element)
-    if let last = process.traits.memory, last.counts == counts { return last }
+    let now: Int64 = tree.kernel.clock.now
+    if let last = process.traits.memory, last.counts == counts, now - last.time < interval {
+      return last
+    }
     let map: MemoryMap = MemoryMap(of: process, in: tree)
-    let totals: Totals = Totals(counts: counts, size: map.size, resident: map.resident)
+    let totals: Totals = Totals(counts: counts, size: map.size, resident: map.resident, time: now)
     process.traits.memory = totals
     return totals
   }
 
-  init(of process: TracedProcess, in tree: ProcTree) {
+  /// The anonymous memory of all processes, as of at most 100 ms ago.
+  static func usage(in tree: ProcTree) -> Int {
+    let now: Int64 = tree.kernel.clock.now
+    if let last = tree.kernel.memory.shownUsage, now - last.time < interval / 10 {
+      return last.bytes
+    }
+    let all: Int = tree.processes.filter { !$0.hasEnded }.reduce(0) {
+      $0 + MemoryMap(of: $1, in: tree).anonymous
+    }
+    // Forks share pages, which the limit counts once; a node that still runs is below it.
+    let bytes: Int = min(all, tree.machine.memory / 16 * 15)
+    tree.kernel.memory.shownUsage = (now, bytes)
+    return bytes
+  }
+
+  /// Unless it `measures`, which walks the page tables, only its mappings and their sizes are right.
+  init(of process: TracedProcess, in tree: ProcTree, measures: Bool = true) {
     (self.tree, program) = (tree, FileTree.link(at: "/proc/\(process.identifier)/exe"))
-    var left: Int = tree.host.plan.limits.memory << 20
-    for mapping in Self.mappings(of: process) {
+    var left: Int = tree.machine.memory
+    for mapping in Self.mappings(of: process, measures: measures) {
       let isStack: Bool =
         mapping.path.isEmpty
         && parts.last.map {
           !$0.mapping.isAccessible && $0.mapping.addresses.count <= Self.largestGuard
             && $0.mapping.addresses.upperBound == mapping.addresses.lowerBound
         } == true
+      let isPrivate: Bool = mapping.inode == 0 && !mapping.isShared && mapping.path != "[stack]"
+      let touched: Int = (mapping.touched + Self.grain - 1) / Self.grain * Self.grain
       let bound: Int =
-        !mapping.isAccessible ? 0 : isStack ? Self.mostResidentStack : Self.mostResident
+        !mapping.isAccessible
+        ? 0
+        : isStack && touched <= Self.grain
+          ? Self.mostResidentStack : isPrivate ? max(touched, Self.grain) : Self.mostResident
       let resident: Int = min(mapping.addresses.count, bound, left)
       parts.append((mapping, resident))
       left -= resident
@@ -57,18 +86,20 @@ struct MemoryMap {
   }
 
   /// Like neighbours are joined: whether the real kernel does that depends on its version, and on earlier forks.
-  private static func mappings(of process: TracedProcess) -> [Mapping] {
-    ProcessFile("maps", of: process.identifier).mappings(onlyShared: false).reduce(into: []) {
-      all, real in
-      var next: Mapping = real
-      // The size of these pages depends on the version too, so they count as part of what `AddressLayout` reserves.
-      if next.path.hasPrefix("[vvar") { (next.path, next.permissions) = ("", "---p") }
-      guard let last = all.last, last.addresses.upperBound == next.addresses.lowerBound,
-        next.inode == 0, !next.isShared,
-        last.path == next.path, last.permissions == next.permissions
-      else { return all.append(next) }
-      all[all.count - 1].addresses = last.addresses.lowerBound..<next.addresses.upperBound
-    }
+  private static func mappings(of process: TracedProcess, measures: Bool) -> [Mapping] {
+    ProcessFile(measures ? "smaps" : "maps", of: process.identifier).mappings(onlyShared: false)
+      .reduce(into: []) {
+        all, real in
+        var next: Mapping = real
+        // The size of these pages depends on the version too, so they count as part of what `AddressLayout` reserves.
+        if next.path.hasPrefix("[vvar") { (next.path, next.permissions) = ("", "---p") }
+        guard let last = all.last, last.addresses.upperBound == next.addresses.lowerBound,
+          next.inode == 0, !next.isShared,
+          last.path == next.path, last.permissions == next.permissions
+        else { return all.append(next) }
+        all[all.count - 1].addresses = last.addresses.lowerBound..<next.addresses.upperBound
+        all[all.count - 1].touched += next.touched
+      }
   }
 
   var size: Int { size { _ in true } }
@@ -142,7 +173,7 @@ struct MemoryMap {
     guard let status = tree.kernel.view.open(mapping.path)?.status else {
       return "00:01 \(Digest(of: Array(mapping.path.utf8)).value >> 33)"
     }
-    return tree.host.disk[status].map { "00:02 \($0.number)" }
+    return tree.host.file(status).map { "00:02 \($0.number)" }
       ?? "00:01 \(tree.kernel.files.number(of: status.inode))"
   }
 

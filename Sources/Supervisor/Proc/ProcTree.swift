@@ -43,6 +43,11 @@ struct ProcTree {
     guard let number = pid_t(name), String(number) == name else {
       return fixedEntries.first { $0.name == name }?.entry
     }
+    // A container's init passes everything on to the main process.
+    if number == 1, host.container != nil, host.layout.settings.hasInit, let main = processes.first
+    {
+      return .link("\(main.virtualIdentifier)")
+    }
     if let process = processes.first(where: { $0.virtualIdentifier == number }) {
       return folder(of: process, thread: nil)
     }

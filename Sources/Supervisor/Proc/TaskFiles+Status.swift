@@ -16,9 +16,7 @@ extension TaskFiles {
     thread.map { $0.isRunning ? "R (running)" : "S (sleeping)" } ?? "Z (zombie)"
   }
 
-  private var parent: pid_t {
-    process.parent.flatMap { $0.hasEnded ? nil : $0.virtualIdentifier } ?? 1
-  }
+  private var parent: pid_t { tree.kernel.table.parentIdentifier(of: process) }
 
   var statistics: [UInt8] {
     let line: [UInt8] = ProcessFile("stat", of: realIdentifier).bytes

@@ -42,7 +42,7 @@ struct TaskFiles {
       ("cpuset", .line("/")), ("fd", files.links), ("fdinfo", files.details),
       ("io", .text(Self.counters.map { "\($0): 0\n" }.joined())), ("loginuid", loginUser),
       ("uid_map", .line(Self.identityMap)), ("gid_map", .line(Self.identityMap)),
-      ("maps", .text(memory.text(withAmounts: false))),
+      ("maps", .text(MemoryMap(of: process, in: tree, measures: false).text(withAmounts: false))),
       ("mountinfo", .text(MachineFiles(tree: tree).mountDetails)),
       ("mounts", .text(MachineFiles(tree: tree).mountList)),
       ("net", .listing { NetworkFiles(tree: tree).entries }),

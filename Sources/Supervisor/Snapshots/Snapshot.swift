@@ -11,6 +11,7 @@ final class Snapshot {
   /// The real time that taking it has cost.
   private(set) var cost: Duration = .zero
   private var hosts: [FrozenHost] = []
+  private var volumes: [FrozenVolume] = []
   /// A branch that has become the next snapshot.
   private var later: BranchLink?
   private let began: ContinuousClock.Instant = .now
@@ -25,16 +26,24 @@ final class Snapshot {
     for case let host as Host in tape.hosts {
       hosts.append(try FrozenHost(host, own: own, within: &budget))
     }
+    let taken: Set<Int32> = Set(hosts.flatMap(\.ownNumbers))
+    for volume in (tape.hosts.first as? Host)?.commons?.volumes ?? [] {
+      volumes.append(
+        try FrozenVolume(volume, own: own.filter { !taken.contains($0.number) }, within: &budget))
+    }
   }
 
   /// Ends the run, even if it fails.
   func freeze() throws(SnapshotObstacle) {
+    for volume in volumes { volume.releaseOrphans() }
     for host in hosts { try host.freeze(within: &budget) }
+    for volume in volumes { try volume.freeze() }
     cost = .now - began
   }
 
   /// Called in a branch.
   func restore(with forks: [[pid_t]]) throws(SnapshotObstacle) {
+    for volume in volumes { try volume.restore() }
     for (host, own) in zip(hosts, forks) { try host.restore(with: own) }
   }
 

@@ -78,6 +78,7 @@ package struct TapedHost {
 
   package func perform(_ action: InstanceAction) { call(action) { $0.perform(action) } }
   package func endBoot(drawingFrom seed: UInt64?) { call(seed) { $0.endBoot(drawingFrom: seed) } }
+  package func entry(at path: String) -> NodeEntry { call(path) { $0.entry(at: path) } }
   package func feed(_ line: String) { call(line) { $0.feed(line) } }
   package func finishSyncs(through last: Int) { call(last) { $0.finishSyncs(through: last) } }
   package func isListening(on port: UInt16) -> Bool { call(port) { $0.isListening(on: port) } }

@@ -17,6 +17,8 @@ struct MemoryAccount {
   /// No kernel clears pages faster.
   private static let mostBytesPerNanosecond: Int = 64
 
+  /// What `/proc` and `/sys` last told of the node's use, and when.
+  var shownUsage: (time: Int64, bytes: Int)?
   private let limit: Int
   /// The real time for which the program has to run before it can have reached the limit.
   private var respite: Duration = .zero

@@ -57,7 +57,7 @@ struct Reaper {
     guard death.thread == process.identifier else { return }
     kernel.log?.noteEnd(of: thread, status: death.status)
     process.debugger?.noteEnd(of: process, status: death.status)
-    process.end()
+    process.end(with: death.status)
     process.proxy?.end(with: death.status)
     for child in kernel.table.processes where child.parent === process && !child.hasEnded {
       if let signal = child.proxy?.deathSignal { kill(child.identifier, signal) }
@@ -73,10 +73,24 @@ struct Reaper {
       kernel.failure = kernel.failure ?? ProgramFailure(waitStatus: death.status)
       return
     }
+    let zombies: [TracedProcess] = kernel.table.processes.filter {
+      $0.parent === process && $0.hasEnded
+    }
     if let adopter = kernel.table.rehome(childrenOf: process) {
       kernel.signals.noteSignal(to: adopter)
     }
+    for orphan in zombies + [process] where orphan.isAdopted { tellEnd(ofOrphan: orphan) }
     kernel.table.forgetReaped(besides: process)
+  }
+
+  private func tellEnd(ofOrphan orphan: TracedProcess) {
+    orphan.forgetRealZombie()
+    guard let parent = orphan.parent, !parent.hasEnded else { return }
+    let code: Int32 = SignalInfo(ofChild: orphan.virtualIdentifier, status: orphan.status).code
+    kernel.signals.send(SIGCHLD, to: parent, from: (code, orphan.virtualIdentifier))
+    // A parent that ignores the signal has no zombies.
+    let ignored: UInt64 = ProcessFile("status", of: parent.identifier).signalSets(["SigIgn"])[0]
+    orphan.isReaped = ignored >> (SIGCHLD - 1) & 1 != 0
   }
 
   /// If we adopt `Orphans`, the zombies that a process leaves are now ours, and would report their deaths again.

@@ -41,6 +41,11 @@ final class TracedProcess {
   /// The registers at its last trapped call, which lead to a `syscall` instruction.
   var lastCall: Registers?
   var isReaped: Bool = false
+  /// Whether it is an orphan whose parent is process 1 only in the table.
+  var isAdopted: Bool = false
+  /// That of `waitpid`, once it has ended.
+  private(set) var status: Int32 = 0
+  var asyncContexts: SortedMap<Int, AsyncContext> = SortedMap()
   /// What its parent gets when it ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the process.
   var exitSignal: Int32 = SIGCHLD
   /// When something other than a timeout last ended a wait of it for a descriptor or a child.
@@ -78,13 +83,20 @@ final class TracedProcess {
 
   var hasEnded: Bool { handle == nil }
 
-  func end() { (memory, handle) = (nil, nil) }
+  /// The main process of a container without an init.
+  var isProcessOne: Bool { virtualIdentifier == 1 }
+
+  func end(with status: Int32) { (memory, handle, self.status) = (nil, nil, status) }
+
+  /// Its real zombie is reaped at a time that we do not control, so nothing may look at that.
+  func forgetRealZombie() { (identifier, proxy) = (virtualIdentifier, nil) }
 
   /// Forgets what exec, or the end of the process, has taken from it.
   func forgetImage() {
     files = files.unshared()
     files.close { (try? copy(of: $0)) == nil }
     timers.forgetImage()
+    asyncContexts.removeAll()
     credentials?.noteExec()
     (hasExecuted, lastCall) = (true, nil)
   }

@@ -33,7 +33,15 @@ final class TracedThread {
     /// Our reading end of the named pipe that it waits to open.
     var standIn: Descriptor?
     /// The fsync for which it waits.
-    var sync: Host.Sync?
+    var sync: SyncQueue.Sync?
+    /// Whether it names a file of a shared volume.
+    var usesVolume: Bool = false
+    /// What it has asked of an NFS server.
+    var request: NFSRequest?
+    /// A signal ends the wait for a lock, unlike that for the server.
+    var wasDeniedLock: Bool = false
+    /// Where it appends, if its node has missed the appends of another.
+    var staleEnd: Int?
   }
 
   /// What is left to do when the kernel has executed a call.

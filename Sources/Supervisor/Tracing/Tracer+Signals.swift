@@ -12,6 +12,7 @@ extension Tracer {
       kernel.signals.disguise(&pointer.pointee, takenBy: thread.process)
       thread.trace(.setSignalInfo, data: Int(bitPattern: pointer))
     }
+    guard !kernel.signals.isDropped(info, by: thread) else { return thread.proceed() }
     if let restart = thread.restart.take() {
       thread.transferRegisters(.getRegisters)
       if thread.registers.instruction == restart.instruction { thread.registers = restart }

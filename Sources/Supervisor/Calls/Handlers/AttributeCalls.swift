@@ -21,7 +21,7 @@ struct AttributeCalls: ServerCallHandler {
   /// Installed files keep their time of change: Python and Java compare it with that in their caches.
   func attributes(of target: Location.File) -> FileAttributes {
     let real: stat = target.status
-    guard let file = host.disk[real] else {
+    guard let file = host.file(real) else {
       if let known = record(of: target).attributes { return known }
       let isInstalled: Bool =
         real.isRegular && !target.isMadeByRun
@@ -45,7 +45,7 @@ struct AttributeCalls: ServerCallHandler {
     if let owner = known ?? packagedOwner(of: target) { return owner }
     // Git refuses a repository that belongs to another user.
     let isOwn: Bool =
-      host.disk[target.status] != nil || target.isMadeByRun
+      host.file(target.status) != nil || target.isMadeByRun
       || target.location.resolved.map(host.layout.isInWorkspace) == true
     return isOwn ? ownIdentity : FileAttributes.Owner(user: 0, group: 0)
   }
@@ -68,7 +68,7 @@ struct AttributeCalls: ServerCallHandler {
   }
 
   private func store(_ attributes: FileAttributes, for target: Location.File) {
-    guard let file = host.disk[target.status] else {
+    guard let file = host.file(target.status) else {
       return record(of: target).attributes = attributes
     }
     (file.attributes, file.modified) = (attributes, attributes.modified - kernel.clock.epoch)
@@ -99,8 +99,10 @@ extension AttributeCalls {
   /// Lets a power loss undo what a treatment does to an inode on the disk.
   private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
   {
-    guard let status = path.file?.status, let file = host.disk[status] else { return treat() }
-    let change: DiskChange = host.disk.beginChange(
+    guard let status = path.file?.status, let (disk, file) = host.journaled(status) else {
+      return treat()
+    }
+    let change: DiskChange = disk.beginChange(
       of: part, in: file, withMode: Int(status.st_mode))
     return treat().onSuccess(change.finish)
   }
@@ -171,7 +173,11 @@ extension AttributeCalls {
     guard let copy = try? process.copy(of: number), case let status = copy.status, status.isRegular,
       copy.flags & O_ACCMODE != O_RDONLY
     else { return }
-    modify(Location.File(status: status, location: call.location(of: number)))
+    noteWrite(to: status, at: call.location(of: number))
+  }
+
+  func noteWrite(to status: stat, at path: Location) {
+    modify(Location.File(status: status, location: path))
   }
 
   func modifying(_ path: Location, after treatment: Treatment) -> Treatment {
@@ -187,9 +193,9 @@ extension AttributeCalls {
     let file: Location.File? = path.file
     let parents: [Location.File] = folders.compactMap(\.folder)
     // The disk forgets a file with its last name, and another may then get its inode.
-    let isOnDisk: Bool = file.flatMap { host.disk[$0.status] } != nil
+    let known: DataFile? = file.flatMap { host.file($0.status) }
     return treatment.onSuccess { _ in
-      if let file, !isOnDisk || host.disk.files[file.status.inode] != nil { change(file) }
+      if let file, known?.hasName != false { change(file) }
       for parent in parents { modify(parent) }
     }
   }

@@ -20,7 +20,7 @@ struct DiskCalls: ServerCallHandler {
     }
   }
 
-  func syncEverything() -> Treatment { sync { beginSync(of: .everything) } }
+  func syncEverything() -> Treatment { sync { beginSync(of: .everything, on: host.disks) } }
 
   /// Decides a call that may begin a sync once the world has caught up, and then waits for its end.
   func sync(by begin: () -> Treatment) -> Treatment {
@@ -28,8 +28,8 @@ struct DiskCalls: ServerCallHandler {
     return clock.maySend ? begin() : .postpone
   }
 
-  func beginSync(of scope: NodeDisk.SyncScope) -> Treatment {
-    let sync: Host.Sync = host.beginSync(of: scope)
+  func beginSync(of scope: NodeDisk.SyncScope, on disks: [NodeDisk]) -> Treatment {
+    let sync: SyncQueue.Sync = host.beginSync(of: scope, on: disks)
     thread.call?.sync = sync
     let file: DataFile? = if case .contents(let parts, _) = scope { parts.first?.0 } else { nil }
     kernel.reach("file-sync", by: "begins to sync \(file?.name ?? "a directory")")
@@ -52,9 +52,11 @@ struct DiskCalls: ServerCallHandler {
   /// Executes a call that sets the size of a real file, with some arguments replaced.
   func resize(_ path: Location, to size: Int, arguments: [Int: Int] = [:]) -> Treatment {
     var change: DiskChange?
-    if size >= 0, let copy = path.handle, copy.status.isRegular, let file = host.disk[copy.status] {
+    if size >= 0, let copy = path.handle, copy.status.isRegular,
+      let (disk, file) = host.journaled(copy.status)
+    {
       guard size <= Self.largestFile else { return .failure(EFBIG) }
-      change = host.disk.beginResize(of: file, to: size, through: copy)
+      change = disk.beginResize(of: file, to: size, through: copy)
     }
     return AttributeCalls(call).modifying(
       path, after: .recording(change ?? .nothing, arguments: arguments))
@@ -74,13 +76,13 @@ struct DiskCalls: ServerCallHandler {
     guard mode & ~Linux.keepSize == 0 else { return kernel.refuse("fallocate", with: EOPNOTSUPP) }
     guard count <= Self.largestFile - offset else { return .failure(EFBIG) }
     guard mode == 0 else {
-      let fits: Bool = host.disk.promise(offset..<offset + count, of: file.data)
+      let fits: Bool = file.disk.promise(offset..<offset + count, of: file.data)
       return fits ? .answer(0) : .failure(ENOSPC)
     }
     let size: Int = max(file.data.size, offset + count)
     guard size == file.data.size || size <= sizeLimit else { return .answer(exceedSizeLimit()) }
     guard
-      let change = host.disk.beginResize(
+      let change = file.disk.beginResize(
         of: file.data, to: size, reserving: offset..<offset + count, through: file.copy)
     else { return .failure(ENOSPC) }
     let result: Int = ftruncate(file.copy.number, size) == 0 ? 0 : -Int(errno)

@@ -81,8 +81,8 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     } otherwise: {
       guard let target = target(at: path) else { return .execute }
       let real: [[UInt8]] =
-        path.resolved.flatMap(host.layout.name).map {
-          ExtendedAttributes(at: host.disk.real($0)).names
+        path.resolved.flatMap(host.diskPlace).map {
+          ExtendedAttributes(at: $0.disk.real($0.name)).names
         } ?? []
       let own: [[UInt8]] = target.file.extended.map(\.name).filter(isVisible)
       let names: [[UInt8]] = real.filter { Namespace(of: $0) == .system } + own
@@ -121,7 +121,7 @@ struct ExtendedAttributeCalls: ServerCallHandler {
         return nil
       }
     }
-    guard let status = path.file?.status, let file = host.disk[status] else { return nil }
+    guard let status = path.file?.status, let file = host.file(status) else { return nil }
     return (file, status)
   }
 

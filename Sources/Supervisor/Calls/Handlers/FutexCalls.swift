@@ -101,7 +101,7 @@ struct FutexCalls: CallHandler {
     guard let state = thread.read(word) else { return .failure(EFAULT) }
     let owner: pid_t = state & LockWord.owner
     // glibc puts real IDs into its locks, and other code those of `gettid`; all users of one lock agree.
-    let isReal: Bool = owner != 0 && owner < TracedProcess.leastVirtualIdentifier
+    let isReal: Bool = owner > 1 && owner < TracedProcess.leastVirtualIdentifier
     let own: pid_t =
       thread.call?.lockOwner ?? (isReal ? thread.originalIdentifier : thread.virtualIdentifier)
     thread.call?.lockOwner = own

@@ -1,4 +1,6 @@
 #if os(Linux)
+import Determinism
+import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
@@ -46,6 +48,26 @@ struct LayerCalls: ServerCallHandler {
     return result
   }
 
+  /// Puts a file of a container's layer on its `LayerDisk`, if it is data.
+  func adopt(_ location: Location, isSynced: Bool) {
+    guard let layer = host.layerDisk, let path = location.layerPath,
+      !host.layout.readOnly.contains(where: path.isPath), let old = location.file?.status
+    else { return }
+    let isKnown: Bool = layer.disk[old] != nil
+    if isSynced {
+      layer.noteSync(of: path)
+    } else if !isKnown, layer.covers(path) {
+      layer.disk.adopt(path)
+    }
+    guard !isKnown, location.file.flatMap({ layer.disk[$0.status] }) != nil else { return }
+    // The descriptors that are open for it are recognised anew.
+    for process in kernel.table.processes {
+      for (number, file) in process.files.all where file is PlainFile {
+        process.files[number] = nil
+      }
+    }
+  }
+
   /// Tells the host if a file is one that the node has made in its layer.
   func noteData(at location: Location, isSynced: Bool) {
     guard host.strayData?.isSynced != true, let path = location.layerPath, let file = location.file,
@@ -59,7 +81,9 @@ struct LayerCalls: ServerCallHandler {
 
   /// A change is refused if it fails for lack of an overlay, or because the file or its folder is not ours.
   private func note(_ result: Int, ofChanging location: Location) {
-    guard Self.denials.contains(result), let path = location.layerPath, let parent = location.folder
+    guard Self.denials.contains(result), let path = location.layerPath,
+      let parent = location.folder,
+      !host.layout.readOnly.contains(where: path.isPath)
     else { return }
     let isForeign: Bool = [location.file ?? parent, parent].contains {
       $0.status.st_uid != geteuid()

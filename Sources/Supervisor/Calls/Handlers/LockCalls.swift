@@ -50,7 +50,7 @@ struct LockCalls: ServerCallHandler {
         guard thread.read(lock.cast() as Pointer<Int16>) != Int16(F_UNLCK),
           let real = thread.read(owner)
         else { return }
-        thread.write(kernel.table.virtualIdentifier(ofProcess: real), to: owner)
+        thread.write(kernel.table.visibleIdentifier(ofProcess: real), to: owner)
       }
     default: return nil
     }

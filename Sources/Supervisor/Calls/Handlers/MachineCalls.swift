@@ -66,8 +66,11 @@ struct MachineCalls: CallHandler {
 
   func describe(into info: Pointer<SystemInfo>) -> Treatment {
     let uptime = Int(TimeSpec(nanoseconds: clock.reading(of: .monotonic)).seconds)
+    let used: Int =
+      kernel.host.map { MemoryMap.usage(in: ProcTree(kernel: kernel, host: $0, reader: thread)) }
+      ?? machine.memory / 2
     let facts = SystemInfo(
-      uptime: uptime, totalMemory: Machine.memory, freeMemory: Machine.freeMemory, processes: 1)
+      uptime: uptime, totalMemory: machine.memory, freeMemory: machine.memory - used, processes: 1)
     return answer(0, writing: facts, to: info)
   }
 

@@ -16,45 +16,49 @@ struct MappingCalls: ServerCallHandler {
       file.copy.flags & O_ACCMODE == O_RDWR,
       let range = Self.range(from: offset, count: count)
     else { return }
-    host.disk.hasSharedMappings = true
-    if protection & PROT_WRITE != 0 { host.disk.watch(file.data, range: range, through: file.copy) }
+    file.disk.hasSharedMappings = true
+    if protection & PROT_WRITE != 0 { file.disk.watch(file.data, range: range, through: file.copy) }
   }
 
   /// `mprotect` with `PROT_WRITE`.
   func allowStores(at address: Int, count: Int) -> Treatment {
-    guard host.disk.hasSharedMappings, let addresses = Self.range(from: address, count: count)
-    else {
-      return .execute
-    }
-    for part in holders.mappedParts(of: thread, at: addresses) {
-      host.disk.watch(part.file, range: part.range, through: part.handle)
+    guard let addresses = Self.range(from: address, count: count) else { return .execute }
+    for part in mappedParts(at: addresses) {
+      part.disk.watch(part.file, range: part.range, through: part.handle)
     }
     return .execute
   }
 
   /// `mremap`, which may reach further into the file.
   func noteResize(at address: Int, to count: Int) {
-    guard !host.disk.mapped.isEmpty, let first = Self.range(from: address, count: 1),
-      let part = holders.mappedParts(of: thread, at: first).first, part.isWritable,
+    guard host.disks.contains(where: { !$0.mapped.isEmpty }),
+      let first = Self.range(from: address, count: 1),
+      let part = mappedParts(at: first).first, part.isWritable,
       let range = Self.range(from: part.range.lowerBound, count: count)
     else { return }
-    host.disk.watch(part.file, range: range, through: part.handle)
+    part.disk.watch(part.file, range: range, through: part.handle)
   }
 
   /// `msync` with `MS_SYNC`; the real call reports a wrong argument.
   func sync(at address: Int, count: Int, flags: Int32) -> Treatment {
-    guard host.disk.hasSharedMappings, address % FileBlocks.size == 0,
+    guard host.disks.contains(where: \.hasSharedMappings), address % FileBlocks.size == 0,
       flags & ~MS_INVALIDATE == MS_SYNC, let addresses = Self.range(from: address, count: count)
     else { return .execute }
     return DiskCalls(call).sync {
-      let parts: [FileHolders.MappedPart] = holders.mappedParts(of: thread, at: addresses)
-      guard !parts.isEmpty else { return .execute }
+      let parts: [FileHolders.MappedPart] = mappedParts(at: addresses)
+      guard let disk = parts.first?.disk else { return .execute }
+      for part in parts where part.disk !== disk { part.disk.flush(part.file) }
+      let own: [FileHolders.MappedPart] = parts.filter { $0.disk === disk }
       return DiskCalls(call).beginSync(
-        of: .contents(parts.map { ($0.file, $0.range) }, withInode: false))
+        of: .contents(own.map { ($0.file, $0.range) }, withInode: false), on: [disk])
     }
   }
 
-  private var holders: FileHolders { FileHolders(kernel: kernel, disk: host.disk) }
+  private func mappedParts(at addresses: Range<Int>) -> [FileHolders.MappedPart] {
+    host.disks.filter(\.hasSharedMappings).flatMap {
+      FileHolders(kernel: kernel, disk: $0).mappedParts(of: thread, at: addresses)
+    }
+  }
 
   private static func range(from start: Int, count: Int) -> Range<Int>? {
     (0..<limit).contains(start) && (1..<limit).contains(count) ? start..<start + count : nil

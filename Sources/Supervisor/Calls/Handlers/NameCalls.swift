@@ -19,8 +19,10 @@ struct NameCalls: ServerCallHandler {
       bytes[0] == AF_UNIX, bytes[2] != 0
     else { return .execute }
     host.localState.hasFiles = true
-    return make(
-      Location(FileName.text(of: bytes[2...].prefix { $0 != 0 }), follows: false, in: call))
+    let path: Location = Location(
+      FileName.text(of: bytes[2...].prefix { $0 != 0 }), follows: false, in: call)
+    VolumeCalls(call).noteChannel(at: path)
+    return make(path)
   }
 
   func link(_ source: Location, as path: Location) -> Treatment {
@@ -35,7 +37,7 @@ struct NameCalls: ServerCallHandler {
     change(path, failingInProc: EACCES) {
       BytecodeCalls(call).clearIfOnlyHidden(path)
       let removal: Treatment =
-        path.diskName.map { .recording(host.disk.beginRemoval(of: $0)) }
+        path.diskPlace.map { .recording($0.disk.beginRemoval(of: $0.name)) }
         ?? LayerCalls(call).change(path)
       return AttributeCalls(call).naming(path, in: [path], after: removal)
     }
@@ -53,8 +55,8 @@ struct NameCalls: ServerCallHandler {
 
   /// Whether a new name fails for want of room; one that fails for another reason does not.
   func lacksRoom(for path: Location) -> Bool {
-    host.disk.isFull && path.diskName != nil && path.file == nil && path.folder != nil
-      && !host.disk.hasRoomForName()
+    guard host.disks.contains(where: \.isFull), let (disk, _) = path.diskPlace else { return false }
+    return path.file == nil && path.folder != nil && !disk.hasRoomForName()
   }
 
   /// No name can be made or removed in `/proc` and `/sys`, so a missing one is no refusal, but for a new cgroup.
@@ -71,22 +73,34 @@ struct NameCalls: ServerCallHandler {
   }
 
   private func add(_ path: Location) -> Treatment {
-    guard let name = path.diskName else { return LayerCalls(call).change(path) }
+    guard let (disk, name) = path.diskPlace else { return LayerCalls(call).change(path) }
     guard !lacksRoom(for: path) else { return .failure(ENOSPC) }
-    return Treatment.execute.onSuccess { _ in host.disk.noteMade(name) }
+    return Treatment.execute.onSuccess { _ in disk.noteMade(name) }
   }
 
   private func move(_ source: Location, to target: Location, exchanges: Bool) -> Treatment {
-    guard let old = source.diskName, let new = target.diskName else {
-      let paths: [String] = [source, target].compactMap(\.layerPath)
-      return LayerCalls(call).change(source, target).onSuccess { _ in
-        for path in paths { kernel.files.forgetFolders(within: path) }
-      }
+    let paths: [String] = [source, target].compactMap(\.layerPath)
+    let treatment: Treatment =
+      journaledMove(source, to: target, exchanges: exchanges)
+      ?? LayerCalls(call).change(source, target)
+    return treatment.onSuccess { _ in
+      for path in paths { kernel.files.forgetFolders(within: path) }
     }
+  }
+
+  /// Nil unless both paths are on one disk; in a container's layer it is enough that one of them is data.
+  private func journaledMove(_ source: Location, to target: Location, exchanges: Bool) -> Treatment?
+  {
+    let (from, to) = (source.diskPlace, target.diskPlace)
+    guard let disk = from?.disk ?? to?.disk, to?.disk ?? disk === disk else { return nil }
+    let isLayer: Bool = disk === host.layerDisk?.disk
+    guard let old = isLayer ? source.layerPath : from?.name,
+      let new = isLayer ? target.layerPath : to?.name
+    else { return nil }
     guard exchanges, !old.utf8.elementsEqual(new.utf8) else {
-      return .recording(host.disk.beginRename(of: old, to: new))
+      return .recording(disk.beginRename(of: old, to: new))
     }
-    return Treatment.execute.onSuccess { _ in host.disk.noteExchanged(old, with: new) }
+    return Treatment.execute.onSuccess { _ in disk.noteExchanged(old, with: new) }
   }
 }
 #endif

@@ -63,10 +63,12 @@ struct NetlinkCalls: ServerCallHandler {
     }
     let error: Int32 = hasMore ? EMSGSIZE : prepare(socket, toReach: transfer.recipient(in: thread))
     guard error == 0 else { return .failure(error) }
-    for name in Netlink.changes(in: bytes) where socket.netlink?.protocolNumber == Netlink.routing {
+    for name in host.stack.refusals(in: bytes)
+    where socket.netlink?.protocolNumber == Netlink.routing {
       _ = deny("netlink \(name)", needing: .administerNetwork, with: EPERM)
     }
-    host.stack.answer(bytes, of: socket)
+    host.stack.answer(
+      bytes, of: socket, isPrivileged: UserCalls(call).credentials.can(.administerNetwork))
     kernel.scheduler.noteChange()
     return .answer(bytes.count)
   }

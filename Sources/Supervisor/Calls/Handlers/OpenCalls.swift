@@ -45,9 +45,12 @@ struct OpenCalls: CallHandler {
       isDirectory = isDirectory || existing?.isDirectory == true
       return open(existing, at: path, flags: flags, place: place)
     }
-    // A directory has state of its own, so the table must know it before any `dup` or `fork`; so has a direct file.
-    guard isDirectory || flags & Architecture.directFlag != 0 else { return treatment }
-    return treatment.onSuccess { (file(Int32($0)) as? DiskFile)?.isDirect = true }
+    // These have state of their own, so the table must know them before any `dup` or `fork`.
+    let isDirect: Bool = flags & Architecture.directFlag != 0
+    guard isDirectory || isDirect || thread.call?.usesVolume == true else { return treatment }
+    return treatment.onSuccess {
+      (file(Int32($0)) as? DiskFile)?.noteOpening(isDirect: isDirect, in: call)
+    }
   }
 
   private func open(_ existing: stat?, at path: Location, flags: Int32, place: Int?) -> Treatment {
@@ -82,8 +85,10 @@ struct OpenCalls: CallHandler {
       return flags & (O_CREAT | O_DIRECTORY) == O_CREAT && path.resolved != nil
         ? create(path, by: noted) : noted
     }
-    guard flags & O_TRUNC != 0, existing.isRegular else { return noted }
-    return call.host.disk[existing] == nil
+    guard existing.isRegular else { return noted }
+    if flags & O_ACCMODE != O_RDONLY { layer.adopt(path, isSynced: flags & O_DSYNC != 0) }
+    guard flags & O_TRUNC != 0 else { return noted }
+    return path.file.flatMap { call.host.journaled($0.status) } == nil
       ? AttributeCalls(call).modifying(path, after: noted)
       : DiskCalls(call).resize(path, to: 0, arguments: arguments)
   }
@@ -93,7 +98,7 @@ struct OpenCalls: CallHandler {
     let recorded: Treatment = opening.onSuccess { number in
       // The kernel's own name for the file is right even after `chroot`.
       let whole: String = call.location(of: Int32(number)).whole
-      if let name = call.host.layout.name(onDisk: whole) { call.host.disk.noteMade(name) }
+      if let (disk, name) = call.host.diskPlace(of: whole) { disk.noteMade(name) }
     }
     return AttributeCalls(call).making(path, after: recorded)
   }

@@ -11,9 +11,7 @@ struct ProcessCalls: CallHandler {
 
   func processIdentifier() -> Treatment { .answer(Int(process.virtualIdentifier)) }
 
-  func parentIdentifier() -> Treatment {
-    .answer(Int(process.parent.flatMap { $0.hasEnded ? nil : $0.virtualIdentifier } ?? 1))
-  }
+  func parentIdentifier() -> Treatment { .answer(Int(kernel.table.parentIdentifier(of: process))) }
 
   func threadIdentifier() -> Treatment { .answer(Int(thread.virtualIdentifier)) }
 
@@ -122,6 +120,13 @@ struct ProcessCalls: CallHandler {
     let wouldWait: Bool =
       options & WNOHANG == 0 && !children.isEmpty && !children.contains(where: \.hasEnded)
     guard !wouldWait || isInterrupted() else { return .hold(.change) }
+    if let orphan = children.first(where: { $0.isAdopted && $0.hasEnded }) {
+      return reap(orphan, options: options, usage: usage, details: details)
+    }
+    // The real kernel would know of no child.
+    if !children.isEmpty, children.allSatisfy(\.isAdopted) {
+      return wouldWait ? .interrupt() : answer(0, writing: SignalInfo(), to: details)
+    }
     return .rewrite(arguments: arguments) { result in
       // A bad pointer fails the call after it has reaped the child.
       kernel.table.noteReaping()
@@ -130,6 +135,21 @@ struct ProcessCalls: CallHandler {
       kernel.signals.disguise(at: details, in: thread)
       return Int(kernel.table.virtualIdentifier(ofProcess: pid_t(result)))
     }
+  }
+
+  /// `wait4` or `waitid` for an orphan that process 1 has adopted.
+  private func reap(
+    _ orphan: TracedProcess, options: Int32, usage: Pointer<ResourceUsage>,
+    details: Pointer<SignalInfo>
+  ) -> Treatment {
+    orphan.isReaped = options & WNOWAIT == 0
+    thread.write(ResourceUsage(), to: usage)
+    guard call.name == "wait4" else {
+      return answer(
+        0, writing: SignalInfo(ofChild: orphan.virtualIdentifier, status: orphan.status),
+        to: details)
+    }
+    return answer(Int(orphan.virtualIdentifier), writing: orphan.status, to: call[1])
   }
 }
 #endif

@@ -12,7 +12,8 @@ struct SignalCalls: CallHandler {
     let receivers: [TracedProcess] =
       switch identifier {
       case 0: table.members(ofGroup: process.group)
-      case -1: table.processes.filter { $0 !== process && table.exists($0) }
+      case -1: table.processes.filter { $0 !== process && !$0.isProcessOne && table.exists($0) }
+      case 1 where kernel.host?.container != nil: Array(table.processes.prefix(1))
       case ..<0: table.members(ofGroup: -Int(identifier))
       default: table.existingProcess(named: identifier).map { [$0] } ?? []
       }
@@ -54,6 +55,7 @@ struct SignalCalls: CallHandler {
     let allowed: [TracedProcess] = receivers.filter(maySignal)
     guard receivers.isEmpty || !allowed.isEmpty else { return .failure(EPERM) }
     for receiver in allowed where !receiver.hasEnded && signal != 0 {
+      if signal == SIGKILL, receiver.isProcessOne { continue }
       kernel.signals.send(
         signal, to: receiver, thread: target, from: (code, process.virtualIdentifier))
       if signal == SIGKILL { Reaper(kernel: kernel).awaitEnd(of: receiver) }
@@ -76,7 +78,7 @@ struct SignalCalls: CallHandler {
     guard (0...Linux.lastSignal).contains(signal) else { return .failure(EINVAL) }
     guard let target = kernel.table.thread(named: identifier) else { return .failure(ESRCH) }
     guard maySignal(target.process) else { return .failure(EPERM) }
-    guard signal != 0 else { return .answer(0) }
+    guard signal != 0, signal != SIGKILL || !target.process.isProcessOne else { return .answer(0) }
     kernel.signals.queue(info, to: target.process, thread: isThread ? target : nil)
     if signal == SIGKILL { Reaper(kernel: kernel).awaitEnd(of: target.process) }
     return process.hasEnded ? .hold(.nothing) : .answer(0)

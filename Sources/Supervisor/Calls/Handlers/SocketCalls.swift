@@ -30,6 +30,9 @@ struct SocketCalls: ServerCallHandler {
     guard family != AF_NETLINK else {
       return NetlinkCalls(call).create(type: type, protocol: number)
     }
+    if let raw = RawSocketCalls(call).create(family: family, type: type, protocol: number) {
+      return raw
+    }
     guard family == AF_INET || family == AF_INET6 else {
       return kernel.refuse(Self.families[family] ?? "AF_\(family)", with: EAFNOSUPPORT)
     }
@@ -66,6 +69,9 @@ struct SocketCalls: ServerCallHandler {
     }
     guard file.socket.netlink == nil else {
       return NetlinkCalls(call).bind(file.socket, to: address)
+    }
+    if RawSocketCalls.handles(file.socket) {
+      return RawSocketCalls(call).bind(file.socket, to: address)
     }
     guard let endpoint = endpoint(at: address, for: file.socket, isOfPeer: false) else {
       return rejection(of: address, by: file.socket)
@@ -104,7 +110,8 @@ struct SocketCalls: ServerCallHandler {
   func isForeign(_ address: Pointer<SocketAddress>) -> Bool {
     guard !address.isNull, thread.read(address.field(\.family)) == UInt16(AF_UNIX),
       let path = thread.string(at: address.field(\.port).cast()), !path.isEmpty,
-      let found = kernel.view.open(kernel.view.whole(path, for: thread))
+      let found = kernel.view.open(kernel.view.whole(path, for: thread)),
+      host.file(found.status) == nil
     else { return false }
     var status = statvfs()
     return fstatvfs(found.number, &status) != 0 || status.f_flag & UInt(ST_RDONLY) != 0

@@ -27,6 +27,9 @@ struct SocketOptionCalls: ServerCallHandler {
   ) -> Treatment {
     guard let socket = simulated(SocketFile.self, number)?.socket else { return executeChange() }
     guard length >= 0 else { return .failure(EINVAL) }
+    if RawSocketCalls.handles(socket), level != SOL_SOCKET || name != SO_RCVTIMEO {
+      return RawSocketCalls(call).setOption(of: socket, level: level, name: name, to: value)
+    }
     let stored: Int32 = storedName(of: name, at: level)
     guard has(level: level, socket),
       let option = SocketOption.all[SocketOption.Key(level: level, name: name)]
@@ -152,7 +155,7 @@ struct SocketOptionCalls: ServerCallHandler {
     .rewrite { result in
       let place: Pointer<pid_t> = credentials.field(\.process)
       if result == 0, let real = thread.read(place) {
-        thread.write(kernel.table.virtualIdentifier(ofProcess: real), to: place)
+        thread.write(kernel.table.visibleIdentifier(ofProcess: real), to: place)
       }
       return result
     }

@@ -15,7 +15,7 @@ struct SocketTransfers: ServerCallHandler {
     let (socket, flags) = (file.socket, transfer.flags)
     noteUse(of: socket, for: .receiving)
     if let refusal = refusal(ofReceiving: flags, at: socket) { return refusal }
-    let room: Int = buffers.reduce(0) { min($0 + min($1.length, 1 << 30), 1 << 30) }
+    let room: Int = Transfer.room(in: buffers)
     guard socket.datagrams.isEmpty else {
       return receive(datagramAt: socket, into: transfer, buffers: buffers, room: room)
     }
@@ -118,13 +118,7 @@ struct SocketTransfers: ServerCallHandler {
 
   private func scatter(_ bytes: [UInt8], over buffers: [IOVector], from start: Int) -> Bool {
     clock.noteProgress()
-    var (rest, toSkip): (ArraySlice<UInt8>, Int) = (bytes[...], start)
-    return buffers.allSatisfy { buffer in
-      let skipped: Int = min(toSkip, buffer.length)
-      let room: Int = buffer.length - skipped
-      defer { (rest, toSkip) = (rest.dropFirst(room), toSkip - skipped) }
-      return thread.write(all: Array(rest.prefix(room)), to: buffer.base.advanced(by: skipped))
-    }
+    return thread.scatter(bytes, over: buffers, from: start)
   }
 
   /// Writes what a receiving call returns besides data; a stream names no sender.
@@ -158,6 +152,9 @@ struct SocketTransfers: ServerCallHandler {
     guard clock.maySend else { return .postpone }
     clock.noteOutput()
     clock.noteProgress()
+    if RawSocketCalls.handles(file.socket) {
+      return RawSocketCalls(call).send(transfer, from: file.socket)
+    }
     guard file.socket.isStream else { return send(datagram: transfer, through: file) }
     if transfer.flags & MSG_FASTOPEN != 0 { return kernel.refuse("MSG_FASTOPEN", with: EOPNOTSUPP) }
     return send(through: file, flags: transfer.flags) {

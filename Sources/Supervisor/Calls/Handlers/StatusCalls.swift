@@ -6,6 +6,7 @@ import OrreryPlatform
 /// What a real server learns about files and its machine: nothing that differs from one machine to the next.
 struct StatusCalls: ServerCallHandler {
   private static let blockSize: Int = 4_096
+  private static let nfsMagic: Int = 0x6969
 
   let call: CallContext
 
@@ -34,7 +35,9 @@ struct StatusCalls: ServerCallHandler {
   }
 
   private func disguised(_ real: stat, at path: Location) -> stat {
-    var (status, file) = (real, host.disk[real])
+    var (status, file) = (real, host.file(real))
+    let journaled: (disk: NodeDisk, file: DataFile)? = host.journaled(real)
+    let mount: VolumeMount? = journaled.flatMap { host.mount(of: $0.disk) }
     let calls = AttributeCalls(call)
     let target: Location.File = Location.File(status: real, location: path)
     let attributes: FileAttributes = calls.attributes(of: target)
@@ -43,26 +46,34 @@ struct StatusCalls: ServerCallHandler {
     status.st_mtim = FileAttributes.parts(of: attributes.modified)
     status.st_ctim = FileAttributes.parts(of: attributes.changed)
     (status.st_dev, status.st_ino) = (
-      file == nil ? 1 : 2, ino_t(file?.number ?? kernel.files.number(of: real.inode))
+      file == nil ? 1 : mount?.volume.device ?? 2,
+      ino_t(file?.number ?? kernel.files.number(of: real.inode))
     )
     (status.st_uid, status.st_gid) = (owner.user, owner.group)
     if real.isDirectory { status.st_size = Self.blockSize }
     // A file that has lost a name may be linked aside.
-    let aside: nlink_t = nlink_t(file?.linksAside ?? 0)
-    status.st_nlink =
-      real.isDirectory
-      ? 1 : file == nil ? min(real.st_nlink, 1) : real.st_nlink - min(aside, real.st_nlink)
+    let aside: nlink_t = nlink_t(journaled?.file.linksAside ?? 0)
+    let links: nlink_t = real.st_nlink - min(aside, real.st_nlink)
+    status.st_nlink = real.isDirectory ? 1 : file == nil ? min(links, 1) : links
+    if let file, let old = mount?.volume.server?.copies.version(of: file, on: host.place) {
+      (status.st_size, status.st_mtim) = (
+        old.size, FileAttributes.parts(of: clock.epoch + old.modified)
+      )
+      status.st_ctim = status.st_mtim
+    }
     let taken: Int = (real.isRegular ? file?.blocks.bytes : nil) ?? status.st_size
     (status.st_blksize, status.st_blocks) = (blksize_t(Self.blockSize), (taken + 511) / 512)
     return status
   }
 
-  /// Every file system looks like the node's: ext4, with the size of its limit.
-  private var fileSystem: FileSystemStatus {
+  /// Every file system but a shared volume looks like the node's: ext4, with the size of its limit.
+  private func fileSystem(of path: Location) -> FileSystemStatus {
+    let volume: SharedVolume? = path.resolved.flatMap(host.mount(at:))?.mount.volume
     let all: Int = host.disk.capacity / Self.blockSize
-    let free: Int = host.disk.room / Self.blockSize
+    let free: Int = (volume?.disk ?? host.disk).room / Self.blockSize
     return FileSystemStatus(
-      type: FileSystemStatus.ext4, blockSize: Self.blockSize, blocks: all, freeBlocks: free,
+      type: volume?.server == nil ? FileSystemStatus.ext4 : Self.nfsMagic,
+      blockSize: Self.blockSize, blocks: all, freeBlocks: free,
       availableBlocks: free, files: 1 << 20, freeFiles: 1 << 19, fragmentSize: Self.blockSize)
   }
 
@@ -70,7 +81,7 @@ struct StatusCalls: ServerCallHandler {
     path.decide {
       answer(0, writing: ProcCalls.fileSystem(of: $0), to: status)
     } otherwise: {
-      Treatment.execute.onSuccess { _ in thread.write(fileSystem, to: status) }
+      Treatment.execute.onSuccess { _ in thread.write(fileSystem(of: path), to: status) }
     }
   }
 

@@ -73,12 +73,18 @@ extension CallTable {
         "memfd_create", [.path, .bits], probe: "special_files",
         servers: .simulated(.immediate) { MachineCalls($0).createMemoryFile(flags: $0[1]) },
         note: "A server's file counts against `memory_mib`."),
+      SystemCall(
+        "inotify_add_watch", [.descriptor, .address, .bits], probe: "special_files",
+        servers: .simulated(.immediate) { VolumeCalls($0).watch($0.path(1)) },
+        note:
+          "Events are those of the real file system, also for what other nodes do to a shared volume."
+      ),
     ]
       + SystemCall.native(
         "pipe pipe2 socketpair eventfd eventfd2 memfd_secret", unrestored: nil,
         note: "The file is real; reads, writes and polls of it are trapped.")
       + SystemCall.native(
-        "inotify_init inotify_init1 inotify_add_watch inotify_rm_watch fanotify_init fanotify_mark",
+        "inotify_init inotify_init1 inotify_rm_watch fanotify_init fanotify_mark",
         unrestored: nil,
         note: "Events are those of the real file system.")
       + SystemCall.native(

@@ -45,7 +45,7 @@ extension CallTable {
         SystemCall(
           "getppid", [], probe: "identifiers",
           all: .simulated { ProcessCalls($0).parentIdentifier() },
-          note: "The first process has the parent 1, as has an orphan that no subreaper adopts."),
+          note: "The first process has the parent 1, or as a container's process 1 the parent 0."),
         SystemCall(
           "gettid", [], probe: "identifiers",
           all: .simulated(.immediate) { ProcessCalls($0).threadIdentifier() },

@@ -80,17 +80,41 @@ extension CallTable {
       + SystemCall.native("lseek readahead fadvise64", unrestored: nil)
       + [
         SystemCall(
-          "io_setup", [.int, .address], probe: "calls_that_a_kernel_may_lack",
-          servers: .refused(with: ENOSYS),
-          note: "Asynchronous I/O would bypass the simulated disk."),
-        SystemCall(
           "io_uring_setup", [.int, .address], all: ringSetup,
-          note: "The supervisor would see neither its I/O nor its waits."),
+          note: "The supervisor would see neither its I/O nor its waits.")
       ]
       + SystemCall.native(
-        """
-        io_destroy io_getevents io_pgetevents io_submit io_cancel io_uring_enter io_uring_register
-        """, unrestored: nil, note: "They are of no use where their setup call is refused."))
+        "io_uring_enter io_uring_register", unrestored: nil,
+        note: "They are of no use where their setup call is refused.") + asynchronous)
+
+  private static let asynchronous: [SystemCall] = [
+    SystemCall(
+      "io_setup", [.int, .address], probe: "asynchronous_io",
+      servers: .partial { AsyncCalls($0).setUp(capacity: $0[0], into: $0[1]) },
+      note: "A context has no ring in memory, so libraries get its events by `io_getevents`."),
+    SystemCall(
+      "io_destroy", [.address], probe: "asynchronous_io",
+      servers: .simulated { AsyncCalls($0).destroy($0[0]) }),
+    SystemCall(
+      "io_submit", [.address, .long, .address], probe: "asynchronous_io",
+      servers: .partial { AsyncCalls($0).submit(to: $0[0], count: $0[1], list: $0[2]) },
+      note:
+        "It reads, writes and syncs regular files, in the order of the requests. Polls are refused."
+    ),
+    SystemCall(
+      "io_getevents", [.address, .long, .long, .address, .timeSpec], probe: "asynchronous_io",
+      servers: .simulated(.poll) {
+        AsyncCalls($0).awaitEvents(
+          of: $0[0], between: $0[1], and: $0[2], into: $0[3], timeout: $0[4])
+      }),
+    SystemCall(
+      "io_cancel", [.address, .address, .address], probe: "asynchronous_io",
+      servers: .simulated { _ in .failure(EINVAL) },
+      note: "As on Linux, no request for a regular file can be cancelled."),
+    SystemCall(
+      "io_pgetevents", [], probe: "calls_that_a_kernel_may_lack", servers: .missing(with: ENOSYS),
+      note: "Programs fall back on `io_getevents`."),
+  ]
 
   /// libuv, and so Node, tries rings of these sizes right after it has made an epoll instance, and needs neither.
   private static let ringSetup: SystemCall.Handling = SystemCall.Handling(

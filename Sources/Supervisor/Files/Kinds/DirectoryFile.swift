@@ -15,8 +15,11 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
   var hasOwnState: Bool { listing != nil }
 
   func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
-    let isOnDisk: Bool = call.location(of: number).file.flatMap { call.host.disk[$0.status] } != nil
-    return isOnDisk ? DiskCalls(call).beginSync(of: .directory) : .answer(0)
+    let path: Location = call.location(of: number)
+    let disk: NodeDisk? =
+      path.layerPath == nil
+      ? path.file.flatMap { call.host.journaled($0.status) }?.disk : call.host.layerDisk?.disk
+    return disk.map { DiskCalls(call).beginSync(of: .directory, on: [$0]) } ?? .answer(0)
   }
 
   /// `getdents64`.
@@ -61,7 +64,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     -> [Entry]
   {
     let files: FileTable = call.kernel.files
-    let onDisk: DataFile? = call.host.disk[directory.status]
+    let onDisk: DataFile? = call.host.file(directory.status)
     files.recognize(directory.status, inLayerAt: path.layerPath)
     let parent: Int = onDisk?.number ?? files.number(of: directory.status.inode)
     // Orrery's own folder appears between a run and its replay.
@@ -77,7 +80,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
             AT_SYMLINK_NOFOLLOW)
             == 0
         else { return (name, 1, head.type) }
-        if let file = call.host.disk[status] { return (name, file.number, head.type) }
+        if let file = call.host.file(status) { return (name, file.number, head.type) }
         files.recognize(
           status, inLayerAt: Location(directory.path(of: name), follows: true, in: call).layerPath)
         return (name, files.number(of: status.inode, named: name, in: parent), head.type)

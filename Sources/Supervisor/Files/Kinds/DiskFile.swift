@@ -6,13 +6,39 @@ import OrreryPlatform
 /// A regular file on the disk of a real server; every write to the disk passes here.
 final class DiskFile: OpenFile, @unchecked Sendable {
   let data: DataFile
+  let disk: NodeDisk
   let copy: Descriptor
+  /// Calls look for the files of a shared volume only in the table.
+  let hasOwnState: Bool
   /// `O_DIRECT`, which the real file lacks: the buffers of our own writes are not aligned.
   var isDirect: Bool = false
 
-  init(_ copy: Descriptor, of data: DataFile) {
+  init(_ copy: Descriptor, of data: DataFile, on disk: NodeDisk, isShared: Bool) {
     self.copy = copy
     self.data = data
+    self.disk = disk
+    hasOwnState = isShared
+  }
+
+  func noteOpening(isDirect: Bool, in call: CallContext) {
+    self.isDirect = isDirect
+    if data.user == nil {
+      call.host.mount(of: disk)?.volume.noteAccess(to: data, by: call.host.place)
+    }
+  }
+
+  /// Only a client of NFS can see something else than the real file.
+  func read(_ access: FileAccess, in call: CallContext) -> Treatment {
+    guard hasOwnState, copy.flags & O_ACCMODE != O_WRONLY,
+      let version = call.host.mount(of: disk)?.volume.server?.copies.version(
+        of: data, on: call.host.place),
+      let buffers = access.transfer.buffers(in: call.thread)
+    else { return .execute }
+    let start: Int = min(access.offset ?? lseek(copy.number, 0, SEEK_CUR), DiskCalls.largestFile)
+    let bytes: [UInt8] = version.bytes(at: start, atMost: Transfer.room(in: buffers), of: copy)
+    guard call.thread.scatter(bytes, over: buffers) else { return .failure(EFAULT) }
+    if access.offset == nil { lseek(copy.number, start + bytes.count, SEEK_SET) }
+    return .answer(bytes.count)
   }
 
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {
@@ -24,8 +50,9 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     else { return .execute }
     let syncs: Bool = flags & O_DSYNC != 0
     guard !syncs || call.clock.maySend else { return .postpone }
+    let end: Int = call.thread.call?.staleEnd ?? data.size
     let start: Int =
-      flags & O_APPEND != 0 ? data.size : access.offset ?? lseek(copy.number, 0, SEEK_CUR)
+      flags & O_APPEND != 0 ? end : access.offset ?? lseek(copy.number, 0, SEEK_CUR)
     guard start < DiskCalls.largestFile else { return .failure(EFBIG) }
     let readable: Int = access.transfer.readableCount(of: count, in: call.thread)
     guard readable > 0 else { return .failure(EFAULT) }
@@ -33,7 +60,8 @@ final class DiskFile: OpenFile, @unchecked Sendable {
       return .failure(ENOSPC)
     }
     // The kernel can neither stop where the disk is full, nor wait for a simulated sync.
-    guard syncs || change.range.count < count else { return .recording(change) }
+    let isDisplaced: Bool = flags & O_APPEND != 0 && start != data.size
+    guard syncs || isDisplaced || change.range.count < count else { return .recording(change) }
     guard let (bytes, _) = access.transfer.bytes(in: call.thread, atMost: change.range.count) else {
       return .failure(EFAULT)
     }
@@ -44,15 +72,20 @@ final class DiskFile: OpenFile, @unchecked Sendable {
   }
 
   func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment {
-    guard end.start < DiskCalls.largestFile else { return .failure(EFBIG) }
-    guard let change = beginWrite(of: bytes.count, at: end.start, in: call) else {
-      return .failure(ENOSPC)
-    }
-    return .answer(perform(change, writing: bytes, in: call))
+    .answer(put(bytes, at: end.start, in: call))
+  }
+
+  /// Writes in place of the program; returns the count or a negated errno.
+  func put(_ bytes: [UInt8], at start: Int, in call: CallContext) -> Int {
+    guard start < DiskCalls.largestFile else { return -Int(EFBIG) }
+    guard let change = beginWrite(of: bytes.count, at: start, in: call) else { return -Int(ENOSPC) }
+    return perform(change, writing: bytes, in: call)
   }
 
   func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
-    DiskCalls(call).beginSync(of: .contents([(data, UndoLog.everything)], withInode: withInode))
+    if disk === call.host.layerDisk?.disk { call.host.layerDisk?.noteSync(of: data.name) }
+    return DiskCalls(call).beginSync(
+      of: .contents([(data, UndoLog.everything)], withInode: withInode), on: [disk])
   }
 
   /// Answers a write that the supervisor has performed; with `O_DSYNC` or `O_SYNC`, after a sync.
@@ -60,27 +93,34 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     guard flags & O_DSYNC != 0 else { return .answer(range.count) }
     call.thread.call?.progress = range.count
     return DiskCalls(call).beginSync(
-      of: .contents([(data, range)], withInode: flags & O_SYNC == O_SYNC))
+      of: .contents([(data, range)], withInode: flags & O_SYNC == O_SYNC), on: [disk])
   }
 
   /// Nil if the disk is full.
   private func beginWrite(of count: Int, at start: Int, in call: CallContext) -> DiskChange? {
     let range: Range<Int> = start..<min(start + count, DiskCalls.largestFile)
     guard
-      let change = call.host.disk.beginWrite(
+      let change = disk.beginWrite(
         to: data, range: range, through: copy, isDirect: isDirect)
     else { return nil }
-    return DiskChange(range: change.range) { [data] result in
+    return DiskChange(range: change.range) { [data, disk, copy] result in
       change.finish(result)
+      if result > 0, disk === call.host.layerDisk?.disk {
+        AttributeCalls(call).noteWrite(
+          to: copy.status, at: Location(data.name, follows: false, in: call))
+      }
       if result > 0 { call.kernel.reach("file-write", by: "has written \(data.name)") }
     }
   }
 
-  /// Writes in place of the program; returns the count or a negated errno.
   private func perform(_ change: DiskChange, writing bytes: [UInt8], in call: CallContext) -> Int {
     let start: Int = change.range.lowerBound
     let count: Int = min(change.range.count, bytes.count, DiskCalls(call).sizeLimit - start)
     guard count > 0 else { return DiskCalls(call).exceedSizeLimit() }
+    // With `O_APPEND`, Linux would ignore the offset. The program shares the flags, but none of its threads runs.
+    let flags: Int32 = copy.flags
+    if flags & O_APPEND != 0 { _ = fcntl(copy.number, F_SETFL, flags & ~O_APPEND) }
+    defer { if flags & O_APPEND != 0 { _ = fcntl(copy.number, F_SETFL, flags) } }
     let written: Int = pwrite(copy.number, bytes, count, start)
     let result: Int = written < 0 ? -Int(errno) : written
     change.finish(result)

@@ -16,6 +16,7 @@ final class PlainFile: OpenFile {
   func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment {
     call.host.localState.hasFiles = true
     LayerCalls(call).noteData(at: call.location(of: number), isSynced: true)
+    LayerCalls(call).adopt(call.location(of: number), isSynced: true)
     return .answer(0)
   }
 }

@@ -25,6 +25,8 @@ struct FrozenDescriptors {
     }
   }
 
+  var restoredNumbers: [Int32] { own.map(\.number) }
+
   mutating func add(_ owner: FrozenProcess, within budget: inout SnapshotBudget)
     throws(SnapshotObstacle)
   {

@@ -39,6 +39,8 @@ final class FrozenHost {
     try SnapshotObstacle.unless(kernel.terminals.all.isEmpty, "a process has a terminal")
     var seen: Set<String> = []
     for process in kernel.table.processes where kernel.table.exists(process) {
+      // Such a zombie exists only in the table.
+      if process.isAdopted, process.hasEnded { continue }
       try SnapshotObstacle.unless(!process.hasEnded, "a process is a zombie")
       if let reason = kernel.snapshotObstacle ?? process.traits.snapshotObstacle {
         throw SnapshotObstacle(reason)
@@ -46,15 +48,19 @@ final class FrozenHost {
       processes.append(try FrozenProcess(process, of: kernel, besides: &seen))
     }
     let temporary: [String] = host.container == nil ? NodeLayout.temporaryFolders : ["/dev/shm"]
-    for path in temporary + ["/proc", "/sys"] where !host.layout.disk.contains(path) {
+    for path in temporary + host.layout.temporary + ["/proc", "/sys"]
+    where !host.layout.disk.contains(path) {
       mounts.append(try SnapshotObstacle.need(kernel.view.open(path), "opening \(path)"))
     }
   }
 
+  /// The supervisor's descriptors that it restores.
+  var ownNumbers: [Int32] { descriptors.restoredNumbers }
+
   /// From here on only branches can run.
   func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
     // A file that a branch makes again may get the inode of an orphan that is gone.
-    host.disk.releaseOrphans()
+    for disk in host.ownDisks { disk.releaseOrphans() }
     for process in processes { try process.freeze(within: &budget) }
     try SnapshotObstacle.unless(
       processes.map(\.segmentCount).reduce(0, +) >= processes.first?.segmentsOfNode ?? 0,
@@ -77,13 +83,15 @@ final class FrozenHost {
 
   /// Makes the host run again in a branch, with forks of its processes.
   func restore(with forks: [pid_t]) throws(SnapshotObstacle) {
-    for path in kernel == nil ? [] : [NodePaths.directory] + host.layout.disk {
+    for path in kernel == nil ? [] : host.layout.diskFolders {
       try SnapshotObstacle.unless(kernel?.view.open(path)?.path == path, "a run has wiped a disk")
     }
     for folder in folders { try folder.restore() }
     for (process, fork) in zip(processes, forks) { try process.adopt(fork) }
     for child in processes {
-      guard let parent = processes.first(where: { $0.process === child.process.parent }) else {
+      guard !child.process.isAdopted,
+        let parent = processes.first(where: { $0.process === child.process.parent })
+      else {
         continue
       }
       try child.makeProxyChild(below: parent)
@@ -94,7 +102,7 @@ final class FrozenHost {
       $1
     }
     for process in processes { try process.restoreThreads() }
-    host.disk.follow(moves)
+    for disk in host.ownDisks { disk.follow(moves) }
     kernel?.files.follow(moves)
     if let group = forks.first { host.program?.move(toGroup: group) }
   }

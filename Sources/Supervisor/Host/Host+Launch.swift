@@ -1,0 +1,38 @@
+#if os(Linux)
+import OrreryPlatform
+
+/// How a command starts on a node.
+extension Host {
+  var limits: ProgramLimits { plan.limits(ofNode: place) }
+
+  func plannedLaunch(of command: ServerCommand) -> Launch {
+    let home: String? = container?.directory ?? layout.workspace
+    let words: [String] = home == nil ? command.words.map(plan.path) : command.words
+    var launch = Launch(command: words, directory: home ?? NodePaths.directory, limits: limits)
+    (launch.node, launch.isSetup) = (name, command.isSetup)
+    (launch.instruments, launch.secrets) = (instruments, plan.secrets)
+    let own: [String] =
+      container?.environment(named: hostname) ?? [
+        "HOME=\(NodePaths.directory)", "USER=\(userName)", "TMPDIR=/tmp", "PYTHONUNBUFFERED=1",
+      ]
+    let usual: [String] =
+      [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
+    launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
+    launch.server?.environment += command.hookVariables(in: plan)
+    launch.path = container?.path(
+      ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
+    launch.isProcessOne = container != nil && !layout.settings.hasInit
+    launch.hasEmptyInput = container != nil && !command.replies && !layout.settings.keepsInputOpen
+    noteKeyLog(of: launch)
+    return launch
+  }
+
+  /// Only a privileged process could raise the hard limit.
+  func noteLackOfDescriptors() {
+    var own: rlimit = rlimit()
+    getrlimit(Int32(RLIMIT_NOFILE.rawValue), &own)
+    guard let wanted = layout.settings.descriptors, own.rlim_max < wanted else { return }
+    _ = program?.kernel.refuse("more descriptors than your ulimit -Hn", with: 0)
+  }
+}
+#endif

@@ -1,0 +1,44 @@
+#if os(Linux)
+/// The fsyncs of a node that wait for its device.
+struct SyncQueue {
+  /// An fsync under way.
+  final class Sync {
+    fileprivate let number: Int
+    fileprivate let finish: () -> Int32
+    /// Its errno, once it has ended.
+    fileprivate(set) var error: Int32?
+    /// Is given that, if no thread waits for it.
+    var notify: ((Int32) -> Void)?
+
+    fileprivate init(number: Int, finish: @escaping () -> Int32) {
+      (self.number, self.finish) = (number, finish)
+    }
+
+    func end() {
+      let code: Int32 = finish()
+      error = code
+      notify.take()?(code)
+    }
+  }
+
+  /// How many have needed the device.
+  private(set) var count: Int = 0
+  private var waiting: [Sync] = []
+
+  var isBusy: Bool { !waiting.isEmpty }
+
+  /// One that does not need the device has ended when this returns.
+  mutating func begin(needsDevice: Bool, finish: @escaping () -> Int32) -> Sync {
+    if needsDevice { count += 1 }
+    let sync: Sync = Sync(number: count, finish: finish)
+    if needsDevice { waiting.append(sync) } else { sync.end() }
+    return sync
+  }
+
+  mutating func takeFirst(through number: Int) -> Sync? {
+    waiting.first?.number ?? .max <= number ? waiting.removeFirst() : nil
+  }
+
+  mutating func dropAll() { waiting = [] }
+}
+#endif

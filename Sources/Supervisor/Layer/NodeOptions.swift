@@ -1,0 +1,37 @@
+/// What a role says about the machine or the container of its nodes.
+package struct NodeOptions: Hashable, Sendable {
+  /// Nil for that of the scenario; the memory is in MiB.
+  package var memory: Int?
+  package var processors: Int?
+  /// `RLIMIT_NOFILE`.
+  package var descriptors: Int?
+  /// Whether a container has an init before its main process, which is then not process 1.
+  package var hasInit: Bool = false
+  /// Whether a container's stdin never ends.
+  package var keepsInputOpen: Bool = false
+  /// Further lines of `/etc/hosts`.
+  package var extraHosts: [String] = []
+  /// The place of the node whose address and loopback it shares.
+  package var networkOwner: Int?
+}
+
+/// A volume that a node serves by NFS; times are in nanoseconds, and their defaults are Linux's.
+package struct VolumeExport: Hashable, Sendable {
+  package let volume: String
+  /// How long a client's locks outlast its last request.
+  package var lease: Int64 = 90_000_000_000
+  /// The longest time for which a client trusts its cache.
+  package var attributeTimeout: Int64 = 60_000_000_000
+
+  package init(of volume: String) {
+    self.volume = volume
+  }
+}
+
+extension HostPlan {
+  package func limits(ofNode place: Int) -> ProgramLimits {
+    var own: ProgramLimits = limits
+    if layouts.indices.contains(place) { own.memory = layouts[place].settings.memory ?? own.memory }
+    return own
+  }
+}

@@ -1,0 +1,123 @@
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// The calls on files that come by NFS, after nfs(5): each is answered from the cache, or waits for the server.
+struct NFSCalls: ServerCallHandler {
+  typealias Target = VolumeCalls.Target
+
+  private static let lookups: [String] = [
+    "stat", "lstat", "newfstatat", "access", "faccessat", "faccessat2",
+  ]
+  /// The calls on an open file that leave it as it is, and those that need not ask the server at all.
+  private static let readers: [String] = [
+    "read", "readv", "pread64", "preadv", "preadv2", "fstat", "newfstatat",
+  ]
+  private static let localCalls: [String] = ["dup", "dup2", "dup3", "fcntl", "ioctl"]
+
+  let call: CallContext
+
+  func decide(_ targets: [Target], by handler: () -> Treatment) -> Treatment {
+    let target: Target = targets[targets.count - 1]
+    guard let client = target.mount.client else { preconditionFailure("it comes by NFS") }
+    guard let open = target.open else { return decide(names: targets, of: client, by: handler) }
+    if let treatment = NFSLockCalls(call).decide(open, on: target.mount) { return treatment }
+    if call.name == "close" { return close(open, on: target.mount, by: handler) }
+    guard !Self.localCalls.contains(call.name) else { return handler() }
+    let isReader: Bool = Self.readers.contains(call.name)
+    let isBuffered: Bool =
+      isReader || call.name.contains("write") && open.copy.flags & O_DSYNC == 0
+    if !isBuffered || open.isDirect || !client.server.copies.isCached(open.data, on: host.place) {
+      if let wait = awaitServer(of: client) { return wait }
+      guard open.data.hasName || open.data.user == host.place else { return .failure(ESTALE) }
+      revalidate(open.data, through: client)
+    }
+    guard !isReader else { return handler() }
+    thread.call?.staleEnd = client.server.copies.serverVersion(of: open.data, for: host.place)?.size
+    take(targets, withFolders: false)
+    return handler()
+  }
+
+  /// Holds the call until the server has answered; like a hard mount, it ignores signals.
+  func awaitServer(of client: NFSClient) -> Treatment? {
+    guard client.server.node != host.place else {
+      client.server.locks.renew(ofNode: host.place, at: clock.now)
+      return nil
+    }
+    let request: NFSRequest = thread.call?.request ?? client.ask(call.name, at: 0)
+    thread.call?.request = request
+    return request.isAnswered ? nil : .hold(.change)
+  }
+
+  func revalidate(_ file: DataFile, through client: NFSClient) {
+    client.server.copies.revalidate(file, on: host.place, until: client.expiry(after: clock.now))
+  }
+
+  /// Makes the node the one that changes some files, after which its cache has their newest contents.
+  private func take(_ targets: [Target], withFolders: Bool) {
+    for target in targets {
+      guard let client = target.mount.client else { continue }
+      client.forget(target.name, withFolder: withFolders)
+      target.mount.volume.noteAccess(to: target.file, by: host.place)
+      guard let file = target.file else { continue }
+      if withFolders { target.mount.volume.disk.flush(file) }
+      if client.server.copies.version(of: file, on: host.place) != nil {
+        revalidate(file, through: client)
+      }
+    }
+  }
+
+  private func decide(names targets: [Target], of client: NFSClient, by handler: () -> Treatment)
+    -> Treatment
+  {
+    let target: Target = targets[call.name == "lstat" ? 0 : targets.count - 1]
+    let flags: Int32? = argument(.openFlags).map { call[$0] }
+    let isLookup: Bool = Self.lookups.contains(call.name)
+    let isPlain: Bool = targets.count == 1 && (isLookup || flags.map { $0 & O_CREAT == 0 } == true)
+    let buffer: Pointer<stat>? = argument(.status).map { call[$0] }
+    if isPlain, thread.call?.request == nil,
+      let known = client.lookup(of: target.name, at: clock.now)
+    {
+      guard let status = known.status else { return .failure(ENOENT) }
+      if isLookup { return buffer.map { answer(0, writing: status, to: $0) } ?? .answer(0) }
+    }
+    if let wait = awaitServer(of: client) { return wait }
+    if isPlain, target.file == nil { client.remember(target.name, as: nil, at: clock.now) }
+    if isLookup {
+      return handler().onSuccess { _ in
+        guard isPlain, let status = buffer.flatMap({ thread.read($0) }) else { return }
+        client.remember(target.name, as: status, at: clock.now)
+      }
+    }
+    if let flags, let file = target.file, flags & O_TRUNC == 0 {
+      client.forget(target.name, withFolder: false)
+      revalidate(file, through: client)
+    } else if !isPlain || target.file != nil {
+      take(targets, withFolders: !["getdents64", "fstat", "chdir"].contains(call.name))
+    }
+    return handler()
+  }
+
+  private func argument(_ format: ArgumentFormat) -> Int? {
+    thread.call?.row.arguments.firstIndex(of: format)
+  }
+
+  /// Every close flushes, and reports what the server says to the writes.
+  private func close(_ open: DiskFile, on mount: VolumeMount, by handler: () -> Treatment)
+    -> Treatment
+  {
+    guard let client = mount.client else { return handler() }
+    var error: Int32 = 0
+    if open.data.isDirty, open.data.user == host.place, open.copy.flags & O_ACCMODE != O_RDONLY {
+      if let wait = awaitServer(of: client) { return wait }
+      error = open.disk.beginSync(of: .contents([(open.data, UndoLog.everything)], withInode: true))
+        .finish()
+    }
+    NFSLockCalls(call).releaseAll(of: open, on: client.server)
+    let treatment: Treatment = handler()
+    guard error != 0 else { return treatment }
+    return .rewrite { [error] in $0 < 0 ? $0 : -Int(error) }
+  }
+}
+#endif

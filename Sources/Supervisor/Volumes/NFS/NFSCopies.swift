@@ -1,0 +1,125 @@
+#if os(Linux)
+import Determinism
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// The older versions of files that the server and the clients of NFS have; the real file is the newest.
+final class NFSCopies {
+  /// A file as it was: the real one, with the pages that have changed since.
+  struct Version {
+    let size: Int
+    let modified: Int64
+    fileprivate var pages: [Int: [UInt8]] = [:]
+
+    func bytes(at offset: Int, atMost limit: Int, of real: Descriptor) -> [UInt8] {
+      let range: Range<Int> = min(offset, size)..<min(offset + limit, size)
+      var bytes: [UInt8] = real.bytes(at: range.lowerBound, count: range.count).padded(
+        to: range.count)
+      for start in NFSCopies.pages(in: range) {
+        guard let page = pages[start] else { continue }
+        let part: Range<Int> = (start..<start + page.count).clamped(to: range)
+        bytes[part.lowerBound - range.lowerBound..<part.upperBound - range.lowerBound] =
+          page[part.lowerBound - start..<part.upperBound - start]
+      }
+      return bytes
+    }
+
+    fileprivate mutating func save(_ range: Range<Int>, of real: Descriptor?) {
+      for start in NFSCopies.pages(in: range.clamped(to: 0..<size)) where pages[start] == nil {
+        pages[start] = real?.bytes(at: start, count: FileBlocks.size).padded(to: FileBlocks.size)
+      }
+    }
+  }
+
+  /// What a client has cached of a file; without a version, that is still the newest.
+  private struct View {
+    let node: Int
+    let expiry: Int64
+    var version: Version?
+  }
+
+  private struct Copies {
+    weak var file: DataFile?
+    /// What the server has, which counts only while the file is dirty.
+    var flushed: Version?
+    var views: [View] = []
+  }
+
+  var now: Int64 = 0
+  /// By the numbers of their files.
+  private var all: [Int: Copies] = [:]
+  /// How many were left when those were last dropped that nobody can see any more.
+  private var keptCount: Int = 64
+
+  private static func pages(in range: Range<Int>) -> StrideTo<Int> {
+    let first: Int =
+      range.isEmpty ? range.upperBound : range.lowerBound / FileBlocks.size * FileBlocks.size
+    return stride(from: first, to: range.upperBound, by: FileBlocks.size)
+  }
+
+  /// Call before the file's user changes it; a new size goes to the server at once.
+  func save(_ file: DataFile, _ range: Range<Int>, through copy: Descriptor, isResize: Bool) {
+    var copies: Copies = all.removeValue(forKey: file.number) ?? Copies(file: file)
+    let present: Version = Version(size: file.size, modified: file.modified)
+    let real: Descriptor? = range.lowerBound < file.size ? copy.reopened(as: O_RDONLY) : nil
+    if copies.flushed == nil || !file.isDirty { copies.flushed = present }
+    if isResize { copies.flushed = nil }
+    copies.flushed?.save(range, of: real)
+    copies.views.removeAll { $0.expiry <= now }
+    for place in copies.views.indices {
+      let isOwn: Bool = copies.views[place].node == file.user
+      if isOwn || copies.views[place].version == nil {
+        copies.views[place].version = isOwn ? nil : present
+      }
+      copies.views[place].version?.save(range, of: real)
+    }
+    all[file.number] = copies
+  }
+
+  /// The server gets all that has been written to a file.
+  func publish(_ file: DataFile) { all[file.number]?.flushed = nil }
+
+  func publish(_ scope: NodeDisk.SyncScope) {
+    guard case .contents(let parts, _) = scope else { return }
+    for (file, _) in parts { publish(file) }
+  }
+
+  func isCached(_ file: DataFile, on node: Int) -> Bool { view(of: file, on: node) != nil }
+
+  /// A client asks the server, and trusts the answer until a time.
+  func revalidate(_ file: DataFile, on node: Int, until expiry: Int64) {
+    if all.count > 2 * keptCount {
+      all = all.filter {
+        $0.value.file?.isDirty == true || $0.value.views.contains { $0.expiry > now }
+      }
+      keptCount = max(all.count, 64)
+    }
+    let view: View = View(node: node, expiry: expiry, version: serverVersion(of: file, for: node))
+    all[file.number, default: Copies(file: file)].views.removeAll { $0.node == node }
+    all[file.number]?.views.append(view)
+  }
+
+  /// What a node sees of a file; nil for the real one.
+  func version(of file: DataFile, on node: Int) -> Version? {
+    guard file.mappers.isEmpty else { return nil }
+    guard let view = view(of: file, on: node) else { return serverVersion(of: file, for: node) }
+    return view.version
+  }
+
+  /// Nil if the server has all of a file, or the node itself has the rest.
+  func serverVersion(of file: DataFile, for node: Int) -> Version? {
+    file.isDirty && file.user != node ? all[file.number]?.flushed : nil
+  }
+
+  func forget(node: Int) {
+    all = all.mapValues {
+      Copies(file: $0.file, flushed: $0.flushed, views: $0.views.filter { $0.node != node })
+    }
+  }
+
+  private func view(of file: DataFile, on node: Int) -> View? {
+    all[file.number]?.views.first { $0.node == node && $0.expiry > now }
+  }
+}
+#endif

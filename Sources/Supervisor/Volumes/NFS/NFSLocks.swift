@@ -1,0 +1,88 @@
+#if os(Linux)
+import OrreryDisk
+
+/// The locks that an NFS server has granted; as on Linux's client, `flock` locks all bytes of a file.
+///
+/// They are not the real kernel's, since the server must be able to take one from a process that still believes in it.
+final class NFSLocks {
+  struct Lock {
+    let file: Int
+    let node: Int
+    var range: Range<Int>
+    let isExclusive: Bool
+    /// The open file through which it was taken, which owns it unless `isOfProcess`.
+    weak var open: DiskFile?
+    weak var process: TracedProcess?
+    let isOfProcess: Bool
+    /// Whether its node has lost power, and so could not release it.
+    fileprivate(set) var isAbandoned: Bool = false
+
+    fileprivate var isHeld: Bool {
+      isAbandoned || open != nil && (!isOfProcess || process?.hasEnded == false)
+    }
+
+    fileprivate func hasOwner(of other: Lock) -> Bool {
+      file == other.file && isOfProcess == other.isOfProcess && !isAbandoned
+        && (isOfProcess ? process === other.process : open === other.open)
+    }
+
+    fileprivate func excludes(_ other: Lock) -> Bool {
+      isHeld && file == other.file && range.overlaps(other.range) && !hasOwner(of: other)
+        && (isExclusive || other.isExclusive)
+    }
+  }
+
+  private let lease: Int64
+  private var locks: [Lock] = []
+  private var lastHeard: [Int: Int64] = [:]
+
+  init(lease: Int64) {
+    self.lease = lease
+  }
+
+  func renew(ofNode node: Int, at now: Int64) { lastHeard[node] = now }
+
+  /// The grace period of a server that has been down.
+  func renewAll(at now: Int64) { lastHeard = lastHeard.mapValues { _ in now } }
+
+  func hasAny(ofNode node: Int) -> Bool { locks.contains { $0.node == node && !$0.isAbandoned } }
+
+  /// Ends the leases that have run out and stand in the way, as Linux's courteous server does; returns their nodes.
+  func expire(for wanted: Lock, at now: Int64) -> [Int] {
+    let late: [Int] = locks.filter {
+      $0.excludes(wanted) && $0.node != wanted.node && now - (lastHeard[$0.node] ?? 0) > lease
+    }.map(\.node)
+    locks.removeAll { late.contains($0.node) }
+    return Set(late).sorted()
+  }
+
+  func obstacle(to wanted: Lock) -> Lock? { locks.first { $0.excludes(wanted) } }
+
+  func grant(_ lock: Lock) {
+    release(lock)
+    locks.append(lock)
+  }
+
+  /// Takes a range out of the locks of its owner.
+  func release(_ part: Lock) {
+    locks = locks.flatMap { (lock: Lock) -> [Lock] in
+      guard lock.hasOwner(of: part), lock.range.overlaps(part.range) else { return [lock] }
+      let sides: [Range<Int>] = [0..<part.range.lowerBound, part.range.upperBound..<Int.max]
+      return sides.filter(lock.range.overlaps).map { side in
+        var rest: Lock = lock
+        rest.range = lock.range.clamped(to: side)
+        return rest
+      }
+    }
+  }
+
+  func dropReleased() { locks.removeAll { !$0.isHeld } }
+
+  func abandon(ofNode node: Int) {
+    for place in locks.indices where locks[place].node == node { locks[place].isAbandoned = true }
+  }
+
+  /// A client that has rebooted tells the server so.
+  func forget(node: Int) { locks.removeAll { $0.node == node && $0.isAbandoned } }
+}
+#endif

@@ -1,0 +1,137 @@
+#if os(Linux)
+import Determinism
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// A folder that several nodes mount: one real directory, with a disk model of its own.
+///
+/// Unsynced changes lie in the page cache of the node that has made them. They are written back when another node
+/// looks at them, so a power loss never takes what somebody else has seen.
+final class SharedVolume {
+  let name: String
+  /// What stories call it: the path at which its first node has it.
+  let path: String
+  /// Its `st_dev`.
+  let device: dev_t
+  let disk: NodeDisk
+  /// Nil if it is coherent.
+  let server: NFSServer?
+  /// The real directory with its files and with what its disk keeps aside.
+  let root: String
+  /// Whether it has had a Unix socket, a named pipe or a watch, by which one node can end another's wait.
+  var hasChannels: Bool = false
+  private weak var commons: Commons?
+  /// The node whose changes of names are not committed.
+  private var lastUser: Int?
+  private var isFilled: Bool = false
+
+  init(
+    _ first: NodeLayout.Mount, numbered number: Int, of plan: HostPlan,
+    in directories: WorkingDirectories, at commons: Commons
+  ) {
+    (name, path, self.commons) = (
+      first.volume, "/" + first.path.split(separator: "/").joined(separator: "/"), commons
+    )
+    device = dev_t(16 + number)
+    root = directories.directory(of: "volume.\(number)")
+    for folder in ["/none", "/aside"] + FileTree.ancestors(of: "/files\(path)/") {
+      FileTree.makeFolder(root + folder)
+    }
+    disk = NodeDisk(
+      root: root + "/none", volumes: ([path], root + "/files"), aside: root + "/aside",
+      capacity: plan.diskSize << 20, isExt4: plan.isExt4, counter: commons.counter ?? DiskCounter(),
+      firstNumber: number << 40)
+    server =
+      plan.layouts.enumerated().lazy.compactMap { place, layout in
+        layout.exports.first { $0.volume == first.volume }.map { NFSServer($0, on: place) }
+      }.first
+    if let copies = server?.copies { disk.willChange = copies.save }
+    FileHolders.watch(disk) { [unowned self] in hosts }
+  }
+
+  /// The real directory that nodes mount.
+  var folder: String { disk.real(path) }
+  var hosts: [Host] { commons?.hosts.filter { $0.mount(of: disk) != nil } ?? [] }
+
+  /// The disk whose faults reach the volume when a node uses it.
+  private func faultyDisk(for host: Host) -> NodeDisk {
+    server.flatMap { commons?[$0.node] }?.disk ?? host.disk
+  }
+
+  /// Call before a node's program starts.
+  func noteStart(ofNode node: Int) {
+    server?.locks.forget(node: node)
+    fill()
+  }
+
+  /// Takes over what the nodes have installed at their mounts; as in Docker, an image fills only an empty volume.
+  private func fill() {
+    guard !isFilled else { return }
+    isFilled = true
+    for host in hosts {
+      for mount in host.mounts where mount.volume === self {
+        let hasCopies: Bool = host.layout.placements.contains { $0.path.isPath(within: mount.path) }
+        guard host.container == nil || hasCopies || FileTree.names(in: folder).isEmpty else {
+          continue
+        }
+        merge(mount.path, of: host)
+      }
+    }
+    disk.survey()
+    for host in hosts { host.disk.survey() }
+  }
+
+  /// Moves the entries that the volume lacks; mounts within the folder keep theirs.
+  private func merge(_ top: String, of host: Host) {
+    let source: String = host.disk.real(top)
+    for (path, status) in FileTree.entries(of: source) {
+      let (own, target): (String, String) = ("\(top)/\(path)", "\(folder)/\(path)")
+      guard host.layout.mount(of: FileTree.folder(of: own))?.path == top,
+        FileTree.status(of: FileTree.folder(of: target))?.isDirectory == true,
+        FileTree.status(of: target) == nil
+      else { continue }
+      if status.isDirectory {
+        FileTree.makeFolder(target, like: status)
+      } else {
+        rename(FileName.bytes(of: "\(source)/\(path)"), FileName.bytes(of: target))
+      }
+    }
+  }
+
+  /// Call before a node acts.
+  func prepare(for host: Host) {
+    disk.prepare(for: host.disk, on: faultyDisk(for: host))
+    // Another node would be blamed for the loss of pages that it never knew to be dropped.
+    if disk.failureDropsPages != nil { disk.failureDropsPages = false }
+    guard let server else { return }
+    server.copies.now = disk.time.now
+    if commons?[server.node]?.program == nil { server.locks.renewAll(at: disk.time.now) }
+  }
+
+  func report(to host: Host) {
+    // A client flushes a file that is closed by the end of its process too.
+    for file in disk.closedFiles where server != nil && file.user == host.place { disk.flush(file) }
+    server?.locks.dropReleased()
+    disk.report(to: host.disk, on: faultyDisk(for: host))
+  }
+
+  /// Call before a node looks at a file or changes it; without one, it is about names.
+  func noteAccess(to file: DataFile?, by node: Int) {
+    if lastUser != node { disk.commitNames() }
+    lastUser = node
+    guard let file else { return }
+    if file.user != node { server?.copies.publish(file) }
+    disk.hand(file, to: node)
+  }
+
+  func losePower(of host: Host, by draw: Draw, tears: Bool) -> (items: [String], isTorn: Bool) {
+    disk.prepare(for: host.disk, on: host.disk)
+    server?.locks.abandon(ofNode: host.place)
+    server?.copies.forget(node: host.place)
+    // NFS changes names on the server at once.
+    if server != nil || lastUser != host.place { disk.commitNames() }
+    return disk.losePower(ofNode: host.place, by: draw, tears: tears)
+  }
+}
+#endif

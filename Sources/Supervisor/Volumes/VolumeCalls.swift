@@ -1,0 +1,85 @@
+#if os(Linux)
+import OrreryDisk
+import OrreryLinux
+import OrreryPlatform
+
+/// What comes before any call that names a file of a shared volume; a row's arguments tell which those are.
+struct VolumeCalls: ServerCallHandler {
+  /// A path or a descriptor of a call.
+  struct Target {
+    let mount: VolumeMount
+    /// What the volume calls it.
+    let name: String
+    /// Nil if there is none of that name.
+    let file: DataFile?
+    /// Nil unless it is named by the descriptor of a regular file.
+    var open: DiskFile?
+  }
+
+  private static let makersOfChannels: [String] = ["mknod", "mknodat"]
+
+  let call: CallContext
+
+  var targets: [Target] {
+    let formats: [ArgumentFormat] = thread.call?.row.arguments ?? []
+    return formats.indices.flatMap { (place: Int) -> [Target] in
+      switch formats[place] {
+      case .path:
+        let isRelative: Bool = place > 0 && formats[place - 1] == .descriptor
+        return targets(of: isRelative ? call.entryAt(place - 1) : call.entry(place))
+      case .descriptor where formats.dropFirst(place + 1).first != .path:
+        return targets(of: call.location(of: call[place]))
+      default: return []
+      }
+    }
+  }
+
+  /// A link and the file that it leads to may each lie in a volume.
+  private func targets(of path: Location) -> [Target] {
+    if path.isDescriptor {
+      let known: (any OpenFile)? = process.files[path.descriptor]
+      if let open = known as? DiskFile, let mount = host.mount(of: open.disk) {
+        return [Target(mount: mount, name: open.data.name, file: open.data, open: open)]
+      }
+      guard known is DirectoryFile else { return [] }
+    }
+    guard let resolved = path.resolved else { return [] }
+    let status: stat? = kernel.view.status(of: resolved)
+    let own: [Target] = [host.mount(at: resolved)].compactMap(\.self).map { mount, name in
+      Target(mount: mount, name: name, file: status.flatMap { mount.volume.disk[$0] })
+    }
+    guard status.map({ $0.st_mode & S_IFMT }) == S_IFLNK, !path.follows else { return own }
+    return own + targets(of: Location(resolved, follows: true, in: call))
+  }
+
+  /// `inotify_add_watch`.
+  func watch(_ path: Location) -> Treatment {
+    noteChannel(at: path)
+    return .execute
+  }
+
+  /// Call before a Unix socket or a watch is made at a path.
+  func noteChannel(at path: Location) {
+    guard !host.mounts.isEmpty, let (mount, _) = path.resolved.flatMap(host.mount(at:)) else {
+      return
+    }
+    mount.volume.noteAccess(to: nil, by: host.place)
+    mount.volume.hasChannels = true
+  }
+
+  /// Another node must not see a change before the time at which it is made, so the world catches up first.
+  func decide(by handler: () -> Treatment) -> Treatment {
+    guard thread.call?.sync == nil else { return handler() }
+    guard clock.maySend else { return .postpone }
+    let targets: [Target] = self.targets
+    for target in targets {
+      if call.name == "mmap" { target.file?.mappers.insert(host.place) }
+      guard target.mount.client == nil else { continue }
+      target.mount.volume.noteAccess(to: target.file, by: host.place)
+      if Self.makersOfChannels.contains(call.name) { target.mount.volume.hasChannels = true }
+    }
+    let remote: [Target] = targets.filter { $0.mount.client != nil }
+    return remote.isEmpty ? handler() : NFSCalls(call).decide(remote, by: handler)
+  }
+}
+#endif
