@@ -1,5 +1,6 @@
 // The disk of a real server.
 #include "runtime.h"
+#include <linux/aio_abi.h>
 
 void see_status(const char *path) { GET(sizeof(struct stat), lstat, path, out); }
 
@@ -47,7 +48,15 @@ void writes(void) {
   SEE(fsync, folder), SEE(write, temporary, "x", 1), SEE(fsync, temporary);
   SEE(open, "data", O_WRONLY | O_TRUNC), see_status("data");
   SEE(open, ".", O_TMPFILE | O_RDWR, 0600), SEE(openat2, AT_FDCWD, "data", WORDS(0, 0, 0), 24);
-  SEE(io_setup, 1, WORDS(0));
+  long context = 0, counter = SEE(eventfd2, 0, 0), direct = SEE(open, "async", O_CREAT | O_RDWR | O_DSYNC, 0600);
+  struct iocb request = {.aio_lio_opcode = IOCB_CMD_PWRITE, .aio_fildes = direct, .aio_buf = (long)bulk,
+                         .aio_nbytes = 5000, .aio_flags = IOCB_FLAG_RESFD, .aio_resfd = counter};
+  SEE(io_setup, 1, &context), SEE(io_submit, context, 1, WORDS((long)&request));
+  SEE(io_cancel, context, &request, out), SEE(io_getevents, context, 0, 1, out, 0), GET(8, read, counter, out, 8);
+  SEE(io_getevents, context, 1, 1, out, 0), see("event", result.words[2]);
+  SEE(io_pgetevents, context, 0, 1, out, 0, 0), SEE(io_destroy, context);
+  long watcher = SEE(inotify_init1, 0);
+  SEE(inotify_add_watch, watcher, "async", /* IN_MODIFY */ 2);
 }
 
 void names(void) {
