@@ -49,6 +49,7 @@ package final class RunCapture: @unchecked Sendable {
   /// How long the boot took.
   private var bootTime: Int64 = 0
   package var strikes: [CapturedStrike] = []
+  package var volumes: CapturedVolumes = CapturedVolumes()
   package var stalls: [CapturedStall] = []
   package var waits: [CapturedWaits] = []
   /// The drivers that were judged to hang, each with the time of the operation that it never answered.

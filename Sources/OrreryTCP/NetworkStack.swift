@@ -225,6 +225,10 @@ package final class NetworkStack {
       }
       return connection
     }
+    return deliver(segment, to: connection)
+  }
+
+  private func deliver(_ segment: Segment, to connection: Connection) -> Connection? {
     let wasOpening: Bool = connection.state == .synReceived
     let listener: Socket? = wasOpening ? receiver(of: segment) : nil
     // While the queue is full the handshake does not end, and the SYN-ACK is repeated.

@@ -84,3 +84,21 @@ fault("power-loss", node="n1"); time.sleep(5); assert not is_free()
 time.sleep(6); assert is_free()
 heal()
 """, lease="10s")
+
+
+def test_a_story_tells_of_a_lost_lock_and_of_stale_answers(steer):
+    story = steer("""
+import fcntl
+run("n1", "flock /data/lock sh -c 'sleep 5; echo late >/data/f; touch /data/g' >/dev/null 2>&1 & sleep 1")
+fault("pause", "4s", node="n1")
+with open("/data/lock", "w") as lock:
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    with open("/data/f", "w") as file: file.write("mine")
+    for _ in range(70):
+        os.path.exists("/data/g"); time.sleep(0.1)
+    equal(open("/data/f").read(), "mine")
+""", verb="run", code=1, app={"volumes": ["data:/data"]}, store={"exports": {"data": {"lease": "2s"}}},
+                  client={"volumes": ["data:/data"]})
+    assert "n1 loses its lock on /data/lock when its NFS lease expires" in story
+    assert "n3 TAKES THE LOCK" in story and "n1 writes 5 bytes to /data/f" in story
+    assert "n3 is told that /data/g is missing, although it exists" in story

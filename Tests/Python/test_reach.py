@@ -95,6 +95,12 @@ def test_a_repeated_leader_line_and_that_of_the_boot_are_no_change(lab):
     assert records(lab, f"{FUZZ} --seed 1 --runs 2 --jobs 1")[-1]["reached"] == {"leader changes": 2, "restarts": 2}
 
 
+def test_a_claim_to_lead_ends_with_its_process(lab):
+    server = {"command": ["/bin/sh", "-c", "[ -e led ] || echo leading; : >led; /bin/sync; exec /bin/sleep 999"], "leader": "leading"}
+    scenario(lab, server, faults=CRASH)
+    assert lab.orrery("logs s.json5@1 --allow-scenario").count("becomes the leader") == 1
+
+
 def test_a_pass_names_the_faults_of_a_preset_that_had_no_effect(lab):
     scenario(lab, faults={"preset": "adversarial", "full-disk": False})
     summary = records(lab, f"{FUZZ} --seed 1 --runs 2 --jobs 1 --results r")[-1]

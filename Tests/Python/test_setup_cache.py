@@ -167,3 +167,15 @@ def test_another_image_has_another_result(lab):
         lab.image({"version": f"the {version}\n"})
         assert f"the {version}" in lab.run({"entrypoint": [], "command": ["sleep", "1"]}, server)
     assert entries(lab) == kept != {}
+
+
+def test_a_known_failure_is_told_from_its_own_run_until_it_changes(lab):
+    def told(words):
+        scenario(lab, "echo one >made", client=f"echo {words}; exit 3")
+        return lab.orrery("run p/s.json5 --allow-scenario --seed 1", 1)
+
+    first = told("first words")
+    assert "WHAT HAPPENED" in first and len(list((lab.folder / "ca,che/orrery/results").glob("*.failure"))) == 1
+    assert told("first words") == first
+    edited = told("other words")
+    assert "WHAT HAPPENED" in edited and "first words" not in edited

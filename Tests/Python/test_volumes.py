@@ -101,6 +101,7 @@ heal()
     ({"app": sharing(1), "store": {"exports": ["date"]}}, "which no role mounts"),
     ({"app": sharing(1), "store": {"exports": ["data"], "count": 2}}, "exactly one server"),
     ({"app": {"network_of": "app"}}, "no role with a network of its own"),
+    ({"app": {"read_only": ["/etc/absent"]}}, "not among the role's mounts"),
     ({"app": {"init": True}}, "init needs an image"),
 ])
 def test_mistakes_are_named(steer, roles, complaint):

@@ -142,7 +142,7 @@ final class Adversary: FaultPlacer, @unchecked Sendable {
   private func ranking(_ servers: [NodeID]) -> [NodeID] {
     let shuffled: [NodeID] = dice.next().permutation(of: servers.count).map { servers[$0] }
     let busiest: [NodeID] = lookout.traffic.ranking(shuffled)
-    let leader: NodeID = shuffled.first(where: cluster.log.leaders.values.contains) ?? busiest[0]
+    let leader: NodeID = shuffled.first { cluster.log.isLeader(cluster[$0]) } ?? busiest[0]
     let followers: [NodeID] = dice.pick(busiest, shuffled).filter { $0 != leader }
     return [leader] + followers.filter { cluster[$0].isUp } + followers.filter { !cluster[$0].isUp }
   }

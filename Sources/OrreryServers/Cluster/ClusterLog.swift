@@ -16,7 +16,7 @@ final class ClusterLog {
   /// The digests of each node's output and traffic, which locate a difference between two runs.
   private(set) var nodeDigests: [NodeDigest]
   /// The node of each role that logged its `leader` line last.
-  private(set) var leaders: SortedMap<Int, NodeID> = SortedMap()
+  private var leaders: SortedMap<Int, NodeID> = SortedMap()
   /// How often each of those had started by then.
   private var livesOfLeaders: SortedMap<Int, UInt64> = SortedMap()
   let reach: Reach = Reach()
@@ -97,10 +97,14 @@ final class ClusterLog {
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
   }
 
+  /// Whether the node logged its role's `leader` line last. The claim ends with its process.
+  func isLeader(_ node: HostedNode) -> Bool {
+    leaders[node.role] == node.id && livesOfLeaders[node.role] == node.lives
+  }
+
   /// Some servers repeat their line for as long as they lead, which is no change.
   private func note(leader node: HostedNode) {
-    let isNew: Bool = leaders[node.role] != node.id || livesOfLeaders[node.role] != node.lives
-    if isNew, !isBooting { reach.count(ReachTally.Measure.leaderChanges.rawValue) }
+    if !isLeader(node), !isBooting { reach.count(ReachTally.Measure.leaderChanges.rawValue) }
     leaders[node.role] = node.id
     livesOfLeaders[node.role] = node.lives
   }

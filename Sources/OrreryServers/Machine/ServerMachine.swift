@@ -40,7 +40,7 @@ struct ServerMachine: StateMachine {
   private var verdicts: Verdicts { session.verdicts }
   private var node: HostedNode { cluster[id] }
 
-  var isLeading: Bool { session.log.leaders.values.contains(id) && node.state == .ready }
+  var isLeading: Bool { session.log.isLeader(node) && node.state == .ready }
 
   func name(of timer: Timer) -> String {
     ["alert", "wake-up", "failure", "operation", "timeout", "end"][Int(timer.rawValue)]

@@ -104,6 +104,7 @@ struct ServerProgram: Hashable, Sendable {
     try section.readMounts(into: &layout)
     try section.readMachine(into: &layout)
     files = try section.optional("files")?.files(placingIn: &layout) ?? []
+    try section.readProtections(into: &layout)
     secretFiles = try (section.optional("secret_files")?.words() ?? []) + layout.secretSources
     stopSignal = try section.optional("stop_signal")?.choice(of: "signal")
     (marks, functionMarks) = try section.optional("marks")?.marks() ?? ([], [])

@@ -4,7 +4,7 @@ import Text
 
 /// The keys of a role about its mounts and its machine.
 extension StrictObject {
-  /// `volumes`, `tmpfs` and `read_only`; call after `disk`, and before `files`.
+  /// `volumes` and `tmpfs`; call after `disk`, and before `files`.
   mutating func readMounts(into layout: inout NodeLayout) throws(ScenarioError) {
     _ = try optional("volumes")?.list { (value) throws(ScenarioError) in
       try value.addVolume(to: &layout)
@@ -16,8 +16,17 @@ extension StrictObject {
       }
       layout.temporary.append(path)
     }
+  }
+
+  /// Call after `files`.
+  mutating func readProtections(into layout: inout NodeLayout) throws(ScenarioError) {
     _ = try optional("read_only")?.list { (value) throws(ScenarioError) in
-      layout.readOnly.append(try value.folder(at: value.text(), in: layout))
+      let path: String = try value.folder(at: value.text(), in: layout)
+      guard (layout.disk + layout.temporary + layout.placements.map(\.path)).contains(path) else {
+        throw value.failure(
+          "\(path) is not among the role's mounts", hint: "name a path of files, disk or tmpfs")
+      }
+      layout.readOnly.append(path)
     }
   }
 

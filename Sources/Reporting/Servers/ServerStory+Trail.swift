@@ -144,7 +144,8 @@ extension ServerStory {
     }
     guard let call = culprit ?? calls.last, call.id != trail.datum.call.id,
       let reply = run.traffic(of: call).last(where: { $0.reply != nil })?.reply,
-      reply.sender != trail.server
+      reply.sender != trail.server,
+      !trail.writes.contains(where: { run.capture.volumes.has($0.write.file.name) })
     else { return nil }
     let head: String =
       "\(NodeID(trail.server)) took \(trail.datum.name), but \(NodeID(reply.sender)) answered the \(call.function)"

@@ -41,6 +41,13 @@ final class FileView {
     return Descriptor.open("/proc/self/fd/\(handle.number)", flags: O_RDONLY)
   }
 
+  /// The entries of the folder at a path, in order.
+  func names(in path: String) -> [String] {
+    guard let handle = open(path) else { return [] }
+    defer { withExtendedLifetime(handle) {} }
+    return FileTree.names(in: "/proc/self/fd/\(handle.number)")
+  }
+
   /// The status of a path whose folders are no links; that of a link itself, if it ends in one.
   func status(of path: String) -> stat? {
     var status: stat = stat()

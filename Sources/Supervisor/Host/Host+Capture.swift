@@ -14,6 +14,7 @@ extension Host {
   /// Call whenever the node has a new stack or disk.
   func attachCapture() {
     capture?.secrets = plan.secrets
+    capture?.volumes.paths.formUnion(volumes.map(\.path))
     (stack.capture, disk.capture) = (capture, capture?.disk(of: place))
   }
 

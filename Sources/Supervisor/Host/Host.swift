@@ -88,11 +88,13 @@ final class Host: ServerHost {
   deinit { for instance in [instances.old, program] { instance?.kill() } }
 
   private static func disk(
-    at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan, at commons: Commons?
+    at root: String, with files: NodeFiles, beside annex: String, of plan: HostPlan,
+    at commons: Commons?
   ) -> NodeDisk {
     NodeDisk(
       root: root, volumes: (files.layout.disk, files.volumes), aside: "\(annex)/aside",
-      capacity: plan.diskSize << 20, isExt4: plan.isExt4, counter: commons?.counter ?? DiskCounter())
+      capacity: plan.diskSize << 20, isExt4: plan.isExt4, counter: commons?.counter ?? DiskCounter()
+    )
   }
 
   /// Its user and group ID.
@@ -209,13 +211,7 @@ final class Host: ServerHost {
     }
     runOldInstance(at: now, wallClock: wallClock, into: &step)
     reportSideDisks()
-    // Linux sends the signal at the store; we learn of that only later.
-    if disk.hasOverflowed, program != nil { step.program.failure = .killed(signal: SIGBUS) }
-    if step.program.failure != nil, files.layer?.isFull == true {
-      step.program.refusedCalls.append("more than \(NodeLayer.mebibytes) MiB outside of the disk")
-    }
-    if step.program.failure != nil { stopProgram() }
-    disk.hasOverflowed = false
+    stopFailedProgram(in: &step)
     for each in disks { each.noteClosedFiles() }
     if disk.hasChanged || program?.kernel.scheduler.changes != changesBefore { wakeSharers() }
     // A connection may time out, and the program then has something to see.
@@ -232,6 +228,16 @@ final class Host: ServerHost {
     step.setbacks = takeSetbacks()
     (step.disk, step.localState) = (DiskActivity(takingFrom: disks, ofNode: place), localState)
     return step
+  }
+
+  private func stopFailedProgram(in step: inout HostStep) {
+    // Linux sends the signal at the store; we learn of that only later.
+    if disk.hasOverflowed, program != nil { step.program.failure = .killed(signal: SIGBUS) }
+    if step.program.failure != nil, files.layer?.isFull == true {
+      step.program.refusedCalls.append("more than \(NodeLayer.mebibytes) MiB outside of the disk")
+    }
+    if step.program.failure != nil { stopProgram() }
+    disk.hasOverflowed = false
   }
 
   func losePower(seed: UInt64, tears: Bool) -> (items: [String], isTorn: Bool) {

@@ -9,7 +9,7 @@ package struct LocalState: Sendable {
   private(set) var hasLocked: Bool = false
   /// Whether there is a data file, a pid file or a Unix socket.
   var hasFiles: Bool = false
-  /// Whether there is `StrayData`.
+  /// Whether there is `StrayData` that no disk fault reaches.
   package internal(set) var hasStrayData: Bool = false
 
   package init() {}

@@ -31,14 +31,13 @@ extension ServerHost {
         || !["/proc", "/sys", "/dev", "/orrery"].contains(where: (handle.path ?? "").isPath)
     else { return .missing }
     guard !status.isDirectory else {
-      let names: [String] =
-        view == nil ? tree.names(in: path) : FileTree.names(in: "/proc/self/fd/\(handle.number)")
+      let names: [String] = view?.names(in: path) ?? tree.names(in: path)
       return .folder(
         names.map { name in
           let inner: stat? =
             view.map { $0.open("\(path)/\(name)")?.status }
             ?? tree.real("\(path)/\(name)").flatMap(FileTree.status)
-          return withExtendedLifetime(handle) { name + (inner?.isDirectory == true ? "/" : "") }
+          return name + (inner?.isDirectory == true ? "/" : "")
         })
     }
     guard status.isRegular, let file = handle.reopened(as: O_RDONLY) else { return .missing }

@@ -167,7 +167,8 @@ extension HostPlan {
     let commons: Commons? = areAlone ? nil : Commons(of: self, in: sandbox.directories)
     return names.indices.map {
       Host(
-        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, at: commons, seed: seed,
+        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, at: commons,
+        seed: seed,
         instruments: instruments)
     }
     #else

@@ -109,7 +109,9 @@ package struct NodeLayout: Hashable, Sendable {
       return "would be covered by the disk at \(inner)"
     }
     if ([NodePaths.directory] + disk).contains(where: path.isPath) { return nil }
-    if Self.temporaryFolders.contains(where: path.isPath) { return "is emptied at each start" }
+    if (Self.temporaryFolders + temporary).contains(where: path.isPath) {
+      return "is emptied at each start"
+    }
     return Self.isOwn(path) || path == "/" ? "is made by Orrery" : nil
   }
 

@@ -11,7 +11,8 @@ extension Host {
     commons?.add(self)
     guard plan.layouts.contains(where: { $0.settings.networkOwner != nil }) else { return }
     stack.findListener = { [unowned self] node, port in
-      let group: [Host] = commons?.hosts.filter { $0.networkOwner == commons?[node]?.networkOwner } ?? []
+      let group: [Host] =
+        commons?.hosts.filter { $0.networkOwner == commons?[node]?.networkOwner } ?? []
       guard commons?[node]?.isListening(on: port) == false else { return nil }
       return group.first { $0.isListening(on: port) }?.place
     }

@@ -75,7 +75,7 @@ struct LayerCalls: ServerCallHandler {
     else { return }
     if isSynced || host.strayData == nil {
       host.strayData = StrayData(at: path, isSynced: isSynced)
-      host.localState.hasStrayData = host.strayData != nil
+      host.localState.hasStrayData = host.strayData != nil && host.container == nil
     }
   }
 

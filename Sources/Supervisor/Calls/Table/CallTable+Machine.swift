@@ -96,7 +96,8 @@ extension CallTable {
       SystemCall(
         "sysinfo", [.address], probe: "usage_and_memory",
         all: .partial { MachineCalls($0).describe(into: $0[0]) },
-        note: "The machine has 8 GiB, half of it free, and no load."),
+        note:
+          "A server has its `memory_mib`, and a node 8 GiB with half of it free. There is no load."),
       SystemCall(
         "ioprio_get", [.int, .identifier], probe: "settings_of_a_process",
         servers: .partial(.immediate) { ProcessCalls($0).translate($0.slot(1)) },

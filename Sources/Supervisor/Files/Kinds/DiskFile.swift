@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryCapture
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
@@ -36,6 +37,7 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     else { return .execute }
     let start: Int = min(access.offset ?? lseek(copy.number, 0, SEEK_CUR), DiskCalls.largestFile)
     let bytes: [UInt8] = version.bytes(at: start, atMost: Transfer.room(in: buffers), of: copy)
+    call.host.capture?.note(.staleFile, of: data.name, on: call.host.place)
     guard call.thread.scatter(bytes, over: buffers) else { return .failure(EFAULT) }
     if access.offset == nil { lseek(copy.number, start + bytes.count, SEEK_SET) }
     return .answer(bytes.count)

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryCapture
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
@@ -79,6 +80,10 @@ struct NFSCalls: ServerCallHandler {
     if isPlain, thread.call?.request == nil,
       let known = client.lookup(of: target.name, at: clock.now)
     {
+      if let file = target.file, known.status?.st_size != file.size {
+        host.capture?.note(
+          known.status == nil ? .staleName : .staleFile, of: target.name, on: host.place)
+      }
       guard let status = known.status else { return .failure(ENOENT) }
       if isLookup { return buffer.map { answer(0, writing: status, to: $0) } ?? .answer(0) }
     }

@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryCapture
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
@@ -8,7 +9,7 @@ import OrreryPlatform
 ///
 /// Taking a lock makes the client's cache of the file fresh, and giving one up flushes the file.
 struct NFSLockCalls: ServerCallHandler {
-  private enum Wish {
+  private enum Operation {
     case test(Pointer<flock>)
     case lock(waits: Bool)
     case unlock
@@ -21,32 +22,36 @@ struct NFSLockCalls: ServerCallHandler {
 
   /// Nil for any other call.
   func decide(_ open: DiskFile, on mount: VolumeMount) -> Treatment? {
-    guard let client = mount.client, let (wish, lock) = request(for: open) else { return nil }
+    guard let client = mount.client, let (operation, lock) = request(for: open) else { return nil }
     // Unlike a local `flock`, this one needs the access that goes with it.
-    if case .lock = wish, open.copy.flags & O_ACCMODE == (lock.isExclusive ? O_RDONLY : O_WRONLY) {
+    if case .lock = operation,
+      open.copy.flags & O_ACCMODE == (lock.isExclusive ? O_RDONLY : O_WRONLY)
+    {
       return .failure(EBADF)
     }
     if let wait = NFSCalls(call).awaitServer(of: client) {
       return thread.call?.wasDeniedLock == true && isInterrupted() ? .interrupt() : wait
     }
     let locks: NFSLocks = client.server.locks
-    if case .unlock = wish {
+    if case .unlock = operation {
       if open.data.user == host.place { open.disk.flush(open.data) }
       locks.release(lock)
       return .answer(0)
     }
     for node in locks.expire(for: lock, at: clock.now) {
+      host.capture?.note(.lostLock, of: open.data.name, on: node)
       host.links.deeds.append(
-        "finds the NFS lease of \(host.plan.names[node]) expired, which loses its lock on \(open.data.name)"
+        "asks for the lock on \(open.data.name), which \(host.plan.names[node]) loses, since its NFS lease has expired"
       )
     }
     let obstacle: NFSLocks.Lock? = locks.obstacle(to: lock)
-    switch wish {
+    switch operation {
     case .test(let pointer): return describe(obstacle, at: pointer)
     case .lock(let waits) where obstacle != nil:
       return waits ? retry(through: client) : .failure(EAGAIN)
     default:
       locks.grant(lock)
+      host.capture?.note(.lock, of: open.data.name, on: host.place)
       client.forget(open.data.name, withFolder: false)
       NFSCalls(call).revalidate(open.data, through: client)
       return .answer(0)
@@ -76,7 +81,7 @@ struct NFSLockCalls: ServerCallHandler {
   }
 
   /// Nil also for wrong arguments, which the real call rejects.
-  private func request(for open: DiskFile) -> (Wish, NFSLocks.Lock)? {
+  private func request(for open: DiskFile) -> (Operation, NFSLocks.Lock)? {
     let command: Int32 = call[1]
     if call.name == "flock", [LOCK_SH, LOCK_EX, LOCK_UN].contains(command & ~LOCK_NB) {
       return (
@@ -92,11 +97,12 @@ struct NFSLockCalls: ServerCallHandler {
       let given = thread.read(pointer), let range = range(of: given, in: open),
       [F_RDLCK, F_WRLCK, F_UNLCK].contains(Int32(given.l_type))
     else { return nil }
-    let wish: Wish =
+    let operation: Operation =
       place % 3 == 0
       ? .test(pointer) : given.l_type == F_UNLCK ? .unlock : .lock(waits: place % 3 == 2)
     return (
-      wish, lock(of: range, in: open, isExclusive: given.l_type == F_WRLCK, isOfProcess: place < 3)
+      operation,
+      lock(of: range, in: open, isExclusive: given.l_type == F_WRLCK, isOfProcess: place < 3)
     )
   }
 

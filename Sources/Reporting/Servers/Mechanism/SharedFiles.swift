@@ -1,0 +1,113 @@
+import OrreryCapture
+import ProtocolKit
+
+/// What the nodes of a shared volume did to each other: a lost lock, an overwritten file, a stale answer of NFS.
+struct SharedFiles: Mechanism {
+  typealias Operation = CapturedDisk.Operation
+
+  let story: ServerStory
+
+  var links: [Story.Link] { [lostLock, overwrite, staleAnswers].compactMap(\.self) }
+
+  private var events: [CapturedVolumes.Event] {
+    run.capture.volumes.events.filter { $0.moment <= story.end }
+  }
+
+  /// A node's changes of shared volumes between two moments.
+  private func changes(of node: Int, after start: Moment, before end: Moment) -> [Operation] {
+    run.capture.disk(of: node).operations.filter {
+      start < $0.moment && $0.moment < end && $0.noun != nil && run.capture.volumes.has($0.name)
+    }
+  }
+
+  private func steps(of operations: [Operation], on node: Int) -> [Step] {
+    FileActivity.all(in: operations[...]).map { ($0.moment, "\(NodeID(node)) \($0.words)") }
+  }
+
+  /// The first after the deciding fault whose node went on writing, or else the last before.
+  private var lostLock: Story.Link? {
+    let all: [CapturedVolumes.Event] = events
+    let turn: Moment = story.named.first?.impact.moment ?? story.end
+    let losses: [CapturedVolumes.Event] = all.filter { $0.kind == .lostLock }
+    for loss in losses.filter({ turn < $0.moment }) + losses.filter({ $0.moment < turn }).reversed()
+    {
+      let locks: [CapturedVolumes.Event] = all.filter { $0.kind == .lock && $0.file == loss.file }
+      let renewal: Moment? = locks.first { $0.node == loss.node && loss.moment < $0.moment }?.moment
+      let late: [Operation] = changes(
+        of: loss.node, after: loss.moment, before: renewal ?? story.end)
+      guard let last = late.last, let heir = locks.first(where: { loss.moment < $0.moment }) else {
+        continue
+      }
+      let own: [Step] = locks.filter { $0.node == loss.node && $0.moment < loss.moment }.suffix(1)
+        .map { ($0.moment, "\(NodeID(loss.node)) takes the lock") }
+      let others: [Step] = steps(
+        of: changes(of: heir.node, after: heir.moment, before: last.moment), on: heir.node)
+      return link(
+        "\(NodeID(loss.node)) loses its lock on \(loss.file) when its NFS lease expires, is not told, "
+          + "and goes on writing",
+        events: own + [(heir.moment, "\(NodeID(heir.node)) TAKES THE LOCK")] + others.suffix(2)
+          + steps(of: late, on: loss.node).prefix(3))
+    }
+    return nil
+  }
+
+  /// Follows the file with the datum through its renames, to where another node replaces it.
+  private var overwrite: Story.Link? {
+    guard let trail = story.trail,
+      let (node, write, offset) = trail.writes.first(where: {
+        run.capture.volumes.has($0.write.file.name)
+      }),
+      !trail.isByTime.disk
+    else { return nil }
+    var (name, since): (String, Moment) = (write.file.name, write.moment)
+    for operation in changes(of: node, after: since, before: story.end)
+    where operation.kind == .rename(from: name) {
+      (name, since) = (operation.name, operation.moment)
+    }
+    let rivals: [(node: Int, operation: Operation)] = run.requests.indices.filter { $0 != node }
+      .compactMap { other in
+        changes(of: other, after: since, before: story.end).first {
+          $0.name == name && $0.replaces(offset)
+        }
+        .map { (other, $0) }
+      }
+    // A node that has read the file may well write the datum again.
+    guard let (rival, operation) = rivals.min(by: { $0.operation.moment < $1.operation.moment }),
+      !run.capture.disk(of: rival).writes.contains(where: {
+        write.moment < $0.moment && $0.moment < story.end
+          && trail.datum.place(in: $0.bytes[...]) != nil
+      })
+    else { return nil }
+    return link(
+      "\(NodeID(rival)) replaces what \(NodeID(node)) has stored, and none of its own writes shows \(trail.datum.name)",
+      events: [(since, "\(NodeID(node)) has put \(trail.datum.name) into \(name)")]
+        + steps(of: [operation], on: rival))
+  }
+
+  /// The last ones within the story; they may be harmless.
+  private var staleAnswers: Story.Link? {
+    let stale: [CapturedVolumes.Event] = events.filter {
+      [.staleName, .staleFile].contains($0.kind) && story.span.lowerBound <= $0.moment
+    }
+    let latest: [Step] = stale.reversed().grouped { "\($0.node) \($0.file)" }.prefix(3).map {
+      group in
+      let (kind, node, file, moment) = group[0]
+      let deed: String =
+        kind == .staleName
+        ? "is told that \(file) is missing, although it exists" : "sees an old version of \(file)"
+      return (moment, "\(NodeID(node)) \(deed)")
+    }
+    return latest.isEmpty ? nil : link("The caches of NFS give stale answers", events: latest)
+  }
+}
+
+extension CapturedDisk.Operation {
+  /// Whether a byte that its file had is gone afterwards.
+  fileprivate func replaces(_ offset: Int) -> Bool {
+    switch kind {
+    case .rename, .remove: true
+    case .resize(_, let new): new <= offset
+    default: range?.contains(offset) == true
+    }
+  }
+}
