@@ -39,8 +39,7 @@ static const char *prepare(const struct plan *plan) {
   return sigprocmask(SIG_SETMASK, &none, 0) ? "sigprocmask" : 0;
 }
 
-#if defined(__linux__) && defined(__x86_64__) && !defined(ORRERY_WITHOUT_SUPERVISION)
-#include <cpuid.h>
+#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__)) && !defined(ORRERY_WITHOUT_SUPERVISION)
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -57,9 +56,20 @@ const int orrery_can_supervise = 1;
 
 const void *orrery_vdso(void) { return (const void *)getauxval(AT_SYSINFO_EHDR); }
 
+unsigned long orrery_capabilities(void) { return getauxval(AT_HWCAP); }
+
+#ifdef __x86_64__
+#include <cpuid.h>
+
 void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *words) {
   __cpuid_count(leaf, subleaf, words[0], words[1], words[2], words[3]);
 }
+
+static int trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV); }
+#else
+/// Exec would reset it, so the tracer does that afterwards.
+static int trap_counter(void) { return 0; }
+#endif
 
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f) {
   long result = syscall(number, a, b, c, d, e, f);
@@ -127,7 +137,7 @@ static const char *submit(const unsigned long *filter, unsigned short length, pi
   if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent) return "prctl";
   if (personality(ADDR_NO_RANDOMIZE) < 0) return "personality";
   if (ptrace(PTRACE_TRACEME, 0, 0, 0)) return "ptrace";
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_TSC, PR_TSC_SIGSEGV)) return "prctl";
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || trap_counter()) return "prctl";
   // Without a filter it is meant for a debugger, which Yama lets attach only if asked; elsewhere this fails.
   if (!length) return prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY), (const char *)0;
   return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) ? "seccomp" : 0;
@@ -152,6 +162,8 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
 const int orrery_can_supervise = 0;
 
 const void *orrery_vdso(void) { return 0; }
+
+unsigned long orrery_capabilities(void) { return 0; }
 
 void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *words) {}
 

@@ -52,7 +52,7 @@ package final class ContainerImage: Sendable {
   /// With an image's reference after it, the first word of a command that runs in that image.
   package static let commandPrefix: String = "image:"
 
-  private static let unsupported: ImageError = ImageError("images need Linux on x86-64")
+  private static let unsupported: ImageError = ImageError("images need Linux on x86-64 or arm64")
   private static let known: Mutex<[String: ContainerImage]> = Mutex([:])
 
   /// The digest of its configuration, which covers its layers and is the same in every format: Docker's image ID.

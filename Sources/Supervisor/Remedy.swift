@@ -24,8 +24,8 @@ struct Remedy {
   func text(for call: String, code: Int32) -> String {
     if isEmulated || call == "ptrace" && code == ENOSYS {
       return
-        "x86-64 seems to be emulated, as in Docker on Apple silicon, and emulation has no ptrace; "
-        + "use an x86-64 machine or CI runner"
+        "the processor seems to be emulated, as x86-64 is in Docker on Apple silicon, and emulation "
+        + "has no ptrace; use Orrery's package for the real processor, or a CI runner"
     }
     let version: [Int] = release.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
     if version.count == 2, version.lexicographicallyPrecedes([5, 12]) {

@@ -1,4 +1,5 @@
 import CSupervisor
+import OrreryLinux
 import OrreryPlatform
 
 /// Whether programs can run on virtual time on this machine.
@@ -8,9 +9,9 @@ package enum Supervision {
   /// Found once, by supervising a shell that exits at once.
   package static let obstacle: String? = {
     #if os(Linux)
-    if orrery_can_supervise != 0 { return obstacleToShell() }
+    if orrery_can_supervise != 0 { return Architecture.obstacle ?? obstacleToShell() }
     #endif
-    return "supervision needs Linux on x86-64"
+    return "supervision needs Linux on x86-64 or arm64"
   }()
 
   #if os(Linux)

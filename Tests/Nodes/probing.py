@@ -28,6 +28,9 @@ NUMBERS = dict(
     getcpu=309, sched_setattr=314, sched_getattr=315, renameat2=316, getrandom=318, execveat=322, pwritev2=328,
     statx=332, rseq=334, close_range=436, openat2=437, epoll_pwait2=441)
 AT_FDCWD = -100
+# For another architecture, scripts/checks/guests writes its number for each one of x86-64 that it has.
+TRANSLATION_FILE = os.path.join(os.path.dirname(__file__), "numbers.json")
+TRANSLATION = dict(json.load(open(TRANSLATION_FILE))) if os.path.exists(TRANSLATION_FILE) else None
 
 
 def probe(function):
@@ -39,7 +42,8 @@ def call(number, *arguments):
     """Makes a system call by its name or number; returns its result, or the name of its error."""
     words = (ctypes.c_long(a) if isinstance(a, int) else a for a in arguments)
     libc.syscall.restype = ctypes.c_long
-    result = libc.syscall(NUMBERS.get(number, number), *words)
+    number = NUMBERS.get(number, number)
+    result = libc.syscall(TRANSLATION[number] if TRANSLATION else number, *words)
     return errno.errorcode[ctypes.get_errno()] if result < 0 else result
 
 

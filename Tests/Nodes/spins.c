@@ -1,6 +1,5 @@
 // `spins MODE` computes without a system call, and prints how it ended and at which time.
 // Each mode exits with 0 on Linux.
-#include <immintrin.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,7 +10,14 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+
+#ifdef __x86_64__
 #include <x86intrin.h>
+#else
+#define READ(name) ({ unsigned long value; __asm__ volatile("mrs %0, " name : "=r"(value) : : "cc"); value; })
+#define __rdtsc() READ("cntvct_el0")
+#define _mm_pause() __asm__ volatile("yield")
+#endif
 
 static volatile int *done;
 static volatile unsigned long laps;
@@ -38,6 +44,8 @@ static void spin(void) {
   if (is("hashes")) while (!*done) laps = laps & 1 ? laps * 3 + 1 : laps / 2 + 7;
   if (is("stat")) while (!*done) stat("/", &status);
   if (is("rdtsc")) while (!*done) laps = __rdtsc();
+  // On arm64 before 8.1, each attempt is an exclusive pair that succeeds.
+  if (is("exclusive")) while (!__atomic_fetch_or(done, 0, __ATOMIC_SEQ_CST)) {}
   for (int seen = !is("mutex"); !seen; pthread_mutex_unlock(&lock)) {
     pthread_mutex_lock(&lock);
     seen = *done;
@@ -56,6 +64,18 @@ static void compute(void) {
     for (volatile char *next = text; *next;) next++;
 }
 
+#ifdef __aarch64__
+// RNDR and RNDRRS.
+static void draw(void) { printf("drew %lx %lx\n", READ("s3_3_c2_c4_0"), READ("s3_3_c2_c4_1")); }
+
+// Reads the counter as the code of a JIT compiler would.
+static void generate(void) {
+  static const unsigned code[] = {0xd53be040, 0xd65f03c0};
+  char *page = memcpy(mmap(0, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), code, 8);
+  __builtin___clear_cache(page, page + 8);
+  printf("read %lu\n", ((unsigned long (*)(void))page)());
+}
+#else
 __attribute__((target("rdrnd,rdseed"))) static void draw(void) {
   unsigned long long wide, seed;
   unsigned narrow;
@@ -69,6 +89,7 @@ __attribute__((target("rdrnd,rdseed"))) static void draw(void) {
   if (constant / 256 % 256 != 0xc7) abort();
   printf("drew %llx %x %llx\n", wide, narrow, seed);
 }
+#endif
 
 static long long nanoseconds(void) {
   struct timespec now;
@@ -107,6 +128,9 @@ int main(int count, char **words) {
   if (is("draws")) draw();
   else if (is("computes")) compute();
   else if (is("calibrates")) calibrate();
+#ifdef __aarch64__
+  else if (is("generates")) generate();
+#endif
   else spin();
   clock_gettime(CLOCK_MONOTONIC, &end);
   // Single steps must have left no trace.

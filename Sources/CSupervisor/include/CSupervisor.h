@@ -10,10 +10,10 @@ const void *_Nullable orrery_find(const void *_Nonnull bytes, unsigned long coun
 /// The sixth argument of the `execveat` that starts a supervised program; its filter lets that call pass.
 #define ORRERY_FIRST_EXEC 0x4f525259
 
-/// Whether this build can supervise programs: only for Linux on x86-64.
+/// Whether this build can supervise programs: only for Linux on x86-64 and arm64.
 extern const int orrery_can_supervise;
 
-/// Makes a system call of Linux on x86-64; returns its result or a negated errno, ENOSYS elsewhere.
+/// Makes a system call where programs can be supervised; returns its result or a negated errno, ENOSYS elsewhere.
 long orrery_syscall(long number, long a, long b, long c, long d, long e, long f);
 
 /// The name of a resource limit of real servers, by its place from 0; null after the last.
@@ -24,7 +24,10 @@ const char *_Nullable orrery_node_limit(int place, unsigned long *_Nonnull usual
 /// Where this process has its vDSO; null if it has none.
 const void *_Nullable orrery_vdso(void);
 
-/// Writes eax, ebx, ecx and edx of the real `cpuid`; nothing where programs cannot be supervised.
+/// The real `AT_HWCAP`.
+unsigned long orrery_capabilities(void);
+
+/// For x86-64: writes eax, ebx, ecx and edx of the real `cpuid`; nothing where programs cannot be supervised.
 void orrery_cpuid(unsigned leaf, unsigned subleaf, unsigned *_Nonnull words);
 
 /// Forks this process while no thread is between the two other calls; the child dies with the calling thread.

@@ -220,11 +220,15 @@ struct DoctorCommand {
 
   private var oldProcessor: [Examination] {
     let missing: [String] = RealMachine.current.missingFeatures
-    guard Supervision.obstacle == nil, !missing.isEmpty else { return [] }
+    guard Supervision.obstacle == nil else { return [] }
+    let counter: String =
+      "on arm64 a kernel before Linux 6.12 cannot trap the counter, so generated code that reads "
+      + "cntvct_el0 sees real time; code in files is not affected"
     let text: String =
-      "the processor is below x86-64-v3 with AES, so seeds of external programs may give other runs "
+      "the processor is below \(RealMachine.usualLevel), so seeds of external programs may give other runs "
       + "elsewhere: it lacks \(missing.joined(separator: ", ")); give a virtual machine the host's CPU model"
-    return [Examination(status: .warn, text: text)]
+    return ((missing.isEmpty ? [] : [text]) + (RealMachine.current.trapsCounter ? [] : [counter]))
+      .map { Examination(status: .warn, text: $0) }
   }
 
   /// A few seeds of one scenario in all surroundings.

@@ -1,4 +1,6 @@
 #if os(Linux)
+package import OrreryPlatform
+
 /// The requests of `ptrace`.
 package enum TraceRequest: Int {
   case peekText = 1
@@ -21,6 +23,16 @@ package enum TraceRequest: Int {
   case getSignalMask = 0x420a
   case setSignalMask = 0x420b
   case getCallInfo = 0x420e
+
+  /// Reads or writes a set of registers; returns how many bytes that took, or nil if it failed.
+  @discardableResult
+  package func transfer(set: Int, of thread: pid_t, at bytes: UnsafeRawPointer?, size: Int) -> Int? {
+    var vector: IOVector = IOVector(base: Pointer(Int(bitPattern: bytes)), length: size)
+    let result: Int = withUnsafeMutablePointer(to: &vector) {
+      RealCall.ptrace(rawValue, Int(thread), set, Int(bitPattern: $0))
+    }
+    return result < 0 ? nil : vector.length
+  }
 }
 
 /// Why a tracee stopped, besides for a signal.

@@ -38,6 +38,16 @@ extension CodeFile {
   func section(named name: String) -> Range<Int>? {
     guard let header = sectionHeader(named: name), number(Int.self, at: header &+ 8) & 0x800 == 0
     else { return nil }
+    return section(describedAt: header)
+  }
+
+  /// The offsets of its sections of instructions; a segment of code may hold constants too.
+  var codeSections: [Range<Int>] {
+    (0..<sectionTable.count).map { sectionTable.offset &+ 64 * $0 }
+      .filter { number(Int.self, at: $0 &+ 8) & 4 != 0 }.compactMap(section(describedAt:))
+  }
+
+  private func section(describedAt header: Int) -> Range<Int>? {
     let (start, size) = (number(Int.self, at: header &+ 24), number(Int.self, at: header &+ 32))
     let fits: Bool = bytes.indices.contains(start) && (0...bytes.count - start).contains(size)
     return fits ? start..<start + size : nil

@@ -1,6 +1,6 @@
-#if os(Linux)
-// This folder has all that the supervisor knows about x86-64. It is plain data, so it compiles for any processor;
-// on another one `orrery_can_supervise` is zero, and every system call by number fails with ENOSYS.
+#if os(Linux) && !arch(arm64)
+// This folder has all that the supervisor knows about x86-64; ARM64 has the same declarations. It also compiles for
+// any third processor, where `orrery_can_supervise` is zero and every system call by number fails with ENOSYS.
 
 /// The constants of Linux that have other values on other processors.
 package enum Architecture {
@@ -14,19 +14,28 @@ package enum Architecture {
   package static let auditIdentifier: UInt32 = 0xc000_003e
   /// `O_DIRECT`.
   package static let directFlag: Int32 = 0x4000
+  /// The kernel's `O_LARGEFILE`.
+  package static let largeFileFlag: Int32 = 0x8000
   /// `MAP_32BIT`.
   package static let lowMappingFlag: Int32 = 0x40
   /// The bytes of `syscall`.
   package static let callInstruction: Int = 0x050f
+  /// Whether the supervisor's thread gains by trapping the counter too; see `TimeStampTrap`.
+  package static let sharesCounterTrap: Bool = true
+  /// The arguments of each `prctl` that a process must make after exec.
+  package static let controlsAfterExec: [(option: Int, value: Int)] = []
+  /// Why this machine's kernel does not fit the constants below, as a clause.
+  package static let obstacle: String? = nil
 
   /// What a process can map, with four levels of page tables.
   package static let userAddresses: Range<Int> = 0x1_0000..<0x7fff_ffff_f000
   /// Linux maps downwards from here if randomisation is off.
   package static let mappingBase: Int = 0x7fff_f7ff_f000
-  /// With randomisation, mappings may lie 256 GiB below the first, and a program as far above the second.
+  /// With randomisation, mappings may lie `addressSpread` below the first, and a program as far above the second.
   package static let (largeMappingBase, programBase): (Int, Int) = (
     0x7f80_0000_0000, 0x5600_0000_0000
   )
+  package static let addressSpread: Int = 1 << 38
 
   /// The features of x86-64-v3, with AES; no source of randomness is among them.
   private static let flags: String = """
@@ -34,6 +43,13 @@ package enum Architecture {
     syscall nx rdtscp lm constant_tsc nonstop_tsc cpuid pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe \
     popcnt aes xsave avx f16c hypervisor lahf_lm abm bmi1 avx2 bmi2
     """
+
+  static func patches(in file: CodeFile) -> [CodePatch] {
+    file.code.flatMap {
+      RandomInstructions.patches(in: file, within: $0)
+        + CPUIDInstructions.patches(in: file, within: $0)
+    }
+  }
 
   /// One entry of `/proc/cpuinfo`.
   package static func describe(processor: Int, among count: Int) -> String {

@@ -1,8 +1,13 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 /// The instruction of a breakpoint, and the code at which one may stand.
 package enum BreakpointCode {
+  /// What a breakpoint replaces.
+  package typealias Unit = UInt8
+
   /// `int3`.
-  package static let trap: UInt8 = 0xcc
+  package static let trap: Unit = 0xcc
+  /// `SI_KERNEL`, which the SIGTRAP of a breakpoint has, and that of a step or a watchpoint has not.
+  package static let signalCode: Int32 = 0x80
   /// The header of Go's `pclntab` after its version; it ends with the sizes of the least instruction and a pointer.
   package static let goHeader: [UInt8] = [0xff, 0xff, 0xff, 0, 0, 1, 8]
 

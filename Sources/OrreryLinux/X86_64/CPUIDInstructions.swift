@@ -1,12 +1,9 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 /// Finds `cpuid`, which only some processors can trap, so that the `VirtualProcessor` can answer it.
 ///
 /// It becomes `rsm`, which has the same length and is invalid outside the firmware.
-package enum CPUIDInstructions {
-  /// The two bytes of a replaced instruction.
-  package static let replaced: UInt16 = UInt16(replacement) << 8 | 0x0f
-
-  private static let (original, replacement): (UInt8, UInt8) = (0xa2, 0xaa)
+enum CPUIDInstructions {
+  static let (original, replacement): (UInt8, UInt8) = (0xa2, 0xaa)
   /// Decoding from any byte finds the boundaries of instructions within this distance.
   private static let runUp: Int = 96
 

@@ -1,4 +1,4 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 package import OrreryPlatform
 
 /// The registers as gdb's remote protocol has them, up to those of SSE.

@@ -1,4 +1,6 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
+import OrreryPlatform
+
 /// The length and opcode of an x86-64 instruction.
 package struct Instruction {
   /// Which table the opcode is from: one byte, or after `0F`, `0F 38`, `0F 3A`, or a later one of EVEX.
@@ -36,10 +38,21 @@ package struct Instruction {
     guard length <= count else { return nil }
   }
 
-  /// The length of the `rdtsc` or `rdtscp` with which some code begins; nil for any other instruction.
-  package static func lengthOfTimeStampRead(_ code: [UInt8]) -> Int? {
-    code.starts(with: [0x0f, 0x31]) ? 2 : code.starts(with: [0x0f, 0x01, 0xf9]) ? 3 : nil
+  /// What it asks, if a signal at it is the trap of `rdtsc` or `rdtscp`, or comes from a `CodePatch`.
+  package func query(raising signal: Int32) -> ProcessorQuery? {
+    let isBare: Bool = table == .escaped && opcodeOffset == 1
+    guard signal == SIGILL else {
+      return isBare && (opcode == 0x31 || opcode == 0x01 && modRM == 0xf9) ? .counter : nil
+    }
+    if isBare, opcode == CPUIDInstructions.replacement { return .identity }
+    return isShapedLikeRandom(withOpcode: RandomInstructions.replacement) ? .random : nil
   }
+
+  /// What decides where it leads. A loop that counts toward a bound changes the parity flag from lap to lap.
+  package func condition(in registers: Registers) -> Int { readsFlags ? registers.statusFlags : 0 }
+
+  /// Single steps can cross every instruction.
+  package func exclusiveAccess(with registers: Registers) -> ExclusiveAccess? { nil }
 
   /// The size of its register operand, in bytes.
   var operandSize: Int { rex & 8 != 0 ? 8 : legacy.contains(0x66) ? 2 : 4 }
@@ -48,7 +61,7 @@ package struct Instruction {
   var register: Int { Int((modRM ?? 0) & 7 | (rex & 1) << 3) }
 
   /// Whether it has an escaped opcode, and a register operand with the extension of `rdrand` or `rdseed`.
-  package func isShapedLikeRandom(withOpcode wanted: UInt8) -> Bool {
+  func isShapedLikeRandom(withOpcode wanted: UInt8) -> Bool {
     table == .escaped && opcode == wanted && modRM ?? 0 >= 0xf0 && !isVector
       && legacy.allSatisfy { $0 == 0x66 }
   }
@@ -63,7 +76,7 @@ package struct Instruction {
   package var movesFlags: Bool { table == .plain && [0x9c, 0x9d].contains(opcode) }
 
   /// Whether it is a conditional jump, move or set, or adds or subtracts the carry.
-  package var readsFlags: Bool {
+  var readsFlags: Bool {
     switch (table, opcode) {
     case (.plain, 0x70...0x7f), (.plain, 0x10...0x15), (.plain, 0x18...0x1d): true
     case (.plain, 0x80...0x83): [2, 3].contains(opcodeExtension)

@@ -1,11 +1,11 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 /// Seeds `rdrand` and `rdseed`, which no processor can trap.
 ///
 /// When a file's code is mapped, each of them becomes `ud1` with the same operand, which compilers do not emit.
 /// The supervisor answers the SIGILL.
-package enum RandomInstructions {
+enum RandomInstructions {
   private static let original: UInt8 = 0xc7
-  package static let replacement: UInt8 = 0xb9
+  static let replacement: UInt8 = 0xb9
 
   static func patches(in file: CodeFile, within code: Range<Int>) -> [CodePatch] {
     file.occurrences(of: [0x0f, original], in: code).map { $0 + 1 }

@@ -1,4 +1,6 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
+package import OrreryPlatform
+
 /// `user_regs_struct`.
 package struct Registers: BitwiseCopyable {
   private var (r15, r14, r13, r12, rbp, rbx, r11, r10): (Int, Int, Int, Int, Int, Int, Int, Int) = (
@@ -17,16 +19,51 @@ package struct Registers: BitwiseCopyable {
   package var stack: Int = 0
   private var segments: InlineArray<7, Int> = InlineArray(repeating: 0)
 
+  /// The other sets that a copy of a thread needs, with bounds on their sizes: `NT_X86_XSTATE`.
+  package static let furtherSets: [(number: Int, size: Int)] = [(0x202, 16 << 10)]
+  /// Whether Linux decides on restarting a call after the stop at a signal.
+  package static let restartsAfterSignalStop: Bool = true
+  /// Whether all of them can be written at the stop that ends a call.
+  package static let areWholeAfterCall: Bool = true
   /// The bytes up to and with `call`.
-  package static let sizeOfCall: Int = 16 * 8
-  /// `NT_X86_XSTATE`, the set of all vector registers, and a bound on its size.
-  package static let vectorSet: (number: Int, size: Int) = (0x202, 16 << 10)
+  private static let sizeOfCall: Int = 16 * 8
   /// `user_fpregs_struct`, and its x87 and SSE registers without the addresses of the last x87 instruction.
-  package static let floatingSet: (size: Int, values: Range<Int>) = (512, 32..<416)
+  static let floatingSet: (size: Int, values: Range<Int>) = (512, 32..<416)
   /// The carry, parity, adjust, zero, sign and overflow flags.
   private static let statusMask: Int = 0x8d5
 
   package init() {}
+
+  package mutating func load(from thread: pid_t) {
+    withUnsafeMutablePointer(to: &self) {
+      _ = RealCall.ptrace(TraceRequest.getRegisters.rawValue, Int(thread), 0, Int(bitPattern: $0))
+    }
+  }
+
+  package func store(in thread: pid_t) {
+    withUnsafePointer(to: self) {
+      _ = RealCall.ptrace(TraceRequest.setRegisters.rawValue, Int(thread), 0, Int(bitPattern: $0))
+    }
+  }
+
+  /// Writes only the registers of a call, which spares the kernel its checks of the segments and flags.
+  package func storeCall(in thread: pid_t) {
+    withUnsafePointer(to: self) {
+      _ = TraceRequest.setRegisterSet.transfer(set: 1, of: thread, at: $0, size: Self.sizeOfCall)
+    }
+  }
+
+  package static func floatingValues(of thread: pid_t) -> [UInt8] {
+    var state: [UInt8] = Array(repeating: 0, count: floatingSet.size)
+    state.withUnsafeMutableBytes {
+      let request: Int = TraceRequest.getFloatingRegisters.rawValue
+      RealCall.ptrace(request, Int(thread), 0, Int(bitPattern: $0.baseAddress))
+    }
+    return Array(state[floatingSet.values])
+  }
+
+  /// Where a function returns to, at its first instruction.
+  package func returnAddress(reading word: (Int) -> Int?) -> Int? { word(stack) }
 
   package var statusFlags: Int { flags & Self.statusMask }
 
@@ -80,27 +117,27 @@ package struct Registers: BitwiseCopyable {
   }
 
   /// Chooses the call that the next `syscall` instruction makes.
-  package mutating func select(_ next: RealCall) { (result, call) = (next.rawValue, -1) }
+  package mutating func select(_ next: RealCall) { (result, call) = (next.number, -1) }
 
   package mutating func jump(by distance: Int) { instruction += distance }
 
   /// Does what `cpuid` would on a processor.
-  package mutating func identify(_ processor: VirtualProcessor) {
+  package mutating func identify(_ processor: VirtualProcessor, by read: Instruction) {
     let answer: VirtualProcessor.Answer = processor.answer(
       leaf: UInt32(truncatingIfNeeded: result), subleaf: UInt32(truncatingIfNeeded: rcx))
     (result, rbx, rcx, rdx) = (Int(answer.eax), Int(answer.ebx), Int(answer.ecx), Int(answer.edx))
-    instruction += 2
+    instruction += read.length
   }
 
   /// Goes back before `int3`.
   package mutating func repeatBreakpoint() { instruction = breakpointAddress }
 
   /// Does what `rdtsc` (two bytes long) or `rdtscp` (three) would.
-  package mutating func readTimeStamp(_ count: Int, length: Int) {
+  package mutating func readTimeStamp(_ count: Int, by read: Instruction) {
     result = count & 0xffff_ffff
     rdx = count >> 32
-    if length == 3 { rcx = 0 }
-    instruction += length
+    if read.length == 3 { rcx = 0 }
+    instruction += read.length
   }
 
   /// Does what `rdrand` or `rdseed` would, with success.

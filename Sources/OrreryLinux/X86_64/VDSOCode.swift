@@ -1,8 +1,10 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 import OrreryPlatform
 
 /// The machine code that replaces the functions of the vDSO, so that they read virtual time or make a system call.
 package enum VDSOCode {
+  package static let symbolPrefix: String = "__vdso_"
+
   /// `clock_gettime`, after an instruction that loads the address of the words into r8.
   private static let clockCode: [UInt8] = [
     0x83, 0xff, 0x07, 0x77, 0x34,  // cmp edi, 7; ja slow
@@ -36,16 +38,13 @@ package enum VDSOCode {
     trapsTimeOfDay: Bool
   ) -> [(offset: Int, word: Int)] {
     let bytes = { (value: Int, count: Int) in (0..<count).map { UInt8(value >> (8 * $0) & 0xff) } }
-    let call = { (call: RealCall) in [0xb8] + bytes(call.rawValue, 4) + [0x0f, 0x05, 0xc3] }
+    let call = { (name: String) in [0xb8] + bytes(CallNumbers.byName[name[...]] ?? 0, 4) + [0x0f, 0x05, 0xc3] }
     let entries = functions.map { name, offset -> (Int, [UInt8]) in
       switch name {
       case "clock_gettime": (offset, [0xe9] + bytes(spare - offset - 5, 4))
       case "gettimeofday" where !trapsTimeOfDay:
         (offset, [0xe9] + bytes(spare + Self.timeOfDayOffset - offset - 5, 4))
-      case "gettimeofday": (offset, call(.getTimeOfDay))
-      case "time": (offset, call(.time))
-      case "getcpu": (offset, call(.getProcessor))
-      case "clock_getres": (offset, call(.getResolution))
+      case "gettimeofday", "time", "getcpu", "clock_getres": (offset, call(name))
       default: (offset, [0x48, 0xc7, 0xc0] + bytes(-Int(ENOSYS), 4) + [0xc3])
       }
     }

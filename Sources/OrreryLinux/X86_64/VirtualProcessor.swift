@@ -1,4 +1,4 @@
-#if os(Linux)
+#if os(Linux) && !arch(arm64)
 import CSupervisor
 
 /// What `cpuid` answers: the Haswell of `/proc/cpuinfo`, less any feature that the real processor lacks.

@@ -99,7 +99,7 @@ struct Breakpoints {
     if !hits.isEmpty { thread.chargeWithinTurn(by: kernel.clock, isPolling: false) }
     code.remove(from: function, in: thread)
     if stays || isSite {
-      let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { _ = $0.step() }
+      let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { $0.stepAtomically() }
       code.plant(at: function, in: thread)
       if let unexpected { return .reports(unexpected) }
     }

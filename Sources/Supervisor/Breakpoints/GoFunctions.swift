@@ -120,9 +120,10 @@ struct GoFunctions {
       }
       return bits
     }
+    let unit: Int = file.number(UInt8.self, at: start + 6)
     var (all, last): ([Run], Run) = ([], (-1, 0))
     while last.end <= distance, case let change = varint(), change != 0 || all.isEmpty {
-      last = (last.value + ((change >> 1) ^ -(change & 1)), last.end + max(1, varint()))
+      last = (last.value + ((change >> 1) ^ -(change & 1)), last.end + unit * max(1, varint()))
       all.append(last)
     }
     return all

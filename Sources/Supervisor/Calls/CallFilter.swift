@@ -40,9 +40,9 @@ enum CallFilter {
       instruction(.finish, allow), instruction(.load, number),
     ]
     code.append(instruction(.load, number))
-    // So is the pause in which the fork of a frozen process changes its tracer.
-    for call in [RealCall.executeAt, .pause] {
-      code += [instruction(.ifEqual, UInt32(call.rawValue), elseSkipping: start.count)] + start
+    // So is the wait in which the fork of a frozen process changes its tracer.
+    for call in [RealCall.executeAt, .poll] {
+      code += [instruction(.ifEqual, UInt32(call.number), elseSkipping: start.count)] + start
     }
     // One comparison serves a whole run of numbers with the same rule.
     for (place, rule) in rules.enumerated()

@@ -19,7 +19,7 @@ final class CallTable: Sendable {
   static let ofServers: CallTable = CallTable(isForServers: true)
 
   private static let byNumber: [SystemCall?] = {
-    let all: [SystemCall] = sections.flatMap(\.rows)
+    let all: [SystemCall] = sections.flatMap(\.rows).filter { $0.number != SystemCall.absent }
     var rows = [SystemCall?](repeating: nil, count: (all.map(\.number).max() ?? 0) + 1)
     for row in all {
       precondition(rows[row.number] == nil, "\(row.name) has two rows")

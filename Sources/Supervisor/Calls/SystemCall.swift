@@ -79,6 +79,9 @@ final class SystemCall: Sendable {
     }
   }
 
+  /// The number of a call that this architecture lacks.
+  static let absent: Int = .min
+
   let number: Int
   let name: String
   /// How the call log shows its arguments.
@@ -103,9 +106,8 @@ final class SystemCall: Sendable {
     unrestored: UnrestoredState? = nil,
     note: String = ""
   ) {
-    guard let number = number ?? CallNumbers.byName[name[...]] else {
-      preconditionFailure("\(name) is missing in CallNumbers")
-    }
+    let number: Int = number ?? CallNumbers.byName[name[...]] ?? Self.absent
+    precondition(number != Self.absent || !CallNumbers.hasOldCalls, "\(name) is missing in CallNumbers")
     (self.number, self.name, self.arguments) = (number, name, arguments)
     forNodes = nodes ?? all
     forServers = DescriptorLimit.guarding(

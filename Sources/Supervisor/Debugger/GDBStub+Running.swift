@@ -10,15 +10,12 @@ import OrreryPlatform
 extension GDBStub {
   /// What has been set up for the thread that runs.
   struct Stretch {
-    var planted: [(address: Int, byte: UInt8)] = []
+    var planted: [(address: Int, code: BreakpointCode.Unit)] = []
     var watched: [Watchpoint] = []
     var isStep: Bool = false
     /// Its mask of signals, if SIGTRAP had to be unblocked; see `Stepper`.
     var mask: UInt64?
   }
-
-  /// `SI_KERNEL`, which the SIGTRAP of a breakpoint has, and that of a step or a watchpoint has not.
-  private static let breakpointCode: Int32 = 0x80
 
   private func isShown(_ thread: TracedThread) -> Bool {
     thread.process.debugger != nil && order.shown?.contains(thread.virtualIdentifier) != false
@@ -60,11 +57,11 @@ extension GDBStub {
 
   private func plant(at addresses: [Int], in thread: TracedThread) {
     for address in addresses {
-      guard let byte: UInt8 = thread.read(Pointer(address)), byte != BreakpointCode.trap else {
+      guard let code: BreakpointCode.Unit = thread.read(Pointer(address)), code != BreakpointCode.trap else {
         continue
       }
       thread.overwriteCode(with: BreakpointCode.trap, at: address)
-      stretch.planted.append((address, byte))
+      stretch.planted.append((address, code))
     }
   }
 
@@ -76,9 +73,9 @@ extension GDBStub {
   /// Undoes what was set up; returns the reason for a stop if a watchpoint has trapped.
   private func lift(from thread: TracedThread) -> String? {
     defer { stretch = Stretch() }
-    for (address, byte) in stretch.planted
-    where thread.read(Pointer<UInt8>(address)) == BreakpointCode.trap {
-      thread.overwriteCode(with: byte, at: address)
+    for (address, code) in stretch.planted
+    where thread.read(Pointer(address)) == BreakpointCode.trap {
+      thread.overwriteCode(with: code, at: address)
     }
     if let mask = stretch.mask { thread.signalMask = mask }
     guard !stretch.watched.isEmpty else { return nil }
@@ -97,7 +94,7 @@ extension GDBStub {
       guard thread.sequel == nil else { return false }
     } else if report.signal != SIGTRAP {
       return false
-    } else if case let code = thread.signalCode, code != Self.breakpointCode {
+    } else if case let code = thread.signalCode, code != BreakpointCode.signalCode {
       guard code > 0, before.isStep || access != nil else { return false }
       stop(thread, for: SIGTRAP, access ?? "")
     } else {
@@ -133,10 +130,10 @@ extension TracedThread {
   fileprivate var realRegisters: Registers {
     get {
       var values: Registers = Registers()
-      withUnsafeMutablePointer(to: &values) { _ = trace(.getRegisters, data: Int(bitPattern: $0)) }
+      values.load(from: identifier)
       return values
     }
-    set { withUnsafePointer(to: newValue) { _ = trace(.setRegisters, data: Int(bitPattern: $0)) } }
+    set { newValue.store(in: identifier) }
   }
 
   /// The address of its next instruction.

@@ -1,14 +1,14 @@
 #if os(Linux)
 /// A loop that its thread cannot leave by itself, as single steps have shown it.
 ///
-/// Every lap takes the same path, and every conditional instruction finds the same flags. A loop that counts toward a
-/// bound is no such loop: the parity flag of its comparison changes from lap to lap.
+/// Every lap takes the same path, and every instruction finds the same condition. A loop that counts toward a bound
+/// is no such loop: the condition of its comparison changes from lap to lap.
 struct SpinLoop {
   /// What must be the same in each lap.
   struct Step: Equatable {
     let address: Int
-    /// Those that the instruction reads, if any.
-    let flags: Int
+    /// See `Instruction.condition`.
+    let condition: Int
   }
 
   /// One lap, from a start that does not depend on where the thread was interrupted.

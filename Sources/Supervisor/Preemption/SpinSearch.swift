@@ -64,7 +64,7 @@ struct SpinSearch {
     var states: [[UInt8]] = []
     for count in 0..<2 * loop.lap.count {
       guard stepper.follow(loop, from: place + count, steps: 1) else { return false }
-      states.append(stepper.thread.floatingRegisters)
+      states.append(Registers.floatingValues(of: stepper.thread.identifier))
     }
     return states[..<loop.lap.count] == states[loop.lap.count...]
   }

@@ -12,6 +12,8 @@ final class Stepper {
   private let reaper: Reaper
   /// By address; only ever looked up.
   private var decoded: [Int: Instruction] = [:]
+  /// The address of the last exclusive load, until its store; no other thread runs in between.
+  private var monitored: Int?
 
   private init(_ thread: TracedThread, reaper: Reaper) {
     (self.thread, self.reaper) = (thread, reaper)
@@ -45,14 +47,14 @@ final class Stepper {
 
   var position: SpinLoop.Step? {
     next.map {
-      let flags: Int = $0.readsFlags ? thread.registers.statusFlags : 0
-      return SpinLoop.Step(address: thread.registers.instruction, flags: flags)
+      SpinLoop.Step(address: thread.registers.instruction, condition: $0.condition(in: thread.registers))
     }
   }
 
   /// Executes the next instruction; false if something else has happened.
   func step() -> Bool {
-    guard next != nil else { return false }
+    guard let next else { return false }
+    if let access = next.exclusiveAccess(with: thread.registers), emulate(access) { return true }
     steps += 1
     thread.process.debugger?.beginStep(of: thread)
     defer { thread.process.debugger?.endStep(of: thread, isDone: unexpected == nil) }
@@ -64,6 +66,26 @@ final class Stepper {
       return false
     }
     thread.transferRegisters(.getRegisters)
+    return true
+  }
+
+  /// The same, but an exclusive pair is crossed whole.
+  func stepAtomically() {
+    _ = (0..<32).allSatisfy { _ in step() && monitored != nil }
+  }
+
+  /// False if it is left to the processor, which then fails a store or raises a signal.
+  private func emulate(_ access: ExclusiveAccess) -> Bool {
+    let (place, before): (Pointer<UInt8>, Int?) = (Pointer(access.address), monitored.take())
+    if let stored = access.stored {
+      guard before == access.address, thread.write(all: stored, to: place) else { return false }
+      access.finish(&thread.registers, [])
+    } else {
+      guard let loaded = thread.read(access.size, at: place) else { return false }
+      monitored = access.address
+      access.finish(&thread.registers, loaded)
+    }
+    thread.transferRegisters(.setRegisters)
     return true
   }
 
@@ -87,14 +109,6 @@ extension TracedThread {
         _ = trace(.setSignalMask, address: 8, data: Int(bitPattern: $0))
       }
     }
-  }
-
-  var floatingRegisters: [UInt8] {
-    var state = [UInt8](repeating: 0, count: Registers.floatingSet.size)
-    state.withUnsafeMutableBytes {
-      _ = trace(.getFloatingRegisters, data: Int(bitPattern: $0.baseAddress))
-    }
-    return Array(state[Registers.floatingSet.values])
   }
 }
 #endif

@@ -30,7 +30,7 @@ final class SiteTable: Sendable {
   /// Parts of the names of functions that synchronize.
   private static let marks: [String] = [
     "mutex", "lock", "cond_", "condition_variable", "condvar", "sem_", "barrier_wait", "atomic",
-    "once", "sync.",
+    "once", "sync.", "__aarch64_",
     "runtime.chan", "runtime.select", "runtime.closechan", "runtime.newproc",
   ]
   /// These are sites for their callers in libraries whose code is not searched.

@@ -116,7 +116,7 @@ final class SiteWatch {
   /// A library's lock is a site of each caller, unless the call itself is one.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
     guard table.entries.isEmpty, site.kind != .exit else { return site }
-    guard let caller: Int = thread.read(Pointer(thread.registers.stack)),
+    guard let caller = thread.registers.returnAddress(reading: { thread.read(Pointer($0)) }),
       let code = thread.process.code.first(where: { $0.addresses.contains(caller) }),
       code.sites?.entries.isEmpty == true
     else { return nil }

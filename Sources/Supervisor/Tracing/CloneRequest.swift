@@ -32,10 +32,10 @@ struct CloneRequest {
   /// Reads the request of a thread that has stopped at the birth of its child.
   init(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
-    if thread.registers.call == RealCall.clone.rawValue {
+    if thread.registers.call == RealCall.clone.number {
       flags = thread.registers[0]
       exitSignal = Int32(flags & 0xff)
-    } else if thread.registers.call == RealCall.clone3.rawValue,
+    } else if thread.registers.call == RealCall.clone3.number,
       let given = thread.read(Pointer<Arguments>(thread.registers[0]))
     {
       flags = given.flags

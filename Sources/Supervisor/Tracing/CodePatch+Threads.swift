@@ -28,22 +28,26 @@ extension CodePatch {
       write(byte, in: file, at: offsets, to: part.addresses.lowerBound, of: thread)
     }
   }
+}
 
-  /// Answers the instruction at which a thread got SIGILL; false if it is not one of those replaced.
-  static func emulate(in thread: TracedThread, by kernel: SimulatedKernel) -> Bool {
-    thread.transferRegisters(.getRegisters)
-    let address: Int = thread.registers.instruction
-    if thread.read(Pointer<UInt16>(address)) == CPUIDInstructions.replaced {
+extension TracedThread {
+  /// Answers the instruction at which it got a signal; false if that is no trapped `ProcessorQuery`.
+  func answerQuery(after signal: Int32, by kernel: SimulatedKernel) -> Bool {
+    transferRegisters(.getRegisters)
+    guard let read = instruction(at: registers.instruction), let query = read.query(raising: signal)
+    else { return false }
+    switch query {
+    case .counter:
+      // Programs calibrate by a reading of the clock and this one, so the varying charge must not come between them.
+      registers.readTimeStamp(Int(kernel.clock.reading(of: .monotonic)), by: read)
+      chargeWithinTurn(by: kernel.clock, isPolling: true)
+    case .identity:
       let machine: Machine = Machine(of: kernel.host)
-      let number: Int = machine.processors == 1 ? 0 : machine.processor(of: thread)
-      thread.registers.identify(VirtualProcessor(number, among: machine.processors))
-    } else {
-      guard let instruction = thread.instruction(at: address),
-        instruction.isShapedLikeRandom(withOpcode: RandomInstructions.replacement)
-      else { return false }
-      thread.registers.readRandom(kernel.randomness.draw(.hardware).bits, by: instruction)
+      let number: Int = machine.processors == 1 ? 0 : machine.processor(of: self)
+      registers.identify(VirtualProcessor(number, among: machine.processors), by: read)
+    case .random: registers.readRandom(kernel.randomness.draw(.hardware).bits, by: read)
     }
-    thread.transferRegisters(.setRegisters)
+    transferRegisters(.setRegisters)
     return true
   }
 }

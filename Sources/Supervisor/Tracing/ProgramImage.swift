@@ -36,10 +36,10 @@ struct ProgramImage {
       CodeFile(UnsafeRawBufferPointer(start: header, count: spare + 64 * sections))?.symbols ?? []
     var functions: [(name: String, offset: Int)] = []
     for name in ["clock_gettime", "gettimeofday", "time", "getcpu", "clock_getres", "getrandom"] {
-      guard let symbol = symbols.first(where: { $0.name == "__vdso_" + name }) else { continue }
+      guard let symbol = symbols.first(where: { $0.name == VDSOCode.symbolPrefix + name }) else { continue }
       functions.append((name, symbol.offset))
     }
-    return functions.isEmpty || sections < 3 ? nil : (functions, spare)
+    return functions.isEmpty || sections < 4 ? nil : (functions, spare)
   }
 
   let thread: TracedThread
@@ -58,6 +58,7 @@ struct ProgramImage {
     CodePatch.write(\.replacement, in: mappings, of: thread)
     guard let inject = ExecInjector(thread, isInExec: isInExec) else { return nil }
     defer { inject.finish() }
+    for (option, value) in Architecture.controlsAfterExec { inject(.control, option, value, 0, 0, 0) }
     guard var stack = InitialStack(of: thread), let random = stack.values[.random] else {
       return nil
     }

@@ -8,25 +8,13 @@ import OrreryPlatform
 /// cost of a trapped call. The work must not read a clock, so signals, whose handlers may, are blocked; and
 /// nothing is done under `LD_PRELOAD`, since some allocators do.
 enum TimeStampTrap {
-  private static let isSafe: Bool = getenv("LD_PRELOAD") == nil
+  private static let isSafe: Bool = Architecture.sharesCounterTrap && getenv("LD_PRELOAD") == nil
   /// `PR_SET_TSC`, and its two modes.
   private static let (setMode, enabled, trapping): (Int, Int, Int) = (26, 1, 2)
 
   /// What switches the trap off for a thread, in place of its call.
   static var removal: Treatment {
     .rewrite(call: .control, arguments: [0: setMode, 1: enabled])
-  }
-
-  /// Answers the `rdtsc` or `rdtscp` at which a thread got SIGSEGV; false if it is at neither.
-  static func emulate(in thread: TracedThread, by clock: VirtualClock) -> Bool {
-    thread.transferRegisters(.getRegisters)
-    let code: [UInt8] = thread.read(3, at: Pointer(thread.registers.instruction)) ?? []
-    guard let length = Instruction.lengthOfTimeStampRead(code) else { return false }
-    // Programs calibrate by a reading of the clock and this one, so the varying charge must not come between them.
-    thread.registers.readTimeStamp(Int(clock.reading(of: .monotonic)), length: length)
-    thread.chargeWithinTurn(by: clock, isPolling: true)
-    thread.transferRegisters(.setRegisters)
-    return true
   }
 
   /// For a process that ends within `sharing`.

@@ -77,11 +77,11 @@ extension TracedThread {
     return code.flatMap { Instruction($0) }
   }
 
-  /// Changes one byte of memory that the process may only execute.
-  func overwriteCode(with byte: UInt8, at address: Int) {
+  /// Changes an aligned value in memory that the process may only execute.
+  func overwriteCode<Unit: FixedWidthInteger & UnsignedInteger>(with unit: Unit, at address: Int) {
     guard let word: Int = read(Pointer(address & ~7)) else { return }
     let shift: Int = 8 * (address & 7)
-    trace(.pokeText, address: address & ~7, data: word & ~(0xff << shift) | Int(byte) << shift)
+    trace(.pokeText, address: address & ~7, data: word & ~(Int(Unit.max) << shift) | Int(unit) << shift)
   }
 }
 #endif

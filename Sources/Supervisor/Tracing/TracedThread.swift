@@ -90,7 +90,7 @@ final class TracedThread {
   }
 
   /// Whether it is about to make a certain call, or held in it.
-  func isIn(_ other: RealCall) -> Bool { call?.row.number == other.rawValue }
+  func isIn(_ other: RealCall) -> Bool { call?.row.number == other.number }
 
   /// Whether the call at which it has stopped is the one of its `attempt`.
   var isRetrying: Bool { attempt?.stack == registers.stack }
@@ -118,17 +118,24 @@ final class TracedThread {
     case .execute: return
     case .rewrite(let call, let arguments, let finish):
       sequel = Sequel(original: registers, finish: finish)
-      registers.call = call?.rawValue ?? registers.call
+      registers.call = call?.number ?? registers.call
       for (place, value) in arguments { registers[place] = value }
     case .answer(let result): (registers.call, registers.result) = (-1, result)
     case .interrupt(let restartsAlways):
-      // ERESTARTNOINTR and ERESTARTSYS must never reach the program, so they wait for the signal's stop.
-      restart = registers
-      restart?.result = restartsAlways ? -513 : -512
+      // ERESTARTNOINTR and ERESTARTSYS must never reach the program, so they wait until a signal is certain.
+      let code: Int = restartsAlways ? -513 : -512
+      if Registers.restartsAfterSignalStop {
+        restart = registers
+        restart?.result = code
+      } else {
+        sequel = Sequel(original: registers) { [unowned self] in
+          pendingSignals & ~signalMask == 0 ? $0 : code
+        }
+      }
       return apply(.failure(EINTR))
     case .hold, .postpone: preconditionFailure("the thread is to run")
     }
-    writeCall()
+    registers.storeCall(in: identifier)
   }
 
   /// Goes back before the call at which it has stopped, so that a pending signal comes first.
@@ -143,8 +150,12 @@ final class TracedThread {
   /// Runs the sequel at the end of a call, and gives the program its arguments back.
   func finishCall() {
     guard let sequel = sequel.take() else { return }
+    // The result may take the register of the first argument.
+    let first: Int = registers[0]
     transferRegisters(.getRegisters)
-    let result: Int = sequel.finish(registers.result)
+    let real: Int = registers.result
+    registers[0] = first
+    let result: Int = sequel.finish(real)
     registers = sequel.original ?? registers
     registers.result = result
     if result == Sequel.again { registers.repeatCall() }
@@ -158,18 +169,7 @@ final class TracedThread {
 
   /// Copies the registers from the thread, or to it.
   func transferRegisters(_ request: TraceRequest) {
-    withUnsafeMutablePointer(to: &registers) { _ = trace(request, data: Int(bitPattern: $0)) }
-  }
-
-  /// Writes only the registers of a call, which spares the kernel its checks of the segments and flags.
-  private func writeCall() {
-    withUnsafePointer(to: registers) { values in
-      let vector: IOVector = IOVector(
-        base: Pointer(Int(bitPattern: values)), length: Registers.sizeOfCall)
-      withUnsafePointer(to: vector) {
-        _ = trace(.setRegisterSet, address: 1, data: Int(bitPattern: $0))
-      }
-    }
+    if request == .getRegisters { registers.load(from: identifier) } else { registers.store(in: identifier) }
   }
 
   /// Whether a stop at a call is at its beginning.

@@ -82,7 +82,7 @@ final class Tracer {
   /// Lets a thread run until it stops where another may be scheduled, is preempted, or ends.
   private func resume(_ thread: TracedThread) {
     let isExiting: Bool = thread.isIn(.exit)
-    let isAnswered: Bool = thread.call != nil && thread.registers.call < 0 && thread.restart == nil
+    let isAnswered: Bool = thread.call != nil && thread.registers.call < 0 && thread.restart == nil && thread.sequel == nil
     thread.publishTime(of: kernel, isPolling: thread.call.map { calls.isPolling($0.row) } == true)
     kernel.breakpoints?.beginTurn(of: thread)
     if case .change = thread.wait, thread.call?.deadline ?? .max > kernel.clock.now {
@@ -211,8 +211,8 @@ final class Tracer {
     case SIGSTOP where thread.awaitsInterruption:
       thread.awaitsInterruption = false
       return goOn(thread, after: preemptor.inspect(thread, after: watchdog.interrupter.usedTime))
-    case SIGSEGV where TimeStampTrap.emulate(in: thread, by: kernel.clock),
-      SIGILL where CodePatch.emulate(in: thread, by: kernel):
+    case SIGSEGV where thread.answerQuery(after: signal, by: kernel),
+      SIGILL where thread.answerQuery(after: signal, by: kernel):
       return goOn(afterStopOf: thread)
     case SIGTRAP:
       if let outcome = kernel.breakpoints?.hit(by: thread, reaper: reaper) {

@@ -18,7 +18,7 @@ final class FrozenFile {
   /// `F_SETPIPE_SZ` and `F_GETPIPE_SZ`.
   static let (setCapacity, getCapacity): (Int32, Int32) = (1_031, 1_032)
   /// `O_LARGEFILE`, which an end of a pipe has only if it was opened by a path.
-  private static let wasOpened: Int32 = 0x8000
+  private static let wasOpened: Int32 = Architecture.largeFileFlag
 
   let inode: Inode
   /// The first process that has it; nil if only we do.

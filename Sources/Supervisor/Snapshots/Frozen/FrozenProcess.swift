@@ -93,7 +93,7 @@ final class FrozenProcess {
     let child: Injector = try inject.clone(flags: Int(SIGCHLD))
     try child(.control, Self.setDeathSignal, Int(SIGKILL))
     try child(.setGroup, 0, Int(group))
-    child.prepare(.pause, with: [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
+    child.prepare(.poll, with: [0, 0, 0, 0, 0, Int(ORRERY_FIRST_EXEC)])
     child.thread.trace(.detach)
     return child.thread.identifier
   }

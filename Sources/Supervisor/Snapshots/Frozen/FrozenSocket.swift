@@ -50,10 +50,10 @@ struct FrozenSocket {
   {
     let mode: mode_t? = path.flatMap(view.open)?.status.st_mode
     let name: Int = inject.lend(FileName.bytes(of: path ?? ""), at: 256)
-    if mode != nil { try inject(.unlink, name) }
+    if mode != nil { try inject(.unlinkAt, Int(AT_FDCWD), name) }
     let number: Int = try inject(.socket, Int(AF_UNIX), Int(type))
     if address.count > 2 { try inject(.bind, number, inject.lend(address), address.count) }
-    if let mode { try inject(.changeMode, name, Int(mode)) }
+    if let mode { try inject(.changeModeAt, Int(AT_FDCWD), name, Int(mode)) }
     if let backlog { try inject(.listen, number, Int(backlog)) }
     return try inject.take(number)
   }

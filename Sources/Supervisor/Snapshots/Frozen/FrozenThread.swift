@@ -15,7 +15,8 @@ struct FrozenThread {
   private let mask: UInt64
   private let name: [UInt8]
   private let supervisor: pid_t = getpid()
-  private var vectors: [UInt8] = Array(repeating: 0, count: Registers.vectorSet.size)
+  /// Each of `Registers.furtherSets`; empty if it cannot be read.
+  private let vectors: [[UInt8]]
   private var pending: [(signal: SignalInfo, isShared: Bool)] = []
   private var signalStack: stack_t = stack_t()
   /// The address that the kernel clears at its exit.
@@ -30,7 +31,11 @@ struct FrozenThread {
       thread, thread.registers, thread.signalMask, thread.realName
     )
     isFirst = thread.identifier == thread.process.identifier
-    vectors = Self.transfer(vectors, by: .getRegisterSet, of: thread)
+    vectors = Registers.furtherSets.map { set, size in
+      [UInt8](unsafeUninitializedCapacity: size) { bytes, count in
+        count = TraceRequest.getRegisterSet.transfer(set: set, of: thread.identifier, at: bytes.baseAddress, size: size) ?? 0
+      }
+    }
     for isShared in isFirst ? [false, true] : [false] {
       var place: Int = 0
       while let signal = pendingSignal(at: place, isShared: isShared) {
@@ -44,7 +49,7 @@ struct FrozenThread {
   /// Asks it for what only it can tell.
   mutating func question(by first: Injector) throws(SnapshotObstacle) {
     let inject: Injector = first.moved(to: thread.identifier)
-    try SnapshotObstacle.unless(!vectors.isEmpty, "the vector registers cannot be read")
+    try SnapshotObstacle.unless(!vectors.contains([]), "the vector registers cannot be read")
     try inject(.signalStack, 0, inject.scratch)
     signalStack = try inject.results(1)[0]
     signalStack.ss_flags &= ~Int32(SS_ONSTACK)
@@ -83,19 +88,26 @@ struct FrozenThread {
 
   /// Brings the new thread to the stop at which the old one was.
   func settle(by first: Injector) throws(SnapshotObstacle) {
-    try SnapshotObstacle.unless(
-      !Self.transfer(vectors, by: .setRegisterSet, of: thread).isEmpty,
-      "the vector registers cannot be set")
+    for ((set, _), bytes) in zip(Registers.furtherSets, vectors) {
+      let count: Int? = TraceRequest.setRegisterSet.transfer(set: set, of: thread.identifier, at: bytes, size: bytes.count)
+      try SnapshotObstacle.unless(count != nil, "the vector registers cannot be set")
+    }
+    let inject: Injector = first.moved(to: thread.identifier)
     thread.registers = registers
     if thread.call != nil { thread.registers.repeatCall() }
     thread.registers.call = -1
     thread.transferRegisters(.setRegisters)
-    if thread.call != nil {
+    // Any trapped call leads to a stop at which all registers can be written.
+    if thread.call == nil, !Registers.areWholeAfterCall { inject.prepare(.getThread, with: []) }
+    if thread.call != nil || !Registers.areWholeAfterCall {
       thread.trace(.resume)
-      let stop: Reaper.Report = try first.moved(to: thread.identifier).awaitStop()
+      let stop: Reaper.Report = try inject.awaitStop()
       try SnapshotObstacle.unless(stop.event == .seccomp, "a thread did not return to its call")
     }
     (thread.registers, thread.signalMask) = (registers, mask)
+    guard !Registers.areWholeAfterCall else { return }
+    if thread.call == nil { thread.registers.call = -1 }
+    thread.transferRegisters(.setRegisters)
   }
 
   private func pendingSignal(at place: Int, isShared: Bool) -> SignalInfo? {
@@ -107,22 +119,6 @@ struct FrozenThread {
       }
     }
     return count == 1 ? info : nil
-  }
-
-  /// Returns the bytes that the kernel has read or written; none if it fails.
-  private static func transfer(_ bytes: [UInt8], by request: TraceRequest, of thread: TracedThread)
-    -> [UInt8]
-  {
-    var bytes: [UInt8] = bytes
-    let count: Int = bytes.withUnsafeMutableBytes { buffer in
-      var vector: IOVector = IOVector(
-        base: Pointer(Int(bitPattern: buffer.baseAddress)), length: buffer.count)
-      let result: Int = withUnsafeMutablePointer(to: &vector) {
-        thread.trace(request, address: Registers.vectorSet.number, data: Int(bitPattern: $0))
-      }
-      return result < 0 ? 0 : vector.length
-    }
-    return Array(bytes[..<count])
   }
 }
 #endif

@@ -21,7 +21,7 @@ struct Injector {
   func callAsFunction(_ call: RealCall, _ arguments: Int...) throws(SnapshotObstacle) -> Int {
     let result: Int = try attempt(call, with: arguments)
     guard result >= 0 else {
-      throw SnapshotObstacle("system call \(call.rawValue)", code: Int32(-result))
+      throw SnapshotObstacle("system call \(call.number)", code: Int32(-result))
     }
     return result
   }
@@ -47,7 +47,7 @@ struct Injector {
   /// Sets the thread before a call; the one at which it may have stopped is skipped.
   func prepare(_ call: RealCall, with arguments: [Int]) {
     thread.registers = base
-    thread.registers.call = call.rawValue
+    thread.registers.call = call.number
     for place in 0..<6 { thread.registers[place] = place < arguments.count ? arguments[place] : 0 }
     thread.registers.repeatCall()
     thread.registers.call = -1
@@ -64,7 +64,8 @@ struct Injector {
 
   /// Makes a thread or a process, which is then stopped.
   func clone(flags: Int, clearing word: Int = 0) throws(SnapshotObstacle) -> Injector {
-    let child: Injector = moved(to: pid_t(try self(.clone, flags, 0, 0, word)))
+    // Architectures disagree on the place of that argument, and the other is ignored.
+    let child: Injector = moved(to: pid_t(try self(.clone, flags, 0, 0, word, word)))
     try child.awaitStop()
     return child
   }

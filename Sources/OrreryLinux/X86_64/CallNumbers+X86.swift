@@ -1,15 +1,9 @@
-#if os(Linux)
-/// The numbers of Linux's system calls on x86-64.
-package enum CallNumbers {
-  package static let byName: [Substring: Int] = Dictionary(
-    uniqueKeysWithValues: listing.split(separator: "\n").flatMap { line in
-      let words: [Substring] = line.split(separator: " ")
-      guard let first = Int(words[0]) else { preconditionFailure("a line begins with a number") }
-      return zip(words.dropFirst(), first...)
-    })
+#if os(Linux) && !arch(arm64)
+extension CallNumbers {
+  /// Whether it has the calls that `openat`, `ppoll` and their kin have replaced.
+  package static let hasOldCalls: Bool = true
 
-  /// Each line has the number of its first call; the others follow without a gap.
-  private static let listing: String = """
+  static let own: String = """
     0 read write open close stat fstat lstat poll lseek mmap mprotect munmap brk rt_sigaction
     14 rt_sigprocmask rt_sigreturn ioctl pread64 pwrite64 readv writev access pipe select
     24 sched_yield mremap msync mincore madvise shmget shmat shmctl dup dup2 pause nanosleep
@@ -49,14 +43,6 @@ package enum CallNumbers {
     314 sched_setattr sched_getattr renameat2 seccomp getrandom memfd_create kexec_file_load bpf
     322 execveat userfaultfd membarrier mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect
     330 pkey_alloc pkey_free statx io_pgetevents rseq uretprobe uprobe
-    424 pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree move_mount
-    430 fsopen fsconfig fsmount fspick pidfd_open clone3 close_range openat2 pidfd_getfd
-    439 faccessat2 process_madvise epoll_pwait2 mount_setattr quotactl_fd landlock_create_ruleset
-    445 landlock_add_rule landlock_restrict_self memfd_secret process_mrelease futex_waitv
-    450 set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_wake futex_wait
-    456 futex_requeue statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules
-    462 mseal setxattrat getxattrat listxattrat removexattrat open_tree_attr file_getattr
-    469 file_setattr listns rseq_slice_yield
     """
 }
 #endif

@@ -10,19 +10,25 @@ package struct CodePatch: Sendable {
   package let original: UInt8
   package let replacement: UInt8
 
-  /// Those for `rdrand`, `rdseed` and `cpuid`.
+  /// Those for each `ProcessorQuery` that the processor cannot trap.
   package static func all(in file: Descriptor) -> [CodePatch] {
     let identity: FileIdentity = FileIdentity(file.status)
     if let patches = known.withLock({ $0[identity] }) { return patches }
     let patches: [CodePatch]? = CodeFile.reading(file) { file in
-      let found: [CodePatch] = file.code.flatMap {
-        RandomInstructions.patches(in: file, within: $0)
-          + CPUIDInstructions.patches(in: file, within: $0)
-      }
+      let found: [CodePatch] = Architecture.patches(in: file)
       return found.isEmpty || file.checksItself ? [] : found
     }
     known.withLock { $0[identity] = patches ?? [] }
     return patches ?? []
   }
+}
+
+/// What an instruction asks of the processor that the supervisor has to answer.
+package enum ProcessorQuery {
+  /// The counter of time, as `rdtsc` reads it.
+  case counter
+  /// The model and its features.
+  case identity
+  case random
 }
 #endif

@@ -1,14 +1,5 @@
-#if os(Linux)
-/// Finds the instructions of a function before which a switch of threads can matter.
-package enum SiteCode {
-  package enum Effect: Equatable {
-    /// It reads and writes memory in one step, or is a fence.
-    case atomic
-    case store, load
-    /// Its target is the offset of a function, or of a slot that has its address; nil if it is computed.
-    case call(Int?)
-  }
-
+#if os(Linux) && !arch(arm64)
+extension SiteCode {
   /// Those that can be reached from the entry, so that data between functions never gets a breakpoint.
   package static func all(in function: Range<Int>, of file: CodeFile) -> [(
     offset: Int, effect: Effect

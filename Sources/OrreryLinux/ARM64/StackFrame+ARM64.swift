@@ -1,0 +1,34 @@
+#if os(Linux) && arch(arm64)
+/// The registers of one call on a stack, from which `.eh_frame` leads to those of its caller.
+package struct StackFrame {
+  private static let (link, stack): (Int, Int) = (30, 31)
+
+  /// By DWARF's numbers.
+  private var values: [Int]
+  private var next: Int
+  /// Only the innermost function can have its return address still in the link register.
+  private var isInnermost: Bool = true
+
+  /// That of a thread in a system call.
+  package init(_ registers: Registers) { (values, next) = (registers.general, registers.instruction) }
+
+  /// An address within the calling instruction; the next one may belong to another line or function.
+  package var address: Int { next &- 1 }
+
+  /// `offset` is that of `address` in the file; nil at the end of the stack, or of what the tables tell.
+  package func caller(at offset: Int, in file: CodeFile, reading word: (Int) -> Int?) -> StackFrame?
+  {
+    guard let row = UnwindProgram(at: offset, in: file)?.row, values.indices.contains(row.base),
+      isInnermost || row.saved[Self.link] != nil
+    else { return nil }
+    var caller: StackFrame = self
+    let top: Int = values[row.base] &+ row.distance
+    for register in values.indices {
+      if let slot = row.saved[register] { caller.values[register] = word(top &+ slot) ?? 0 }
+    }
+    caller.values[Self.stack] = top
+    (caller.next, caller.isInnermost) = (caller.values[Self.link], false)
+    return caller
+  }
+}
+#endif
