@@ -6,6 +6,6 @@ RUN apt-get update \
   && apt-get install -y --no-install-recommends ca-certificates python3 python3-pip python3-pytest python3-venv \
   && rm -rf /var/lib/apt/lists/*
 RUN --mount=type=bind,target=/packages \
-  pip install --no-cache-dir --no-index --break-system-packages /packages/orrery_sim-*.whl
+  pip install --no-cache-dir --no-index --break-system-packages /packages/orrery_sim-*"$(uname -m)".whl
 WORKDIR /app
 CMD ["orrery"]

@@ -34,15 +34,16 @@ class UnsupportedOperation(Exception):
     """Tells a front end to build the wheel straight from the checkout."""
 
 
-def platforms() -> list[str]:
+def platforms(machine: str) -> list[str]:
     if sys.platform == "linux":
-        return [f"{family}_{platform.machine()}" for family in ("manylinux_2_28", "musllinux_1_1")]
+        return [f"{family}_{machine}" for family in ("manylinux_2_28", "musllinux_1_1")]
     return [sysconfig.get_platform().replace("-", "_").replace(".", "_")]
 
 
-def pack(prefix: Path, folder: Path) -> str:
+def pack(prefix: Path, folder: Path, machine: str = platform.machine(), runner: str = "env") -> str:
+    """`runner` starts the program, which may be for another processor."""
     program = prefix / "bin/orrery"
-    version = json.loads(subprocess.check_output([program, "--version", "--json"]))["version"]
+    version = json.loads(subprocess.check_output([runner, program, "--version", "--json"]))["version"]
     version = version.replace("-dev", ".dev0")  # PEP 440
     data, info = f"orrery_sim-{version}.data", f"orrery_sim-{version}.dist-info"
     paths = {f"orrery_sim/{path.name}": path for path in sorted((ROOT / "python/orrery_sim").iterdir())}
@@ -51,10 +52,10 @@ def pack(prefix: Path, folder: Path) -> str:
     files = {name: path.read_bytes() for name, path in paths.items() if path.is_file()}
     files[f"{info}/METADATA"] = METADATA.format(version=version).encode() + (ROOT / "README.md").read_bytes()
     files[f"{info}/entry_points.txt"] = b"[pytest11]\norrery = orrery_sim.plugin\n"
-    tags = "".join(f"Tag: py3-none-{name}\n" for name in platforms())
+    tags = "".join(f"Tag: py3-none-{name}\n" for name in platforms(machine))
     files[f"{info}/WHEEL"] = f"Wheel-Version: 1.0\nGenerator: orrery\nRoot-Is-Purelib: false\n{tags}".encode()
     files[f"{info}/RECORD"] = "".join([*map(record, files, files.values()), f"{info}/RECORD,,\n"]).encode()
-    wheel = f"orrery_sim-{version}-py3-none-{'.'.join(platforms())}.whl"
+    wheel = f"orrery_sim-{version}-py3-none-{'.'.join(platforms(machine))}.whl"
     with zipfile.ZipFile(folder / wheel, "w") as archive:
         for name, content in files.items():
             entry = zipfile.ZipInfo(name)
@@ -82,4 +83,4 @@ def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
 
 
 if __name__ == "__main__":
-    pack(Path(sys.argv[1]), Path(sys.argv[2]))
+    pack(Path(sys.argv[1]), Path(sys.argv[2]), *sys.argv[3:])

@@ -1,4 +1,4 @@
-# A tag such as v0.4.0 becomes a release with the packages, and an image in the repository's registry.
+# A tag such as v0.4.0 becomes a release with the packages, and an image for both processors in the repository's registry.
 name: release
 on:
   push:
@@ -7,7 +7,9 @@ permissions: { contents: read }
 defaults: { run: { shell: bash } }
 jobs:
   package:
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
+    runs-on: ${{ matrix.runner }}
     container: swift:6.3.1
     timeout-minutes: 90
     steps:
@@ -20,11 +22,25 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/package dist
       - name: Require the tag to be the program's version
-        run: ls "dist/orrery-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"
+        run: ls "dist/orrery-${GITHUB_REF_NAME#v}-linux-$(uname -m).tar.gz"
       - uses: actions/upload-artifact@v4
-        with: { name: packages, path: dist, if-no-files-found: error }
-  publish:
+        with: { name: "packages-${{ runner.arch }}", path: dist, if-no-files-found: error }
+  arm64:
     needs: package
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    container: { image: "debian:12", options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/download-artifact@v4
+        with: { name: packages-ARM64, path: dist }
+      - run: |
+          apt-get update
+          apt-get install -y gcc golang-go python3-pip python3-pytest python3-redis redis-server
+      - run: scripts/checks/guests arm64 dist/*.whl
+  publish:
+    needs: arm64
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions: { contents: write, packages: write }
@@ -32,9 +48,14 @@ jobs:
       - uses: actions/checkout@v4
         with: { persist-credentials: false }
       - uses: actions/download-artifact@v4
-        with: { name: packages, path: dist }
-      - run: sha256sum --check SHA256SUMS
-        working-directory: dist
+        with: { pattern: "packages-*", path: built }
+      - name: Check and join the packages of both processors
+        run: |
+          mkdir dist
+          for folder in built/*; do (cd "$folder" && sha256sum --check SHA256SUMS); done
+          cp built/*/orrery* dist
+          cat built/*/SHA256SUMS >dist/SHA256SUMS
+      - uses: docker/setup-qemu-action@v3
       - name: Name the version and the image
         run: |
           echo "VERSION=${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
@@ -52,11 +73,13 @@ jobs:
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" dist
           docker run --rm --security-opt seccomp=unconfined --security-opt apparmor=unconfined "$IMAGE" \
             sh -ec 'orrery new cluster sqlite; orrery fuzz sqlite/failpoints.json5 --allow-scenario --runs 30 --seed 1'
+      - uses: docker/setup-buildx-action@v3
       # The release comes last, because only the push can be repeated.
       - name: Publish
         env: { GH_TOKEN: "${{ github.token }}" }
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$IMAGE"
+          docker buildx build --push --platform linux/amd64,linux/arm64 -f .github/release.Dockerfile -t "$IMAGE" \
+            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" dist
           gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --verify-tag \
             --title "Orrery $VERSION" --notes-file "docs/releases/$VERSION.md"

@@ -26,7 +26,8 @@ package enum TraceRequest: Int {
 
   /// Reads or writes a set of registers; returns how many bytes that took, or nil if it failed.
   @discardableResult
-  package func transfer(set: Int, of thread: pid_t, at bytes: UnsafeRawPointer?, size: Int) -> Int? {
+  package func transfer(set: Int, of thread: pid_t, at bytes: UnsafeRawPointer?, size: Int) -> Int?
+  {
     var vector: IOVector = IOVector(base: Pointer(Int(bitPattern: bytes)), length: size)
     let result: Int = withUnsafeMutablePointer(to: &vector) {
       RealCall.ptrace(rawValue, Int(thread), set, Int(bitPattern: $0))

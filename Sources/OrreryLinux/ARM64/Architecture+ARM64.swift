@@ -48,11 +48,13 @@ package enum Architecture {
   /// So the counter is virtual on every kernel. The linker may put constants into the segment of the code.
   static func patches(in file: CodeFile) -> [CodePatch] {
     let sections: [Range<Int>] = file.codeSections
-    return (sections.isEmpty ? file.code : sections).flatMap { code in
+    let candidates: [Int] = (sections.isEmpty ? file.code : sections).flatMap { code -> [Int] in
       [0x38, 0x3b].flatMap { file.occurrences(of: [$0, Instruction.systemByte], in: code) }
     }
-    .filter { $0 % 4 == 2 && Instruction(in: file, at: $0 - 2).query != nil }
-    .map { CodePatch(offset: $0 + 1, original: Instruction.systemByte, replacement: 0) }
+    return candidates.compactMap { (third: Int) -> CodePatch? in
+      guard third % 4 == 2, Instruction(in: file, at: third - 2).query != nil else { return nil }
+      return CodePatch(offset: third + 1, original: Instruction.systemByte, replacement: 0)
+    }
   }
 
   /// One entry of `/proc/cpuinfo`.

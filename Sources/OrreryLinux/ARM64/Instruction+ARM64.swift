@@ -30,7 +30,7 @@ package struct Instruction {
   func bits(_ count: Int, from lowest: Int) -> Int { word >> lowest & (1 << count - 1) }
 
   func signedBits(_ count: Int, from lowest: Int) -> Int {
-    word << (64 - lowest - count) >> (64 - count)
+    (word << (64 - lowest - count)) >> (64 - count)
   }
 
   /// The fields Rt, Rn and Rm.

@@ -30,7 +30,8 @@ extension SiteCode {
 
   /// The slot through which an entry of the procedure linkage table jumps, counted like the offset of that entry.
   package static func slot(ofStubAt offset: Int, in file: CodeFile) -> Int? {
-    let start: Int = offset + (Instruction(in: file, at: offset).word == VDSOCode.landingPad ? 4 : 0)
+    let start: Int =
+      offset + (Instruction(in: file, at: offset).word == VDSOCode.landingPad ? 4 : 0)
     let (page, load) = (Instruction(in: file, at: start), Instruction(in: file, at: start + 4))
     // `adrp x16` and `ldr x17, [x16, …]`.
     guard page.has(0x9000_0010, in: 0x9f00_001f), load.has(0xf940_0211, in: 0xffc0_03ff) else {
@@ -77,7 +78,8 @@ extension Instruction {
     }
     // Not a constant, nor relative to the stack or frame pointer, nor the stack check or a nil check of Go.
     guard has(0x0800_0000, in: 0x0a00_0000), !has(0x1800_0000, in: 0x3b00_0000),
-      first != 31, first != 29, !has(0xf940_0b80, in: 0xffff_ffe0), !has(0x3980_001b, in: 0xffff_fc1f)
+      first != 31, first != 29, !has(0xf940_0b80, in: 0xffff_ffe0),
+      !has(0x3980_001b, in: 0xffff_fc1f)
     else { return nil }
     let extendsSign: Bool = has(0x3880_0000, in: 0x3c80_0000)
     return isLoad || extendsSign ? .load : .store

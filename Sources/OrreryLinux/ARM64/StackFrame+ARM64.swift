@@ -10,7 +10,9 @@ package struct StackFrame {
   private var isInnermost: Bool = true
 
   /// That of a thread in a system call.
-  package init(_ registers: Registers) { (values, next) = (registers.general, registers.instruction) }
+  package init(_ registers: Registers) {
+    (values, next) = (registers.general, registers.instruction)
+  }
 
   /// An address within the calling instruction; the next one may belong to another line or function.
   package var address: Int { next &- 1 }

@@ -47,12 +47,16 @@ package enum VDSOCode {
         case "clock_getres": 0xc0
         default: 0xcc
         }
-      let jump: Int = 0x1400_0000 | ((spare + start - offset - 4) / 4) & 0x3ff_ffff
+      let distance: Int = (spare + start - offset - 4) / 4
+      let jump: Int = 0x1400_0000 | distance & 0x3ff_ffff
       return (offset, jump << 32 | landingPad)
     }
     let all: [Int] = code + [address & 0xffff_ffff, address >> 32, 0]
-    return entries
-      + stride(from: 0, to: all.count - 1, by: 2).map { (spare + 4 * $0, all[$0 + 1] << 32 | all[$0]) }
+    let bodies: [(offset: Int, word: Int)] = (0..<all.count / 2).map { (pair: Int) in
+      let (low, high): (Int, Int) = (all[2 * pair], all[2 * pair + 1])
+      return (spare + 8 * pair, high << 32 | low)
+    }
+    return entries + bodies
   }
 }
 #endif

@@ -10,7 +10,8 @@ package struct VirtualProcessor {
   private static let usual: UInt32 = 0x11_9fff
 
   /// `AT_HWCAP`.
-  package static let capabilities: UInt32 = usual & UInt32(truncatingIfNeeded: orrery_capabilities())
+  package static let capabilities: UInt32 =
+    usual & UInt32(truncatingIfNeeded: orrery_capabilities())
   /// `AT_MINSIGSTKSZ`.
   package static let leastSignalStack: Int = 5_120
 

@@ -38,7 +38,9 @@ package enum VDSOCode {
     trapsTimeOfDay: Bool
   ) -> [(offset: Int, word: Int)] {
     let bytes = { (value: Int, count: Int) in (0..<count).map { UInt8(value >> (8 * $0) & 0xff) } }
-    let call = { (name: String) in [0xb8] + bytes(CallNumbers.byName[name[...]] ?? 0, 4) + [0x0f, 0x05, 0xc3] }
+    let call = { (name: String) in
+      [0xb8] + bytes(CallNumbers.byName[name[...]] ?? 0, 4) + [0x0f, 0x05, 0xc3]
+    }
     let entries = functions.map { name, offset -> (Int, [UInt8]) in
       switch name {
       case "clock_gettime": (offset, [0xe9] + bytes(spare - offset - 5, 4))

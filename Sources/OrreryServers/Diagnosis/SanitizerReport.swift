@@ -12,7 +12,8 @@ struct SanitizerReport {
     "<null>",
   ]
   private static let foreignSources: [String] = [
-    "libsanitizer/", "compiler-rt/", "/usr/include/", "/include/c++/", "/include/x86_64-", "/include/aarch64-",
+    "libsanitizer/", "compiler-rt/", "/usr/include/", "/include/c++/", "/include/x86_64-",
+    "/include/aarch64-",
     "/rustc/", "sysdeps/", "nptl/",
     "san.so", "libc.so", "libstdc++",
   ]

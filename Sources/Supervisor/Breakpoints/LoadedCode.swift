@@ -52,7 +52,9 @@ struct LoadedCode {
         guard found == function.head || BreakpointCode.matches(found, original: function.head)
         else { continue }
         bytes.withUnsafeMutableBytes {
-          $0.storeBytes(of: BreakpointCode.trap, toByteOffset: function.offset - first, as: BreakpointCode.Unit.self)
+          $0.storeBytes(
+            of: BreakpointCode.trap, toByteOffset: function.offset - first,
+            as: BreakpointCode.Unit.self)
         }
       }
       if memory.put(bytes, at: shift + first) { return }
@@ -71,7 +73,8 @@ struct LoadedCode {
   }
 
   func remove(from function: CodeFunction, in thread: TracedThread) {
-    thread.overwriteCode(with: BreakpointCode.Unit(truncatingIfNeeded: function.head), at: shift + function.offset)
+    thread.overwriteCode(
+      with: BreakpointCode.Unit(truncatingIfNeeded: function.head), at: shift + function.offset)
   }
 }
 #endif

@@ -107,7 +107,8 @@ final class SystemCall: Sendable {
     note: String = ""
   ) {
     let number: Int = number ?? CallNumbers.byName[name[...]] ?? Self.absent
-    precondition(number != Self.absent || !CallNumbers.hasOldCalls, "\(name) is missing in CallNumbers")
+    precondition(
+      number != Self.absent || !CallNumbers.hasOldCalls, "\(name) is missing in CallNumbers")
     (self.number, self.name, self.arguments) = (number, name, arguments)
     forNodes = nodes ?? all
     forServers = DescriptorLimit.guarding(

@@ -10,7 +10,8 @@ final class StackReader {
     "_", "std::", "core::", "alloc::", "pthread_", "sem_", "start_thread", "do_futex_wait",
   ]
   private static let foreignSources: [String] = [
-    "/usr/include/", "/include/c++/", "/include/x86_64-", "/include/aarch64-", "/rustc/", "/compiler-rt/",
+    "/usr/include/", "/include/c++/", "/include/x86_64-", "/include/aarch64-", "/rustc/",
+    "/compiler-rt/",
     "/libsanitizer/",
   ]
 

@@ -57,7 +57,9 @@ extension GDBStub {
 
   private func plant(at addresses: [Int], in thread: TracedThread) {
     for address in addresses {
-      guard let code: BreakpointCode.Unit = thread.read(Pointer(address)), code != BreakpointCode.trap else {
+      guard let code: BreakpointCode.Unit = thread.read(Pointer(address)),
+        code != BreakpointCode.trap
+      else {
         continue
       }
       thread.overwriteCode(with: BreakpointCode.trap, at: address)

@@ -47,7 +47,8 @@ final class Stepper {
 
   var position: SpinLoop.Step? {
     next.map {
-      SpinLoop.Step(address: thread.registers.instruction, condition: $0.condition(in: thread.registers))
+      SpinLoop.Step(
+        address: thread.registers.instruction, condition: $0.condition(in: thread.registers))
     }
   }
 

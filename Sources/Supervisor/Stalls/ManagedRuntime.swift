@@ -30,12 +30,15 @@ extension TracedProcess {
 extension SimulatedKernel {
   private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
   /// The call that libc makes for `access`, and which of its arguments is the path.
-  private static let access: (name: String, path: Int) = CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
+  private static let access: (name: String, path: Int) =
+    CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
 
   /// Answers the call at which a thread has stopped, if that is a hook's; true if the thread stalls first.
   func stallsAtHook(_ thread: TracedThread) -> Bool {
-    guard let stalls, host?.plan.breakpoints.preempts == true, thread.call?.row.name == Self.access.name,
-      let path = thread.text(at: Pointer(thread.registers[Self.access.path])), path.starts(with: Self.siteFolder)
+    guard let stalls, host?.plan.breakpoints.preempts == true,
+      thread.call?.row.name == Self.access.name,
+      let path = thread.text(at: Pointer(thread.registers[Self.access.path])),
+      path.starts(with: Self.siteFolder)
     else { return false }
     thread.call?.result = -Int(ENOENT)
     let parts: [String] = path.dropFirst(Self.siteFolder.count).split(separator: UInt8(ascii: "|"))

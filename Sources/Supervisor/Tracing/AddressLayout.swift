@@ -34,7 +34,9 @@ struct AddressLayout {
   var stackGap: Int { offset(of: .stack, below: 8 << 10, step: 16) }
 
   var largeMappings: LargeMappings {
-    LargeMappings(top: Architecture.largeMappingBase - offset(of: .largeMappings, below: Architecture.addressSpread))
+    LargeMappings(
+      top: Architecture.largeMappingBase
+        - offset(of: .largeMappings, below: Architecture.addressSpread))
   }
 
   /// Moves a position-independent program, which nothing has relocated yet.
@@ -48,7 +50,8 @@ struct AddressLayout {
     let alignment: Int = stride(from: 6, to: words.count, by: 7).map { words[$0] }
       .filter { $0.nonzeroBitCount == 1 && $0 <= 1 << 30 }.reduce(Machine.pageSize) { max($0, $1) }
     let shift: Int =
-      Architecture.programBase + offset(of: .program, below: Architecture.addressSpread, step: alignment) - start
+      Architecture.programBase
+      + offset(of: .program, below: Architecture.addressSpread, step: alignment) - start
     for part in program {
       let (target, flags): (Int, Int) = (
         part.lowerBound + shift, Linux.mayMove | Linux.movesToAddress
@@ -88,7 +91,9 @@ struct AddressLayout {
 
   /// Lets the stack reach an address; only an access by the process itself makes it grow.
   func growStack(to address: Int) {
-    if !mappings.contains(where: { $0.addresses.contains(address) }) { inject(.getProcessor, address, 0, 0) }
+    if !mappings.contains(where: { $0.addresses.contains(address) }) {
+      inject(.getProcessor, address, 0, 0)
+    }
   }
 
   /// Moves the heap, and tells the kernel what `/proc` and debuggers should see; the stack must be written.

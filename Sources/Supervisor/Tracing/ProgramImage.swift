@@ -36,7 +36,9 @@ struct ProgramImage {
       CodeFile(UnsafeRawBufferPointer(start: header, count: spare + 64 * sections))?.symbols ?? []
     var functions: [(name: String, offset: Int)] = []
     for name in ["clock_gettime", "gettimeofday", "time", "getcpu", "clock_getres", "getrandom"] {
-      guard let symbol = symbols.first(where: { $0.name == VDSOCode.symbolPrefix + name }) else { continue }
+      guard let symbol = symbols.first(where: { $0.name == VDSOCode.symbolPrefix + name }) else {
+        continue
+      }
       functions.append((name, symbol.offset))
     }
     return functions.isEmpty || sections < 4 ? nil : (functions, spare)
@@ -58,7 +60,9 @@ struct ProgramImage {
     CodePatch.write(\.replacement, in: mappings, of: thread)
     guard let inject = ExecInjector(thread, isInExec: isInExec) else { return nil }
     defer { inject.finish() }
-    for (option, value) in Architecture.controlsAfterExec { inject(.control, option, value, 0, 0, 0) }
+    for (option, value) in Architecture.controlsAfterExec {
+      inject(.control, option, value, 0, 0, 0)
+    }
     guard var stack = InitialStack(of: thread), let random = stack.values[.random] else {
       return nil
     }

@@ -81,7 +81,8 @@ extension TracedThread {
   func overwriteCode<Unit: FixedWidthInteger & UnsignedInteger>(with unit: Unit, at address: Int) {
     guard let word: Int = read(Pointer(address & ~7)) else { return }
     let shift: Int = 8 * (address & 7)
-    trace(.pokeText, address: address & ~7, data: word & ~(Int(Unit.max) << shift) | Int(unit) << shift)
+    trace(
+      .pokeText, address: address & ~7, data: word & ~(Int(Unit.max) << shift) | Int(unit) << shift)
   }
 }
 #endif

@@ -169,7 +169,11 @@ final class TracedThread {
 
   /// Copies the registers from the thread, or to it.
   func transferRegisters(_ request: TraceRequest) {
-    if request == .getRegisters { registers.load(from: identifier) } else { registers.store(in: identifier) }
+    if request == .getRegisters {
+      registers.load(from: identifier)
+    } else {
+      registers.store(in: identifier)
+    }
   }
 
   /// Whether a stop at a call is at its beginning.

@@ -82,7 +82,9 @@ final class Tracer {
   /// Lets a thread run until it stops where another may be scheduled, is preempted, or ends.
   private func resume(_ thread: TracedThread) {
     let isExiting: Bool = thread.isIn(.exit)
-    let isAnswered: Bool = thread.call != nil && thread.registers.call < 0 && thread.restart == nil && thread.sequel == nil
+    let isAnswered: Bool =
+      thread.call != nil && thread.registers.call < 0 && thread.restart == nil
+      && thread.sequel == nil
     thread.publishTime(of: kernel, isPolling: thread.call.map { calls.isPolling($0.row) } == true)
     kernel.breakpoints?.beginTurn(of: thread)
     if case .change = thread.wait, thread.call?.deadline ?? .max > kernel.clock.now {

@@ -106,7 +106,8 @@ struct FrozenMemory {
     }
     for (mapping, inode, mayWrite) in named where view.open(mapping.path)?.status.inode != inode {
       let file: Int = try inject(
-        .openAt, Int(AT_FDCWD), inject.lend(FileName.bytes(of: mapping.path)), Int(mayWrite ? O_RDWR : O_RDONLY))
+        .openAt, Int(AT_FDCWD), inject.lend(FileName.bytes(of: mapping.path)),
+        Int(mayWrite ? O_RDWR : O_RDONLY))
       let protection: Int32 = zip("rwx", [PROT_READ, PROT_WRITE, PROT_EXEC])
         .reduce(0) { mapping.permissions.contains($1.0) ? $0 | $1.1 : $0 }
       try inject(

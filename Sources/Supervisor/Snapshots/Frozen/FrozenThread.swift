@@ -33,7 +33,9 @@ struct FrozenThread {
     isFirst = thread.identifier == thread.process.identifier
     vectors = Registers.furtherSets.map { set, size in
       [UInt8](unsafeUninitializedCapacity: size) { bytes, count in
-        count = TraceRequest.getRegisterSet.transfer(set: set, of: thread.identifier, at: bytes.baseAddress, size: size) ?? 0
+        count =
+          TraceRequest.getRegisterSet.transfer(
+            set: set, of: thread.identifier, at: bytes.baseAddress, size: size) ?? 0
       }
     }
     for isShared in isFirst ? [false, true] : [false] {
@@ -89,7 +91,8 @@ struct FrozenThread {
   /// Brings the new thread to the stop at which the old one was.
   func settle(by first: Injector) throws(SnapshotObstacle) {
     for ((set, _), bytes) in zip(Registers.furtherSets, vectors) {
-      let count: Int? = TraceRequest.setRegisterSet.transfer(set: set, of: thread.identifier, at: bytes, size: bytes.count)
+      let count: Int? = TraceRequest.setRegisterSet.transfer(
+        set: set, of: thread.identifier, at: bytes, size: bytes.count)
       try SnapshotObstacle.unless(count != nil, "the vector registers cannot be set")
     }
     let inject: Injector = first.moved(to: thread.identifier)
