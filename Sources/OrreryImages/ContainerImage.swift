@@ -76,7 +76,9 @@ package final class ContainerImage: Sendable {
 
   /// A name without the default registry and tag, by which names are compared.
   package static func shortName(of name: String) -> String {
-    let rest: Substring = ["docker.io/", "localhost/", "library/"].reduce(name[...]) {
+    let rest: Substring = ["index.docker.io/", "docker.io/", "localhost/", "library/"].reduce(
+      name[...]
+    ) {
       $0.trimmingPrefix($1)
     }
     return String(rest.hasSuffix(":latest") ? rest.dropLast(7) : rest)

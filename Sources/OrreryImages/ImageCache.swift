@@ -112,17 +112,32 @@ final class ImageCache {
     -> ImageSearch.Found
   {
     var origin: String = "from an earlier pull by skopeo"
-    let pulled: ContainerImage = try remembering("skopeo \(name)", for: seconds) {
+    let pulled: ContainerImage = try remembering("skopeo unchanged \(name)", for: seconds) {
       () throws(ImageError) in
       guard MachinePath.path(ofProgram: "skopeo") != nil else {
         throw ImageError("skopeo is not installed")
       }
       let folder: String = try scratch("layout")
-      _ = try MachineTool.output(of: ["skopeo", "copy", "docker://" + name, "oci:\(folder):image"])
+      try Self.pull(ImageName(name), into: folder)
       origin = "pulled from its registry by skopeo"
       return try image(in: RootFolder(folder), named: nil)
     }
     return (pulled, origin)
+  }
+
+  /// Unless told not to, skopeo converts Docker's format for `oci:`, which drops the health check and changes the ID.
+  private static func pull(_ name: ImageName, into folder: String) throws(ImageError) {
+    // A layout cannot hold signatures, which skopeo still checks against its policy.
+    let (copy, source): ([String], String) = (
+      ["skopeo", "copy", "--remove-signatures"], "docker://" + name.pulled
+    )
+    do throws(ImageError) {
+      _ = try MachineTool.output(of: copy + ["--preserve-digests", source, "oci:\(folder):image"])
+    } catch {
+      // An old skopeo keeps the format only for `dir:`.
+      guard error.description.contains("unknown flag") else { throw error }
+      _ = try MachineTool.output(of: copy + [source, "dir:" + folder])
+    }
   }
 
   private func remembering(
@@ -175,10 +190,8 @@ final class ImageCache {
   {
     let configuration: Configuration = try layout.document(at: parts.configuration)
     let platform: String = "\(configuration.os)/\(configuration.architecture)"
-    guard platform == "linux/\(Architecture.imageName)" else {
-      throw ImageError(
-        "it is for \(platform.prefix(40)); build or pull it with --platform linux/\(Architecture.imageName)"
-      )
+    guard platform == ImageLayout.platform else {
+      throw ImageError(platforms: [String(platform.prefix(40))])
     }
     let digests: [String] = configuration.rootfs.diff_ids ?? []
     guard digests.count == parts.layers.count else {

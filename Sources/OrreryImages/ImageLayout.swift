@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// An OCI image layout, or what `docker save` writes, as a folder.
+/// An OCI image layout, or what `docker save` or skopeo's `dir:` writes, as a folder.
 struct ImageLayout {
   /// One image, by the paths of its parts.
   struct Parts: Decodable {
@@ -17,71 +17,63 @@ struct ImageLayout {
     let names: [String]?
   }
 
-  /// An index or a manifest.
-  private struct Listing: Decodable {
-    let manifests: [Blob]?
-    let config: Blob?
-    let layers: [Blob]?
-  }
-
-  private struct Blob: Decodable {
-    struct Platform: Decodable {
-      let os: String
-      let architecture: String
-    }
-
-    let digest: String
-    let annotations: [String: String]?
-    let platform: Platform?
-
-    var path: String { "blobs/" + digest.replacing(":", with: "/") }
-    var fits: Bool {
-      platform.map { $0.os == "linux" && $0.architecture == Architecture.imageName } ?? true
-    }
-    var names: [String] {
-      ["io.containerd.image.name", "org.opencontainers.image.ref.name"].compactMap {
-        annotations?[$0]
-      }
-    }
-  }
+  static let platform: String = "linux/\(Architecture.imageName)"
 
   let root: RootFolder
 
   /// The image with a name; without one, the only image.
   func parts(named name: String?) throws(ImageError) -> Parts {
-    if root.file("index.json") == nil, root.file("manifest.json") != nil {
-      let all: [Parts] = try document(at: "manifest.json")
-      return all[try Self.choose(name, among: all.map { $0.names ?? [] })]
+    let all: [Candidate] = try candidates()
+    let wanted: ImageName? = name.map(ImageName.init)
+    let named: [Candidate] = all.filter {
+      wanted?.matches(names: $0.names, digests: $0.digests) ?? true
     }
-    var (listing, name): (Listing, String?) = (try document(at: "index.json"), name)
-    for depth in 0..<8 {
-      if let config = listing.config {
-        return Parts(
-          configuration: config.path, layers: listing.layers?.map(\.path) ?? [], names: nil)
-      }
-      let fitting: [Blob] = listing.manifests?.filter(\.fits) ?? []
-      if depth == 0, let name {
-        // An image for another platform is not absent.
-        _ = try Self.choose(name, among: listing.manifests?.map(\.names) ?? [])
-        if (try? Self.choose(name, among: fitting.map(\.names))) == nil { break }
-      }
-      guard !fitting.isEmpty else { break }
-      let place: Int = depth > 0 ? 0 : try Self.choose(name.take(), among: fitting.map(\.names))
-      listing = try document(at: fitting[place].path)
+    guard !named.isEmpty else { throw absence(of: name, among: all) }
+    let fitting: [Candidate] = named.filter { $0.platform?.name ?? Self.platform == Self.platform }
+    // The platforms of one image may stand side by side under one name, or under none.
+    let rivals: [Candidate] = named.filter { other in
+      fitting.contains { $0.identity == other.identity }
+        || !other.names.isEmpty && !fitting.contains { $0.names == other.names }
     }
-    throw ImageError("it has no image for linux/\(Architecture.imageName)")
+    let count: Int = Set(rivals.map(\.identity)).count
+    guard name != nil || count <= 1 else {
+      throw ImageError("it has \(count) images\(Self.advice(among: all))")
+    }
+    // Later variants of amd64 need instructions that not every processor has.
+    let whole: [Candidate] = fitting.filter(isWhole)
+    if let best = whole.min(by: { $0.platform?.variant ?? "" < $1.platform?.variant ?? "" }) {
+      return try best.parts.get()
+    }
+    let others: [String] = named.filter { fitting.isEmpty || isWhole($0) }.compactMap {
+      $0.platform?.name
+    }
+    guard others.isEmpty, let damaged = fitting.first else { throw ImageError(platforms: others) }
+    return try damaged.parts.get()
   }
 
-  private static func choose(_ name: String?, among all: [[String]]) throws(ImageError) -> Int {
-    let short: (String) -> String = ContainerImage.shortName
-    if name == nil, all.count == 1 { return 0 }
-    if let name, let place = all.firstIndex(where: { $0.map(short).contains(short(name)) }) {
-      return place
+  private func isWhole(_ candidate: Candidate) -> Bool {
+    guard let parts = try? candidate.parts.get() else { return false }
+    return ([parts.configuration] + parts.layers).allSatisfy { root.status(of: $0) != nil }
+  }
+
+  private func absence(of name: String?, among all: [Candidate]) -> ImageError {
+    guard let name else { return ImageError("it has no image") }
+    let tagged: ImageName = ImageName(ImageName(name).unpinned)
+    guard all.contains(where: { tagged.matches(names: $0.names, digests: []) }) else {
+      return ImageError(absence: "it has no image \(name)\(Self.advice(among: all))")
     }
-    let known: String = all.compactMap(\.first).prefix(20).joined(separator: ", ")
-    let advice: String = known.isEmpty ? "" : "; write PATH:NAME with one of \(known)"
-    guard let name else { throw ImageError("it has \(all.count) images\(advice)") }
-    throw ImageError(absence: "it has no image \(name)\(advice)")
+    // Only the containerd store saves a registry's manifests; the classic one writes new ones, or none.
+    guard root.file("index.json") == nil || root.file("repositories") != nil else {
+      return ImageError(absence: "its \(tagged.unpinned) has another digest")
+    }
+    return ImageError(
+      withoutDigests: "it records no registry's digests; write PATH:\(tagged.unpinned)")
+  }
+
+  private static func advice(among all: [Candidate]) -> String {
+    let known: [String] = Set(all.compactMap(\.names.first)).sorted()
+    return known.isEmpty
+      ? "" : "; write PATH:NAME with one of \(known.prefix(20).joined(separator: ", "))"
   }
 
   /// A part, checked against the digest in its name if that has one.
@@ -113,6 +105,14 @@ struct ImageLayout {
       throw ImageError("\(path.prefix(200)) does not follow the OCI image specification")
     }
     return value
+  }
+}
+
+extension ImageError {
+  init(platforms: [String]) {
+    let names: String = Set(platforms).sorted().prefix(8).joined(separator: ", ")
+    self.init("it is for \(names); build or pull it with --platform \(ImageLayout.platform)")
+    isOfOtherPlatform = true
   }
 }
 #endif

@@ -42,6 +42,7 @@ struct ImageSearch {
       do throws(ImageError) {
         return (try cache.image(named: reference, fromEngine: tool), "from \(tool)")
       } catch {
+        if error.isOfOtherPlatform { throw error }
         guard error.isAbsence else {
           throw ImageError(
             "\(error); \(tool) may have this image, so no other source is tried: fix that error, or \(archive)"
@@ -54,6 +55,7 @@ struct ImageSearch {
       if policy == .missing { return try cache.image(pulling: reference, unlessPulledWithin: nil) }
       reasons.append("it may not be pulled (pull_policy)")
     } catch {
+      if error.isOfOtherPlatform { throw error }
       reasons.append(error.description)
     }
     throw ImageError(

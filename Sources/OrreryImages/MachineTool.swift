@@ -6,12 +6,20 @@ package struct ImageError: Error, Sendable, CustomStringConvertible {
   package let description: String
   /// Whether a source lacks the image, as opposed to failing to supply it.
   package private(set) var isAbsence: Bool = false
+  /// Whether a source has the tag of a pinned name, and cannot tell whether the digest fits.
+  package private(set) var lacksDigests: Bool = false
+  package internal(set) var isOfOtherPlatform: Bool = false
 
   package init(_ description: String) { self.description = description }
 
   init(absence description: String) {
     self.description = description
     isAbsence = true
+  }
+
+  init(withoutDigests description: String) {
+    self.init(absence: description)
+    lacksDigests = true
   }
 
   /// Takes the reason from `errno`.

@@ -38,7 +38,7 @@ def pulls(lab):
     lab.image()
     lab.write("pulls", "")
     lab.write("tools/docker", "#!/bin/sh\necho 'Error response from daemon: No such image: app' >&2; exit 1")
-    lab.write("tools/skopeo", '#!/bin/sh\necho >>pulls; to=${3#oci:}; /bin/cp -R images "${to%:*}"')
+    lab.write("tools/skopeo", '#!/bin/sh\necho >>pulls; to=${5#oci:}; /bin/cp -R images "${to%:*}"')
     return lambda: len((lab.folder / "pulls").read_text())
 
 

@@ -46,14 +46,14 @@ def test_all_sources_give_one_image_and_one_run(lab):
     assert len(digests) == 1
 
 
-def test_volumes_lose_unsynced_data_and_the_layer_is_doubted(lab):
+def test_unsynced_data_is_lost_in_a_volume_and_outside(lab):
     lab.image(Volumes={"/data": {}})
     loss = {"script": [{"at": "1s", "for": "1s", "do": "power-loss", "node": "db"}]}
     script = "test ! -e /run/once || test -s {0}/x; touch /run/once; echo 1 >{0}/x; echo up; exec sleep 999"
     server = {"ready": {"log": "up"}}
-    assert "unsynced write to /data/x" in lab.run(
-        sh("sleep 5"), sh(script.format("/data"), **server), 1, loss, "fuzz --seed 1 --runs 8")
-    assert "no disk fault reaches" in lab.run(sh("sleep 5"), sh(script.format("/bin"), **server), 2, loss)
+    for folder in "/data", "/bin":
+        assert f"unsynced write to {folder}/x" in lab.run(
+            sh("sleep 5"), sh(script.format(folder), **server), 1, loss, "fuzz --seed 1 --runs 8 --max-failures 1")
 
 
 def test_a_server_that_listens_late_must_listen_again(lab):
