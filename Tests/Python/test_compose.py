@@ -1,4 +1,5 @@
 """`orrery new cluster compose.yaml`, with the real docker-compose."""
+import json
 import shutil
 import subprocess
 
@@ -60,8 +61,7 @@ def project(lab):
 def test_a_project_runs_and_keeps_its_secrets(project, source):
     project.write("compose.json", subprocess.check_output(
         "docker-compose --profile ci config --format json".split(), cwd=project.folder, env={"PATH": "tools"}))
-    assert "web.v1: cap_add" in project.orrery(f"new cluster {source} images --exit-code-from check").replace(
-        "the sharing of /www (each node has its own); ", "")
+    assert "web.v1: cap_add" in project.orrery(f"new cluster {source} images --exit-code-from check")
     run = """'compose.json5?faults={script:[{at:"1s",for:"3s",do:"graceful-stop",node:"n1"}]}@1' --allow-scenario"""
     output = project.orrery(f"replay {run} --log", 1)
     for text in "***** **************", "404 Not Found", "SIGWINCH", "grace period of 1.5 s", "n3: migrate":
@@ -94,3 +94,159 @@ def test_overrides_jobs_and_required_variables(project):
     assert "n2 exited with code 3" in output and "of a key" not in output
     [kept] = project.folder.glob(".orrery/runs/*/n2.root/app")
     assert [path.name for path in kept.iterdir()] == ["made"]
+
+
+def imported(project, text, arguments="", code=0, **variables):
+    """Returns what the import and a run without faults print."""
+    project.write("compose.yaml", "name: shop\nx-base: &app { image: app, command: sleep 999 }\n" + text)
+    output = project.orrery(f"new cluster compose.yaml images {arguments}", **variables)
+    return output + project.orrery(
+        "run compose.json5?faults={}&phases.chaos=5s --allow-scenario --seed 1 --follow --no-story", code, **variables)
+
+
+def sh(script):
+    return "command: " + json.dumps(["sh", "-exc", script.replace("$", "$$")])
+
+
+def test_volumes_and_folders_are_shared(project):
+    project.image({"declared/a": "of the image"}, Volumes={"/declared": {}})
+    project.write("www/inner/given", "given")
+    output = imported(project, f"""
+services:
+  web:
+    <<: *app
+    {sh("for f in /data /own /anon /declared /www /www/inner /data/part /out; do echo a >$f/f; done; sleep 99")}
+    volumes: ["data:/data", "own:/own", /anon, "./www:/www", "./out:/out"]
+  copies:
+    <<: *app
+    {sh("echo x >>/mine/f; echo x >>/both/f; sleep 2; test $(busybox wc -l </mine/f)$(busybox wc -l </both/f) = 12")}
+    scale: 2
+    volumes: [/mine, "both:/both"]
+  heir:
+    <<: *app
+    {sh("for f in own anon declared; do test -s /$f/f; done; cat /declared/a; touch /own/g && exit 1; sleep 99")}
+    volumes_from: ["web:ro"]
+  single: {{ <<: *app, volumes: ["single:/single"] }}
+  twice: {{ <<: *app, {sh("echo a >/a/f; cat /b/f; sleep 99")}, volumes: ["twice:/a", "twice:/b"] }}
+  test:
+    <<: *app
+    {sh("cat /d/f /part/f /inner/f /inner/given /o/f /w/f /w/mine; touch /d/g && exit 1; ! touch /conf/x")}
+    volumes: ["data:/d:ro", "./www/inner:/inner", "./www:/w:ro", "./out:/o", "./conf:/conf:ro",
+              {{ type: volume, source: data, target: /part, volume: {{ subpath: part }} }}]
+volumes: {{ data: , own: , both: , single: , twice: }}""")
+    assert "may need it" not in output and not (project.folder / "www/f").exists()
+    assert 'disk: ["/single"]' in (project.folder / "compose.json5").read_text()
+
+
+def test_limits_come_from_compose(project):
+    show = sh('echo "<$(cat /sys/fs/cgroup/memory.max) $(busybox nproc) $(ulimit -n)>"; sleep 99')
+    output = imported(project, f"""
+services:
+  a: {{ <<: *app, {show}, mem_limit: 2g, cpus: 1.5, ulimits: {{ nofile: {{ soft: 100, hard: 200 }} }} }}
+  b: {{ <<: *app, {show}, cpuset: "0-2,5", ulimits: {{ nofile: 300 }},
+       deploy: {{ resources: {{ limits: {{ memory: 50M }} }} }} }}
+  huge: {{ <<: *app, ulimits: {{ nofile: 1073741816 }} }}
+  endless: {{ <<: *app, ulimits: {{ nofile: -1 }} }}
+  plain: {{ <<: *app, {show} }}
+  test: {{ <<: *app, init: true, stdin_open: true, {sh("test $$ != 1; busybox timeout 2 cat && exit 1; :")} }}""")
+    for limits in f"{2 << 30} 2 200", f"{50 << 20} 4 300", f"{8 << 30} 1 4096":
+        assert f"<{limits}>" in output
+    assert "Not carried over" not in output
+
+
+@pytest.mark.parametrize("source", ["compose.yaml", "compose.json"])
+def test_inline_files_keep_their_values_out_of_the_scenario(project, source):
+    check = sh("""test "$(cat /etc/app.conf)" = "$(cat /run/secrets/word)"' $kept'; cat /mode; exit 3""")
+    project.write("compose.yaml", f"""
+services:
+  db: {{ image: app, command: sleep 999 }}
+  test:
+    image: app
+    {check}
+    tmpfs: /run
+    secrets: [word, {{ source: word, target: /etc/word }}]
+    configs: [mode, {{ source: app, target: /etc/app.conf }}]
+secrets: {{ word: {{ environment: PASSWORD }} }}
+configs: {{ app: {{ content: "${{PASSWORD}} $$kept" }}, mode: {{ environment: MODE }} }}""")
+    project.write("compose.json", subprocess.check_output(
+        "docker-compose config --format json".split(), cwd=project.folder, env={"PATH": "tools", "MODE": "a"}))
+    assert "Not carried over" not in project.orrery(f"new cluster {source} images", MODE="a")
+    run = "run compose.json5?faults={} --allow-scenario --follow"
+    assert "MODE is required" in project.orrery(run, 65)
+    output = project.orrery(run, 1, MODE="<later>")
+    assert "exited with code 3" in output and "<later>" in output and "of-mine" not in output
+    kept = [path for path in project.folder.glob(".orrery/**/*") if path.is_file()]
+    assert not [path for path in [*kept, project.folder / "compose.json5"] if b"of-mine" in path.read_bytes()]
+
+
+def test_names_and_networks(project):
+    serve = sh("mkdir /w; echo $ORRERY_INDEX >/w/f; exec httpd -f -h /w")
+    names = "shop-db-1 db.shop_default shop-db-1.shop_default api.back shop-web-1 shop-web-2 shop-web-2.back"
+    imported(project, f"""
+services:
+  db: {{ <<: *app, {serve} }}
+  web: {{ <<: *app, {serve}, scale: 2, networks: [back] }}
+  one: {{ <<: *app, {serve}, networks: {{ back: {{ aliases: [api] }} }} }}
+  test:
+    <<: *app
+    extra_hosts: ["outside:10.1.2.3", "six=[::2]"]
+    {sh(f'test "$(echo $(for name in {names}; do wget -qO- $name/f; done))" = "1 1 1 1 1 2 2"; '
+        'busybox grep "10.1.2.3 outside" /etc/hosts; busybox grep "::2 six" /etc/hosts')}
+networks: {{ back: {{ name: back }} }}""")
+
+
+def test_a_service_uses_the_network_of_another(project):
+    imported(project, f"""
+services:
+  db: {{ <<: *app, command: "httpd -fp 127.0.0.1:80 -h /etc", extra_hosts: ["outside:10.1.2.3"] }}
+  side:
+    <<: *app
+    network_mode: service:db
+    {sh("wget -qO- localhost/group; busybox grep outside /etc/hosts; exec httpd -fp 81 -h /etc")}
+  test: {{ <<: *app, command: "wget -qO- db:81/group" }}""")
+
+
+def test_profiles_and_variable_files(project):
+    for name, text in {"a.env": "A=first\nB=first", "b.env": "B=second", "inner/.env": "C=inner\nB=inner",
+                       "inner/c.yaml": "services: {db: {image: app, command: [sh, -c, 'echo [$B-$C]']}}"}.items():
+        project.write(name, text)
+    output = imported(project, """
+include: [inner/c.yaml]
+services:
+  one: { <<: *app, profiles: [one] }
+  two: { <<: *app, profiles: [two] }
+  three: { <<: *app, profiles: [three] }
+  test: { <<: *app, command: 'sh -c "echo [$A $B ${PASSWORD:-unread}]"' }
+""", "--profile one,two --env-file a.env,b.env")
+    assert "3 roles" in output and "harmless: three: the whole service" in output and "may need it" not in output
+    assert "[first second unread]" in output and "[second-inner]" in output
+    (project.folder / "compose.json5").unlink()
+    assert "one of one, three, two" in project.orrery("new cluster compose.yaml --profile for", 64)
+    assert "cannot read c.env" in project.orrery("new cluster compose.yaml --env-file c.env", 65)
+    assert "needs a Compose file" in project.orrery("new cluster etcd --profile one", 64)
+
+
+def test_a_finding_recalls_what_the_project_may_need(project):
+    output = imported(project, """
+services:
+  db:
+    <<: *app
+    cap_add: [NET_ADMIN]
+    extra_hosts: ["host.docker.internal:host-gateway"]
+    labels: [a=b]
+    logging: { driver: none }
+  test: { <<: *app, command: "sh -c 'exit 1'", platform: linux/amd64 }""", code=1)
+    assert "may need it: db: host.docker.internal in extra_hosts; cap_add Not carried over, and harmless" in output
+    assert "db: labels; logging test: platform" in output
+    assert "left out host.docker.internal in extra_hosts (db); cap_add (db); if" in output
+
+
+def test_variables_in_a_command_are_split_or_listed(project):
+    output = imported(project, """
+services:
+  db: { <<: *app, command: 'sleep ${TIMES} ${NONE:-}', profiles: [db] }
+  test: { <<: *app, command: 'sh -c "echo [$$#]" - ${NONE:-} ${FLAGS:--a -b} "${TIMES}"' }
+  idle: *app""", TIMES="1 2")
+    assert "[3]" in output and "may need it" not in output
+    (project.folder / "compose.json5").unlink()
+    assert "db: the splitting of command" in project.orrery("new cluster compose.yaml --profile db", TIMES="1 2")

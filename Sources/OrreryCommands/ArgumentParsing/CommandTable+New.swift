@@ -21,6 +21,11 @@ extension CommandSpecification {
         help: "The Orrery dependency: a directory (default: this build's sources) or URL@VERSION."),
       .value(
         .exitCodeFrom, "SERVICE", .text, help: "The service of a Compose file that is the test."),
+      .value(
+        .profile, "NAMES", .text, help: "The Compose profiles to enable, separated by commas."),
+      .value(
+        .envFile, "FILES", .text,
+        help: "The files with Compose's variables in place of .env, separated by commas."),
     ],
     example: "\(Program.name) new scenario kafka server.properties", isForPeople: true)
 }

@@ -113,6 +113,8 @@ extension OptionName<String> {
   static let console: OptionName = OptionName("console")
   static let runner: OptionName = OptionName("runner")
   static let exitCodeFrom: OptionName = OptionName("exit-code-from")
+  static let profile: OptionName = OptionName("profile")
+  static let envFile: OptionName = OptionName("env-file")
   static let pcap: OptionName = OptionName("pcap")
   static let node: OptionName = OptionName("node")
   static let grep: OptionName = OptionName("grep")

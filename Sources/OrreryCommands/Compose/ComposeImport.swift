@@ -8,7 +8,18 @@ import Text
 /// `orrery new cluster compose.yaml`: writes a scenario beside a Compose file.
 struct ComposeImport {
   /// Where a service's image is, and the image itself if it is there yet.
-  private typealias Source = (reference: String, image: ContainerImage?)
+  private struct Source {
+    let reference: String
+    var image: ContainerImage?
+    /// Whether it was found by its tag alone, although its name has a digest.
+    var isUnpinned: Bool = false
+
+    func inform(_ service: inout ComposeService) {
+      service.imageVolumes = image?.volumes
+      guard isUnpinned else { return }
+      service.omissions.append("the digest of its image, which the archive does not record")
+    }
+  }
 
   let context: CommandContext
 
@@ -18,10 +29,10 @@ struct ComposeImport {
       throw CommandFailure(
         "\(Program.name) new: \(path) is there already\n  rename it, or remove it\n", code: .usage)
     }
-    let project = try ComposeProject(
-      words.filter(ComposeProject.isFile), testing: context.arguments[.exitCodeFrom])
-    let all: [ComposeService] = try ordered(servicesOf: project)
+    let project = try ComposeProject(words.filter(ComposeProject.isFile), selecting: selection)
+    var all: [ComposeService] = try ordered(servicesOf: project)
     let sources: [Source] = try sources(of: all, in: words.filter { !ComposeProject.isFile($0) })
+    for place in all.indices { sources[place].inform(&all[place]) }
     let prepared: [String] = zip(all, sources).filter {
       AntithesisFiles(of: $1.image, mounting: $0.placements).hasTestCommands
     }.map(\.0.name)
@@ -50,6 +61,13 @@ struct ComposeImport {
 
     tell(scenario, at: path, lacksImages: sources.contains { $0.image == nil })
     return .clean
+  }
+
+  private var selection: ComposeProject.Selection {
+    let list = { (text: String?) -> [String] in text?.split(separator: ",").map(String.init) ?? [] }
+    return ComposeProject.Selection(
+      test: context.arguments[.exitCodeFrom], profiles: list(context.arguments[.profile]),
+      variableFiles: list(context.arguments[.envFile]))
   }
 
   private func refuse(_ lines: [String], because reason: String) throws(CommandFailure) {
@@ -87,33 +105,46 @@ struct ComposeImport {
   {
     var sources: [Source] = []
     for service in all {
-      let folder: String = service.project.folder
-      let paths: [String] = archives.map {
-        service.project.relative(URL(fileURLWithPath: $0).standardizedFileURL.path)
+      let places: [String] = archives.map {
+        let path: String = service.project.relative(
+          URL(fileURLWithPath: $0).standardizedFileURL.path)
+        return "\(path.first.map("./".contains) == true ? "" : "./")\(path):"
       }
-      let references: [String] = paths.map {
-        "\($0.first.map("./".contains) == true ? "" : "./")\($0):\(service.image)"
-      }
-      var (found, reasons): (Source?, [String]) = (nil, [])
-      for reference in references + [service.image] where found == nil {
-        do throws(ImageError) {
-          let image: ContainerImage = try .named(reference, from: folder) {
-            context.hint("\(PrintableText($0))")
-          }
-          found = (reference, image)
-        } catch {
-          reasons += TextLayout.wrap("\(PrintableText("\(reference): \(error)"))", width: 78)
-          if !error.isAbsence { break }
-        }
-      }
-      guard found != nil || archives.isEmpty else {
-        throw CommandFailure(
-          badInput: "\(Program.name) new: there is no image for \(PrintableText(service.name))\n"
-            + reasons.indentedLines)
-      }
-      sources.append(found ?? (service.image, nil))
+      sources.append(try source(of: service, in: places))
     }
     return sources
+  }
+
+  /// Each place is what stands before an image's name in a reference.
+  private func source(of service: ComposeService, in places: [String]) throws(CommandFailure)
+    -> Source
+  {
+    var untried: [Source] = (places + [""]).map { Source(reference: $0 + service.image) }
+    var (reasons, isAbsent): ([String], Bool) = ([], true)
+    while isAbsent, !untried.isEmpty {
+      var source: Source = untried.removeFirst()
+      do throws(ImageError) {
+        source.image = try .named(source.reference, from: service.project.folder) {
+          context.hint("\(PrintableText($0))")
+        }
+        return source
+      } catch {
+        reasons += TextLayout.wrap("\(PrintableText("\(source.reference): \(error)"))", width: 78)
+        isAbsent = error.isAbsence
+        if error.lacksDigests {
+          let place: Substring = source.reference.dropLast(service.image.count)
+          let tagged: String = place + ImageName(service.image).unpinned
+          untried.insert(Source(reference: tagged, isUnpinned: true), at: 0)
+        }
+        if error.isOfOtherPlatform, places.isEmpty {
+          context.hint("warning: " + reasons.joined(separator: "\n  "))
+        }
+      }
+    }
+    guard !places.isEmpty else { return Source(reference: service.image) }
+    throw CommandFailure(
+      badInput: "\(Program.name) new: there is no image for \(PrintableText(service.name))\n"
+        + reasons.indentedLines)
   }
 
   private func test(among all: [ComposeService], withTemplates prepared: [String])
@@ -141,9 +172,11 @@ struct ComposeImport {
       ?? (scenario.runsTemplatesOfRoles ? "their templates as the test" : "no test")
     context.print(
       "wrote \(path): \(TextLayout.counted(scenario.servers.count, noun: "role")), and \(test)")
-    if !scenario.omissions.isEmpty { context.print("\nNot carried over:") }
-    for omission in scenario.omissions {
-      context.print("  " + TextLayout.wrap(omission, width: 76).joined(separator: "\n    "))
+    for (heading, lines) in scenario.omissions {
+      context.print("\n" + heading)
+      for line in lines {
+        context.print("  " + TextLayout.wrap(line, width: 76).joined(separator: "\n    "))
+      }
     }
     if context.arguments.words[1].hasSuffix(".json") {
       context.hint(
@@ -158,4 +191,8 @@ struct ComposeImport {
       "\(Program.name) fuzz \(ShellWord(path)) --allow-scenario --for 10m --max-failures 1")
     context.hint("\nNext: " + steps.joined(separator: "\n      "))
   }
+}
+
+extension ContainerImage {
+  var volumes: [String] { (settings.volumes ?? [:]).keys.sorted() }
 }

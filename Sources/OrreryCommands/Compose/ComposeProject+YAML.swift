@@ -7,7 +7,7 @@ extension ComposeProject {
   /// Asks Compose if that is installed, since only it knows the whole format.
   init(at path: String, parsedAs root: YAMLNode) throws(CommandFailure) {
     if path.hasSuffix(".json") || (try? Self.compose()) != nil {
-      self = try ComposeProject([path], testing: nil)
+      self = try ComposeProject([path])
       return
     }
     let extends: Bool = root["services"]?.members.contains { $0.value["extends"] != nil } == true
@@ -30,7 +30,7 @@ extension ComposeProject {
     isOfWorkflow = true
   }
 
-  /// Writes out the short forms of ports and volumes, and replaces the variables in those and in images.
+  /// Writes out the short forms of ports and volumes, and replaces the variables in those, in images and in limits.
   private init(writingOut document: JSON5Value, in folder: String, variableFiles: [String])
     throws(CommandFailure)
   {
@@ -44,6 +44,9 @@ extension ComposeProject {
       var long: JSON5Value = own.removing(["command", "entrypoint"])
       if let image = own[["image"]]?.scalar {
         long = long.setting("image", to: .text(variables.expanding(image[...])))
+      }
+      for key in ["mem_limit", "cpus", "deploy", "ulimits", "extra_hosts"] {
+        long = long.changing([key]) { $0.expanding(variables) } ?? long
       }
       var ports: [JSON5Value] = []
       for (_, port) in own[["ports"]]?.children ?? [] {
@@ -88,8 +91,17 @@ extension ComposeProject {
     return .object(of: [
       ("type", .text(source.first.map("./".contains) == true ? "bind" : "volume")),
       ("source", .text(source)), ("target", .text(parts.prefix(2).last ?? "")),
-      ("read_only", .flag(parts.last == "ro")),
+      ("read_only", .flag(parts.count > 2 && parts[2].split(separator: ",").contains("ro"))),
     ])
+  }
+}
+
+extension JSON5Value {
+  fileprivate func expanding(_ variables: ComposeVariables) -> JSON5Value {
+    if case .string(let text) = kind { return .text(variables.expanding(text[...])) }
+    return children.reduce(self) { all, child in
+      all.changing([child.step]) { $0.expanding(variables) } ?? all
+    }
   }
 }
 

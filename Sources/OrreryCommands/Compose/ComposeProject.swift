@@ -27,30 +27,49 @@ struct ComposeProject {
     [".yaml", ".yml", ".json"].contains(where: path.hasSuffix)
   }
 
-  init(_ paths: [String], testing test: String?) throws(CommandFailure) {
+  init(_ paths: [String], selecting selection: Selection = Selection()) throws(CommandFailure) {
     let bytes: [UInt8] = try ScenarioFile.read(paths[0])
-    folder = URL(fileURLWithPath: paths[0]).standardizedFileURL.deletingLastPathComponent().path
-    if ScenarioFile.isFile(folder + "/.env") { variableFiles = [".env"] }
+    let home: String =
+      URL(fileURLWithPath: paths[0]).standardizedFileURL.deletingLastPathComponent().path
+    folder = home
+    for path in selection.variableFiles { _ = try ScenarioFile.read(path) }
+    let chosen: [String] = selection.variableFiles.map {
+      URL(fileURLWithPath: $0).standardizedFileURL.path
+    }
     guard paths.count == 1, paths[0].hasSuffix(".json") else {
+      let files: [String] = paths + Self.override(of: paths)
       let command: [String] =
-        try Self.compose() + (paths + Self.override(of: paths)).flatMap { ["-f", $0] }
+        try Self.compose() + files.flatMap { ["-f", $0] } + chosen.flatMap { ["--env-file", $0] }
       let config: [String] = ["config", "--format", "json"]
-      written = try Self.answer(to: command + config + ["--no-interpolate"])
-      let profiles: [String] = written[["services", test ?? "", "profiles"]]?.scalars ?? []
+      let all: JSON5Value = try Self.answer(to: command + config + ["--no-interpolate"])
+      try Self.require(selection.profiles, in: all)
+      let profiles: [String] =
+        selection.profiles + (all[["services", selection.test ?? "", "profiles"]]?.scalars ?? [])
+      written = all
       resolved = try Self.answer(to: command + profiles.map { "--profile=\($0)" } + config)
+      let own: [String] = chosen.isEmpty ? [home + "/.env"].filter(ScenarioFile.isFile) : chosen
+      let included: [String] = files.flatMap { Self.includedVariableFiles(of: $0, in: home) }
+      variableFiles = (included.filter { !own.contains($0) } + own).map(relative)
       return
     }
-    resolved = try Self.document(bytes, named: paths[0])
-    written = resolved
+    written = try Self.document(bytes, named: paths[0])
+    try Self.require(selection.profiles, in: written)
+    resolved = Self.selecting(selection, of: written)
+    try learnValues(in: chosen)
+  }
+
+  /// Reads some files, or else the `.env` files beside the project.
+  private mutating func learnValues(in chosen: [String]) throws(CommandFailure) {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
     var variables: ComposeVariables = ComposeVariables()
-    variableFiles = names.filter {
+    let beside: [String] = names.filter {
       ComposeVariables.isFile(named: $0[...])
         && ![".example", ".sample"].contains(where: $0.hasSuffix)
         && ScenarioFile.isFile("\(folder)/\($0)")
     }
-    .sorted()
-    known = variableFiles.flatMap { variables.read("\(folder)/\($0)") ?? [] }
+    variableFiles = chosen.isEmpty ? beside.sorted() : chosen.map(relative)
+    known = variableFiles.flatMap { variables.read(absolute($0)) ?? [] }
+    if !chosen.isEmpty { known.removeAll { variables[$0.name] != $0.text } }
     if let twice = known.first(where: { variables[$0.name] != $0.text }) {
       throw CommandFailure(
         badInput:

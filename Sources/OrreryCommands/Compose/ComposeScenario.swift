@@ -22,24 +22,74 @@ struct ComposeScenario {
     return tested.isEmpty || !runsTemplatesOfRoles ? lasting : tested
   }
 
-  /// A line for each service of which something is not carried over, and for the project.
-  var omissions: [String] {
-    let all: [ComposeService] = servers + [test].compactMap(\.self)
-    var lines: [String] = all.filter { !$0.omissions.isEmpty }.map {
-      "\($0.name): \($0.omissions.joined(separator: "; "))"
-    }
-    let absent: [String] = (project.written[["services"]]?.children ?? []).map(\.step)
-      .filter { !all.map(\.name).contains($0) }
-    lines += absent.map { "\($0): the whole service, which has no replica or another profile" }
+  private var all: [ComposeService] { servers + [test].compactMap(\.self) }
+
+  /// What is not carried over: first what the project may need, and then the rest.
+  var omissions: [(heading: String, lines: [String])] {
+    var needed: [String] = lines(of: \.omissions)
     if let test, !test.hasTemplates {
-      lines += servers.filter(\.hasTemplates).map {
+      needed += servers.filter(\.hasTemplates).map {
         "\($0.name): its test templates, since \(test.name) is the test"
       }
     }
+    let absent: [String] = (project.written[["services"]]?.children ?? []).map(\.step)
+      .filter { !all.map(\.name).contains($0) }
+    var harmless: [String] =
+      lines(of: \.trifles)
+      + absent.map { "\($0): the whole service, which has no replica or another profile" }
     if project.resolved[["networks"]]?.children.count ?? 0 > 1 {
-      lines.append("networks: their isolation, since all nodes share one")
+      harmless.append("networks: their isolation, since all nodes share one")
     }
-    return lines.map { PrintableText($0).description }
+    return [
+      ("Not carried over, and the project may need it:", needed),
+      ("Not carried over, and harmless:", harmless),
+    ].filter { !$1.isEmpty }.map { ($0, $1.map { PrintableText($0).description }) }
+  }
+
+  private func lines(of list: KeyPath<ComposeService, [String]>) -> [String] {
+    all.filter { !$0[keyPath: list].isEmpty }.map {
+      "\($0.name): \($0[keyPath: list].withoutRepeats.joined(separator: "; "))"
+    }
+  }
+
+  /// The value of `not_carried_over`: each omission once, with its services.
+  static func reminders(of services: [ComposeService]) -> [JSON5Value] {
+    services.flatMap(\.omissions).withoutRepeats.map { omission in
+      let names: [String] = services.filter { $0.omissions.contains(omission) }.map(\.name)
+      return .text("\(PrintableText("\(omission) (\(names.joined(separator: ", ")))"))")
+    }
+  }
+
+  /// The value of `hostnames`: the names of single replicas, which no alias of a role could be.
+  static func replicaNames(of servers: [ComposeService]) -> JSON5Value {
+    let nodes: [[String]] = servers.flatMap { service in
+      (1...min(service.replicas, 256)).map {
+        service.replicas > 1 ? service.containerNames(ofReplica: $0) : []
+      }
+    }
+    let members: [(key: String, value: JSON5Value)] = nodes.enumerated().flatMap { place, names in
+      names.filter { $0.wholeMatch(of: /(?:\w[\w-]{0,62}\.)*[A-Za-z][\w-]{0,62}/) != nil }.map {
+        ($0, .object(of: [("nodes", .text("n\(place + 1)"))]))
+      }
+    }
+    let free: [(key: String, value: JSON5Value)] = members.filter { member in
+      !servers.contains { $0.role == member.key.lowercased() }
+    }
+    return .object(of: Array(free.prefix(256)))
+  }
+
+  /// The options that not every project has, each after its comment and before a new line.
+  private var furtherOptions: String {
+    let options: [(comment: String, key: String, value: JSON5Value)] = [
+      ("Findings recall these.", "not_carried_over", .list(Self.reminders(of: all))),
+      (
+        "The containers of replicas; nodes are numbered in the order of `roles`.", "hostnames",
+        Self.replicaNames(of: servers)
+      ),
+    ]
+    return options.filter { !$0.value.children.isEmpty }.map {
+      "// \($0.comment)\n      \($0.key): \(Self.block($0.value, at: 6)),\n      "
+    }.joined()
   }
 
   var text: String {
@@ -47,13 +97,13 @@ struct ComposeScenario {
       project.name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" })
     let patience: Nanoseconds = servers.map(\.patience).reduce(.seconds(120), max)
     let delay: Nanoseconds = servers.compactMap(\.restartDelay).max() ?? .zero
-    let notes: [String] = omissions.flatMap { TextLayout.wrap($0, width: 94) }.map {
-      "//   \($0)\n"
+    let notes: [String] = omissions.flatMap { heading, lines in
+      ["// \(heading)\n"] + lines.flatMap { TextLayout.wrap($0, width: 94) }.map { "//   \($0)\n" }
     }
     let roles: [JSON5Value] = self.victims.map { .text($0.role) }
     let victims: String =
       roles.count == servers.count ? "" : ", victims: \(JSON5Writer.line(.list(roles)))"
-    return (notes.isEmpty ? "" : "// Not carried over from Compose:\n" + notes.joined()) + """
+    return notes.joined() + """
       {
         orrery: 1,
         name: "\(name)",
@@ -73,7 +123,9 @@ struct ComposeScenario {
             preemption: true, timer_slack: true,
             // A campaign boots once for so many runs, which begin at a snapshot.
             runs_per_boot: 8,
-            // Disk faults hit the folders in `disk`. Those in `files` are copies; yours are never written.
+            // The memory of a service without a limit. Using more is a finding.
+            memory_mib: \(ComposeService.usualMemory),
+            \(furtherOptions)// Disk faults hit `disk` and the shared `volumes`. `files` are copies; yours are never written.
             programs: \(Self.block(.object(of: servers.map { ($0.role, $0.keys) }), at: 6)),
           },
         },
@@ -109,5 +161,11 @@ struct ComposeScenario {
   private static func block(_ value: JSON5Value, at indent: Int) -> String {
     JSON5Writer.text(of: value).split(separator: "\n").joined(
       separator: "\n" + String(repeating: " ", count: indent))
+  }
+}
+
+extension [String] {
+  fileprivate var withoutRepeats: [String] {
+    reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 }

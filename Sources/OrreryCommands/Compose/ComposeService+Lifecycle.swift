@@ -84,7 +84,7 @@ extension ComposeService {
       guard let local = port[["published"]]?.scalar?.prefix(while: \.isNumber), !local.isEmpty,
         port[["protocol"]]?.scalar ?? "tcp" == "tcp"
       else {
-        omissions.append("publishing \(target) on a random or UDP port")
+        trifles.append("publishing \(target) on a random or UDP port")
         continue
       }
       published.append("\(local):\(target)")

@@ -1,57 +1,162 @@
+import OrreryImages
+import OrreryLinux
 import Supervisor
 import Text
 
-/// Volumes become the disk, and bind mounts, secrets and configs become copies.
+/// Volumes become the disk or shared volumes, and bind mounts, secrets and configs become copies.
 extension ComposeService {
-  private var mounts: [JSON5Value] { resolved[["volumes"]]?.children.map(\.value) ?? [] }
+  private struct Layout {
+    var disk: [String] = []
+    var volumes: [String] = []
+    var temporary: [String] = []
+    var readOnly: [String] = []
+    var files: JSON5Value = .object(of: [])
+  }
 
   /// What is copied into its nodes, with absolute sources.
   var placements: [NodeLayout.Placement] {
     var converted: ComposeService = self
-    converted.convertMounts(among: [])
-    return (converted.keys[["files"]]?.children ?? []).map {
-      NodeLayout.Placement(path: $0.step, source: project.absolute($0.value.scalar ?? ""))
+    converted.convertMounts(among: [self])
+    return (converted.keys[["files"]]?.children ?? []).compactMap { path, source in
+      source.scalar.map { NodeLayout.Placement(path: path, source: project.absolute($0)) }
     }
   }
 
-  mutating func convertMounts(among all: [ComposeService]) {
-    var (disk, files): ([String], JSON5Value) = ([], .object(of: []))
-    for mount in mounts {
-      let (source, kind) = (mount[["source"]]?.scalar ?? "", mount[["type"]]?.scalar ?? "mount")
-      let target: String = "/" + ((mount[["target"]] ?? mount).scalar ?? "").trimmingPrefix("/")
-      let isOfKernel = { (path: String) -> Bool in
-        path.hasPrefix("/") && ["dev", "proc", "sys"].contains(path.split(separator: "/").first)
+  /// The entries of `volumes_from`.
+  var lenders: [(name: String, isReadOnly: Bool)] {
+    (resolved[["volumes_from"]]?.scalars ?? []).map { entry in
+      (project.service(in: entry.replacing(/:r[ow]$/, with: "")), entry.hasSuffix(":ro"))
+    }
+  }
+
+  /// Its own mounts, and those of `volumes_from` that they do not replace; `all` has no cycle.
+  func mounts(among all: [ComposeService]) -> [ComposeMount] {
+    let temporary: [String] = resolved[["tmpfs"]].map { $0.scalar.map { [$0] } ?? $0.scalars } ?? []
+    var mounts: [ComposeMount] =
+      (resolved[["volumes"]]?.children ?? []).map { ComposeMount($0.value, of: name, in: project) }
+      + temporary.map { mount(of: "tmpfs", at: String($0.prefix { $0 != ":" })) }
+    for (other, isReadOnly) in lenders.reversed() where other != name {
+      guard let lender = all.first(where: { $0.name == other }) else { continue }
+      for var lent in lender.mounts(among: all)
+      where lent.kind != "tmpfs" && !mounts.contains(where: { $0.target == lent.target }) {
+        lent.isReadOnly = lent.isReadOnly || isReadOnly
+        mounts.append(lent)
       }
-      if (source + target).contains(/(docker|podman|containerd)\.sock/)
-        || ["/run", "/var/run"].contains(source)
-      {
-        refusals.append("the Docker socket")
-      } else if source.hasPrefix("/dev/")
-        && !["/dev/shm", "/dev/null", "/dev/urandom"].contains(source)
-      {
-        refusals.append("the device \(source)")
-      } else if !["bind", "volume"].contains(kind) || source == "/"
-        || [source, target].contains(where: isOfKernel)
-      {
-        omissions.append("the \(kind) at \(target)")
-      } else {
-        let path: String = project.absolute(source)
-        let isFile: Bool = kind == "bind" && ScenarioFile.isFile(path)
-        let isCopied: Bool = isFile || kind == "bind" && ScenarioFile.isFolder(path)
-        if isCopied { files = files.setting(target, to: .text(project.relative(source))) }
-        if kind == "bind", !isCopied {
-          omissions.append("\(project.relative(source)), which is missing")
-        }
-        if !isCopied || !isFile && !mount.isReadOnly { disk.append(target) }
-        if !isFile { noteSharing(of: source, at: target, among: all) }
+    }
+    guard all.contains(where: { $0.lenders.contains { $0.name == name } }) else { return mounts }
+    let declared: [ComposeMount] = (imageVolumes ?? []).map { mount(of: "volume", at: $0) }
+    return mounts + declared.filter { own in !mounts.contains { $0.target == own.target } }
+  }
+
+  private func mount(of kind: String, at target: String) -> ComposeMount {
+    ComposeMount(
+      .object(of: [("type", .text(kind)), ("target", .text(target))]), of: name, in: project)
+  }
+
+  mutating func convertMounts(among all: [ComposeService]) {
+    let sharing: ComposeSharing = ComposeSharing(among: all)
+    var layout: Layout = Layout()
+    for mount in sharing.mounts(of: name) {
+      if let refusal = mount.refusal {
+        refusals.append(refusal)
+      } else if mount.isPossible {
+        add(mount, as: sharing.volume(for: mount), to: &layout)
+        noteDifferences(of: mount, in: sharing)
+      } else if mount.target != "/dev/shm" {
+        omissions.append("the \(mount.kind) at \(mount.target)")
       }
     }
     for (key, folder) in [("secrets", "/run/secrets/"), ("configs", "/")] {
-      add(key, below: folder, to: &files)
+      add(key, below: folder, to: &layout)
+    }
+    uncoverFiles(of: &layout)
+    noteFiles(of: layout, in: sharing)
+    for (other, _) in lenders where all.first(where: { $0.name == other })?.imageVolumes == nil {
+      omissions.append(
+        all.contains { $0.name == other }
+          ? "any VOLUME of the image of \(other), which was not at hand" : "the volumes of \(other)"
+      )
     }
     set("secret_files", all: relocatedSecrets)
-    set("disk", all: disk)
-    set("files", files.children.isEmpty ? nil : files)
+    set("disk", all: layout.disk)
+    set("volumes", all: layout.volumes)
+    set("tmpfs", all: layout.temporary)
+    set("files", layout.files.children.isEmpty ? nil : layout.files)
+    set("read_only", all: layout.readOnly)
+  }
+
+  private func add(_ mount: ComposeMount, as volume: String?, to layout: inout Layout) {
+    guard mount.kind != "tmpfs" else { return layout.temporary.append(mount.target) }
+    if mount.isCopied {
+      layout.files = layout.files.setting(mount.target, to: .text(project.relative(mount.store)))
+    }
+    if let volume {
+      return layout.volumes.append("\(volume):\(mount.target)" + (mount.isReadOnly ? ":ro" : ""))
+    }
+    if mount.isReadOnly { layout.readOnly.append(mount.target) }
+    if !mount.isCopied || !mount.isFile && !mount.isReadOnly { layout.disk.append(mount.target) }
+  }
+
+  private mutating func noteDifferences(of mount: ComposeMount, in sharing: ComposeSharing) {
+    if mount.kind == "bind", !mount.isCopied {
+      // Docker too makes an empty folder, which is all that a server needs for its data.
+      let isForData: Bool = sharing.isWritten(mount) && !mount.store.contains(/[^\/]\.\w+$/)
+      omit("\(project.relative(mount.store)), which is missing", isHarmless: isForData)
+    }
+    let isCommon: Bool = sharing.users(of: mount).count > 1 || replicas > 1
+    if mount.isFile, isCommon, sharing.isWritten(mount) {
+      omissions.append("the sharing of writes to the file \(mount.target)")
+    }
+    if mount.isNoCopy { omit("nocopy at \(mount.target)", isHarmless: !isCommon) }
+    guard mount.kind == "volume", let volume = project.resolved[["volumes", mount.source]] else {
+      return
+    }
+    if volume[["driver_opts", "type"]]?.scalar == "tmpfs" {
+      trifles.append("the driver_opts of the volume \(mount.source)")
+    } else if volume[["driver_opts"]] != nil || volume[["external"]]?.scalar ?? "false" != "false" {
+      omissions.append("the contents of the volume \(mount.source)")
+    }
+  }
+
+  /// A tmpfs would hide the copies below it, and a shared volume show them to all, unless they are on the disk.
+  private mutating func uncoverFiles(of layout: inout Layout) {
+    let usual = { (path: String) -> String in path.replacing(/^\/var\/run(?=\/|$)/, with: "/run") }
+    let shared: [String] = layout.volumes.map { String($0.split(separator: ":")[1]) }
+    for (path, source) in layout.files.children where !(layout.disk + shared).contains(path) {
+      let isFolder: Bool = source.scalar.map { ScenarioFile.isFolder(project.absolute($0)) } == true
+      let outer: String? = (layout.temporary + layout.disk + shared)
+        .filter { usual(path).hasPrefix(usual($0) + "/") }.max { usual($0).count < usual($1).count }
+      guard let outer, !layout.disk.contains(outer), isFolder || !shared.contains(outer) else {
+        continue
+      }
+      let folder: String = isFolder ? path : ComposeMount.plain(path + "/..")
+      if usual(folder) == usual(outer) {
+        layout.temporary.removeAll { $0 == outer }
+        omissions.append("the tmpfs at \(outer), which would hide \(path)")
+      } else {
+        layout.disk.append(folder)
+      }
+    }
+  }
+
+  /// Lists the single files that it mounts into a shared volume, where the others would find them too.
+  private mutating func noteFiles(of layout: Layout, in sharing: ComposeSharing) {
+    let mounts: [ComposeMount] = sharing.mounts(of: name)
+    for (path, _) in layout.files.children {
+      guard
+        let outer = mounts.filter({ path.isPath(within: $0.target) && !$0.isFile })
+          .max(by: { $0.target.count < $1.target.count }),
+        outer.target != path, sharing.volume(for: outer) != nil
+      else { continue }
+      let store: String? = mounts.first { $0.target == path }?.store
+      let isEverywhere: Bool = sharing.users(of: outer).allSatisfy { service, other in
+        service == name
+          || sharing.mounts(of: service).contains {
+            $0.store == store && $0.target == other.target + path.dropFirst(outer.target.count)
+          }
+      }
+      if !isEverywhere { omissions.append("hiding \(path) from the others that mount its volume") }
+    }
   }
 
   /// The files of the secrets that a run could not tell by their place.
@@ -65,39 +170,34 @@ extension ComposeService {
     }
   }
 
-  private mutating func noteSharing(
-    of source: String, at target: String, among all: [ComposeService]
-  ) {
-    let users: [ComposeService] = all.filter {
-      $0.mounts.contains { $0[["source"]]?.scalar == source }
-    }
-    let isWritten: Bool = users.flatMap(\.mounts).contains {
-      $0[["source"]]?.scalar == source && !$0.isReadOnly
-    }
-    if !source.isEmpty, isWritten, users.count > 1 || replicas > 1 {
-      omissions.append("the sharing of \(target) (each node has its own)")
-    }
-    if ["external", "driver_opts"].contains(where: {
-      project.resolved[["volumes", source, $0]] != nil
-    }) {
-      omissions.append("the contents of the volume \(source)")
-    }
-  }
-
-  private mutating func add(_ key: String, below folder: String, to files: inout JSON5Value) {
+  private mutating func add(_ key: String, below folder: String, to layout: inout Layout) {
     for (_, use) in resolved[[key]]?.children ?? [] {
       let name: String = (use[["source"]] ?? use).scalar ?? ""
-      let target: String = use[["target"]]?.scalar ?? name
-      guard let path = project.resolved[[key, name, "file"]]?.scalar else {
-        omissions.append("\(key).\(name), which is no file")
-        continue
+      let written: String = use[["target"]]?.scalar ?? name
+      let target: String = ComposeMount.plain(written.hasPrefix("/") ? written : folder + written)
+      if let path = project.resolved[[key, name, "file"]]?.scalar {
+        layout.files = layout.files.setting(target, to: .text(project.relative(path)))
+        layout.readOnly.append(target)
+      } else if let text = content(of: name, among: key) {
+        layout.files = layout.files.setting(target, to: .object(of: [("content", .text(text))]))
+        let mode: String = use[["mode"]]?.scalar ?? "0"
+        if (Int(mode, radix: mode.hasPrefix("0") ? 8 : 10) ?? 0) & 0o111 != 0 {
+          omissions.append("the execute permission of \(target)")
+        }
+      } else {
+        omissions.append("\(key).\(name), which comes from neither a file nor a variable")
       }
-      files = files.setting(
-        target.hasPrefix("/") ? target : folder + target, to: .text(project.relative(path)))
     }
   }
-}
 
-extension JSON5Value {
-  fileprivate var isReadOnly: Bool { self[["read_only"]]?.scalar == "true" }
+  /// With references in place of the values of variables; a secret is never spelled out.
+  private func content(of name: String, among key: String) -> String? {
+    if let variable = project.resolved[[key, name, "environment"]]?.scalar {
+      return "${\(variable)?}"
+    }
+    guard
+      let text = project.written[[key, name, "content"]]?.scalar.map({ project.concealing($0) })
+    else { return nil }
+    return key == "configs" || text.wholeMatch(of: /\$\{\w+\}\n?/) != nil ? text : nil
+  }
 }

@@ -4,23 +4,20 @@ import Text
 
 /// One service of a Compose project as the keys of a role.
 struct ComposeService {
-  /// The keys that are carried over, or that mean nothing to a running container.
-  private static let understood: [Substring] = """
-    image build pull_policy profiles command entrypoint environment env_file user working_dir volumes secrets configs
-    scale depends_on healthcheck restart stop_signal stop_grace_period ports expose hostname container_name networks
-    links deploy privileged pull_refresh_after
-    """.split(whereSeparator: \.isWhitespace)
-
   let name: String
   let project: ComposeProject
   let resolved: JSON5Value
   let written: JSON5Value
   /// An object.
   var keys: JSON5Value = .object(of: [])
-  /// What is not carried over, and what keeps the project from being converted.
+  /// What is not carried over although the project may need it, and what it can do without.
   var omissions: [String] = []
+  var trifles: [String] = []
+  /// What keeps the project from being converted.
   var refusals: [String] = []
   var hasTemplates: Bool = false
+  /// The volumes that its image declares; nil while that is not at hand.
+  var imageVolumes: [String]?
 
   init(_ name: String, of project: ComposeProject) {
     (self.name, self.project) = (name, project)
@@ -37,7 +34,7 @@ struct ComposeService {
     return isFree ? plain : "service-" + plain
   }
 
-  private static func isTaken(_ name: String) -> Bool {
+  static func isTaken(_ name: String) -> Bool {
     name == "localhost" || name.first == "n" && Int(name.dropFirst()) != nil
   }
 
@@ -48,10 +45,15 @@ struct ComposeService {
     (resolved[["deploy", "replicas"]] ?? resolved[["scale"]])?.scalar.flatMap { Int($0) } ?? 1
   }
 
+  /// As in Compose, it also depends on those whose network or volumes it uses.
   var dependencies: [(name: String, condition: String)] {
-    (resolved[["depends_on"]]?.children ?? []).map {
+    let stated: [(name: String, condition: String)] = (resolved[["depends_on"]]?.children ?? []).map
+    {
       ($0.value.scalar ?? $0.step, $0.value[["condition"]]?.scalar ?? "service_started")
     }
+    let implied: [String] = lenders.map(\.name) + [networkOwner].compactMap(\.self)
+    return stated
+      + implied.filter { !stated.map(\.name).contains($0) }.map { ($0, "service_started") }
   }
 
   mutating func set(_ key: String, _ value: JSON5Value?) {
@@ -75,13 +77,17 @@ struct ComposeService {
     }
     convertEnvironment()
     convertMounts(among: all)
-    convertNames(among: all, isTest: isTest)
+    convertMachine()
+    convertNetwork(among: all, isTest: isTest)
     if isTest {
-      omissions += ["healthcheck", "restart", "stop_grace_period", "ports"].filter {
+      trifles += ["healthcheck", "restart", "stop_grace_period", "ports"].filter {
         resolved[[$0]] != nil
       }
       if resolved[["deploy", "restart_policy"]] != nil {
-        omissions.append("deploy.restart_policy")
+        trifles.append("deploy.restart_policy")
+      }
+      if replicas > 1, !containerNames(ofReplica: 1).isEmpty {
+        trifles.append("the names of its containers")
       }
     } else {
       convertReadiness(among: all)
@@ -132,31 +138,6 @@ struct ComposeService {
     }
   }
 
-  private mutating func listTheRest() {
-    if resolved[["privileged"]]?.scalar == "true" { refusals.append("privileged") }
-    if resolved[["use_api_socket"]]?.scalar == "true" { refusals.append("the Docker socket") }
-    if resolved[["network_mode"]]?.scalar == "host" { refusals.append("network_mode: host") }
-    let devices: [[String]] = [
-      ["devices"], ["gpus"], ["deploy", "resources", "reservations", "devices"],
-    ]
-    if devices.contains(where: { resolved[$0]?.children.isEmpty == false }) {
-      refusals.append("devices")
-    }
-    let stated = { (value: JSON5Value?) -> [String] in
-      (value?.children ?? []).filter { $0.value.scalar != nil || !$0.value.children.isEmpty }.map(
-        \.step)
-    }
-    omissions += stated(resolved).filter {
-      !Self.understood.contains($0[...]) && !$0.hasPrefix("x-")
-    }
-    omissions += stated(resolved[["deploy"]]).filter {
-      !["replicas", "restart_policy"].contains($0)
-    }.map { "deploy.\($0)" }
-    for (_, network) in resolved[["networks"]]?.children ?? [] {
-      omissions += stated(network).filter { $0 != "aliases" }
-    }
-  }
-
   /// Compose has split a command that has no variables; the others are split here, with their references whole.
   private mutating func words(of key: String) -> [String]? {
     guard let own = written[[key]], own.kind != .null else { return nil }
@@ -164,11 +145,28 @@ struct ComposeService {
     let split: [String]? = resolved[[key]].flatMap { $0.scalar == nil ? $0.scalars : nil }
     if let split, ComposeVariables.names(in: line).isEmpty { return split }
     let pattern = /(?:\$\{[^}]*\}|"(?:\\[\s\S]|[^"\\])*"|'[^']*'|\\[\s\S]|\S)+/
-    let words: [String] = line.matches(of: pattern).map {
-      ProgramPermission.words(of: String($0.output))?.joined(separator: " ") ?? String($0.output)
+    var variables: ComposeVariables = ComposeVariables(inheriting: ComposeVariables.names(in: line))
+    for path in project.variableFiles { _ = variables.read(project.absolute(path)) }
+    var (words, isExact): ([String], Bool) = ([], true)
+    for raw in line.matches(of: pattern).map({ String($0.output) }) {
+      let word: String = ProgramPermission.words(of: raw)?.joined(separator: " ") ?? raw
+      let names: [String] = ComposeVariables.names(in: raw)
+      // Compose replaces the variables before it splits.
+      let theirs: [String]? = ProgramPermission.words(of: variables.expanding(raw[...]))
+      if names.isEmpty || theirs == [variables.expanding(word[...])] {
+        words.append(word)
+      } else if let theirs, names.allSatisfy({ variables[$0] ?? "" == "" }) {
+        // They come from defaults, which the Compose file spells out too.
+        words += theirs.map { $0.replacing("$", with: "$$") }
+        trifles.append("a later value of \(names.joined(separator: ", ")) in \(key)")
+      } else {
+        words.append(word)
+        isExact = false
+      }
     }
-    if let split, split.count != words.count {
-      omissions.append("the splitting of \(key), in which a variable is empty or several words")
+    let expanded = { (all: [String]) -> [String] in all.map { variables.expanding($0[...]) } }
+    if !isExact || split.map({ expanded($0) != expanded(words) }) == true {
+      omissions.append("the splitting of \(key) after its variables are replaced")
     }
     return words
   }
@@ -199,21 +197,5 @@ struct ComposeService {
     }
     set("env_file", all: files)
     set("env", environment.children.isEmpty ? nil : environment)
-  }
-
-  private mutating func convertNames(among all: [ComposeService], isTest: Bool) {
-    let links: [[Substring]] = all.flatMap { $0.resolved[["links"]]?.scalars ?? [] }.map {
-      $0.split(separator: ":")
-    }
-    var names: [String] =
-      [name] + links.filter { $0.count == 2 && $0[0] == name }.map { String($0[1]) }
-    names += ["hostname", "container_name"].compactMap { resolved[[$0]]?.scalar }
-    names += (resolved[["networks"]]?.children ?? []).flatMap {
-      $0.value[["aliases"]]?.scalars ?? []
-    }
-    omissions += names.filter(Self.isTaken).map { "the name \($0), which nodes have already" }
-    let own: String? = resolved[["hostname"]]?.scalar.flatMap { Self.isTaken($0) ? nil : $0 }
-    set("hostname", own.map(JSON5Value.text))
-    set("aliases", all: names.filter { (isTest || $0 != role) && $0 != own && !Self.isTaken($0) })
   }
 }

@@ -7,10 +7,16 @@ struct NewCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let name = context.arguments.words[1]
-    guard context.arguments.words[0] != "scenario" else { return try writeScenario(name) }
     if context.arguments.words[0] == "cluster", ComposeProject.isFile(name) {
       return try ComposeImport(context: context).run(Array(context.arguments.words.dropFirst()))
     }
+    let stray: OptionName<String>? = [.profile, .envFile].first { context.arguments[$0] != nil }
+    if let stray {
+      throw CommandFailure(
+        "\(Program.name) new: --\(stray.text) needs a Compose file\n"
+          + "  as in \(Program.name) new cluster compose.yaml\n", code: .usage)
+    }
+    guard context.arguments.words[0] != "scenario" else { return try writeScenario(name) }
     if let extra = context.arguments.words.dropFirst(2).first {
       throw CommandFailure(
         "\(Program.name) new: unexpected argument \"\(extra)\"\n  only a scenario reads files\n",

@@ -11,7 +11,7 @@ extension TestServices {
     throws(CommandFailure)
   {
     let all: [ComposeService] = try Self.services(of: project, only: chosen, in: context)
-    let kept: [ComposeService] = all.filter { service in
+    var kept: [ComposeService] = all.filter { service in
       let isOfProject: Bool =
         ["test", "tests", "sut"].contains(service.name)
         || service.resolved[["build"]] != nil && !service.hasImage && service.kind == nil
@@ -25,10 +25,20 @@ extension TestServices {
     if project.folder != FileManager.default.currentDirectoryPath {
       options = options.setting("folder", to: .text(project.folder))
     }
+    for place in kept.indices {
+      kept[place].imageVolumes = try? kept[place].localImage.get().volumes
+    }
+    var containers: [ComposeService] = []
     for var service in kept {
       service.convert(from: service.image, among: kept, isTest: false)
       try add(service, besides: kept)
+      if service.hasImage { containers.append(service) }
     }
+    let further: [(String, JSON5Value)] = [
+      ("not_carried_over", .list(ComposeScenario.reminders(of: containers))),
+      ("hostnames", ComposeScenario.replicaNames(of: kept)),
+    ]
+    options = options.filled(with: further.filter { !$1.children.isEmpty })
   }
 
   /// Those that are chosen and those that they need; without a choice, all that have no profile.
@@ -55,11 +65,14 @@ extension TestServices {
     var keys: JSON5Value = service.keys
     if service.hasImage {
       try prepareImage(of: service)
+      keys = keys.filled(with: [("memory_mib", .integer(ComposeService.usualMemory))])
       if settings != nil { keys = keys.setting("preemption", to: .flag(false)) }
     } else if var own = settings {
       keys = try Self.installedKeys(for: service, with: &own)
       settings = own
       allowForStart(of: own.kind)
+    } else if let error = service.platformError {
+      throw Self.failure("cannot use the image \(service.image)", error.description)
     } else {
       let others: [String] = all.filter { $0.kind != nil }.map(\.name)
       throw Self.failure(
@@ -105,10 +118,24 @@ extension TestServices {
         "the installed \(server.title) cannot stand in for \(service.name): \(obstacle)",
         "change that, or run docker pull \(service.image)")
     }
-    note("no image \(service.image) here; using the installed \(server.title)")
-    let kept: [String] = ["publish", "files", "aliases", "hostname", "after", "after_start"]
+    note(
+      service.platformError.map { "\(service.image): \($0); using the installed \(server.title)" }
+        ?? "no image \(service.image) here; using the installed \(server.title)")
+    // Only a container's files are interpolated.
+    let inline: [String] = (service.keys[["files"]]?.children ?? []).filter {
+      $0.value[["content"]]?.scalar?.contains("$") == true
+    }.map(\.step)
+    let lost: [String] = inline + (service.keys[["volumes"]]?.scalars ?? [])
+    if !lost.isEmpty {
+      note("not carried over of \(service.name): \(lost.joined(separator: "; "))")
+    }
+    let own: JSON5Value = service.keys.changing(["files"]) { $0.removing(inline) } ?? service.keys
+    let kept: [String] = [
+      "publish", "files", "aliases", "hostname", "after", "after_start", "network_of",
+      "extra_hosts",
+    ]
     return server.keys(with: settings).filled(
-      with: service.keys.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) })
+      with: own.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) })
   }
 }
 
@@ -120,12 +147,17 @@ extension ComposeService {
   }
 
   /// An engine that does not answer has none.
-  fileprivate var hasImage: Bool {
-    let found: ContainerImage? = try? ContainerImage.named(
-      image, from: project.folder, pulling: .never
-    ) {
-      StandardError.write("\(PrintableText($0))\n")
+  fileprivate var hasImage: Bool { (try? localImage.get()) != nil }
+
+  fileprivate var platformError: ImageError? {
+    if case .failure(let error) = localImage, error.isOfOtherPlatform { error } else { nil }
+  }
+
+  fileprivate var localImage: Result<ContainerImage, ImageError> {
+    Result { () throws(ImageError) in
+      try ContainerImage.named(image, from: project.folder, pulling: .never) {
+        StandardError.write("\(PrintableText($0))\n")
+      }
     }
-    return found != nil
   }
 }
