@@ -72,7 +72,7 @@ struct Resolver {
     let type: UInt16 = query.integer(UInt16.self, at: end - 4).bigEndian
     let (code, records): (UInt8?, [[UInt8]]) = outcome(for: name, of: type)
     guard let code else { return [] }
-    let whole: [UInt8] = header(code, 1, records.count) + question + records.joined()
+    let whole: [UInt8] = header(code, 1, records.count) + question + Array(records.joined())
     guard whole.count > room else { return whole }
     var truncated: [UInt8] = header(0, 1, 0) + question
     truncated[2] |= 0x02

@@ -143,8 +143,9 @@ extension UInt8 {
   /// Whether the byte cannot be part of a number, keyword or symbol: space, brackets and `",;`.
   var endsAtom: Bool {
     // A bit for each such byte, since most of a file passes through here.
-    let below64: UInt64 = 0x3E00 | 1 << 32 | 1 << 34 | 1 << 40 | 1 << 41 | 1 << 44 | 1 << 59
-    let above64: UInt64 = 1 << 27 | 1 << 29 | 1 << 59 | 1 << 61
-    return self < 128 && (self < 64 ? below64 : above64) >> UInt64(self & 63) & 1 == 1
+    let below64: UInt64 = 0x0800_1305_0000_3E00
+    let above64: UInt64 = 0x2800_0000_2800_0000
+    let bits: UInt64 = self < 64 ? below64 : above64
+    return self < 128 && bits >> UInt64(self & 63) & 1 == 1
   }
 }
