@@ -202,8 +202,8 @@ services:
   side:
     <<: *app
     network_mode: service:db
-    {sh("wget -qO- localhost/group; busybox grep outside /etc/hosts; exec httpd -fp 81 -h /etc")}
-  test: {{ <<: *app, command: "wget -qO- db:81/group" }}""")
+    {sh("sleep 1; wget -qO- 127.0.0.1/group; busybox grep outside /etc/hosts; exec httpd -fp 81 -h /etc")}
+  test: {{ <<: *app, command: "sh -c 'sleep 2; wget -qO- db:81/group'" }}""")
 
 
 def test_profiles_and_variable_files(project):
