@@ -39,6 +39,7 @@ static const orrery_example all[] = {
   0}},
 #include "ApplicationExamples.h"
 #include "ServerExamples.h"
+#include "SharingExamples.h"
   {"settings/cassandra.json5", (const unsigned char[]){
 #embed "../../examples/settings/cassandra.json5" suffix(,)
   0}},

@@ -11,7 +11,7 @@
 
     init() throws { model = try NodeDiskTests.Model() }
 
-    private func step() -> DiskActivity { DiskActivity(takingFrom: model.disk) }
+    private func step() -> DiskActivity { DiskActivity(takingFrom: [model.disk], ofNode: 0) }
 
     @Test func `what is unsynced outlasts its step, until the sync`() throws {
       try model.fill(0..<4_096, of: "log")
