@@ -43,27 +43,30 @@ extension CallTable {
         "pkey_alloc", [.bits, .bits], all: .missing(with: ENOSPC),
         note: "The processor has no protection keys."),
       SystemCall("userfaultfd", [], note: "The wait of a thread that faults is not simulated."),
-    ]
-      + SystemCall.native(
-        "brk munmap mlock munlock munlockall pkey_free shmat shmdt shmctl",
-        unrestored: nil)
-      + SystemCall.native("mlock2 mlockall", unrestored: .ofProcess("locks on future pages"))
-      + SystemCall.native(
-        "remap_file_pages", unrestored: .ofProcess("a special mapping"))
-      + SystemCall.native(
-        "shmget semget msgget",
-        unrestored: .ofNode("a new System V object in a branch") { $0.kernel.isRestored },
-        note: "A server has an IPC namespace of its own.")
-      + SystemCall.native(
-        "mincore mbind set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
-        unrestored: nil,
-        note: "The answer depends on the real machine's memory.")
-      // libnuma tries a policy when it is loaded; that of a lone thread is inherited, in a branch too.
-      + SystemCall.native(
-        "set_mempolicy",
-        unrestored: .ofProcess("a NUMA policy for one of its threads") {
-          $0.kernel.table.hasSiblings($0.thread)
-        }))
+    ] + nativeMemoryCalls.flatMap(\.self))
+
+  private static let nativeMemoryCalls: [[SystemCall]] = [
+    SystemCall.native(
+      "brk munmap mlock munlock munlockall pkey_free shmat shmdt shmctl",
+      unrestored: nil),
+    SystemCall.native("mlock2 mlockall", unrestored: .ofProcess("locks on future pages")),
+    SystemCall.native(
+      "remap_file_pages", unrestored: .ofProcess("a special mapping")),
+    SystemCall.native(
+      "shmget semget msgget",
+      unrestored: .ofNode("a new System V object in a branch") { $0.kernel.isRestored },
+      note: "A server has an IPC namespace of its own."),
+    SystemCall.native(
+      "mincore mbind set_mempolicy_home_node get_mempolicy migrate_pages move_pages",
+      unrestored: nil,
+      note: "The answer depends on the real machine's memory."),
+    // libnuma tries a policy when it is loaded; that of a lone thread is inherited, in a branch too.
+    SystemCall.native(
+      "set_mempolicy",
+      unrestored: .ofProcess("a NUMA policy for one of its threads") {
+        $0.kernel.table.hasSiblings($0.thread)
+      }),
+  ]
 
   static let machine: Section = Section(
     title: "The machine",
