@@ -23,9 +23,11 @@ public enum StoredTest {
 
   /// The stream of events, the vector that lists it, and the map of the test, which is the root.
   static func blocks(events: [UInt8]) -> [Block] {
-    let test: [UInt8] =
-      [0xC0, 0xE8] + keyword("name") + string("race") + keyword("history") + [0xEF]
-      + string("block-ref") + [1, 2]
+    let parts: [[UInt8]] = [
+      [0xC0, 0xE8], keyword("name"), string("race"), keyword("history"), [0xEF],
+      string("block-ref"), [1, 2],
+    ]
+    let test: [UInt8] = Array(parts.joined())
     return [
       (4, events), (5, bigEndian(1, length: 8) + bigEndian(0, length: 8) + bigEndian(1, length: 4)),
       (2, test),
@@ -58,7 +60,8 @@ public enum StoredTest {
     _ index: UInt8, type: [UInt8], process: [UInt8] = [0], function: [UInt8], value: [UInt8]
   ) -> [UInt8] {
     let tag: [UInt8] = index == 0 ? [0xEF] + string("jepsen.history.Op") + [7] : [0xA0]
-    return tag + [index, 0x68, 0x10, index] + type + process + function + value + [0xF7]
+    let parts: [[UInt8]] = [tag, [index, 0x68, 0x10, index], type, process, function, value, [0xF7]]
+    return Array(parts.joined())
   }
 
   /// A keyword whose name is cached, as that of every keyword is.

@@ -33,12 +33,19 @@ private enum Letters {
   private static let zero = UInt8(ascii: "a")
 
   static func text(of bytes: [UInt8]) -> String {
-    let letters = (0..<bytes.count * 2).map { zero + (bytes[$0 / 2] >> ($0 % 2 * 4) & 15) }
+    let letters: [UInt8] = (0..<bytes.count * 2).map { (place: Int) -> UInt8 in
+      let shift: Int = place % 2 * 4
+      let half: UInt8 = bytes[place / 2] >> shift & 15
+      return zero + half
+    }
     return String(decoding: letters, as: UTF8.self)
   }
 
   static func bytes(of text: String) -> [UInt8] {
     let halves = Array(text.utf8).map { $0 &- zero }
-    return (0..<halves.count / 2).map { halves[$0 * 2] | halves[$0 * 2 + 1] << 4 }
+    return (0..<halves.count / 2).map { (place: Int) -> UInt8 in
+      let (low, high): (UInt8, UInt8) = (halves[place * 2], halves[place * 2 + 1])
+      return low | high << 4
+    }
   }
 }

@@ -76,7 +76,7 @@ struct ScaleStudy {
         "\(Program.name): \(Self.document) has no place for the table\n", code: .outputFailure)
     }
     let section = "\n\n" + table.joined(separator: "\n") + "\n\n"
-    let updated = text[..<begin.upperBound] + section + text[end.lowerBound...]
+    let updated: String = "\(text[..<begin.upperBound])\(section)\(text[end.lowerBound...])"
     do {
       try Data(updated.utf8).write(to: URL(fileURLWithPath: Self.document), options: .atomic)
       try Data(chart.svg.utf8).write(to: URL(fileURLWithPath: Self.picture), options: .atomic)

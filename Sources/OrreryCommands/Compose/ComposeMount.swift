@@ -103,7 +103,7 @@ struct ComposeSharing {
     mount.isShareable ? volumes.first { $0.store == mount.store }?.name : nil
   }
 
-  /// A shared volume is mounted whole, so whoever mounts a folder above another's gets that one on top.
+  /// A shared volume is mounted whole, so a service that mounts a folder above another's gets that one on top.
   private mutating func addInnerFolders() {
     let folders: [(service: String, mount: ComposeMount)] = mounts.filter(\.mount.isShareable)
     for (service, outer) in folders {

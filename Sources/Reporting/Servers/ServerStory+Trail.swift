@@ -19,10 +19,10 @@ extension ServerStory {
     let breaks: [Step] = writes.filter { $0.count > 1 }.flatMap(\.self) + unread.prefix(2)
     let known: [Step] = trail.isByTime.network ? [] : messages.suffix(2) + messages.prefix(2)
     var told: Set<String> = []
-    return
-      (breaks + silence(on: trail) + known + writes.prefix(1).joined() + [arrival]
-      + powerLosses(on: trail) + messages + writes.joined())
-      .filter { told.insert("\($0.moment.event) \($0.text)").inserted }
+    let groups: [[Step]] = [
+      breaks, silence(on: trail), known, writes.first ?? [], [arrival], powerLosses(on: trail), messages,
+    ]
+    return (groups + writes).joined().filter { told.insert("\($0.moment.event) \($0.text)").inserted }
   }
 
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {

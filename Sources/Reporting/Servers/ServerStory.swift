@@ -161,7 +161,9 @@ struct ServerStory {
       if moment < span.lowerBound { before[role] = step } else { within.append(step) }
     }
     let turn: Moment = named.first?.impact.moment ?? span.lowerBound
-    return before.values + within.filter { turn <= $0.moment }.prefix(1)
-      + within.filter { $0.moment < turn }.suffix(2)
+    var steps: [Step] = Array(before.values)
+    steps += within.filter { turn <= $0.moment }.prefix(1)
+    steps += within.filter { $0.moment < turn }.suffix(2)
+    return steps
   }
 }

@@ -134,9 +134,9 @@ struct FileDamage: Mechanism {
   /// Of many lines the outermost, and then the losses and the changes of names.
   private func excerpt(of all: [FileActivity]) -> [Step] {
     let places: [Int] = Array(all.indices)
-    let ranked: [Int] =
-      places.prefix(3) + places.suffix(1) + places.filter { all[$0].isLost }.prefix(3)
-      + places.filter { all[$0].discards } + places
+    var ranked: [Int] = Array(places.prefix(3) + places.suffix(1))
+    ranked += places.filter { all[$0].isLost }.prefix(3)
+    ranked += places.filter { all[$0].discards } + places
     let kept: [Int] = ranked.grouped { $0 }.prefix(9).map { $0[0] }
     return kept.map { place in
       let isBeforeGap: Bool = place + 1 < all.count && !kept.contains(place + 1)
