@@ -93,8 +93,8 @@ def test_a_template_spans_services_and_its_last_command_runs_alone(lab, last):
     f"sleep 12; cd {FOLDER}/main; busybox cp anytime_b anytime_c; sleep 999", "after setup_complete")])
 def test_commands_that_cannot_run_are_doubted(lab, script, reason):
     lab.image()
-    convert(lab, a=service(SETUP, volumes=mounted(lab, "a", singleton_driver_a=":")),
-            b=service(script, volumes=mounted(lab, "b", anytime_b=":")))
+    writable = [{**mounted(lab, "b", anytime_b=":")[0], "read_only": False}]
+    convert(lab, a=service(SETUP, volumes=mounted(lab, "a", singleton_driver_a=":")), b=service(script, volumes=writable))
     assert reason in lab.orrery(RUN, 2)
 
 

@@ -60,7 +60,9 @@ public enum StoredTest {
     _ index: UInt8, type: [UInt8], process: [UInt8] = [0], function: [UInt8], value: [UInt8]
   ) -> [UInt8] {
     let tag: [UInt8] = index == 0 ? [0xEF] + string("jepsen.history.Op") + [7] : [0xA0]
-    let parts: [[UInt8]] = [tag, [index, 0x68, 0x10, index], type, process, function, value, [0xF7]]
+    let parts: [[UInt8]] = [
+      tag, [index, 0x68, 0x10, index], type, process, function, value, [0xF7],
+    ]
     return Array(parts.joined())
   }
 

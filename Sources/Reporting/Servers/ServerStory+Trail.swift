@@ -20,9 +20,12 @@ extension ServerStory {
     let known: [Step] = trail.isByTime.network ? [] : messages.suffix(2) + messages.prefix(2)
     var told: Set<String> = []
     let groups: [[Step]] = [
-      breaks, silence(on: trail), known, writes.first ?? [], [arrival], powerLosses(on: trail), messages,
+      breaks, silence(on: trail), known, writes.first ?? [], [arrival], powerLosses(on: trail),
+      messages,
     ]
-    return (groups + writes).joined().filter { told.insert("\($0.moment.event) \($0.text)").inserted }
+    return (groups + writes).joined().filter {
+      told.insert("\($0.moment.event) \($0.text)").inserted
+    }
   }
 
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {

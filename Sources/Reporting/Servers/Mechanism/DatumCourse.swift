@@ -67,7 +67,8 @@ struct DatumCourse: Mechanism {
     let earlier: [CapturedRun.Call] = all.filter {
       $0.begins.instant + .seconds(1) < call.begins.instant
     }
-    let ordered = Array(earlier.reversed()) + Array(all.suffix(all.count - earlier.count).reversed())
+    let ordered =
+      Array(earlier.reversed()) + Array(all.suffix(all.count - earlier.count).reversed())
     return ordered.prefix(Self.neighbours)
       .compactMap { Datum(writtenBy: $0, in: run) }
   }
