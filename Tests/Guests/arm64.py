@@ -2,6 +2,7 @@
 import json
 import re
 import subprocess
+import time
 from pathlib import Path
 
 from lab import main, orrery, printed, replay, run
@@ -53,6 +54,8 @@ def probes():
     def results(log):
         return dict(re.findall(r"probe (\w+) (.*)", log))
 
+    # One of them sets a timer to 250 s ago, which must be after the boot.
+    time.sleep(max(0, 251 - time.monotonic()))
     agreed, different = 0, []
     for file in PROBES:
         native = results(subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True).stderr)

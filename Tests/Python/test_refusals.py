@@ -56,7 +56,7 @@ def test_a_denial_is_a_refusal_only_for_root(lab, user):
 def test_what_runtimes_probe_casts_no_doubt(lab):
     text = run(lab, python(lab, """
 assert open("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size").read() == "2097152\\n"
-assert open("/sys/fs/cgroup/memory.max").read() == "max\\n" and os.listdir("/sys/kernel/mm/hugepages")
+assert int(open("/sys/fs/cgroup/memory.max").read()) == 1 << 30 and os.listdir("/sys/kernel/mm/hugepages")
 for path in ["devices/system/cpu/cpu0/microcode/version", "devices/system/cpu/cpu0/cache/index4/size", "fs/selinux",
              "fs/cgroup/memory/memory.limit_in_bytes"]:
     assert not os.path.exists("/sys/" + path)
