@@ -58,7 +58,8 @@ def probes():
     time.sleep(max(0, 251 - time.monotonic()))
     agreed, different = 0, []
     for file in PROBES:
-        native = results(subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True).stderr)
+        done = subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        native = results(done.stderr)
         simulated = results(run(["sh", "-c", f"python3 /scenario/{file} </dev/null"])[1])
         assert native, file
         agreed += sum(seen.startswith("returned") and simulated.get(name) == seen for name, seen in native.items())

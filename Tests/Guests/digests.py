@@ -28,7 +28,8 @@ def python():
 
 
 def java():
-    command = ["/usr/lib/jvm/java-17-openjdk-amd64/bin/java", "-XX:TieredStopAtLevel=1", "-Xmx64m", "-cp", "/scenario", "Hashes"]
+    command = ["/usr/lib/jvm/java-17-openjdk-amd64/bin/java", "-XX:TieredStopAtLevel=1", "-Xmx64m",
+               "-cp", "/scenario", "Hashes"]
     return run([*command, "store"], command)[0]
 
 

@@ -27,7 +27,8 @@ def run(client, server=None, seed=1, **options):
     role = {"command": server, "ready": {"port": 7000}} if server else IDLE
     Path("s.json5").write_text(json.dumps({
         "orrery": 1, "name": "s", "phases": {"chaos": "60s", "quiet": "1s"}, "clients": {"command": client},
-        "system": {"protocol": "programs", "roles": {"store": 1}, "options": {"programs": {"store": role}, **options}}}))
+        "system": {"protocol": "programs", "roles": {"store": 1},
+                   "options": {"programs": {"store": role}, **options}}}))
     return replay("s.json5", seed)
 
 

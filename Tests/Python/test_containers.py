@@ -94,7 +94,8 @@ def test_a_template_spans_services_and_its_last_command_runs_alone(lab, last):
 def test_commands_that_cannot_run_are_doubted(lab, script, reason):
     lab.image()
     writable = [{**mounted(lab, "b", anytime_b=":")[0], "read_only": False}]
-    convert(lab, a=service(SETUP, volumes=mounted(lab, "a", singleton_driver_a=":")), b=service(script, volumes=writable))
+    convert(lab, a=service(SETUP, volumes=mounted(lab, "a", singleton_driver_a=":")),
+            b=service(script, volumes=writable))
     assert reason in lab.orrery(RUN, 2)
 
 

@@ -96,7 +96,8 @@ def test_a_repeated_leader_line_and_that_of_the_boot_are_no_change(lab):
 
 
 def test_a_claim_to_lead_ends_with_its_process(lab):
-    server = {"command": ["/bin/sh", "-c", "[ -e led ] || echo leading; : >led; /bin/sync; exec /bin/sleep 999"], "leader": "leading"}
+    server = {"command": ["/bin/sh", "-c", "[ -e led ] || echo leading; : >led; /bin/sync; exec /bin/sleep 999"],
+              "leader": "leading"}
     scenario(lab, server, faults=CRASH)
     assert lab.orrery("logs s.json5@1 --allow-scenario").count("becomes the leader") == 1
 

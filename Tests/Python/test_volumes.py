@@ -54,7 +54,8 @@ equal(run("n2", "cat /data/a"), "new")
 
 
 def test_a_unix_socket_in_a_volume_connects_two_nodes(lab, steer):
-    lab.write("serve.py", "import socket\nserver = socket.socket(socket.AF_UNIX); server.bind('/data/s'); server.listen()\n"
+    lab.write("serve.py", "import socket\nserver = socket.socket(socket.AF_UNIX)\n"
+                          "server.bind('/data/s'); server.listen()\n"
                           "print('up')\nfor line in (link := server.accept()[0]).makefile('rb'): link.send(line)\n"
                           "server.accept()")
     steer("""
@@ -87,7 +88,8 @@ equal(json.loads(call("/commands/n1", {"command": ["absent"]}))["exit_code"], 12
 equal([call("/commands/n1", {"command": "ls"}), call("/commands/n9", {"command": ["ls"]})], [400, 404])
 equal([call("/files/n1/tmp/t"), call("/files/n1/orrery/proc/uptime"), call("/files/n1/%zz")], [b"t\\n", 404, 400])
 for _ in "up", "down":
-    equal([call("/files/app/node/a%20b/f"), call("/files/n1/var/log/l"), call("/files/n1/absent")], [b"\\xff", b"l\\n", 404])
+    equal([call("/files/app/node/a%20b/f"), call("/files/n1/var/log/l"), call("/files/n1/absent")],
+          [b"\\xff", b"l\\n", 404])
     equal(json.loads(call("/files/n1/node/a%20b")), ["c/", "f"])
     call("/faults", {"do": "crash", "node": "n1"})
 heal()

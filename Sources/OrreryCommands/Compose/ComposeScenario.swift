@@ -125,7 +125,7 @@ struct ComposeScenario {
             runs_per_boot: 8,
             // The memory of a service without a limit. Using more is a finding.
             memory_mib: \(ComposeService.usualMemory),
-            \(furtherOptions)// Disk faults hit `disk` and the shared `volumes`. `files` are copies; yours are never written.
+            \(furtherOptions)// Disk faults hit `disk` and the shared `volumes`. `files` are copies of yours.
             programs: \(Self.block(.object(of: servers.map { ($0.role, $0.keys) }), at: 6)),
           },
         },

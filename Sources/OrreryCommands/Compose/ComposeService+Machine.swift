@@ -2,7 +2,9 @@ import Text
 
 /// A service's limits, and how its container is made.
 extension ComposeService {
-  /// In MiB, for a service without a limit. Runtimes size their heaps by it, so it cannot be huge.
+  /// In MiB, for a service without a limit.
+  ///
+  /// Runtimes size their heaps by it, so it cannot be huge.
   static let usualMemory: Int = 8_192
   /// The hard limit under systemd; a run takes less if its own is lower.
   private static let mostDescriptors: Int = 524_288

@@ -8,7 +8,9 @@ package enum CallNumbers {
       return zip(words.dropFirst(), first...)
     })
 
-  /// Those of all architectures. Each line has the number of its first call; the others follow without a gap.
+  /// Those of all architectures.
+  ///
+  /// Each line has the number of its first call; the others follow without a gap.
   private static let common: String = """
     424 pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree move_mount
     430 fsopen fsconfig fsmount fspick pidfd_open clone3 close_range openat2 pidfd_getfd

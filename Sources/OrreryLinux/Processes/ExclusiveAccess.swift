@@ -1,5 +1,7 @@
 #if os(Linux)
-/// One half of a load-linked and store-conditional pair. The store fails after any stop, so steps must emulate both.
+/// One half of a load-linked and store-conditional pair.
+///
+/// The store fails after any stop, so steps must emulate both.
 package struct ExclusiveAccess {
   package let address: Int
   package let size: Int

@@ -48,7 +48,9 @@ package struct Instruction {
     return isShapedLikeRandom(withOpcode: RandomInstructions.replacement) ? .random : nil
   }
 
-  /// What decides where it leads. A loop that counts toward a bound changes the parity flag from lap to lap.
+  /// What decides where it leads.
+  ///
+  /// A loop that counts toward a bound changes the parity flag from lap to lap.
   package func condition(in registers: Registers) -> Int { readsFlags ? registers.statusFlags : 0 }
 
   /// Single steps can cross every instruction.

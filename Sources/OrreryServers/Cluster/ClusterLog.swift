@@ -97,7 +97,9 @@ final class ClusterLog {
     node.marks += program.marks.filter { line.has($0.text) }.map(\.name)
   }
 
-  /// Whether the node logged its role's `leader` line last. The claim ends with its process.
+  /// Whether the node logged its role's `leader` line last.
+  ///
+  /// The claim ends with its process.
   func isLeader(_ node: HostedNode) -> Bool {
     leaders[node.role] == node.id && livesOfLeaders[node.role] == node.lives
   }

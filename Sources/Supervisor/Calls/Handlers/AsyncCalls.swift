@@ -16,7 +16,9 @@ final class AsyncContext: @unchecked Sendable {
   }
 }
 
-/// `io_setup` and its kin. A request reads or writes when it is submitted, and one that syncs ends with its sync.
+/// `io_setup` and its kin.
+///
+/// A request reads or writes when it is submitted, and one that syncs ends with its sync.
 struct AsyncCalls: ServerCallHandler {
   /// `aio-max-nr`.
   private static let mostEvents: UInt32 = 65_536

@@ -1,7 +1,7 @@
 #if os(Linux)
 /// The state of a volume that a node serves by NFS.
 ///
-/// Only the round trips of the protocol cross the simulated network, so that its faults delay and block the calls. A call
+/// Only the round trips of the protocol cross the simulated network, whose faults delay and block the calls. A call
 /// takes effect when its answer has come.
 final class NFSServer {
   static let port: UInt16 = 2_049
