@@ -10,7 +10,8 @@ import struct
 
 from probing import AT_FDCWD, MS, NUMBERS, attempt, call, in_child, later, probe, report, room, vectors
 
-NUMBERS.update(mprotect=10, msync=26, mknod=133, mknodat=259, pkey_mprotect=329)
+NUMBERS.update(mprotect=10, msync=26, mknod=133, inotify_add_watch=254, mknodat=259, inotify_init1=294,
+               pkey_mprotect=329)
 
 
 def make(name, data=b"", flags=os.O_RDWR):
@@ -77,7 +78,10 @@ def shared_mapping():
 @probe
 def special_files():
     seen = [call("mknod", b"fifo", stat.S_IFIFO | 0o600, 0), call("mknodat", AT_FDCWD, b"fifo", stat.S_IFIFO, 0)]
-    file = os.memfd_create("memory")
+    file, watcher = os.memfd_create("memory"), call("inotify_init1", 0)
+    seen += [call("inotify_add_watch", watcher, name, 0x100) for name in (b".", b".", b"absent")]  # IN_CREATE
+    make("watched")
+    seen.append(os.read(watcher, 64).hex())
     return seen + [oct(os.stat("fifo").st_mode), os.write(file, b"text"), os.pread(file, 9, 1)]
 
 

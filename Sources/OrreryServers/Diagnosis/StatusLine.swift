@@ -50,7 +50,7 @@ struct StatusLine {
       if let client = node.client { return client.status }
       if let sign = node.health.pendingSign { return "yet to \(sign)" }
       if let port = node.health.closedPort { return "yet to listen on \(port)" }
-      return "yet to log \"\(node.program.readiness.line ?? "")\""
+      return node.health.pendingLine.map { "yet to log \"\($0)\"" } ?? "starting"
     }
   }
 

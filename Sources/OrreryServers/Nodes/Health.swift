@@ -34,9 +34,10 @@ final class Health {
   /// `ready.port`, while the server does not listen there.
   var closedPort: UInt16? { readiness.port.flatMap { node.host.isListening(on: $0) ? nil : $0 } }
 
-  var isReady: Bool {
-    closedPort == nil && (readiness.line == nil || hasLoggedReadiness) && pendingSign == nil
-  }
+  /// `ready.log`, until the server has logged it.
+  var pendingLine: String? { hasLoggedReadiness ? nil : readiness.line }
+
+  var isReady: Bool { closedPort == nil && pendingLine == nil && pendingSign == nil }
 
   /// A server that counts as ready at once has not shown that it works.
   var isProven: Bool { readiness.isStated || hasPassed }
@@ -47,7 +48,7 @@ final class Health {
       return "did not \(pendingSign)" + (lastLine.map { " (\($0.clipped(to: 200)))" } ?? "")
     }
     return closedPort.map { "did not listen on port \($0)" }
-      ?? "did not log \"\(readiness.line ?? "")\""
+      ?? pendingLine.map { "did not log \"\($0)\"" } ?? "did not become ready"
   }
 
   /// Called at each start.

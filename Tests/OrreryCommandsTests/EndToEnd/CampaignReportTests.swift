@@ -30,6 +30,8 @@ import Testing
     #expect(try result.record(result.lines.last)["verdict"] as? String == "unknown")
     #expect(try workbench.read("a.xml").contains(#"errors="1""#))
     #expect(try workbench.read("a.sarif").contains(#""executionSuccessful":false"#))
+    let plain = try workbench.orrery(line + " --plain")
+    #expect(plain.code == 2 && plain.output.isEmpty && plain.errors.contains(gap))
     for report in ["a.xml", "a.sarif", "a.html", "summary.md"] {
       #expect(try workbench.read(report).contains(gap), "\(report)")
     }

@@ -62,7 +62,8 @@ struct CampaignText {
       context.print(cells.map { "\(PrintableText($0))" }.joined(separator: "\t"))
     }
     // Every row is a finding, so what is none goes to stderr.
-    for gap in result.shieldedData { StandardError.write(gap + "\n") }
+    let gaps: [String] = review.isInconclusive ? review.gaps : result.shieldedData
+    for gap in gaps { StandardError.write(gap + "\n") }
     for loss in review.allowedAnomalies { StandardError.write("\(loss.text)\n  \(loss.replay)\n") }
   }
 
