@@ -98,7 +98,8 @@ extension CallTable {
         }, note: "With a timeout, or on a Unix socket, it waits only for the first message."),
     ])
 
-  private static let sendNote: String = "A simulated socket has no urgent data."
+  private static let sendNote: String =
+    "Urgent data raises no `SIGURG`, and is ordinary data where HTTP faults apply."
 
   private static let receiveNote: String =
     "A simulated socket has no timestamps and no queue of errors. "
