@@ -71,7 +71,7 @@ def probes():
 def finding(scenario, runs):
     output = orrery("fuzz", scenario, "--allow-scenario", "--seeds", f"1..{runs}", "--max-failures", "1", "--no-story",
                     "--jobs", "1", "--json", code=1)
-    return next(record for record in map(json.loads, output.splitlines()) if record["type"] == "finding")
+    return next(record for record in map(json.loads, output.splitlines()) if record["kind"] == "finding")
 
 
 def tutorial():

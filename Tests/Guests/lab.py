@@ -2,6 +2,7 @@
 import json
 import subprocess
 import sys
+import traceback
 from pathlib import Path
 
 IDLE = {"command": ["/bin/sleep", "1000"]}
@@ -44,7 +45,7 @@ def main(parts):
             continue
         try:
             print(part.__name__, part() or "passed", flush=True)
-        except AssertionError as error:
+        except Exception:
             failures += 1
-            print(part.__name__, "FAILED", error, flush=True)
+            print(part.__name__, "FAILED", traceback.format_exc(), flush=True)
     sys.exit(failures > 0)

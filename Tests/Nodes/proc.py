@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 
-from probing import AT_FDCWD, attempt, call, libc, probe, report, room, vectors
+from probing import AT_FDCWD, attempt, call, in_child, libc, probe, report, room, vectors
 
 ACCESS, FACCESSAT, FACCESSAT2, PRCTL, IOPRIO_SET, IOPRIO_GET = 21, 269, 439, 157, 251, 252
 
@@ -116,6 +116,22 @@ def memory_of_a_process():
     seen.append(libc.pthread_getattr_np(ctypes.c_ulong(threading.get_ident()), attributes))
     libc.pthread_attr_getstack(attributes, ctypes.byref(start), ctypes.byref(size))
     return seen + [start.value < int(fields("self")[28]) <= start.value + size.value]
+
+
+@probe
+def memory_of_a_fork():
+    block = mmap.mmap(-1, 3 * 4096, mmap.MAP_PRIVATE)
+    start = ctypes.addressof(ctypes.c_char.from_buffer(block))
+    # Its neighbours keep the page a mapping of its own.
+    for offset in (0, 8192):
+        libc.mprotect(ctypes.c_size_t(start + offset), 4096, mmap.PROT_READ)
+    block[4096] = 1
+
+    def dirty():
+        lines = read("/proc/self/smaps").partition(f"\n{start + 4096:08x}-")[2].partition("VmFlags")[0].splitlines()
+        return [line.split()[:2] for line in lines if line.startswith(("Shared_Dirty", "Private_Dirty"))]
+
+    return [dirty(), in_child(dirty)]
 
 
 @probe

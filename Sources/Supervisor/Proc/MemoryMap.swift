@@ -22,6 +22,8 @@ struct MemoryMap {
 
   private let tree: ProcTree
   private let program: String?
+  /// Whether it is a fork that has not called exec.
+  private let isFork: Bool
   private var parts: [Part] = []
 
   /// The figures in `stat`, and the real counts of all pages, of code and of data at the time.
@@ -64,6 +66,7 @@ struct MemoryMap {
   /// Unless it `measures`, which walks the page tables, only its mappings and their sizes are right.
   init(of process: TracedProcess, in tree: ProcTree, measures: Bool = true) {
     (self.tree, program) = (tree, FileTree.link(at: "/proc/\(process.identifier)/exe"))
+    isFork = process.parent != nil && !process.hasExecuted
     var left: Int = tree.machine.memory
     for mapping in Self.mappings(of: process, measures: measures) {
       let isStack: Bool =
@@ -119,6 +122,13 @@ struct MemoryMap {
       ? part.resident : 0
   }
 
+  /// What a fork has from its parent; on arm64, Redis exits unless that is some.
+  ///
+  /// The real count would differ after a snapshot, which shares all pages.
+  private func inherited(in part: Part) -> Int {
+    isFork ? min(Self.anonymous(in: part), Self.grain) : 0
+  }
+
   /// `statm`.
   var pages: String {
     [size, resident, resident - anonymous, code, 0, data, 0].map { String($0 / Machine.pageSize) }
@@ -153,7 +163,7 @@ struct MemoryMap {
       for name in ["KernelPageSize", "MMUPageSize"] {
         text += String(amount: name, bytes: Machine.pageSize)
       }
-      text += Self.amounts(resident: part.resident, anonymous: Self.anonymous(in: part))
+      text += amounts(of: [part])
       text += "VmFlags: \(flags.joined())mr mw me \n"
     }
     return text
@@ -163,8 +173,7 @@ struct MemoryMap {
   var sums: String {
     guard let first = parts.first?.mapping, let last = parts.last?.mapping else { return "" }
     let all: Range<Int> = first.addresses.lowerBound..<last.addresses.upperBound
-    return Self.heading(all, facts: "---p 00000000 00:00 0", name: "[rollup]")
-      + Self.amounts(resident: resident, anonymous: anonymous)
+    return Self.heading(all, facts: "---p 00000000 00:00 0", name: "[rollup]") + amounts(of: parts)
   }
 
   /// The device and the inode, as `stat` shows them; a file without a name is numbered by its last one.
@@ -183,11 +192,15 @@ struct MemoryMap {
     return start + (name.isEmpty ? "" : "".padded(to: 73 - start.utf8.count) + name) + "\n"
   }
 
-  private static func amounts(resident: Int, anonymous: Int) -> String {
+  private func amounts(of parts: [Part]) -> String {
+    let resident: Int = parts.reduce(0) { $0 + $1.resident }
+    let anonymous: Int = parts.reduce(0) { $0 + Self.anonymous(in: $1) }
+    let shared: Int = parts.reduce(0) { $0 + inherited(in: $1) }
     let amounts: KeyValuePairs<String, Int> = [
-      "Rss": resident, "Pss": resident, "Shared_Clean": 0, "Shared_Dirty": 0,
-      "Private_Clean": resident - anonymous, "Private_Dirty": anonymous, "Referenced": resident,
-      "Anonymous": anonymous, "AnonHugePages": 0, "Swap": 0, "SwapPss": 0, "Locked": 0,
+      "Rss": resident, "Pss": resident, "Shared_Clean": 0, "Shared_Dirty": shared,
+      "Private_Clean": resident - anonymous, "Private_Dirty": anonymous - shared,
+      "Referenced": resident, "Anonymous": anonymous, "AnonHugePages": 0, "Swap": 0, "SwapPss": 0,
+      "Locked": 0,
     ]
     return amounts.map { String(amount: $0, bytes: $1) }.joined()
   }
