@@ -1,7 +1,7 @@
 """Prints the digests that must be the same on every x86-64 machine."""
 from pathlib import Path
 
-from lab import main, replay, run
+from lab import main, report_of, run
 
 
 def pinned():
@@ -9,7 +9,7 @@ def pinned():
     assert scenarios
     for path in scenarios:
         seed, digest = path.read_text().split()[:2]
-        assert replay(f"{path.stem}.json5", int(seed))[0] == digest, path.stem
+        assert report_of(f"{path.stem}.json5", seed)["digest"] == digest, path.stem
     return f"{len(scenarios)} scenarios"
 
 

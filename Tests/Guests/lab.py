@@ -1,5 +1,6 @@
 """What the jobs of scripts/checks/guests share. They run in a folder with `orrery` and the programs."""
 import json
+import re
 import subprocess
 import sys
 import traceback
@@ -10,15 +11,19 @@ IDLE = {"command": ["/bin/sleep", "1000"]}
 
 def orrery(*words, code=0):
     done = subprocess.run(["orrery", *words], capture_output=True, text=True)
-    assert done.returncode == code, f"{words} exited with {done.returncode}\n{done.stdout[-3000:]}{done.stderr[-3000:]}"
+    reasons = re.findall(r'"(?:reason|detail)":"[^"]*"', done.stdout) or done.stdout[-3000:]
+    assert done.returncode == code, f"{words} exited with {done.returncode}\n{reasons}\n{done.stderr[-3000:]}"
     return done.stdout
 
 
+def report_of(scenario, seed, *flags, code=0):
+    return json.loads(orrery("run", scenario, "--seed", str(seed), "--allow-scenario", "--no-story", "--json",
+                             "--in-process", *flags, code=code))
+
+
 def replay(scenario, seed=1, code=0):
-    """The digest of a run, and the output of all its nodes."""
-    output = orrery("run", scenario, "--seed", str(seed), "--allow-scenario", "--no-story", "--json", "--keep",
-                    "--in-process", code=code)
-    report = json.loads(output)
+    """The digest of a run of real servers, and the output of all its nodes."""
+    report = report_of(scenario, seed, "--keep", code=code)
     folder = Path(".orrery/runs") / f"{report['scenario']}@{seed:#x}"
     return report["digest"], "".join(path.read_text() for path in sorted(folder.glob("n*.log")))
 

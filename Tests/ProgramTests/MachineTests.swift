@@ -24,6 +24,14 @@ struct MachineTests {
   }
 
   @Test(.enabled(if: Workbench.canSupervise))
+  func `the doctor warns that the seeds of Java depend on the processor`() throws {
+    let bench = try Workbench.withNodes()
+    let doctor = "PATH=. \(Workbench.program.path) doctor --scenarios nowhere"
+    #expect(try !bench.shell(doctor).output.contains("JVM"))
+    #expect(try bench.shell("ln -s /bin/true java; \(doctor)").output.contains("warn  the JVM"))
+  }
+
+  @Test(.enabled(if: Workbench.canSupervise))
   func `without ptrace nothing is supervised`() throws {
     #expect(try expectAgreement(behind: "\(Workbench.python) no_ptrace.py") == [false, false])
   }

@@ -55,7 +55,7 @@ struct DoctorCommand {
   }
 
   private func examineMachine() throws(CommandFailure) -> ExitCode {
-    var examinations = [build, cores, programs, servers] + oldProcessor
+    var examinations = [build, cores, programs, servers] + oldProcessor + java
     let paths = context.product.allowedScenarios()
     examinations.append(
       paths.isEmpty
@@ -229,6 +229,14 @@ struct DoctorCommand {
       + "elsewhere: it lacks \(missing.joined(separator: ", ")); give a virtual machine the host's CPU model"
     return ((missing.isEmpty ? [] : [text]) + (RealMachine.current.trapsCounter ? [] : [counter]))
       .map { Examination(status: .warn, text: $0) }
+  }
+
+  /// The JVM generates the code that asks for the processor's features, so no patch of a file hides them.
+  private var java: [Examination] {
+    guard Supervision.obstacle == nil, MachinePath.path(ofProgram: "java") != nil else { return [] }
+    let text: String =
+      "the JVM sees the real processor, so a seed of a Java program may give another run on another model"
+    return [Examination(status: .warn, text: text)]
   }
 
   /// A few seeds of one scenario in all surroundings.

@@ -27,7 +27,9 @@ public struct ReplicatedLog: ClusterFacade {
     public var description: String { content.description }
 
     /// Shows every field of the content.
-    @specialized(where Visitor == Digest)  // a host cannot specialise it
+    #if compiler(>=6.3)
+      @specialized(where Visitor == Digest)  // a host cannot specialise it
+    #endif
     public func visitFields<Visitor: FieldVisitor>(_ visitor: inout Visitor) {
       visitor.visit(content)
     }
