@@ -167,3 +167,14 @@ build_release() {
   # shellcheck disable=SC2034
   orrery="$(swift build -c release --show-bin-path)/orrery"
 }
+
+# Sets `orrery` to the program under test, which is built once.
+need_program() {
+  if test -n "${orrery:-}"; then return; fi
+  if test -n "${ORRERY_PROGRAM:-}"; then
+    orrery=$(realpath -e "$ORRERY_PROGRAM")
+    skip "the release build: ORRERY_PROGRAM names $orrery"
+  else
+    build_release
+  fi
+}
