@@ -24,11 +24,19 @@ struct MachineTests {
   }
 
   @Test(.enabled(if: Workbench.canSupervise))
-  func `the doctor warns that the seeds of Java depend on the processor`() throws {
+  func `the doctor warns of a JVM from which it cannot hide the processor`() throws {
     let bench = try Workbench.withNodes()
     let doctor = "PATH=. \(Workbench.program.path) doctor --scenarios nowhere"
     #expect(try !bench.shell(doctor).output.contains("JVM"))
     #expect(try bench.shell("ln -s /bin/true java; \(doctor)").output.contains("warn  the JVM"))
+    #if arch(x86_64)
+      let jdk = """
+        mkdir -p jdk/bin jdk/lib/server; cp /bin/true jdk/bin/java; ln -sf jdk/bin/java java
+        ${CC:-clang} -o jdk/lib/server/libjvm.so '\(Workbench.nodes.path)/assembler.c'
+        """
+      #expect(try !bench.shell("\(jdk); \(doctor)").output.contains("JVM"))
+      #expect(try bench.shell("strip jdk/lib/server/libjvm.so; \(doctor)").output.contains("JVM"))
+    #endif
   }
 
   @Test(.enabled(if: Workbench.canSupervise))

@@ -231,11 +231,13 @@ struct DoctorCommand {
       .map { Examination(status: .warn, text: $0) }
   }
 
-  /// The JVM generates the code that asks for the processor's features, so no patch of a file hides them.
   private var java: [Examination] {
-    guard Supervision.obstacle == nil, MachinePath.path(ofProgram: "java") != nil else { return [] }
+    guard Supervision.obstacle == nil, let path = MachinePath.path(ofProgram: "java"),
+      RealMachine.isVisible(toJava: path)
+    else { return [] }
     let text: String =
-      "the JVM sees the real processor, so a seed of a Java program may give another run on another model"
+      "the JVM on PATH may see the real processor, so its seeds may give other runs on another model: "
+      + "Orrery finds no libjvm.so of HotSpot with a symbol table beside it"
     return [Examination(status: .warn, text: text)]
   }
 

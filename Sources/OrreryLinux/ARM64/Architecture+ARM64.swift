@@ -57,6 +57,9 @@ package enum Architecture {
     }
   }
 
+  /// The JVM takes the processor's features from the auxiliary vector and from `/proc`.
+  static func hidesProcessor(fromJVM file: CodeFile) -> Bool { true }
+
   /// One entry of `/proc/cpuinfo`.
   package static func describe(processor: Int, among count: Int) -> String {
     """

@@ -14,6 +14,14 @@ extension CodeFile {
   /// The functions that it defines in `.symtab` and `.dynsym`.
   package var symbols: [Symbol] { symbols(placedIn: self) }
 
+  /// The offset of a function in `.symtab`; a file that lacks its name costs only a search of the names.
+  func function(named name: String) -> Int? {
+    let wanted: [UInt8] = Array(name.utf8) + [0]
+    let places: [Int] = section(named: ".strtab").map { occurrences(of: wanted, in: $0) } ?? []
+    guard !places.isEmpty else { return nil }
+    return mapSymbols { places.contains($1) ? offset(of: number(Int.self, at: $0 + 8)) : nil }.first
+  }
+
   /// Whether it checks a hash of its own code, as a library in FIPS mode does, and would abort at any change.
   package var checksItself: Bool {
     !occurrences(of: Array("FIPS integrity test".utf8), in: bytes.indices).isEmpty

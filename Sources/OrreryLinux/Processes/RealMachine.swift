@@ -1,3 +1,5 @@
+import OrreryPlatform
+
 /// The machine that Orrery runs on, as far as a supervised program can tell it from another.
 package struct RealMachine: Equatable, Sendable {
   package static var current: RealMachine { found }
@@ -51,6 +53,22 @@ package struct RealMachine: Equatable, Sendable {
   package var trapsCounter: Bool {
     let version: [Int] = kernel.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
     return architecture != "aarch64" || !version.lexicographicallyPrecedes([6, 12])
+  }
+
+  /// Whether the JVM that a `java` starts may see the real processor; so may any that cannot be found.
+  package static func isVisible(toJava path: String) -> Bool {
+    #if os(Linux)
+    guard let program = realpath(path, nil) else { return true }
+    defer { free(program) }
+    let home: [Substring] = String(cString: program).split(separator: "/").dropLast(2)
+    return !(["lib"] + Architecture.oldJavaFolders).contains { folder in
+      let library: String = "/\(home.joined(separator: "/"))/\(folder)/server/libjvm.so"
+      return Descriptor.open(library, flags: O_RDONLY)
+        .flatMap { CodeFile.reading($0, work: Architecture.hidesProcessor(fromJVM:)) } ?? false
+    }
+    #else
+    return true
+    #endif
   }
 
   package init(kernel: String, cpuinfo: String) {

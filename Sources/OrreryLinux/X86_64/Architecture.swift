@@ -48,7 +48,12 @@ package enum Architecture {
     file.code.flatMap {
       RandomInstructions.patches(in: file, within: $0)
         + CPUIDInstructions.patches(in: file, within: $0)
-    }
+    } + HotSpotAssembler.patches(in: file)
+  }
+
+  /// Whether the JVM in a `libjvm.so` sees the virtual processor.
+  static func hidesProcessor(fromJVM file: CodeFile) -> Bool {
+    !HotSpotAssembler.patches(in: file).isEmpty
   }
 
   /// One entry of `/proc/cpuinfo`.

@@ -4,9 +4,9 @@ import Testing
 
 /// The seed decides a program's addresses, and neither the real kernel nor the real processor shows.
 @Suite(.enabled(if: Workbench.canHost)) struct VirtualMachineTests {
-  private func bench(flags: String) throws -> Workbench {
+  private func bench(_ file: String = "machine.c", flags: String) throws -> Workbench {
     let bench = try Workbench(withScenarios: false)
-    let source = Workbench.nodes.appending(path: "machine.c").path
+    let source = Workbench.nodes.appending(path: file).path
     let built = try bench.shell("${CC:-clang} \(flags) -o machine '\(source)'")
     try #require(built.code == 0, "\(built.errors)")
     try bench.write(
@@ -41,6 +41,16 @@ import Testing
     ]
     #expect(try bench.logged("fact", by: "n2") == facts)
   }
+
+  #if arch(x86_64)
+    @Test(arguments: 1...3)
+    func `the code that a JVM generates sees the virtual processor`(shape: Int) throws {
+      let bench = try bench("assembler.c", flags: "-DSHAPE=\(shape)")
+      let result = try bench.orrery("run s.json5 --seed 1 --allow-scenario --keep --no-story")
+      try #require(result.code == 0, "\(result.output)\(result.errors)")
+      #expect(try bench.logged("fact", by: "n2") == ["brand virt constant a20f"])
+    }
+  #endif
 
   @Test func `a machine is described by its first processor`() {
     let flags = "fpu sse4_2 sse4_1 ssse3 popcnt pclmulqdq xsave avx abm f16c movbe bmi1 bmi2 rtm"
