@@ -6,33 +6,33 @@ import Scenarios
 import Simulation
 import Testing
 
-/// `faults.md` and the pages of network, disk, clock and application faults are the catalogue, and their examples run.
+/// The pages of faults name every kind, leave the rest to `orrery list faults`, and their examples run.
 @Suite struct FaultDocumentTests {
+  private static let pages = [
+    "faults", "network-faults", "disk-faults", "clock-faults", "application-faults", "http-faults",
+    "process-faults", "storms-and-leaks",
+  ]
+
   /// The text with every run of white space as one blank.
   private func folded(_ text: String) -> String {
     text.split { $0 == " " || $0 == "\n" }.joined(separator: " ")
   }
 
   private func catalogue() throws -> String {
-    try [
-      "faults", "network-faults", "disk-faults", "clock-faults", "application-faults",
-      "http-faults",
-      "process-faults", "storms-and-leaks",
-    ].map {
-      try Repository.text("docs/reference/\($0).md")
-    }
-    .joined(separator: "\n")
+    try Self.pages.map { try Repository.text("docs/reference/\($0).md") }.joined(separator: "\n")
   }
 
   @Test(arguments: FaultKind.allCases)
-  func `the document says of every fault what its guide says`(kind: FaultKind) throws {
-    let document = folded(try catalogue())
-    #expect(document.contains("## `\(kind.rawValue)`"))
-    #expect(document.contains(folded(kind.guide.summary)), "\(kind.rawValue)")
-    #expect(document.contains(folded(kind.guide.semantics)), "\(kind.rawValue)")
-    for detail in kind.details {
-      #expect(document.contains(folded("* \(detail)")), "\(kind.rawValue)")
-    }
+  func `every fault has a heading with its summary`(kind: FaultKind) throws {
+    let entry = folded("## `\(kind.rawValue)` \(kind.guide.summary)")
+    #expect(folded(try catalogue()).contains(entry), "\(kind.rawValue)")
+  }
+
+  @Test(arguments: pages)
+  func `every page begins with the command that prints semantics and keys`(page: String) throws {
+    let text = try Repository.text("docs/reference/\(page).md")
+    let heading = try #require(text.firstRange(of: "\n## "))
+    #expect(text[..<heading.lowerBound].contains("`orrery list faults KIND`"), "\(page)")
   }
 
   @Test func `the examples of the document run, and their faults hit`() throws {
