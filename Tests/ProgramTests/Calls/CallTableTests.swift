@@ -95,11 +95,10 @@
           lines.append(([row], facts))
         }
       }
-      let code = { (words: [String]) in words.map { "`\($0)`" }.joined(separator: ", ") }
-      return
-        "\n## \(section.title)\n\n| call | nodes | servers | note | probe |\n|---|---|---|---|---|\n"
+      return "\n## \(section.title)\n\n| call | nodes | servers | note |\n|---|---|---|---|\n"
         + lines.map { rows, facts in
-          "| \(code(rows.map(\.name))) | \(facts) | \(code(Set(rows.compactMap(\.probe)).sorted())) |\n"
+          let names = rows.map { "`\($0.name)`" }.joined(separator: ", ")
+          return "| \(names) | \(facts) |\n"
         }.joined()
     }
   }
