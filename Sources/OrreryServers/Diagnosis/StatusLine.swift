@@ -13,10 +13,14 @@ struct StatusLine {
   var text: String {
     let time: String = Self.seconds(cluster.localTime(now).nanoseconds)
     let length: String = " of \(Self.seconds(cluster.options.end.nanoseconds))"
+    // A test may go on after the quiet phase.
+    let hasLength: Bool =
+      !cluster.options.control.isOpenEnded
+      && cluster.localTime(now).nanoseconds <= cluster.options.end.nanoseconds
     let phase: String =
       cluster.isBooting
       ? "boot \(time) of at most \(DurationText.format(cluster.options.patience + cluster.options.settling))"
-      : "run \(time)\(cluster.options.control.isOpenEnded ? "" : length)"
+      : "run \(time)\(hasLength ? length : "")"
     let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
       state(of: node).map { (node.id, $0) }
     }
