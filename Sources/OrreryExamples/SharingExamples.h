@@ -92,6 +92,9 @@
   {"servers/spark/resume.json5", (const unsigned char[]){
 #embed "../../examples/servers/spark/resume.json5" suffix(,)
   0}},
+  {"servers/spark/silent-drop.json5", (const unsigned char[]){
+#embed "../../examples/servers/spark/silent-drop.json5" suffix(,)
+  0}},
   {"servers/spark/spark-defaults.conf", (const unsigned char[]){
 #embed "../../examples/servers/spark/spark-defaults.conf" suffix(,)
   0}},

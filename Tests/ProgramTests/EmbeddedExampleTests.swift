@@ -49,8 +49,7 @@ import Testing
       let scenario = try bench.read(String(path))
       // Their guides mend the bug and run the scenario again, so it cannot expect a finding.
       let isMended = ["app", "tutorial"].contains(name)
-      // No defect of Spark is known, so its suite shows only what it survives.
-      #expect(isMended || name == "spark" || scenario.contains("expect: { finding:"), "\(hint)")
+      #expect(isMended || scenario.contains("expect: { finding:"), "\(hint)")
     }
   }
 

@@ -1,4 +1,4 @@
-"""Usage: check.py RECORDS. Waits for the end of the job, and compares its committed files with the exact counts."""
+"""Usage: check.py RECORDS NODE. Waits for the job's end, and compares its committed files with the exact counts."""
 import json
 import os
 import sys
@@ -18,7 +18,7 @@ while "reached terminal state FINISHED" not in get("/logs/jobmanager"):
     time.sleep(2)
 
 # Unlike a node that mounts the volume, this request makes no unsynced data durable.
-folder = "/files/n2/output/"
+folder = f"/files/{sys.argv[2]}/output/"
 names = [name for name in json.loads(get(folder)) if name.startswith("part-")]
 written = Counter(line for name in names for line in get(folder + name).splitlines())
 exact = Counter(f"({number % 10},{number // 10 + 1})" for number in range(int(sys.argv[1])))

@@ -11,10 +11,19 @@ execution.shutdown-on-application-finish: false
 restart-strategy.type: fixed-delay
 restart-strategy.fixed-delay.attempts: 1000
 
+# For HIGH_AVAILABILITY=zookeeper.
+high-availability.storageDir: file:///checkpoints/ha
+high-availability.zookeeper.quorum: zookeeper:2181
+zookeeper.sasl.disable: true
+# Otherwise a JobManager that restarts after the job has finished runs it again.
+job-result-store.delete-on-commit: false
+
 # Short timeouts in milliseconds, for several failovers in a run.
 heartbeat.interval: 1000
 heartbeat.timeout: 3000
 cluster.registration.error-delay: 500
+high-availability.zookeeper.client.session-timeout: 5000
+high-availability.zookeeper.client.retry-wait: 1000
 
 # Flink's own start script would compute these, in a further JVM.
 taskmanager.cpu.cores: 1
