@@ -1,4 +1,6 @@
 import Foundation
+import Scenarios
+import Simulation
 import Testing
 
 /// `orrery run`, `list` and the command line as a whole, from outside.
@@ -107,6 +109,16 @@ import Testing
       #expect(!text.utf8.contains(0x1B) && !text.utf8.contains(0x0D))
     }
     #expect(!result.output.isEmpty)
+  }
+
+  /// The manual has only their summaries.
+  @Test func `the list of faults has the semantics and keys of every kind`() throws {
+    let listed = try workbench.orrery("list faults").output.filter { !$0.isWhitespace }
+    for kind in FaultKind.allCases {
+      for text in [kind.guide.summary, kind.guide.semantics] + kind.details {
+        #expect(listed.contains(text.filter { !$0.isWhitespace }), "\(kind.rawValue): \(text)")
+      }
+    }
   }
 
   @Test func `colour that was asked for reaches a run through its child`() throws {
