@@ -94,7 +94,9 @@ def mysql_client():
         with suppress(mysql.connector.Error):
             cursor.execute("INSERT INTO lists VALUES (?, ?)", (-1 - 10 * is_pure, None))
         db.commit()
-    mysql.connector.connect(host="db", user="app", use_pure=True).ping()
+    cursor = mysql.connector.connect(host="db", user="app", use_pure=True).cursor()
+    cursor.execute("SHOW STATUS LIKE 'Ssl_version'")
+    cursor.fetchall()
 
 
 def grpc_server():
