@@ -22,6 +22,8 @@ job-result-store.delete-on-commit: false
 heartbeat.interval: 1000
 heartbeat.timeout: 3000
 cluster.registration.error-delay: 500
+# A TaskManager can miss the new leader after its ZooKeeper session has expired. It then exits after this time.
+taskmanager.registration.timeout: 15000
 high-availability.zookeeper.client.session-timeout: 5000
 high-availability.zookeeper.client.retry-wait: 1000
 

@@ -1,10 +1,15 @@
 """Usage: job.py batch|stream RECORDS FOLDER. Either job writes each number below RECORDS once, to FOLDER/output."""
+import os
 import signal
 import sys
 
 from pyspark.sql import SparkSession
 
 kind, records, folder = sys.argv[1], int(sys.argv[2]), sys.argv[3]
+# A driver whose connection to the master is reset waits for ever, with its application removed. The alarm ends a
+# stream that commits nothing for so many seconds; 0 sets none.
+STALL_LIMIT = int(os.environ.get("STALL_LIMIT", "0"))
+signal.alarm(STALL_LIMIT)
 spark = SparkSession.builder.getOrCreate()
 # Most numbers come several times, so that a lost shuffle block or a lost state shows in the output.
 REPEATED = "explode(array(id, id div 2)) as number"
@@ -21,10 +26,13 @@ def stream() -> None:
     numbers = source.selectExpr("value as id").where(f"id < {records}").selectExpr(REPEATED).dropDuplicates()
     query = numbers.writeStream.trigger(processingTime="2 seconds").start(
         f"{folder}/output", "csv", checkpointLocation=f"{folder}/checkpoint")
+    committed = None
     while not query.awaitTermination(1):
-        if progress := query.lastProgress:
-            print("job is running; committed batch", progress["batchId"], flush=True)
-            if (progress["batchId"] + 1) * 10 >= records:
+        if (progress := query.lastProgress) and progress["batchId"] != committed:
+            committed = progress["batchId"]
+            signal.alarm(STALL_LIMIT)
+            print("job is running; committed batch", committed, flush=True)
+            if (committed + 1) * 10 >= records:
                 query.stop()
 
 
@@ -35,5 +43,6 @@ if kind == "batch":
     batch(50, f"{folder}/output")
 else:
     stream()
+signal.alarm(0)
 print("job has finished", flush=True)
 signal.pause()
