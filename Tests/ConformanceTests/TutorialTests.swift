@@ -1,6 +1,6 @@
 import Testing
 
-/// The tutorial's code is the example's: what a reader types is what the gate builds and runs.
+/// The tutorial's code is the example's: what a reader types is what the nightly run builds and runs.
 @Suite struct TutorialTests {
   @Test func `every piece of code in the tutorial is a piece of the file that it names`() throws {
     let page = try Repository.text("docs/guides/your-own-system.md")

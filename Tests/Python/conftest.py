@@ -13,6 +13,10 @@ from pathlib import Path
 import pytest
 
 
+def pytest_configure(config):
+    config.addinivalue_line("markers", "slow: takes several CPU seconds, and is left to scripts/nightly by the gate")
+
+
 def digest(content):
     return "sha256:" + hashlib.sha256(content).hexdigest()
 

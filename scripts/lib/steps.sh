@@ -6,6 +6,11 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 skipped=()
 unasked=()
+release_folder=$PWD/.build
+# Other packages share the debug build's folder, where the library is compiled already. SwiftPM may take the
+# cached plan of whichever package was built there before.
+# shellcheck disable=SC2034
+shared=(--scratch-path "$PWD/.build" --disable-build-manifest-caching)
 
 step() { printf '\n== %s (at %ss)\n' "$1" "$SECONDS"; }
 
@@ -163,9 +168,8 @@ build() {
 
 # Builds the release program and sets `orrery` to its path.
 build_release() {
-  build -c release --product orrery
-  # shellcheck disable=SC2034
-  orrery="$(swift build -c release --show-bin-path)/orrery"
+  SWIFTPM_BUILD_DIR=$release_folder build -c release --product orrery
+  orrery="$(SWIFTPM_BUILD_DIR=$release_folder swift build -c release --show-bin-path)/orrery"
 }
 
 # Sets `orrery` to the program under test, which is built once.
