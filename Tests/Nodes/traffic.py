@@ -94,7 +94,8 @@ def mysql_client():
         with suppress(mysql.connector.Error):
             cursor.execute("INSERT INTO lists VALUES (?, ?)", (-1 - 10 * is_pure, None))
         db.commit()
-    cursor = mysql.connector.connect(host="db", user="app", use_pure=True).cursor()
+    db = mysql.connector.connect(host="db", user="app", use_pure=True)
+    cursor = db.cursor()
     cursor.execute("SHOW STATUS LIKE 'Ssl_version'")
     cursor.fetchall()
 
