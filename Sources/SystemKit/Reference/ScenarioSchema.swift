@@ -75,7 +75,9 @@ package enum ScenarioSchema {
         let role: ValueForm = programs.form.keys.first?.form ?? .anything
         programs.form = .map(
           role.makingOptional("command").setting("after", to: names).setting(
-            "after_start", to: names))
+            "after_start", to: names
+          )
+          .changing(["exports"]) { $0.form = .either($0.form.alternatives + [.list(.text)]) })
       }
     let kinds: [ValueForm?] = reference.map(\.clients) + [system.formOfTestProgram()]
     let clients: ValueForm = (ValueForm.union(of: kinds.compactMap(\.self)) ?? .anything)
