@@ -25,11 +25,13 @@ def idle(lab, faults, chaos="10s", test="/bin/sleep 10"):
 
 
 @pytest.mark.parametrize("mistake", ["rename", "fsync-error"])
+@pytest.mark.slow
 def test_a_mistake_is_found(lab, mistake):
     scenario(lab, mistake)
     assert "then lost" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 40 --max-failures 1 --no-story", 1)
 
 
+@pytest.mark.slow
 def test_a_correct_server_passes(lab):
     scenario(lab)
     summary = lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 3")
@@ -38,6 +40,7 @@ def test_a_correct_server_passes(lab):
 
 @pytest.mark.parametrize("faults", [
     {"preset": "adversarial"}, {"max_down": 1, "power-loss": {"every": "200ms", "lasts": ["10ms", "50ms"]}}])
+@pytest.mark.slow
 def test_the_script_of_a_capsule_gives_the_same_run(lab, faults):
     scenario(lab, faults=faults, phases={"chaos": "1s", "quiet": "200ms"},
              clients={"workload": "set", "rate": 200, "count": 1, "availability": 1, "command": [*PROGRAM, "drive"]})
@@ -49,6 +52,7 @@ def test_the_script_of_a_capsule_gives_the_same_run(lab, faults):
 @pytest.mark.parametrize("faults, most", [
     ({"preset": "adversarial"}, 3), ({"preset": "adversarial", "max_down": 1}, 1),
     ({"power-loss": {"every": "500ms", "lasts": ["100ms", "500ms"]}}, 1)])
+@pytest.mark.slow
 def test_max_down_holds(lab, faults, most):
     idle(lab, faults, "60s", "/bin/sleep 60")
     down, counts = [], []

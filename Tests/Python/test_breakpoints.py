@@ -93,6 +93,7 @@ def aimed(mark, probability=1, **more):
 
 @pytest.mark.parametrize("language, flags", [
     ("c", ["-s", "-O2"]), ("c", ["-static", "-s"]), ("go", ["-ldflags=-s"]), ("go", ["-buildmode=pie"])])
+@pytest.mark.slow
 def test_preemption_finds_a_lost_update_and_none_under_a_lock(lab, language, flags):
     build(lab, language, COUNTER[language], *flags)
     assert "races between system calls were not explored" in fuzz(lab, 0, client=["./program"])

@@ -38,6 +38,7 @@ def entries(lab):
 
 
 @pytest.mark.parametrize("clients", [{}, {"workspace": "."}, {"files": ["main.py", "package"]}], ids=str)
+@pytest.mark.slow
 def test_no_cache_and_no_time_changes_a_run(lab, clients):
     project(lab)
     command = ["/bin/sh", "-c", f"{PYTHON} {'' if clients else '/scenario/'}main.py"]

@@ -58,6 +58,7 @@ def project(lab):
 
 
 @pytest.mark.parametrize("source", ["compose.yaml", "compose.json"])
+@pytest.mark.slow
 def test_a_project_runs_and_keeps_its_secrets(project, source):
     project.write("compose.json", subprocess.check_output(
         "docker-compose --profile ci config --format json".split(), cwd=project.folder, env={"PATH": "tools"}))

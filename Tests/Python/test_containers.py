@@ -142,6 +142,7 @@ def test_the_seed_decides_the_race_at_start_up(lab):
     (sh("sleep 15", ready={"exit": False}), {}, 1),
     (sh("httpd -f & sleep 15; kill $!; wait"), {"ExposedPorts": {"81/tcp": {}}}, 1),
 ])
+@pytest.mark.slow
 def test_a_job_may_end_at_any_time_and_a_server_may_not(lab, server, settings, code):
     lab.image(**settings)
     assert ("server-keeps-running: " in lab.run(sh("sleep 20"), server, code, verb="run --no-story")) == bool(code)
@@ -162,6 +163,7 @@ def test_a_worker_that_ends_under_faults_does_not_pass_for_a_job(lab):
     ({"condition": "on-failure", "max_attempts": 2}, 1, "max_attempts"),
     ({"condition": "any", "max_attempts": 1, "window": "2s", "delay": "1m"}, 0, "life xxxx"),
 ])
+@pytest.mark.slow
 def test_a_restart_policy_replaces_restart(lab, policy, code, text):
     lab.image()
     script = "printf x >>/n; echo life $(cat /n); sleep 12; test $(cat /n) = xxxx; sleep 999"

@@ -149,6 +149,7 @@ def in_order(text, *patterns):
 
 
 @pytest.mark.parametrize("preemption", [False, True])
+@pytest.mark.slow
 def test_breakpoints_steps_and_watchpoints_leave_the_digest(replay, preemption):
     replay.scenario(preemption=preemption, spin_limit="300ms")
     digest = re.search(r"digest \w+", replay.lab.orrery("replay s.json5@1 --allow-scenario"))[0]

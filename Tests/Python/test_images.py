@@ -105,6 +105,7 @@ def templates(lab, code, verb, setup='echo \'{"antithesis_setup": {"status": "co
     return lab.run(client, code=code, verb=verb)
 
 
+@pytest.mark.slow
 def test_templates_follow_the_rules(lab):
     alone = 'test -z "$(ls /tmp/first)"'
     rules = dict(first_a="rm /tmp/up; sleep 1; mkdir /tmp/first", first_b="rm /tmp/up; mkdir /tmp/first",

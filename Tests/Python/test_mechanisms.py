@@ -132,6 +132,7 @@ def test_a_lock_whose_ticket_was_never_read(lab):
 @pytest.mark.parametrize("send, expected", [
     ("ask", r"job \d+ never reaches these stages.* `HSET results job-\d+`"),
     ("insist", r"retries a request, although n1 has read it")])
+@pytest.mark.slow
 def test_a_job_beside_one_that_ran_once(lab, send, expected):
     client = CLIENT + f'serve(lambda request: {send}("RPUSH", "jobs", "job-%d" % request["job"]) and None)'
     trouble = fault("lost-reply", "store", request="RPUSH") if send == "insist" else fault("crash", "worker")
@@ -152,6 +153,7 @@ serve(perform)
     assert "gives up on a request, but keeps its connection" in text and "the reply to the first" in text, text
 
 
+@pytest.mark.slow
 def test_how_far_a_write_had_got_among_the_replicas(lab):
     # n1 waits for n2, which alone syncs, and tells n3 nothing.
     store = STORE.replace("        items.append(value)", """\
@@ -169,6 +171,7 @@ def test_how_far_a_write_had_got_among_the_replicas(lab):
 @pytest.mark.parametrize("verb, expected", [
     ("RPUSH", "n3 retries a request, and n2 sends `RPUSH charges 41` twice"),
     ("CREATE", "n3 retries a request, although n2 has read it, so it arrives twice")])
+@pytest.mark.slow
 def test_the_tries_of_a_test_whose_assertion_names_nothing(lab, verb, expected):
     shop = "import time\ntime.sleep(0.5)\n" + CLIENT + STORE.replace(
         "items.append(value)", f'ask("{verb}", "charges", value.decode())')

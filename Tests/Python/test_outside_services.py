@@ -141,6 +141,7 @@ def test_orrery_takes_the_blame_for_its_own_parts(lab):
     assert "must leave that port to Orrery" in run(lab, "", 2, mock={"env": {"OTHER": "1"}})
 
 
+@pytest.mark.slow
 def test_every_process_and_snapshot_makes_the_same_run(lab):
     keys = {"date": "2031-05-05T12:00Z", "runs_per_boot": 2}
     client = "print('saw', time.time(), get(), open('/orrery/tls/ca.pem').read(), 'end')"
@@ -154,6 +155,7 @@ def test_every_process_and_snapshot_makes_the_same_run(lab):
 @pytest.mark.parametrize("date, before, after", [
     ("2031-12-31T23:59:50+01:00", "2031-12-31 23:59 CET", "2032-01-01 00:00 CET"),
     ("2019-03-30T19:59:50-05:00", "2019-03-31 01:59 CET", "2019-03-31 03:00 CEST")])
+@pytest.mark.slow
 def test_the_date_is_time_zero_however_long_the_boot_takes(lab, date, before, after):
     check = "test $(($(date +%s) - $(cat made))) = 600 -o $(($(date +%s) - $(cat made))) = 601 && exec python3 -S $0"
     run(lab, f"""

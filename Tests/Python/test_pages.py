@@ -2,6 +2,7 @@
 import json
 import re
 
+import pytest
 from test_tls import prepare
 
 LOST = {"at": "500ms", "do": "lost-reply", "node": "api", "for": "3s"}
@@ -19,6 +20,7 @@ def test_a_summary_has_what_applies(lab):
         assert "reordered" not in output and "0 ok" not in output
 
 
+@pytest.mark.slow
 def test_a_page_begins_with_the_story_and_hides_the_plugins_reference(lab):
     prepare(lab, 'time.sleep(3); post("lost")', script=[
         {"at": "500ms", "do": "crash", "node": "api", "for": "500ms"}, {**LOST, "at": "3500ms"}])

@@ -77,6 +77,7 @@ def run(tmp_path):
     return run
 
 
+@pytest.mark.slow
 def test_fixtures_parameters_and_options_reach_a_cluster_of_their_own(run):
     output = run("""
 @pytest.mark.orrery("shop.json5", runs=1)
@@ -107,6 +108,7 @@ def test_other():
     assert "= 4 passed" in output, output
 
 
+@pytest.mark.slow
 def test_a_failure_replays_among_new_files_and_in_the_debugger(run, tmp_path):
     output = run(LOSS)
     assert "= 1 failed" in output and '>       assert ask() == "1"' in output and "WHAT HAPPENED" in output, output
@@ -160,6 +162,7 @@ def test_unmarked(cluster): pass
 
 
 @pytest.mark.parametrize("option", ["--orrery-runs=1", "--orrery-seed=1"])
+@pytest.mark.slow
 def test_verdicts_do_not_depend_on_wording(run, lab, monkeypatch, option):
     lab.write("reworder", REWORDER.format(python=sys.executable, program=program()))
     monkeypatch.setenv("ORRERY_PROGRAM", str(lab.folder / "reworder"))

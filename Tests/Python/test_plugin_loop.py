@@ -58,6 +58,7 @@ def outer_pytest(*options, **keywords):
     return subprocess.Popen([sys.executable, "-m", "pytest", *options], env={**variables, "TERM": "xterm"}, **keywords)
 
 
+@pytest.mark.slow
 def test_a_failing_seed_goes_first_until_enough_fresh_ones_have_passed(run, calls, monkeypatch):  # noqa: F811
     monkeypatch.setenv("FAILS", "--seed-from=1 ")
     assert "= 1 failed" in run(MARKED) and len(calls()) == 1
@@ -92,6 +93,7 @@ def words_of(line):
 
 
 @pytest.mark.parametrize("found, words", [("", "no finding.\r\nrepeat "), (SEED, "a finding.\r\nreplay ")])
+@pytest.mark.slow
 def test_a_terminal_shows_progress_and_what_ctrl_c_has_ended(lab, calls, monkeypatch, found, words):
     lab.write("test_shop.py", "import pytest\n" + MARKED)
     lab.write("shop.json5", "{}")
@@ -111,6 +113,7 @@ def test_a_terminal_shows_progress_and_what_ctrl_c_has_ended(lab, calls, monkeyp
     assert stored == found.split()
 
 
+@pytest.mark.slow
 def test_a_timeout_counts_the_runs_and_not_the_prompt(run, calls, monkeypatch):  # noqa: F811
     monkeypatch.setenv("AT_PROMPT", "3")
     monkeypatch.setenv("WAITS", SEED)
@@ -118,6 +121,7 @@ def test_a_timeout_counts_the_runs_and_not_the_prompt(run, calls, monkeypatch): 
     assert "= 1 failed" in output and "Timeout" in output and len(calls()) == 2, output
 
 
+@pytest.mark.slow
 def test_a_capsule_is_a_test_in_another_checkout(run, tmp_path, tmp_path_factory):  # noqa: F811
     output = run("""
 @pytest.mark.orrery("shop.json5")
@@ -141,6 +145,7 @@ def test_loss(cluster, ask):
     assert "= 1 passed" in (output := verdict()) and "settle" not in output, output
 
 
+@pytest.mark.slow
 def test_unmarked_tests_run_under_seeds_as_from_the_shell(run, tmp_path, monkeypatch):  # noqa: F811
     monkeypatch.setenv("SHOP_COLOUR", "red")
     output = run("""
@@ -162,6 +167,7 @@ def test_orrery_test_skips_a_test_that_has_a_scenario(lab):
     assert "1 passed, 1 skipped" in output and "it needs its own cluster" in output
 
 
+@pytest.mark.slow
 def test_tests_of_one_scenario_share_boots_and_replay_alone(run, lab, monkeypatch):  # noqa: F811
     lab.write("copier", f'#!/bin/bash\nset -o pipefail\n{program()} "$@" 2>>{lab.folder}/errors | '
               f'tee -a {lab.folder}/records')

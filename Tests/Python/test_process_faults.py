@@ -171,6 +171,7 @@ def test_a_crash_loop_backs_off_until_the_heal(lab):
     ("os.fsync(data)", "is_stuck = True", 0, "waived n1 was restarted"),
     ("assert os.fstat(data).st_size % 5000 == 0", "sys.exit(1)", 1, "at its restart"),
 ])
+@pytest.mark.slow
 def test_what_a_full_disk_excuses(lab, start, reaction, code, words):
     text = f"""
 data = os.open("data", os.O_WRONLY | os.O_CREAT | os.O_APPEND); is_stuck = False

@@ -36,12 +36,14 @@ def test_a_crash_falls_between_two_requests_of_a_job(lab):
     assert "orphan" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 8 --max-failures 1 --no-story", 1)
 
 
+@pytest.mark.slow
 def test_an_application_is_spared_while_its_dependency_restarts(lab):
     queue(lab, faults={"mix": "dependencies"})
     hits = faults_by_role(lab, 3)
     assert RESTARTS & set(hits["broker"]) and not RESTARTS & set(hits["worker"])
 
 
+@pytest.mark.slow
 def test_kinds_that_cannot_apply_and_finished_jobs_are_left_out(lab):
     scenario(lab, {"app": IDLE, "job": {"command": ["/bin/true"], "ready": {"exit": True}}})
     hits = faults_by_role(lab, 24)
@@ -71,6 +73,7 @@ def test_an_outage_lasts_for_minutes(lab):
 
 
 @pytest.mark.parametrize("mix", ["all", "outage", "one-fault"])
+@pytest.mark.slow
 def test_the_script_of_a_capsule_gives_the_same_run(lab, mix):
     queue(lab, test="/bin/sleep 65; exit 1", faults={"mix": mix})
     digest = re.search(r"digest (\w+)", lab.orrery("run s.json5 --allow-scenario --no-story", 1))[1]
@@ -93,6 +96,7 @@ def test_a_child_at_work_is_killed(lab):
     assert lab.orrery("logs s.json5@0x1 --allow-scenario").count("child lost") >= 5
 
 
+@pytest.mark.slow
 def test_a_crash_loop_ends_its_fault_and_is_not_repeated(lab):
     lab.write("frail.py", "import socket, time\nprint('begins', flush=True)\n"
                           "with socket.create_connection(('broker', 7000)) as peer:\n"

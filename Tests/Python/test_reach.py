@@ -5,6 +5,8 @@ from pathlib import Path
 
 import jsonschema
 
+import pytest
+
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs/output.schema.json").read_text())
 FUZZ = "fuzz s.json5 --allow-scenario --no-story -q"
 LETTERS = {"clients.env.A": list("abcdd"), "clients.env.B": list("xy")}
@@ -49,6 +51,7 @@ def test_the_first_boots_draw_every_value_and_then_every_pair(lab):
     assert "20 of 20 reached" in lab.orrery(f"{FUZZ} --seed 1 --runs 9 --jobs 1")
 
 
+@pytest.mark.slow
 def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
     scenario(lab, runs_per_boot=2, varies=LETTERS, faults=CRASH)
     whole = records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 2")[-1]

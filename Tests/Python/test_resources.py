@@ -53,6 +53,7 @@ def warnings(output):
     (r"echo(b'BEGIN', b'1\0\0\0\4E\0\0\0\x13SERROR\0C25006\0\0')", "n1:7000", "SQLSTATE 25006"),
     (r"echo(b'\x0d\0\0\1\xff\x0a\x05#HY000read')", "n1:7000", "MySQL error 1290"),
 ], ids=["connect", "lookup", "http", "redis", "postgres", "mysql"])
+@pytest.mark.slow
 def test_a_retry_without_backoff_is_a_warning(lab, attempt, target, error):
     [warning] = warnings(run(lab, server(lab, SERVER), RETRIES + f"repeat(lambda: {attempt})", verb=JSON))
     assert (warning["name"], warning["node"], warning["targets"]) == ("retry-storm", "n2", [target])

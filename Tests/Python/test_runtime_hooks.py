@@ -51,6 +51,7 @@ def hunt(lab: Lab, code: int, line: str) -> str:
 
 
 @pytest.mark.parametrize("step, flag, code", [("int(1)", "-S", 1), ("1", "", 0)])
+@pytest.mark.slow
 def test_python_threads_switch_only_where_cpython_could(lab: Lab, step: str, flag: str, code: int) -> None:
     lab.write("own/sitecustomize.py", "is_users = True")
     lab.write("counter.py", COUNTER % step)
@@ -59,6 +60,7 @@ def test_python_threads_switch_only_where_cpython_could(lab: Lab, step: str, fla
 
 
 @pytest.mark.skipif(not shutil.which("javac"), reason="needs a JDK")
+@pytest.mark.slow
 def test_java_threads_switch_within_an_increment(lab: Lab) -> None:
     lab.write("Counter.java", JAVA)
     subprocess.run(["javac", "-g", "Counter.java"], cwd=lab.folder, check=True)

@@ -23,6 +23,7 @@ int main(int count, char **words) {
     ("thread", "data race in drop and peek", "previous write of size 4 by thread T1 in drop (t.c:5)"),
     ("undefined", "signed integer overflow at t.c:5", "2147483647 + 1"),
 ], ids=["address", "thread", "undefined"])
+@pytest.mark.slow
 def test_a_report_fails_a_test_or_a_server(lab, sanitizer, kind, quote):
     lab.write("t.c", PROGRAM)
     subprocess.run(f"gcc -g -fsanitize={sanitizer} t.c -o t".split(), cwd=lab.folder, check=True)

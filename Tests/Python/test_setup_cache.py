@@ -8,6 +8,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
+
 
 def scenario(lab, setup, client="true", **server):
     lab.write("p/s.json5", json.dumps({
@@ -56,6 +58,7 @@ def test_a_failed_assertion_of_the_setup_counts_again(lab):
     assert run(lab, 1) == run(lab, 1) and entries(lab)
 
 
+@pytest.mark.slow
 def test_no_change_of_an_input_is_missed(lab):
     def edit(name, text):
         """Neither its size nor its time tells."""

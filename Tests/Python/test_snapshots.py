@@ -233,6 +233,7 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("Path('f').write_text('a'); pages = mmap.mmap(os.open('f', 0), 1, mmap.MAP_PRIVATE); snapshot(); open('f', 'w')",
      "a run has changed a file that is mapped privately"),
 ])
+@pytest.mark.slow
 def test_a_state_that_cannot_be_copied_runs_from_the_start(lab, program, reason):
     scenario(lab, program)
     assert f"running without a snapshot: {reason}" in fuzz(lab)
@@ -263,6 +264,7 @@ def test_a_leak_between_branches_is_no_pass_even_if_findings_are_accepted(lab):
 
 
 @pytest.mark.parametrize("verb", ["explain", "why --futures 5 --jobs 1"])
+@pytest.mark.slow
 def test_a_leak_between_reruns_changes_no_cause(lab, verb):
     scenario(lab, LEAK + "assert is_new and not os.path.exists('f'); Path('f').touch()", 1, faults={"script": FAULTS})
     fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
@@ -306,6 +308,7 @@ def test_seeds_share_their_boot_and_nothing_after_it(lab):
     assert boots[0] == boots[1] != boots[2] and len(set(rests)) == 3
 
 
+@pytest.mark.slow
 def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
     scenario(lab, "snapshot(); assert os.urandom(1)[0] < 128")
     for part in [1, 2]:
@@ -316,6 +319,7 @@ def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
 
 
 @pytest.mark.parametrize("verb, load, depth", [("explain", 2_000_000, 1), ("why --futures 5 --jobs 1", 1, 0)])
+@pytest.mark.slow
 def test_reruns_begin_at_a_snapshot_and_say_the_same(lab, verb, load, depth):
     scenario(lab, BUSY.format(load), runs_per_boot=1, faults={"script": FAULTS})
     fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
@@ -324,6 +328,7 @@ def test_reruns_begin_at_a_snapshot_and_say_the_same(lab, verb, load, depth):
     assert fast[fast.index("{"):] == slow[slow.index("{"):]
 
 
+@pytest.mark.slow
 def test_a_capsule_shrunk_from_snapshots_replays_from_the_start(lab):
     scenario(lab, BUSY.format(1), runs_per_boot=1, faults={"script": FAULTS})
     text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --budget 8s", ORRERY_SNAPSHOTS="log")

@@ -55,6 +55,7 @@ def story(lab, report):
     return lab.orrery("replay --allow-scenario " + re.search(r"s\.json5@\w+", report)[0], 1)
 
 
+@pytest.mark.slow
 def test_a_race_after_a_warm_up_is_found_and_its_stall_is_named(lab):
     build(lab, "c", BANK, "-g")
     text = story(lab, fuzz(lab, 1, client=["./program"], flags=HUNT, preemption=True))
@@ -90,6 +91,7 @@ def test_a_failure_that_needs_no_stall_says_so(lab):
 
 @pytest.mark.parametrize("start", [
     "threading.Thread(target=os.mkdir, args=['done']).start()", "subprocess.Popen(['/bin/mkdir', 'done'])"])
+@pytest.mark.slow
 def test_some_seeds_fail_a_test_that_sleeps_and_hopes(lab, start):
     lab.write("hope.py", f"import os, subprocess, threading, time\n{start}\ntime.sleep(0.01)\nos.stat('done')\n")
     fuzz(lab, 0, client=["/usr/bin/python3", "-S", "hope.py"], flags="--runs 4", preemption=False)

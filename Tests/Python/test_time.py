@@ -49,6 +49,7 @@ def run(lab, code=0):
 
 @pytest.mark.parametrize("extra, most", [
     ("pass", 8000), ("os.write(2, b'.')", 8000), ("sum(range(9000)); os.pread(file, 1, 0)", 5000)])
+@pytest.mark.slow
 def test_a_consumer_reaches_its_checkpoint(lab, extra, most):
     scenario(lab, f"""
 due, file = now() + 1, os.open(__file__, 0)
@@ -89,6 +90,7 @@ assert resets == 800 and now() - start < 0.01
     run(lab)
 
 
+@pytest.mark.slow
 def test_a_busy_thread_does_not_slow_the_others(lab):
     scenario(lab, """
 if os.fork() == 0:
@@ -128,6 +130,7 @@ def test_go_preempts_a_busy_goroutine(lab, source):
     ("200ms", "", "(spin_limit), in the main thread of python3"),
     ("1h", "--run-timeout 2s", "seed 0x7 was busy in the main thread of python3 on n2"),
     ("1h", "--for 2s", "seed 0x7 has not ended")])
+@pytest.mark.slow
 def test_a_limit_of_real_time_leaves_the_run_undecided(lab, limit, flags, words):
     scenario(lab, "while True: pass", spin_limit=limit)
     output = lab.orrery(f"fuzz s.json5 --allow-scenario --jobs 1 --seeds 7..7 {flags}", 2)

@@ -69,6 +69,7 @@ equal(link.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED), 0)
 
 
 @pytest.mark.parametrize("server", [{}, {"store": {"exports": ["data"]}}])
+@pytest.mark.slow
 def test_a_snapshot_has_the_volume(steer, server):
     script = "exec 3>>/data/$ORRERY_NODE; flock 3; echo a >&3; echo up; sleep 1; echo b >&3; sync /data/n*; sleep 9999"
     output = steer("""

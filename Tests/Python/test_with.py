@@ -165,6 +165,7 @@ def test_mistakes_are_named(project, servers, words):
     assert words in output and "Zq7w" not in output
 
 
+@pytest.mark.slow
 def test_faults_hit_a_short_suite_and_repeat(project):
     project.write("suite", "for n in 1 2 3 4 5 6; do test $(printf quit | /bin/busybox nc 127.0.0.1 6379) = ok; done")
     output = project.orrery("test --with redis --faults production --seed 1 --runs 4 --jobs 1 -- sh -e suite", 1)
