@@ -58,7 +58,7 @@ def probes():
     time.sleep(max(0, 251 - time.monotonic()))
     agreed, different = 0, []
     for file in PROBES:
-        done = subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        done = subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
         native = results(done.stderr)
         # Some probes compute until a timer of CPU time rings, which takes minutes under emulation.
         simulated = results(run(["sh", "-c", f"python3 /scenario/{file} </dev/null"], spin_limit="600s")[1])
