@@ -1,6 +1,8 @@
 // `spins MODE` computes without a system call, and prints how it ended and at which time.
 // Each mode exits with 0 on Linux.
+#define _GNU_SOURCE
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -110,6 +112,21 @@ static void calibrate(void) {
   printf("rounds %d\n", rounds);
 }
 
+// Compares the cost of sched_getcpu with that of a plain load, as .NET does: each loop doubles until it takes 1 us.
+static void compare_speeds(void) {
+  long longest = 0;
+  for (int round = 0; round < 20; round++) {
+    long count = 8;
+    for (long long took = 0; took <= 1000 && count < 1 << 24;) {
+      long long start = nanoseconds();
+      for (long i = count *= 2; i > 0; i--) laps = round % 2 ? *done : sched_getcpu();
+      took = nanoseconds() - start;
+    }
+    if (count > longest) longest = count;
+  }
+  printf("longest %ld\n", longest);
+}
+
 int main(int count, char **words) {
   mode = count > 1 ? words[1] : "";
   done = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -128,6 +145,7 @@ int main(int count, char **words) {
   if (is("draws")) draw();
   else if (is("computes")) compute();
   else if (is("calibrates")) calibrate();
+  else if (is("compares")) compare_speeds();
 #ifdef __aarch64__
   else if (is("generates")) generate();
 #endif

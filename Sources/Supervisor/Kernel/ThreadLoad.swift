@@ -23,6 +23,7 @@ struct ThreadLoad {
 
   /// Whether the thread computes between its readings of the clock.
   var probe: ComputeProbe = ComputeProbe()
+  var speedCheck: SpeedCheck = SpeedCheck()
   /// Whether its latest call reads or writes anything but a log.
   var movesData: Bool = false
   /// Whether it has had a part in the `RetryStreak`.
@@ -47,6 +48,9 @@ struct ThreadLoad {
 
   /// Whether readings in the vDSO must trap in the end, although other calls come between them.
   var countsFastReadings: Bool { isWithoutData || steady.calls > 500 }
+
+  /// Whether no reading may be answered in the vDSO.
+  var trapsEachReading: Bool { probe.isActive || speedCheck.isActive }
 
   private var isWithoutData: Bool { callsSinceData > 64 }
 

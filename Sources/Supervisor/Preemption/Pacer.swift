@@ -7,6 +7,7 @@ struct Pacer {
   /// Go's monitor looks every 10 ms, and preempts a goroutine that it has seen running twice.
   private static let goroutineSlice: Int64 = 20_000_000
   private static let mostStepsToGoroutine: Int = 3_000
+  private static let getCPU: Int? = (0..<512).first { CallTable.row(of: $0).name == "getcpu" }
   /// By number: whether a call reads or writes.
   private static let transfers: [Bool] = (0..<512).map { number in
     CallTable.readingAndWriting.rows.contains { $0.number == number }
@@ -18,8 +19,10 @@ struct Pacer {
 
   /// Charges the call at which a thread has stopped; it is decided once the thread has paid.
   func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
+    let isBatch: Bool = isPolling && !thread.load.trapsEachReading && thread.fastReadingsLeft < 0
+    kernel.clock.spend(
+      thread.load.speedCheck.noteCall(isGetCPU: row.number == Self.getCPU, isPolling: isPolling))
     guard kernel.clock.charge(isPolling: isPolling) else { return }
-    let isBatch: Bool = isPolling && !thread.load.probe.isActive && thread.fastReadingsLeft < 0
     let isTransfer: Bool = Self.transfers.indices.contains(row.number) && Self.transfers[row.number]
     thread.load.noteCall(
       readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)

@@ -18,13 +18,14 @@ extension TracedThread {
     let now: Int64 = kernel.clock.reading(of: .monotonic)
     let offset: Int64 = kernel.clock.reading(of: .wall) - now
     if call?.hasWaited == false, !isPolling, kernel.table.processes.count == 1,
+      !load.speedCheck.isActive,
       let last = process.publishedTime, now - last.now < 2_000, offset == last.offset
     {
       return
     }
     process.publishedTime = (now, offset)
     var readings: Int64 = ProgramImage.fastReadings
-    if load.probe.isActive {
+    if load.trapsEachReading {
       readings = 0
     } else if load.countsFastReadings, case let left = fastReadingsLeft, left >= 0 {
       readings = left

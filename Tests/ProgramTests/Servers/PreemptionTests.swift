@@ -53,6 +53,10 @@ import Testing
     #expect(try #require(Int(try printed("rounds", in: try bench("calibrates")))) <= 5)
   }
 
+  @Test func `the speed check of getcpu that dotnet makes ends after short loops`() throws {
+    #expect(try printed("longest", in: try bench("compares")) == "16")
+  }
+
   @Test(arguments: ["-O0", "-O2", "-O2 -static"])
   func `the seed decides rdrand and rdseed`(flags: String) throws {
     let bench = try bench("draws", flags: flags)

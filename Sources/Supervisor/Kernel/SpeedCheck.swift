@@ -1,0 +1,28 @@
+#if os(Linux)
+/// Lets a thread finish the speed check that .NET makes when it first asks for its processor.
+///
+/// .NET times a loop of `getcpu`, and then a loop without calls, which it doubles until it takes a microsecond.
+/// Computing takes no virtual time, so the second would grow to billions of laps unless the readings around it cost.
+struct SpeedCheck {
+  private static let readingCost: Int64 = 2_000
+  /// The length of the first loop.
+  private static let leastCalls: Int = 16
+  /// One ends the first loop, and two enclose the second.
+  private static let slowReadings: Int = 3
+
+  private var calls: Int = 0
+  private var readingsLeft: Int = 0
+
+  /// Each reading must trap while this holds.
+  var isActive: Bool { readingsLeft > 0 }
+
+  /// Counts a trapped call, and returns the time that it takes beyond its usual cost.
+  mutating func noteCall(isGetCPU: Bool, isPolling: Bool) -> Int64 {
+    calls = isGetCPU ? calls + 1 : 0
+    if calls >= Self.leastCalls { readingsLeft = Self.slowReadings }
+    guard isActive, !isGetCPU else { return 0 }
+    readingsLeft = isPolling ? readingsLeft - 1 : 0
+    return isPolling ? Self.readingCost : 0
+  }
+}
+#endif
