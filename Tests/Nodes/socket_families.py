@@ -71,7 +71,7 @@ def mistakes_with_ipv6():
 @probe
 def options_of_ipv6():
     seen = []
-    for kind, name in itertools.product((SOCK_STREAM, SOCK_DGRAM), (16, 18, 19, 23, 25, 26, 49, 51, 62, 66, 67, 200)):
+    for kind, name in itertools.product((SOCK_STREAM, SOCK_DGRAM), (16, 18, 19, 23, 25, 26, 49, 51, 62, 66, 67, 199)):
         sock = made(AF_INET6, kind)
         for value in (0, 1, 5, 256):
             seen.append(attempt(sock.setsockopt, IPPROTO_IPV6, name, value) or sock.getsockopt(IPPROTO_IPV6, name))

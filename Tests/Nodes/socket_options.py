@@ -47,7 +47,8 @@ def options_of_tcp_and_udp():
 
 @probe
 def unknown_options():
-    return [tried(level, [200], [1]) for level in (SOL_SOCKET, IPPROTO_IP, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_IPV6, 99)]
+    # From 200 on, the options of IP belong to multicast routing, which not every kernel has.
+    return [tried(level, [199], [1]) for level in (SOL_SOCKET, IPPROTO_IP, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_IPV6, 99)]
 
 
 @probe

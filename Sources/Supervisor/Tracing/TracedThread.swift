@@ -127,12 +127,13 @@ final class TracedThread {
       if Registers.restartsAfterSignalStop {
         restart = registers
         restart?.result = code
-      } else {
-        sequel = Sequel(original: registers) { [unowned self] in
-          pendingSignals & ~signalMask == 0 ? $0 : code
-        }
+        return apply(.failure(EINTR))
       }
-      return apply(.failure(EINTR))
+      // The result is set only at the call's end: newer kernels would take it as the first argument of the restart.
+      sequel = Sequel(original: registers) { [unowned self] _ in
+        pendingSignals & ~signalMask == 0 ? -Int(EINTR) : code
+      }
+      registers.call = -1
     case .hold, .postpone: preconditionFailure("the thread is to run")
     }
     registers.storeCall(in: identifier)
