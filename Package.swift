@@ -9,6 +9,19 @@ import PackageDescription
 let warnings: [SwiftSetting] =
   Context.environment["ORRERY_STRICT"] == "1" ? [.treatAllWarnings(as: .error)] : []
 
+/// With `ORRERY_WHOLE_MODULES=1`, as in the gate, a debug build compiles each module in one job.
+///
+/// A build from clean then takes about half the time, and one after an edit longer. Backtraces keep their lines.
+let wholeModules: [SwiftSetting] =
+  Context.environment["ORRERY_WHOLE_MODULES"] == "1"
+  ? [
+    // With `-num-threads` each file still gets an object file, which SwiftPM expects.
+    .unsafeFlags(
+      ["-whole-module-optimization", "-no-emit-module-separately-wmo", "-num-threads", "1"]
+        + ["-Xfrontend", "-gline-tables-only"],
+      .when(configuration: .debug))
+  ] : []
+
 /// Settings shared by every target: the strictest the toolchain offers, and no exceptions.
 let strict: [SwiftSetting] =
   [
@@ -17,7 +30,7 @@ let strict: [SwiftSetting] =
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InferIsolatedConformances"),
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-  ] + warnings
+  ] + warnings + wholeModules
 
 /// Specialises public generics across modules; without it the event loop runs many times slower.
 let specialized: [SwiftSetting] = [
