@@ -2,6 +2,15 @@ package import OrreryPlatform
 
 /// Trees of real files.
 package enum FileTree {
+  /// The entries of a directory, sorted; none if it cannot be read.
+  package static func names(in folder: String) -> [String] { FileName.all(in: folder) }
+
+  /// The result of `lstat`, which does not follow a final link.
+  package static func status(of path: String) -> stat? {
+    var status = stat()
+    return lstat(FileName.bytes(of: path), &status) == 0 ? status : nil
+  }
+
   /// Removes a tree, even where a program has made its directories read-only.
   package static func remove(_ path: String) {
     let real: [CChar] = FileName.bytes(of: path)
@@ -21,15 +30,6 @@ package enum FileTree {
 
 #if os(Linux)
 extension FileTree {
-  /// The entries of a directory, sorted; none if it cannot be read.
-  package static func names(in folder: String) -> [String] { FileName.all(in: folder) }
-
-  /// The result of `lstat`, which does not follow a final link.
-  package static func status(of path: String) -> stat? {
-    var status = stat()
-    return lstat(FileName.bytes(of: path), &status) == 0 ? status : nil
-  }
-
   /// An absolute path without its last part; empty for the root.
   package static func folder(of path: String) -> String {
     String(
