@@ -5,9 +5,13 @@ import Terminal
 /// A line of the program under test.
 struct CodePlace: CustomStringConvertible {
   /// Orrery's own sources, in which no user looks for a bug.
-  private static let ownFolder: String =
-    #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
-    .joined(separator: "/") + "/Orrery"
+  ///
+  /// When whole modules are compiled, a path may be relative to the folder of the build, so each ending counts.
+  private static let ownPrefixes: [String] = {
+    let folders: [Substring] =
+      #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
+    return folders.indices.map { folders[$0...].joined(separator: "/") + "/Orrery" }
+  }()
 
   let description: String
   /// The named function in which it lies, such as `Pool.run`.
@@ -15,7 +19,7 @@ struct CodePlace: CustomStringConvertible {
 
   /// Nil for code that the compiler, the standard library or Orrery has written.
   init?(path: String, line: Int, symbol: String) {
-    guard line > 0, path.hasSuffix(".swift"), !path.hasPrefix(Self.ownFolder),
+    guard line > 0, path.hasSuffix(".swift"), !Self.ownPrefixes.contains(where: path.hasPrefix),
       !path.contains("/stdlib/public/"), !path.contains("/swift-testing/"),
       !path.contains("@__swiftmacro"), let file = path.split(separator: "/").last
     else { return nil }
