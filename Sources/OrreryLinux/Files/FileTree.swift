@@ -11,6 +11,15 @@ package enum FileTree {
     return lstat(FileName.bytes(of: path), &status) == 0 ? status : nil
   }
 
+  /// When an entry was last changed; Linux and macOS name the field differently.
+  package static func modificationTime(of path: String) -> timespec? {
+    #if os(Linux)
+    status(of: path)?.st_mtim
+    #else
+    status(of: path)?.st_mtimespec
+    #endif
+  }
+
   /// Removes a tree, even where a program has made its directories read-only.
   package static func remove(_ path: String) {
     let real: [CChar] = FileName.bytes(of: path)

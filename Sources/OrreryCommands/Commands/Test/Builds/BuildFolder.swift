@@ -46,12 +46,7 @@ struct BuildFolder {
     let names: [String] = FileTree.names(in: root)
     let builds: [(seconds: Int, nanoseconds: Int, name: String)] =
       names.filter { !$0.hasPrefix("scratch-") && $0 != ".gitignore" }.map { name in
-        let status: stat = FileTree.status(of: "\(root)/\(name)") ?? stat()
-        #if os(Linux)
-          let made: timespec = status.st_mtim
-        #else
-          let made: timespec = status.st_mtimespec
-        #endif
+        let made: timespec = FileTree.modificationTime(of: "\(root)/\(name)") ?? timespec()
         return (made.tv_sec, made.tv_nsec, name)
       }
     let kept: [String] = builds.sorted { $0 > $1 }.prefix(mostKept).map(\.name) + [".gitignore"]
