@@ -11,7 +11,7 @@ let warnings: [SwiftSetting] =
 
 /// With `ORRERY_WHOLE_MODULES=1`, as in the gate, a debug build compiles each module in one job.
 ///
-/// A build from clean then takes about half the time, and one after an edit longer. Backtraces keep their lines.
+/// A build from clean is then faster, and one after an edit slower. Backtraces keep their lines.
 let wholeModules: [SwiftSetting] =
   Context.environment["ORRERY_WHOLE_MODULES"] == "1"
   ? [
