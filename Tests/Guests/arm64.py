@@ -60,8 +60,7 @@ def probes():
     for file in PROBES:
         done = subprocess.run(["python3", file], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
         native = results(done.stderr)
-        # Emulated, the probe of processor timers polls for longer than the default limit.
-        simulated = results(run(["sh", "-c", f"python3 /scenario/{file} </dev/null"], spin_limit="300s")[1])
+        simulated = results(run(["sh", "-c", f"python3 /scenario/{file} </dev/null"])[1])
         assert native, file
         agreed += sum(seen.startswith("returned") and simulated.get(name) == seen for name, seen in native.items())
         different += [(name, seen, simulated.get(name)) for name, seen in native.items() if simulated.get(name) != seen]
