@@ -11,6 +11,8 @@ class Echo(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         with contextlib.suppress(OSError):
             self.wfile.write(self.rfile.readline())
+        with open("access.log", "a") as log:
+            log.write(f"{self.client_address[0]}\n")
 
 
 def report(path: str) -> None:
