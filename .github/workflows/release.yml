@@ -37,7 +37,7 @@ jobs:
         with: { name: packages-ARM64, path: dist }
       - run: |
           apt-get update
-          apt-get install -y gcc golang-go python3-pip python3-pytest python3-redis redis-server
+          apt-get install -y gcc gdb golang-go default-jdk-headless python3-pip python3-pytest python3-redis redis-server
       - run: scripts/checks/guests arm64 dist/*.whl
   publish:
     needs: arm64

@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 from lab import main, orrery, printed, replay, run
+from layouts import write_layout
 
 PROBES = ["probe.py", "calls.py", "processes.py", "sockets.py", "socket_rules.py", "socket_options.py", "files.py",
           "socket_families.py", "socket_passing.py", "attributes.py", "terminals.py", "proc.py", "locks.py"]
@@ -95,6 +96,43 @@ def snapshots():
     assert "without a snapshot" not in done.stderr, done.stderr
 
 
+def images():
+    loaded = re.findall(r"/\S+", subprocess.check_output(["env", "LD_TRACE_LOADED_OBJECTS=1", "/bin/sh"], text=True))
+    write_layout("both", ["amd64", "arm64"], ["/bin/sh", "/bin/date", *loaded])
+    write_layout("other", ["amd64"], ["/bin/sh"])
+    command = ["/bin/sh", "-c", "echo built for $BUILT_FOR; /bin/date +'year %Y'; test ! -e /usr/bin/python3"]
+    first, second = (run({"image": "./both", "command": command}) for _ in range(2))
+    assert first == second and printed("built for", first[1]) == "arm64" and printed("year", first[1]) == "2026", first
+    words = ["orrery", "run", "s.json5?clients.image='./other'", "--allow-scenario"]
+    refusal = subprocess.run(words, capture_output=True, text=True)
+    assert refusal.returncode == 65 and "linux/arm64" in refusal.stderr, refusal
+
+
+def debugger():
+    """Breakpoints and steps, also through an exclusive pair, leave the run as it was."""
+    digest = run(["./counter"])[0]
+    words = ["orrery", "replay", "s.json5@1", "--allow-scenario", "--gdb", "n2"]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as replaying:
+        script = next(line.split()[-1] for line in replaying.stdout if line.startswith("  gdb -x "))
+        commands = ["set remotetimeout 300", f"source {script}", "break add", "continue", "backtrace", "stepi 30",
+                    "ignore 1 9", "continue", "info breakpoints"]
+        try:
+            shown = subprocess.run(["gdb", "-nx", "-batch", *(f"-ex={command}" for command in commands)],
+                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=900).stdout
+            assert re.search(r"#0 .* add ", shown) and "already hit 2 times" in shown, shown
+            output = replaying.communicate(timeout=900)[0]
+        finally:
+            replaying.kill()
+    assert replaying.returncode == 0 and digest in output, output
+
+
+def java():
+    command = ["/usr/lib/jvm/java-17-openjdk-arm64/bin/java", "-XX:TieredStopAtLevel=1", "-Xmx64m",
+               "-cp", "/scenario", "Hashes"]
+    first, second = (run([*command, "store"], command) for _ in range(2))
+    assert first == second and "hash " in first[1], (first, second)
+
+
 def plugin():
     Path("test_store.py").write_text(
         "import time, pytest\n@pytest.mark.orrery(runs=1)\ndef test_an_hour():\n    time.sleep(3)\n")
@@ -102,4 +140,5 @@ def plugin():
     assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
 
 
-main([doctor, spins, bounded_loops, counter, random_numbers, go, races, snapshots, tutorial, redis, probes, plugin])
+main([doctor, spins, bounded_loops, counter, random_numbers, go, races, snapshots, images, debugger, java, tutorial,
+      redis, probes, plugin])

@@ -29,10 +29,14 @@ def replay(scenario, seed=1, code=0):
 
 
 def run(client, server=None, seed=1, **options):
-    """The same for a test program, beside a server that listens on port 7000 or an idle one."""
+    """The same for a test program, beside a server that listens on port 7000 or an idle one.
+
+    The program is a command, or the whole section `clients`.
+    """
+    clients = client if isinstance(client, dict) else {"command": client}
     role = {"command": server, "ready": {"port": 7000}} if server else IDLE
     Path("s.json5").write_text(json.dumps({
-        "orrery": 1, "name": "s", "phases": {"chaos": "60s", "quiet": "1s"}, "clients": {"command": client},
+        "orrery": 1, "name": "s", "phases": {"chaos": "60s", "quiet": "1s"}, "clients": clients,
         "system": {"protocol": "programs", "roles": {"store": 1},
                    "options": {"programs": {"store": role}, **options}}}))
     return replay("s.json5", seed)
