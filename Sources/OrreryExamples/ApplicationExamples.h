@@ -32,6 +32,9 @@
   {"servers/celery/lost-job.json5", (const unsigned char[]){
 #embed "../../examples/servers/celery/lost-job.json5" suffix(,)
   0}},
+  {"servers/celery/outbox.py", (const unsigned char[]){
+#embed "../../examples/servers/celery/outbox.py" suffix(,)
+  0}},
   {"servers/celery/swarm.json5", (const unsigned char[]){
 #embed "../../examples/servers/celery/swarm.json5" suffix(,)
   0}},

@@ -1,4 +1,5 @@
 """Submits the jobs of the workload jobs to Celery."""
+import outbox
 from orrery_sim.driver import CRASH, Body, errors_as, serve
 from tasks import app, work
 
@@ -7,9 +8,12 @@ app.conf.broker_transport_options.update(socket_timeout=4, socket_connect_timeou
 
 
 def submit(request: Body) -> None:
+    arguments, delay = (request["job"], request["work_ms"]), request["delay_ms"] / 1000
     # After any error, the job may have reached Redis all the same.
     with errors_as(CRASH, Exception):
-        work.apply_async((request["job"], request["work_ms"]), countdown=request["delay_ms"] / 1000 or None)
+        if outbox.ENABLED:
+            outbox.add(arguments, delay)
+        work.apply_async(arguments, countdown=delay or None)
 
 
 serve(submit)
