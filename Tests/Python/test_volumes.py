@@ -80,6 +80,19 @@ equal(run("n1", "cat /data/n?; ! flock -n /data/n2 true; rm /data/n?; mkdir /dat
     assert output.count("snapshot 0 restored") >= 3 and "without a snapshot" not in output, output
 
 
+@pytest.mark.parametrize("path, test", [
+    ("/data/f", 'fault("crash", node="store"); time.sleep(2); fault("crash", node="app"); time.sleep(2)'),
+    ("/data/f", 'fault("crash", node="store"); time.sleep(2); run("app", "kill -9 $(cat id); sleep 2")'),
+    ("p", 'time.sleep(2); equal(run("app", "kill -9 $(cat id); sleep 1; : | dd of=p oflag=nonblock"), 1)'),
+], ids=["nfs-crash", "nfs-kill", "fifo"])
+@pytest.mark.slow
+def test_the_call_of_a_killed_thread_ends_in_a_branch(steer, path, test):
+    script = f"mkfifo p; (sleep 1; read line <{path}) & echo $! >id; echo up; sleep 9999"
+    output = steer(test, verb="fuzz --runs 2 --verify-every 1 --jobs 1 --seed 1", options={"runs_per_boot": 2},
+                   app=sharing(1, command=["sh", "-c", script], ready={"log": "up"}), store={"exports": ["data"]})
+    assert "snapshot 0 restored" in output and "without a snapshot" not in output, output
+
+
 def test_a_test_reads_files_and_runs_commands(steer):
     steer("""
 run("app", "mkdir -p 'a b/c'; printf '\\\\377' >'a b/f'; echo t >/tmp/t; echo l >/var/log/l")

@@ -123,7 +123,7 @@ final class ProcessTable {
 
   /// After exec a process has one thread, whichever made the call.
   func replaceThreads(of process: TracedProcess) -> TracedThread {
-    for thread in threads where thread.process === process { thread.isRunnable = false }
+    for thread in threads where thread.process === process { thread.end() }
     let number: Int? = threads.first { $0.process === process }?.number
     threads.removeAll { $0.process === process }
     process.exitSignal = SIGCHLD
@@ -140,7 +140,7 @@ final class ProcessTable {
   /// Removes the thread with a real ID, if there is one.
   func removeThread(_ identifier: pid_t) -> TracedThread? {
     guard let place = threads.firstIndex(where: { $0.identifier == identifier }) else { return nil }
-    threads[place].isRunnable = false
+    threads[place].end()
     return threads.remove(at: place)
   }
 
@@ -200,6 +200,7 @@ final class ProcessTable {
   func removeAll() {
     // Sockets close in an order of our choice, not in that in which their owners are released.
     for process in processes { process.files.close { _ in true } }
+    for thread in threads { thread.end() }
     (threads, processes) = ([], [])
   }
 }

@@ -89,6 +89,13 @@ final class TracedThread {
     virtualIdentifier = virtual ?? process.virtualIdentifier
   }
 
+  /// Releases what acts for as long as it exists, since a snapshot keeps the threads that it has frozen.
+  func end() {
+    isRunnable = false
+    call?.request = nil
+    call?.standIn = nil
+  }
+
   /// Whether it is about to make a certain call, or held in it.
   func isIn(_ other: RealCall) -> Bool { call?.row.number == other.number }
 
