@@ -17,6 +17,8 @@ high-availability.zookeeper.quorum: zookeeper:2181
 zookeeper.sasl.disable: true
 # Otherwise a JobManager that restarts after the job has finished runs it again.
 job-result-store.delete-on-commit: false
+# A dispatcher that is stopping would wait for ever for a retry; see README.md.
+cleanup-strategy.type: none
 
 # Short timeouts in milliseconds, for several failovers in a run.
 heartbeat.interval: 1000
