@@ -29,6 +29,9 @@ extension System {
     brokers.defects = LogBrokerDefects(named: defects)
     brokers.consumers.plant(ConsumerDefects(named: defects))
     brokers.consumers.stallsEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos
+    brokers.consumers.pollExtreme = scenario.drawn.first {
+      scenario.isIntensified && $0.hasPrefix("system.options.consumers.poll_")
+    }
     let sink = scenario.cluster.nodes(of: ConsumerOptions.sinkRole).first
     try scenario.refuse(workload.complaint(about: group, sink: sink))
     let machine = LogCluster.Configuration(

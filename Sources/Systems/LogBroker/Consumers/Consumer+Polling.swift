@@ -175,6 +175,7 @@ extension Consumer {
       return group.beat(as: requests.next(), &effects)
     }
     effects.mark("poll-overdue")
+    effects.observe(.consumer(.exceedsPollInterval))
     effects.note("\(group.member) exceeds its maximum poll interval and leaves the group")
     group.leave(as: requests.next(), &effects)
   }

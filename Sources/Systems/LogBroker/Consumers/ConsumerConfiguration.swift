@@ -150,6 +150,8 @@ enum ConsumerDeed: Sendable {
   case resets(PartitionID, as: MemberID)
   /// A poll hands records to the application, from this offset on.
   case polls(PartitionID, from: Offset)
+  /// A consumer leaves its group because it is still working on the batch of its last poll.
+  case exceedsPollInterval
   /// A reader passes over records because it was reset to the latest offset.
   case skips([PartitionReader.Item])
   /// An error tells the application that these offsets are deleted.

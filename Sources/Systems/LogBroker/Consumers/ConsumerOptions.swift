@@ -46,6 +46,8 @@ struct ConsumerOptions: ValidatedConfiguration {
   var stallsOf1000: UInt64 = 0
   /// Until when records are hard: to be stuck is a fault, and those end.
   var stallsEnd = LocalTime(nanoseconds: .max)
+  /// The value of `poll_interval` or `poll_records` that the seed drew as an extreme, as a setting writes it.
+  var pollExtreme: String?
   /// How long it waits for an answer before it asks again.
   var timeout = Nanoseconds.milliseconds(50)
   /// How long a payment service remembers an idempotency key.

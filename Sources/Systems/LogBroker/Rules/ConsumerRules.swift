@@ -8,6 +8,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private let consumers: ConsumerConfiguration
   private var audit = GroupAudit()
   private var commits: CommitAudit = CommitAudit()
+  private var slowBatches: SlowBatchAudit = SlowBatchAudit()
   private var input: InputAudit
   private var causes: CauseAudit?
   /// What each consumer works on, for all that it knows.
@@ -25,6 +26,8 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private var effects = SortedMap<Int64, JournalPosition>()
   /// Whether a loss was admitted: nothing is known any more of what should be here.
   private var isForfeited = false
+  /// The extreme value for which the group could not settle, if it has not.
+  private var settleWaiver: String?
   var counts = RuleCounts<GroupRule>()
 
   var caveats: Caveats {
@@ -43,6 +46,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
     }
     if let setting = consumers.gapWaiver { caveats.waive([GroupRule.gapsReported], by: setting) }
     if let setting = consumers.lagWaiver { caveats.waive([GroupRule.catchesUp], by: setting) }
+    if let settleWaiver { caveats.waive([GroupRule.settled], by: settleWaiver) }
     if consumers.readsAborted {
       caveats.waive([GroupRule.committedInput], by: "consumers.isolation: \"read-uncommitted\"")
     }
@@ -88,6 +92,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
 
   mutating func observe(_ deed: LogObservation, by node: NodeID) throws(InvariantViolation) {
     causes?.observe(deed, by: node)
+    if case .consumer(let deed) = deed { slowBatches.observe(deed, by: node) }
     switch deed {
     case .appended, .truncated, .opened, .removed, .restarted: logs.follow(deed, by: node)
     case .counts(let partition, let end, _): try read(partition, upTo: end, by: node)
@@ -112,7 +117,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
     case .consumer(.misses(let partition, let first, let end)):
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
-    case .consumer(.skips): break  // for the causes
+    case .consumer(.skips), .consumer(.exceedsPollInterval): break  // for the audits above
     case .recovered, .leads, .acknowledged, .shown, .viewed, .produce, .replayed,
       .changed, .compacted, .rewritten, .adopted, .read, .timedOut:
       break  // for the rules of brokers
@@ -246,23 +251,36 @@ struct ConsumerRules: Invariants, RuleKeeper {
 
   mutating func observeHeal() {
     generationAtHeal = audit.generation(of: .only)
-    commits.isHealed = true
+    (commits.isHealed, slowBatches.isHealed) = (true, true)
   }
 
   mutating func observeEnd() throws(InvariantViolation) {
     guard consumers.sink != nil, !isForfeited else { return }
+    try judgeSettling()
+    guard consumers.options.commit == .auto, consumers.lagWaiver == nil else { return }
+    try commits.judgeLag(of: audit)
+  }
+
+  private mutating func judgeSettling() throws(InvariantViolation) {
     let generation = audit.generation(of: .only)
     let owned = audit.owned(in: .only)
     let count = Int(generation.number - generationAtHeal.number)
     // Each consumer may come back, have an earlier life removed, and give a partition up, one by one.
+    let isSettled: Bool = owned == consumers.partitions && count <= 6 * consumers.consumers.count
+    // The rule presumes that a batch fits the poll interval. A scenario that breaks this itself gets the finding.
+    if !isSettled, slowBatches.hasSlowBatch, let extreme = consumers.options.pollExtreme {
+      settleWaiver = "the extreme value \(extreme), with which a batch outlasts the poll interval"
+      return
+    }
+    let cause: String =
+      slowBatches.hasSlowBatch
+      ? "; a batch of consumers.poll_records takes longer than consumers.poll_interval" : ""
     try require(
-      .settled, that: owned == consumers.partitions && count <= 6 * consumers.consumers.count,
+      .settled, that: isSettled,
       otherwise: "a group does not come to rest after the heal",
       detail: """
         the group has rebalanced \(count, of: "time") since the heal, and \(generation) assigns \
-        \(owned.inWords)
+        \(owned.inWords)\(cause)
         """)
-    guard consumers.options.commit == .auto, consumers.lagWaiver == nil else { return }
-    try commits.judgeLag(of: audit)
   }
 }

@@ -1,0 +1,64 @@
+import Determinism
+import Exploration
+import ProtocolKit
+import Scenarios
+import SystemKit
+import TestKit
+import Testing
+import Text
+
+@testable import LogBroker
+
+/// Consumers whose batches take longer than their poll interval.
+struct SlowBatchTests {
+  private static let polls = ConsumerDeed.polls(PartitionID(.events, place: 0), from: .zero)
+  private static let overdue = ConsumerDeed.exceedsPollInterval
+  private static let enters = ConsumerDeed.enters(Generation(2))
+
+  @Test(arguments: [
+    ([], [polls, overdue, enters], true),
+    // A fault may have held up this batch.
+    ([polls], [overdue, enters], false),
+    // This consumer is stuck.
+    ([], [polls, overdue], false),
+    ([], [polls, enters, enters], false),
+  ])
+  func `only a slow batch after the heal excuses a group`(
+    before: [ConsumerDeed], after: [ConsumerDeed], isExcused: Bool
+  ) throws {
+    let configuration = ConsumerScript.configuration { $0.pollExtreme = "poll_records=32" }
+    var rules = ConsumerRules(configuration: configuration, nodeCount: 5)
+    for deed in before { try rules.observe(.consumer(deed), by: n3) }
+    rules.observeHeal()
+    for deed in after { try rules.observe(.consumer(deed), by: n3) }
+    #expect(((try? rules.observeEnd()) != nil) == isExcused)
+    #expect(rules.caveats.waivers.contains { $0.rule == "group-settles" } == isExcused)
+  }
+
+  @Test func `endless rebalances are a finding, unless an extreme value causes them`() throws {
+    let text = """
+      {
+        orrery: 1, name: "test", summary: "A test.",
+        system: {
+          protocol: "log-broker", roles: { broker: 1, controller: 1, consumer: 1, sink: 1 },
+          options: {
+            partitions: 1, replication_factor: 1, min_insync_replicas: 1,
+            consumers: { work: "15ms", poll_interval: "100ms" },
+          },
+        },
+        clients: { workload: "log", count: 2, operations: 30, think: ["1ms", "2ms"] },
+        network: { delay: "1ms" }, phases: { chaos: "100ms", quiet: "2s" },
+        check: { eventually: [] },
+      }
+      """
+    let written = try Scenario(SourceText(text, file: "test.json5"))
+    let finding = try System.logBroker.experiment(for: written).run(seed: 1).outcome.finding
+    #expect(finding?.property == "group-settles")
+    let path = ["system", "options", "consumers", "poll_interval"]
+    let interval = try #require(written.value(at: path))
+    let drawn = try written.changing([(path.joined(separator: "."), interval)])
+    let outcome = try System.logBroker.experiment(for: drawn).run(seed: 1).outcome
+    #expect(outcome.finding == nil)
+    #expect(outcome.properties.first { $0.name == "group-settles" }?.waiver != nil)
+  }
+}
