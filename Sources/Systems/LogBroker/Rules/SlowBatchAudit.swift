@@ -14,11 +14,11 @@ struct SlowBatchAudit {
 
   mutating func observe(_ deed: ConsumerDeed, by node: NodeID) {
     guard isHealed else { return }
-    switch (deed, stages[node]) {
-    case (.polls, nil): stages[node] = .polled
-    case (.exceedsPollInterval, .polled): stages[node] = .overdue
-    case (.enters, .overdue): hasSlowBatch = true
-    default: break
+    switch deed {
+    case .polls: if stages[node] == nil { stages[node] = .polled }
+    case .exceedsPollInterval: if stages[node] == .polled { stages[node] = .overdue }
+    case .enters: if stages[node] == .overdue { hasSlowBatch = true }
+    case .claims, .begins, .resets, .skips, .misses, .committed, .tookEffect: break
     }
   }
 }
