@@ -64,7 +64,7 @@ runs:
         [[ $(uname -sm) =~ ^Linux\ (x86_64|aarch64)$ ]] || fail "Orrery's packages are for Linux on x86-64 and arm64"
         folder=$(mktemp -d "$RUNNER_TEMP/orrery.XXXXXX")
         if test -z "$ARCHIVE"; then
-          [[ $TAG == v[0-9]*.*.* ]] || fail "set version to the tag of a release, such as v0.4.0, or set archive"
+          [[ $TAG == v[0-9]*.*.* ]] || fail "set version to the tag of a release, such as v0.5.0, or set archive"
           command -v gh >/dev/null || fail "downloading a release needs gh: install it, or set archive"
           ARCHIVE=$folder/release/orrery-${TAG#v}-linux-$(uname -m).tar.gz
           gh release download "$TAG" --repo "$REPOSITORY" --dir "$folder/release" \

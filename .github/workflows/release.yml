@@ -1,4 +1,4 @@
-# A tag such as v0.4.0 becomes a release with the packages, and an image for both processors in the repository's registry.
+# A tag such as v0.5.0 becomes a release with the packages, and an image for both processors in the repository's registry.
 name: release
 on:
   push:

@@ -12,7 +12,7 @@ public import SystemKit
 /// worker processes and isolation from traps included.
 public enum OrreryMain {
   /// Ends in `-dev` in every commit but that of a release; the packages take their version from it.
-  static let version = "0.5.0-dev"
+  static let version = "0.6.0-dev"
 
   /// Does what the command line of this process asks for, and ends the process with its exit code.
   ///

@@ -15,7 +15,7 @@ struct PinnedRunTests {
     ProcessInfo.processInfo.environment["ORRERY_RECORD_DIGESTS"] != nil
 
   /// What `cksum` gives for the digests of each released revision of the simulated kernel, from 1.
-  private static let released: [String] = ["1898040778", "3684538758"]
+  private static let released: [String] = ["1898040778", "3684538758", "962260086"]
 
   /// What every run of a scenario must show, as faults that hit or marks that are reached.
   private static let evidence: [String: [String]] = [

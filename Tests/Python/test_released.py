@@ -1,4 +1,4 @@
-"""The interfaces of release 0.4.0, frozen in Tests/Released, against this program and this Python package."""
+"""The interfaces of releases 0.4.0 and 0.5.0, frozen in Tests/Released, against this program and Python package."""
 import json
 import os
 import re
@@ -6,13 +6,25 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import NamedTuple
 
 import json5
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-RELEASE = ROOT / "Tests/Released/ae69bd2b"
 PATH = "/usr/bin:/bin"
+
+
+class Release(NamedTuple):
+    folder: Path
+    verbs: int
+    examples: int
+    # Of servers.jsonl: the digest, the runs, the events, and each finding's signature and runs.
+    summary: tuple
+
+
+FOURTH = Release(ROOT / "Tests/Released/ae69bd2b", 25, 50, ("fc360570f6cb91ff", 4, 5207, [("F-67ee32eb", 1)]))
+FIFTH = Release(ROOT / "Tests/Released/4f44580c", 26, 70, ("79cb0d83ee606fe6", 1, 2789, [("F-67ee32eb", 1)]))
 
 # Prints a line for each thing that a caller can rely on, so a compatible package prints a superset.
 INTERFACE = """
@@ -81,18 +93,28 @@ def test_never_starts(): pass
 """
 
 
+@pytest.fixture(scope="module", params=[FOURTH, FIFTH], ids=lambda release: release.folder.name)
+def release(request):
+    return request.param
+
+
 @pytest.fixture(scope="module")
-def shipped(tmp_path_factory):
+def shipped(release, tmp_path_factory):
     folder = tmp_path_factory.mktemp("shipped")
-    subprocess.run(["tar", "-xzf", f"{RELEASE}.tar.gz"], cwd=folder, check=True)
+    subprocess.run(["tar", "-xzf", f"{release.folder}.tar.gz"], cwd=folder, check=True)
     subprocess.run([sys.executable, "-m", "compileall", "-q", "python"], cwd=folder, check=True)
     return folder
 
 
+def with_files(lab, release):
+    shutil.copytree(release.folder, lab.folder, dirs_exist_ok=True)
+    return lab
+
+
 @pytest.fixture
 def stored(lab):
-    shutil.copytree(RELEASE, lab.folder, dirs_exist_ok=True)
-    return lab
+    """The files of 0.4.0, which include a steered scenario and its tests."""
+    return with_files(lab, FOURTH)
 
 
 def test_python_names_and_signatures_remain(shipped):
@@ -102,7 +124,19 @@ def test_python_names_and_signatures_remain(shipped):
     assert old - new == set()
 
 
-@pytest.mark.parametrize("package, selection, passes", [("released", "", 5), ("current", "verdicts or power_loss", 1)])
+def test_the_options_of_the_plugin_remain(lab, shipped):
+    def options(top):
+        variables = {"PYTHONPATH": str(top / "python"), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+        text = subprocess.check_output([sys.executable, "-Bm", "pytest", "-p", "orrery_sim.plugin", "--help"],
+                                       cwd=lab.folder, env=variables, text=True)
+        return set(re.findall(r"^  (--orrery[\w-]*|orrery_\w+)", text, re.M))
+
+    assert {"--orrery-seed"} <= options(shipped) <= options(ROOT)
+
+
+@pytest.mark.parametrize("release, package, selection, passes", [
+    (FOURTH, "released", "", 5), (FIFTH, "released", "verdicts or power_loss", 1),
+    (FIFTH, "current", "verdicts or power_loss", 1)], indirect=["release"], ids=["0.4.0", "0.5.0", "current"])
 def test_the_plugin_keeps_its_mark_options_and_verdicts(stored, shipped, package, selection, passes):
     variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
     if package == "released":
@@ -122,7 +156,7 @@ def test_the_plugin_keeps_its_mark_options_and_verdicts(stored, shipped, package
 
 
 def test_control_routes_and_fields_remain(stored):
-    scenario = json5.loads((RELEASE / "steered.json5").read_text())
+    scenario = json5.loads((FOURTH.folder / "steered.json5").read_text())
     scenario["clients"] = {"command": ["python3", "control.py"], "skip_faults": [1], "checker": "register",
                            "templates": False}
     stored.write("own.json5", json.dumps(scenario))
@@ -132,9 +166,9 @@ def test_control_routes_and_fields_remain(stored):
     assert report["finding"]["property"] == "history", report["finding"]
 
 
-def test_verbs_and_flags_remain(lab):
-    rows = [line.split() for line in Path(f"{RELEASE}.commands.txt").read_text().splitlines()]
-    assert len(rows) == 25
+def test_verbs_and_flags_remain(lab, release):
+    rows = [line.split() for line in Path(f"{release.folder}.commands.txt").read_text().splitlines()]
+    assert len(rows) == release.verbs
     for verb, *flags in rows:
         # A flag may leave the help, so this asks the parser. The unknown flag keeps the verb from running.
         listed = re.findall(r"(?<!\w)--?[\w-]+", lab.orrery(f"help {verb}"))
@@ -167,24 +201,50 @@ def test_scenario_keys_and_json_fields_remain(shipped, file):
     assert len(old) > 500 and old - new == set()
 
 
-def test_examples_of_external_programs_are_read(lab, shipped):
+def test_examples_of_external_programs_are_read(lab, release, shipped):
     files = [*shipped.glob("examples/servers/*/*.json5"), *shipped.glob("examples/any-language/*.json5")]
-    assert len(files) == 50
+    assert len(files) == release.examples
     for file in files:
         refusal = lab.orrery(f"run {file}", 64)
         assert "--allow" in refusal and not re.search(r"\.json5:\d", refusal), refusal
 
 
-def test_stored_results_give_their_summary(stored):
-    summary = json.loads(stored.orrery("merge servers.jsonl --json -q", 1))
-    assert (summary["digest"], summary["runs"], summary["events"]) == ("fc360570f6cb91ff", 4, 5207)
-    assert [(finding["signature"], finding["runs"]) for finding in summary["findings"]] == [("F-67ee32eb", 1)]
+def test_stored_results_give_their_summary(lab, release):
+    summary = json.loads(with_files(lab, release).orrery("merge servers.jsonl --json -q", 1))
+    findings = [(finding["signature"], finding["runs"]) for finding in summary["findings"]]
+    assert (summary["digest"], summary["runs"], summary["events"], findings) == release.summary
 
 
 def test_a_capsule_of_another_revision_that_misses_its_bug_is_not_fixed(stored):
-    capsule = json5.loads((RELEASE / "lost-write.capsule").read_text())
+    capsule = json5.loads((FOURTH.folder / "lost-write.capsule").read_text())
     # The server keeps its bug, but no power loss meets it.
     capsule.update(faults={}, phases={"chaos": "100ms", "quiet": "100ms"})
     stored.write("lost-write.capsule", json.dumps(capsule))
     result = json.loads(stored.orrery("replay lost-write.capsule --allow-scenario --json -q", 2, PATH=PATH))
     assert result["state"] == "STALE" and "20 other seeds as well, but the kernel's revision" in result["detail"]
+
+
+def fields(value, path=""):
+    """The path and the type of every value in a JSON document."""
+    yield path, type(value)
+    if isinstance(value, dict):
+        for key, member in value.items():
+            yield from fields(member, f"{path}/{key}")
+    elif isinstance(value, list):
+        for element in value:
+            yield from fields(element, f"{path}[]")
+
+
+def test_the_json_of_orrery_test_keeps_its_fields(lab):
+    text = with_files(lab, FIFTH).orrery(
+        "test --json -q --seed 1 --runs 8 --jobs 1 -- python3 -m pytest -p no:orrery test_flaky.py", 1, PATH=PATH)
+    stored = [json.loads(line) for line in (FIFTH.folder / "test.jsonl").read_text().splitlines()]
+    printed = []
+    while text:
+        record, end = json.JSONDecoder().raw_decode(text)
+        printed.append(record)
+        text = text[end:].lstrip()
+    old, new = ({field for record in records for field in fields(record, record["kind"])}
+                for records in (stored, printed))
+    assert ("summary/tests_run", int) in old and old - new == set()
+    assert "test_hopes" in printed[-1]["findings"][0]["detail"]

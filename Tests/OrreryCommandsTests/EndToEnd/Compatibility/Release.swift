@@ -18,6 +18,7 @@ struct Release: Sendable, CustomStringConvertible {
   static let e9be9229 = Release(description: "e9be9229")
   static let v9a96c779 = Release(description: "9a96c779")
   static let ae69bd2b = Release(description: "ae69bd2b")
+  static let v4f44580c = Release(description: "4f44580c")
 
   /// The commit.
   let description: String

@@ -5,7 +5,7 @@ import Testing
 @Suite struct ReleasedScenarioTests {
   @Test(arguments: [
     (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
-    (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0),
+    (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0), (Release.v4f44580c, 718, 0),
   ])
   func `every scenario is read, and has a recorded run`(
     release: Release, scenarios: Int, warnings: Int
@@ -21,7 +21,7 @@ import Testing
 
   @Test(arguments: [
     (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120), (Release.v9a96c779, 250),
-    (Release.ae69bd2b, 400),
+    (Release.ae69bd2b, 400), (Release.v4f44580c, 500),
   ])
   func `a sample keeps its runs`(release: Release, step: Int) throws {
     let (workbench, runs) = (try release.workbench(), try release.runs())
@@ -40,11 +40,14 @@ import Testing
   ])
   func `a command warns of the legacy spelling once, on stderr`(line: String) throws {
     let result = try Release.dc912e9.workbench().orrery(line)
-    #expect(
-      result.errors.split(separator: "\n").filter { $0.contains("warning") } == [
-        "Scenarios/raft/steady.json5:6:40: warning: deprecated spelling: "
-          + "write system.roles={ server: 3 }; remove system.servers"
-      ])
+    let warnings: [Substring] = result.errors.split(separator: "\n").filter {
+      $0.contains("warning")
+    }
+    let expected: Substring = """
+      Scenarios/raft/steady.json5:6:40: warning: deprecated spelling: \
+      write system.roles={ server: 3 }; remove system.servers
+      """
+    #expect(warnings == [expected])
     #expect(!result.lines.isEmpty && !result.output.contains("deprecated"))
   }
 
