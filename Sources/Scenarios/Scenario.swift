@@ -27,15 +27,15 @@ public struct Scenario: Sendable {
   /// What it shows, in one sentence.
   public let summary: String
   /// The system under test; its options are decoded by the system itself.
-  public internal(set) var system: System
+  @Boxed public internal(set) var system: System
   /// The clients and what they do; decoded by the code that knows the workload.
-  public let clients: StrictValue
+  @Boxed public private(set) var clients: StrictValue
   /// Who is there.
   public let cluster: ClusterShape
   /// The network, disks, clocks and phases.
-  public let world: World
+  @Boxed public private(set) var world: World
   /// The faults that a seed draws.
-  public let profile: FaultProfile
+  @Boxed public private(set) var profile: FaultProfile
   /// The faults that happen in every run.
   public let script: FaultPlan
   /// The membership changes of the script, in order of time.
@@ -43,9 +43,9 @@ public struct Scenario: Sendable {
   /// What is done by hand in every run.
   public let interventions: [Intervention]
   /// What must hold.
-  public let checks: Checks
+  @Boxed public private(set) var checks: Checks
   /// What runs are expected to show.
-  public let expectation: Expectation
+  @Boxed public private(set) var expectation: Expectation
   /// Whether a setting changes the scenario, so that the expectation of its file need not hold.
   package internal(set) var isExpectationVoid: Bool = false
   /// Every name of a place that runs can reach, for the system to check.
@@ -64,7 +64,7 @@ public struct Scenario: Sendable {
   package internal(set) var isIntensified: Bool = false
 
   /// The run that the file keeps, if it is a capsule.
-  public let capsule: Capsule?
+  @Boxed public private(set) var capsule: Capsule?
 
   /// One line that says how to replace the deprecated spelling of the file or its settings, if any.
   public internal(set) var deprecationWarning: String?
@@ -199,11 +199,11 @@ extension Scenario {
     summary = try Self.summary(in: &file, of: document)
     let example = #"{ protocol: "raft", roles: { server: 3 } }"#
     let system = try file.required("system", example: example).object(System.init)
-    clients = try Self.clients(in: &file, of: system, document: document, source: source)
+    let clients = try Self.clients(in: &file, of: system, document: document, source: source)
     let nodes = try system.cluster(with: clients)
     let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
     try world.requireTest(in: &file, of: system, clients: clients)
-    (self.system, cluster, self.world) = (system, nodes, world)
+    (self.system, self.clients, cluster, self.world) = (system, clients, nodes, world)
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }

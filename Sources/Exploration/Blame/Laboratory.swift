@@ -44,11 +44,11 @@ struct Laboratory {
   /// Copying and judging a shared prefix costs about one in so many of its events.
   private static let sharedEventsPerCost: UInt64 = 4
 
-  private let finding: Finding
-  private let evidence: Evidence?
+  @Boxed private var finding: Finding
+  @Boxed private var evidence: Evidence?
   private let experiment: Experiment
   /// The world behind the experiment, if it has one: only that can be forked.
-  private let simulation: SimulationExperiment?
+  @Boxed private var simulation: SimulationExperiment?
   /// `Omissions.mostEntries` for every run.
   private let mostEntries: Int
   private var series: [Series] = []

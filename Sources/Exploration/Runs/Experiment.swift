@@ -1,3 +1,4 @@
+public import Determinism
 public import Histories
 public import ProtocolKit
 public import Simulation
@@ -14,7 +15,7 @@ public struct Experiment: Sendable {
   public let owedEvidence: [String]
 
   /// The external programs that a run starts, if any: for their permission, their files and their replay.
-  package var programs: ExternalPrograms?
+  @Boxed package var programs: ExternalPrograms?
   /// Whether a run takes a thousand times as long as one of state machines, so that whatever repeats runs does less.
   package var isExpensiveToRerun: Bool { programs != nil }
   package var runsPerBoot: UInt64 { programs?.runsPerBoot ?? 1 }
@@ -26,7 +27,7 @@ public struct Experiment: Sendable {
   package var withContext: (@Sendable (ExternalPrograms.Context) -> Experiment)?
 
   /// Which roles its random faults can never hit.
-  package var reach: FaultReach = FaultReach()
+  @Boxed package var reach: FaultReach = FaultReach()
   /// The finding that a campaign must come upon, if any.
   package var expected: ExpectedFinding?
   /// Lists what a campaign of its external programs can reach, which reads every variant.
@@ -83,17 +84,17 @@ public struct Experiment: Sendable {
 /// A finished run: what it says, and what was written down.
 public struct RunRecord: Sendable {
   /// What the run says about the system.
-  public var outcome: Outcome
+  @Boxed public var outcome: Outcome
   /// What a violation rests on, if there is one.
-  public private(set) var evidence: Evidence?
+  @Boxed public private(set) var evidence: Evidence?
   /// The world as the seed made it.
-  public let world: WorldConfiguration
+  @Boxed public private(set) var world: WorldConfiguration
   /// The faults that were planned.
   public let plan: FaultPlan
   /// What clients saw.
-  public let history: History
+  @Boxed public private(set) var history: History
   /// Digests and events, as far as they were asked for.
-  public let recorder: TraceRecorder
+  @Boxed public private(set) var recorder: TraceRecorder
   /// What the rules measured, with every sample.
   public var metrics: [Metric] = []
   /// What each of the further findings rests on.

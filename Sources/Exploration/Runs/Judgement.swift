@@ -8,7 +8,7 @@ import Simulation
 struct Judgement {
   typealias Result = Outcome.PropertyResult
 
-  let world: Simulator
+  @Boxed private(set) var world: Simulator
   var rules: [Rule] { world.deployment.rules }
   private let scenario: String
   private let seed: UInt64

@@ -1,5 +1,5 @@
 import Checking
-import Determinism
+public import Determinism
 import Histories
 import ProtocolKit
 public import Simulation
@@ -8,14 +8,14 @@ public import Simulation
 public struct SimulationExperiment: Sendable {
   /// The scenario's name.
   public let name: String
-  let world: WorldConfiguration
+  @Boxed private(set) var world: WorldConfiguration
   package var deployment: Deployment
-  let profile: FaultProfile
+  @Boxed private(set) var profile: FaultProfile
   let script: FaultPlan
   /// What is done by hand in every run.
   var interventions: [Intervention]
   /// What is judged besides the machine's own rules.
-  public internal(set) var judges: ScenarioJudges
+  @Boxed public internal(set) var judges: ScenarioJudges
   /// What the adaptive nemesis adds to the plan of one seed, if that is known.
   var pinned: (seed: UInt64, additions: FaultPlan)?
 

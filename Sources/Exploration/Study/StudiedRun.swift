@@ -8,11 +8,11 @@ public import Simulation
 /// between them is computed again whenever it is wanted. A world with processes in it can go on only once, so
 /// there every move begins at the start.
 public struct StudiedRun: Sendable {
-  let experiment: SimulationExperiment
+  @Boxed private(set) var experiment: SimulationExperiment
   let seed: UInt64
-  private var snapshots: Snapshots
-  private var present: Simulator
-  private var before: Simulator
+  @Boxed private var snapshots: Snapshots
+  @Boxed private var present: Simulator
+  @Boxed private var before: Simulator
   /// The last event, in words; nil at the beginning.
   public private(set) var event: TraceEvent?
   /// How the run ends, once it has been there.
@@ -20,9 +20,8 @@ public struct StudiedRun: Sendable {
 
   init(of experiment: SimulationExperiment, seed: UInt64) {
     (self.experiment, self.seed) = (experiment, seed)
-    present = experiment.world(seed: seed, recording: .none)
-    before = present
-    snapshots = Snapshots(present)
+    let first: Simulator = experiment.world(seed: seed, recording: .none)
+    (present, before, snapshots) = (first, first, Snapshots(first))
   }
 
   /// The world after the last event.

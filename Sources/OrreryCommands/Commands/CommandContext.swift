@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import Scenarios
 import Synchronization
@@ -5,9 +6,9 @@ import Terminal
 
 /// What every command gets: its arguments, the global options and what the streams can show.
 struct CommandContext {
-  let arguments: ParsedArguments
-  let options: GlobalOptions
-  let product: Product
+  @Boxed private(set) var arguments: ParsedArguments
+  @Boxed private(set) var options: GlobalOptions
+  @Boxed private(set) var product: Product
   let output: TerminalCapabilities
   let diagnostics: TerminalCapabilities
   private var capture: CapturedLines?

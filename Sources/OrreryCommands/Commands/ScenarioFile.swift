@@ -17,12 +17,12 @@ struct ScenarioFile {
   /// The fingerprint of its text, and of the configuration files that it names.
   let digest: Digest
   /// What became of the settings that it states under a product's names.
-  let products: ProductScenario
-  let scenario: Scenario
-  private(set) var experiment: Experiment
+  @Boxed private(set) var products: ProductScenario
+  @Boxed private(set) var scenario: Scenario
+  @Boxed private(set) var experiment: Experiment
   /// What its runs, and those of its variants, hand to external programs.
   private(set) var runContext: RunContext = RunContext()
-  private let system: System
+  @Boxed private var system: System
   /// The folder in which it was looked up.
   let folder: String
   /// The limits of the command that opened it, which bind all work on it.

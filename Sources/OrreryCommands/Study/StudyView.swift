@@ -17,9 +17,9 @@ struct StudyView {
 
   let run: StudiedRun
   let width: Int
-  let world: Simulator
+  @Boxed private(set) var world: Simulator
   let cluster: ClusterShape
-  let scenario: Scenario
+  @Boxed private(set) var scenario: Scenario
 
   init(of session: StudySession, width: Int) {
     (run, self.width, scenario) = (session.run, width, session.file.scenario)

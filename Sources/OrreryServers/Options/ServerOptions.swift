@@ -21,12 +21,12 @@ struct ServerOptions: Sendable {
   private(set) var cluster: ClusterShape
   /// One for each role of the cluster, the clients last; an `Observer` has none.
   var programs: [ServerProgram] = []
-  var plan: HostPlan = HostPlan()
+  @Boxed var plan: HostPlan = HostPlan()
   /// How long a server may take to be ready, and the cluster to serve again after the phases.
   private(set) var patience: Nanoseconds = .seconds(30)
   /// How long the servers run without faults between their readiness and time zero.
   private(set) var settling: Nanoseconds = .zero
-  private(set) var clients: ClientKind = .testPrograms
+  @Boxed private(set) var clients: ClientKind = .testPrograms
   /// Whether `clients.templates` is given; if not, test templates that go unrun leave a run undecided.
   private(set) var mentionsTemplates: Bool = false
   /// What judges the history that a test program writes.
@@ -45,7 +45,7 @@ struct ServerOptions: Sendable {
   private(set) var chaos: Nanoseconds
   /// When the quiet phase ends.
   private(set) var end: LocalTime
-  private(set) var control: ControlOptions
+  @Boxed private(set) var control: ControlOptions
   /// The files in `variables`; nil without that key.
   private(set) var variableFiles: [String]?
   /// How many consecutive seeds have the same boot.

@@ -1,3 +1,5 @@
+public import Determinism
+
 /// A cluster whose nodes play different roles: some the first, all others one of the rest.
 ///
 /// A list of roles is a type, such as `Roles3<LockServer, Storage, Worker>`. Who plays what is
@@ -15,9 +17,9 @@ where First.Message == Rest.Message {
   /// Who plays what, and what each role is told.
   public struct Configuration: Sendable {
     /// What every node of the first role is told.
-    public let first: First.Configuration
+    @Boxed public private(set) var first: First.Configuration
     /// What all others are told.
-    public let rest: Rest.Configuration
+    @Boxed public private(set) var rest: Rest.Configuration
     private let isFirst: [Bool]
 
     /// Creates the configuration of a cluster in which some nodes play the first role.

@@ -11,7 +11,7 @@ public struct StateDiary: Sendable {
   /// How many of them follow the violation.
   private static let eventsAfter: Int = 200
 
-  private let beginning: Simulator
+  @Boxed private var beginning: Simulator
   private let events: ChunkedLog<TraceEvent>
 
   /// Prepares to go through a recorded run again.

@@ -45,7 +45,7 @@ struct CapturedRun {
   }
 
   let record: RunRecord
-  let capture: RunCapture
+  @Boxed private(set) var capture: RunCapture
   /// By their positions in the history.
   private(set) var calls: [Call] = []
   /// The requests of each node in order, without handshakes.

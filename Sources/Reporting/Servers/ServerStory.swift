@@ -20,18 +20,18 @@ struct ServerStory {
   /// Only the named faults and the operations that show the violation may exceed it.
   private static let mostSteps: Int = 15
 
-  let run: CapturedRun
+  @Boxed private(set) var run: CapturedRun
   let calls: [CapturedRun.Call]
-  let trail: DatumTrail?
+  @Boxed private(set) var trail: DatumTrail?
   let clue: TestClue?
   /// When the violation showed.
   let end: Moment
-  let failure: Failure
+  @Boxed private(set) var failure: Failure
   let impacts: [Impact]
   var faults: StoryFaults
   /// The faults that it names, the deciding one first.
   var named: [Suspect] = []
-  var check: FaultCheck?
+  @Boxed var check: FaultCheck?
   /// That of the story which it retells.
   var scale: TimeScale = TimeScale(upTo: 0)
 
@@ -50,7 +50,8 @@ struct ServerStory {
       || instant == nil
         && calls.allSatisfy { (Datum.adders + ["send", "start"]).contains($0.function) }
     let shown: Moment = isOpen ? last : calls.map { $0.ends ?? last }.max() ?? last
-    failure = Failure(in: run, shownBy: calls, until: shown)
+    let failure: Failure = Failure(in: run, shownBy: calls, until: shown)
+    self.failure = failure
     end = failure.test?.span?.upperBound ?? shown
     clue = failure.test?.assertion.flatMap { TestClue(of: $0, in: run) }
     // What was not kept must not be told as something that did not happen.

@@ -20,7 +20,7 @@ struct Machines<Machine: StateMachine>: Sendable {
 
   let specialized: Specialized
   /// What the next machine to start is told.
-  var configuration: Machine.Configuration
+  @Boxed var configuration: Machine.Configuration
   var seats: ContiguousArray<Seat<Machine>> = []
   /// What the messages under way say.
   var messages = Slab<Machine.Message>()

@@ -1,3 +1,4 @@
+import Determinism
 import ProtocolKit
 
 /// Values of any type as reflection shows them, with sets and dictionaries in one order for all processes.
@@ -37,7 +38,7 @@ package enum Reflected {
       return entries.map { (name: "[\(text(of: $0[0].value))]", value: $0[1].value) }
         .sorted { $0.name < $1.name }
     case .struct where value is any StateMachine:
-      return mirror.children.flatMap { child -> [(name: String, value: Any)] in
+      return mirror.fields.flatMap { child -> [(name: String, value: Any)] in
         if child.value is any StateMachine { return parts(of: child.value) ?? [] }
         return child.label == "configuration" ? [] : [(".\(child.label ?? "")", child.value)]
       }
@@ -45,7 +46,7 @@ package enum Reflected {
       // One field with a description is a name or a number, and bytes are one value.
       let isAtom = mirror.children.count == 1 && value is any CustomStringConvertible
       guard !isAtom, !(value is any Collection<UInt8>) else { return nil }
-      return mirror.children.map { (".\(($0.label ?? "").drop { $0 == "." })", $0.value) }
+      return mirror.fields.map { (".\(($0.label ?? "").drop { $0 == "." })", $0.value) }
     default: return nil
     }
   }
@@ -96,6 +97,25 @@ package enum Reflected {
   private static func caseName(of value: Any) -> String? {
     enumCaseName(value).map { String(cString: $0) }
   }
+}
+
+extension Mirror {
+  /// The children of a struct as it declares them: a `Boxed` property has its own name and value.
+  var fields: [Child] {
+    children.map { child in
+      guard let label = child.label, label.hasPrefix("_"), let box = child.value as? any AnyBoxed
+      else { return child }
+      return (String(label.dropFirst()), box.content)
+    }
+  }
+}
+
+private protocol AnyBoxed {
+  var content: Any { get }
+}
+
+extension Boxed: AnyBoxed {
+  fileprivate var content: Any { wrappedValue }
 }
 
 /// The name of an enum's case, or nil for another value.

@@ -26,7 +26,7 @@ extension Simulator {
 extension StateField {
   /// The fields of a machine; machines inside it, such as the role of a node, are opened.
   fileprivate static func fields(of machine: any StateMachine) -> [StateField] {
-    Mirror(reflecting: machine).children.flatMap { child -> [StateField] in
+    Mirror(reflecting: machine).fields.flatMap { child -> [StateField] in
       guard let value = unwrapped(child.value) else {
         // The roles that a node does not play have nothing to say.
         let isRole = type(of: child.value) is any OptionalMachine.Type
@@ -35,7 +35,7 @@ extension StateField {
       if let inner = value as? any StateMachine { return fields(of: inner) }
       let text = ReflectedText.of(value)
       // What a machine is told never changes, and its sinks are empty between events.
-      return text.isEmpty || ["configuration", "_configuration"].contains(child.label)
+      return text.isEmpty || child.label == "configuration"
         ? [] : [StateField(name: child.label ?? "", text: text)]
     }
   }
@@ -80,7 +80,7 @@ enum ReflectedText {
 
   /// The fields of a value; one alone goes without its name, as it is the value in all but type.
   private static func fields(_ mirror: Mirror) -> String {
-    let fields = mirror.children.map { (name: $0.label ?? "", text: of($0.value)) }
+    let fields = mirror.fields.map { (name: $0.label ?? "", text: of($0.value)) }
     guard fields.count > 1 else { return fields.first?.text ?? "" }
     return "(\(fields.map { "\($0.name) \($0.text)" }.joined(separator: ", ")))"
   }

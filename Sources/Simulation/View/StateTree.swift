@@ -29,18 +29,18 @@ package enum StateTree {
 
   package static func view(in machine: Any) -> StateView? {
     if let provider = machine as? any StateViewProvider { return provider.stateView }
-    for child in Mirror(reflecting: machine).children {
+    for child in Mirror(reflecting: machine).fields {
       if let inner = child.value as? any StateMachine, let view = view(in: inner) { return view }
     }
     return nil
   }
 
   package static func leaves(of machine: Any) -> [Leaf] {
-    Mirror(reflecting: machine).children.flatMap { child -> [Leaf] in
+    Mirror(reflecting: machine).fields.flatMap { child -> [Leaf] in
       if let inner = child.value as? any StateMachine { return leaves(of: inner) }
       let name = child.label ?? ""
       guard !(type(of: child.value) is any AbsentMachine.Type),
-        !["id", "configuration", "_configuration"].contains(name)
+        !["id", "configuration"].contains(name)
       else { return [] }
       var found: [Leaf] = []
       collect(child.value, at: [name], into: &found)
@@ -58,7 +58,7 @@ package enum StateTree {
       mirror.displayStyle == .tuple
       || mirror.displayStyle == .struct
         && !(value is any CustomStringConvertible || value is NodeSet)
-    guard path.count < deepest, leaves.count < mostLeaves, let first = mirror.children.first,
+    guard path.count < deepest, leaves.count < mostLeaves, !mirror.children.isEmpty,
       isList || isRecord || mirror.displayStyle == .enum
     else {
       let text = ReflectedText.of(value)
@@ -67,8 +67,9 @@ package enum StateTree {
     }
     if isList { return collect(elementsOf: mirror, at: path, into: &leaves) }
     // A wrapper around one value adds no level.
-    if isRecord, mirror.children.count == 1 { return collect(first.value, at: path, into: &leaves) }
-    for (place, child) in mirror.children.enumerated() {
+    let fields: [Mirror.Child] = mirror.fields
+    if isRecord, fields.count == 1 { return collect(fields[0].value, at: path, into: &leaves) }
+    for (place, child) in fields.enumerated() {
       collect(child.value, at: path + [child.label ?? "\(place)"], into: &leaves)
     }
   }

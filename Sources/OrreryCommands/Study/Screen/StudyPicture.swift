@@ -7,8 +7,8 @@ import Terminal
 
 /// What the full-screen face of a study shows: time, events with what is under way, a panel, the keys.
 struct StudyPicture {
-  private let face: StudyScreen
-  private let session: StudySession
+  @Boxed private var face: StudyScreen
+  @Boxed private var session: StudySession
   private(set) var screen: Screen
   /// The most lanes that there is room for.
   private static let mostLanes = 8

@@ -17,7 +17,7 @@ struct Shared<Machine: Shareable>: EmbeddingHost {
 
   let id: NodeID
   let configuration: CommitConfiguration
-  var embedded: Embedded<JournalLink<Machine>>
+  @Boxed var embedded: Embedded<JournalLink<Machine>>
   /// The machine, while this node leads and has applied all that was written before.
   var machine: Machine?
   var machineSink = Effects<Message>(isNarrated: false)

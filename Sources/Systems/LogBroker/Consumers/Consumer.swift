@@ -46,7 +46,7 @@ struct Consumer: StateMachine {
     var done: GroupOffset?
   }
 
-  let configuration: Configuration
+  @Boxed private(set) var configuration: Configuration
   var client: SequentialClient
   var requests: RequestCounter
   var group: GroupClient

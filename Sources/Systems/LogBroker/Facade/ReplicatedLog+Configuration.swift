@@ -33,8 +33,8 @@ extension ReplicatedLog {
 
   /// What a scenario says about brokers, controllers and readers; the host writes with a `LogWriter`.
   public struct Configuration: Sendable {
-    let cluster: LogCluster.Configuration
-    let brokers: BrokerConfiguration
+    @Boxed private(set) var cluster: LogCluster.Configuration
+    @Boxed private(set) var brokers: BrokerConfiguration
 
     /// Every node that belongs to the log.
     public let nodes: [NodeID]

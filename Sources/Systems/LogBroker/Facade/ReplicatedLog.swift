@@ -7,14 +7,14 @@ public struct ReplicatedLog: ClusterFacade {
   public struct Message: WireMessage {
     /// What a node tells the rules, opaque to the host.
     public struct Observation: Sendable {
-      private let box: Boxed<LogObservation>
+      private let box: Immutable<LogObservation>
 
       var content: LogObservation { box.content }
 
       init(content: LogObservation) { box = .of(content) }
     }
 
-    private let box: Boxed<LogMessage>
+    private let box: Immutable<LogMessage>
 
     var content: LogMessage { box.content }
 
@@ -40,7 +40,7 @@ public struct ReplicatedLog: ClusterFacade {
     /// The nodes that are judged.
     public typealias Machine = ReplicatedLog
 
-    var inner: Embedded<LogFacadeLink>.Rules
+    @Boxed var inner: Embedded<LogFacadeLink>.Rules
 
     /// The rules, under the names that they have in their own family.
     public static var rules: [Rule] { Ruled<LogCluster, LogRules>.Rules.rules }
@@ -132,7 +132,7 @@ extension ReplicatedLog: CustomReflectable {
 ///
 /// On its way through a host a message is copied ten times; for a large enum of another module each is a call
 /// that switches over all cases, and for a box it is a retain.
-private enum Boxed<Content: Sendable>: Sendable, CustomReflectable {
+private enum Immutable<Content: Sendable>: Sendable, CustomReflectable {
   indirect case of(Content)
 
   @inline(__always) var content: Content {

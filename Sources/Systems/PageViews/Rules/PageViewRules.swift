@@ -12,9 +12,9 @@ struct PageViewRules: CompositeRules {
   /// The nodes of the batch layer, or of the new version.
   private let reprocessors: [NodeID]
   private let isLambda: Bool
-  private var live: StreamJob.Audit
-  private var newVersion: StreamJob.Audit
-  private var batch: BatchCluster.Audit
+  @Boxed private var live: StreamJob.Audit
+  @Boxed private var newVersion: StreamJob.Audit
+  @Boxed private var batch: BatchCluster.Audit
   private var serving: ServingGhost
 
   static var rules: [Rule] {

@@ -32,7 +32,7 @@ public struct ReplicatedDatabase: ClusterFacade {
     /// The nodes that are judged.
     public typealias Machine = ReplicatedDatabase
 
-    var inner: Embedded<DatabaseFacadeLink>.Rules
+    @Boxed var inner: Embedded<DatabaseFacadeLink>.Rules
 
     /// The rules, under the names that they have in their own family.
     public static var rules: [Rule] { ReplicationMachine.Rules.rules }

@@ -111,17 +111,6 @@ struct ShardingConfiguration: Sendable {
   func group(of node: NodeID) -> Int? { groups.firstIndex { $0.nodes.contains(node) } }
 }
 
-/// Keeps the configuration on the heap, since handling an event moves all that a node stores inline.
-@propertyWrapper
-struct SharedConfiguration: Sendable, CustomReflectable {
-  private let storage: ContiguousArray<ShardingConfiguration>
-
-  init(wrappedValue: ShardingConfiguration) { storage = [wrappedValue] }
-
-  var wrappedValue: ShardingConfiguration { _read { yield storage[0] } }
-  var customMirror: Mirror { Mirror(reflecting: wrappedValue) }
-}
-
 extension Subject {
   /// A shard group under the name that scenarios use.
   static func group(_ number: Int) -> Subject { Subject("group", name: "shard/\(number + 1)") }

@@ -10,8 +10,8 @@ struct Publisher: Sendable {
   private let id: NodeID
   private let log: ReplicatedLog.Configuration
   private let recovery: Recovery
-  private var transaction: Embedded<LogLink<LogTransaction, BatchMessage>>?
-  private var lingering: Embedded<LogLink<LingeringTransactions, BatchMessage>>
+  @Boxed private var transaction: Embedded<LogLink<LogTransaction, BatchMessage>>?
+  @Boxed private var lingering: Embedded<LogLink<LingeringTransactions, BatchMessage>>
   private var sweptAt: LocalTime?
   private var count: Int = 0
 

@@ -36,7 +36,7 @@ struct Connector: StateMachine {
   let configuration: Configuration
   let epoch: UInt64
   var phase: Phase = .starting
-  var stream: Embedded<DatabaseLink<ChangeStream, PipelineMessage>>
+  @Boxed var stream: Embedded<DatabaseLink<ChangeStream, PipelineMessage>>
   var session: Session
   private(set) var writer: Writer
   /// What has been handed to the writer.

@@ -22,7 +22,7 @@ struct Controller: EmbeddingHost {
   private let id: NodeID
   private let release: UInt64
   private let configuration: BrokerConfiguration
-  var embedded: Embedded<ControllerLink>
+  @Boxed var embedded: Embedded<ControllerLink>
   /// When it heard from each broker, while it leads.
   private var heard = SortedMap<NodeID, LocalTime>()
   /// The version of the metadata that each broker had then.

@@ -12,7 +12,7 @@ struct ShardServer: EmbeddingHost {
 
   private let id: NodeID
   private let group: Int
-  @SharedConfiguration private var configuration: ShardingConfiguration
+  @Boxed private var configuration: ShardingConfiguration
   var embedded: Embedded<GroupLink>
   private var router: Router
   private var isTicking: Bool = false
@@ -23,7 +23,7 @@ struct ShardServer: EmbeddingHost {
   init(id: NodeID, configuration: ShardingConfiguration, recovery: Recovery) throws(RecoveryFailure)
   {
     self.id = id
-    _configuration = SharedConfiguration(wrappedValue: configuration)
+    _configuration = Boxed(wrappedValue: configuration)
     group = Self.group(of: id, in: configuration)
     router = Router(id: id, configuration: configuration, incarnation: recovery.incarnation)
     embedded = Embedded(

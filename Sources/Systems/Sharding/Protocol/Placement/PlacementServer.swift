@@ -8,7 +8,7 @@ struct PlacementServer: EmbeddingHost {
   typealias Rules = EmbeddedRules<Self>
   typealias Timer = NestedTimer<Alarm, Raft<MapHistory>.Timer>
 
-  @SharedConfiguration private var configuration: ShardingConfiguration
+  @Boxed private var configuration: ShardingConfiguration
   var embedded: Embedded<PlacementLink>
   /// The latest epoch that each group has reported.
   private var reported: [Int]
@@ -18,7 +18,7 @@ struct PlacementServer: EmbeddingHost {
 
   init(id: NodeID, configuration: ShardingConfiguration, recovery: Recovery) throws(RecoveryFailure)
   {
-    _configuration = SharedConfiguration(wrappedValue: configuration)
+    _configuration = Boxed(wrappedValue: configuration)
     reported = configuration.groups.map { _ in 0 }
     embedded = Embedded(
       try Raft(

@@ -34,7 +34,7 @@ struct Router: Sendable {
   }
 
   private let id: NodeID
-  @SharedConfiguration private var configuration: ShardingConfiguration
+  @Boxed private var configuration: ShardingConfiguration
   private(set) var epoch: Int = 0
   private var shares: [SlotSet]
   /// The presumed leader of each group.
@@ -45,7 +45,7 @@ struct Router: Sendable {
 
   init(id: NodeID, configuration: ShardingConfiguration, incarnation: Int) {
     self.id = id
-    _configuration = SharedConfiguration(wrappedValue: configuration)
+    _configuration = Boxed(wrappedValue: configuration)
     shares = configuration.firstMap.shares(among: configuration.groups.count)
     leaders = configuration.groups.map { $0.wrapping(id.denseIndex) }
     requests = RequestCounter(incarnation: incarnation)

@@ -37,7 +37,7 @@ struct Committer: Sendable {
   private let defects: StreamDefects
   /// A list that has not come by the next question is given up.
   private let listInterval: Nanoseconds
-  private var open: Transaction?
+  @Boxed private var open: Transaction?
   private var precommitted: [(checkpoint: Int, transaction: Transaction)] = []
   /// The next transactions of used IDs, each free once a checkpoint is complete that lacks the last one.
   private var pool: [(checkpoint: Int, handle: LogTransaction.Handle)] = []
@@ -45,7 +45,7 @@ struct Committer: Sendable {
   private var snapshotted: Int
   private var completed: Int
   /// Only the first sink of a later attempt has one.
-  private var lingering: Embedded<LogLink<LingeringTransactions, JobMessage>>?
+  @Boxed private var lingering: Embedded<LogLink<LingeringTransactions, JobMessage>>?
   private var listedAt: LocalTime?
   private let restored: [LogTransaction.Handle]
 

@@ -1,0 +1,27 @@
+/// Keeps a large property on the heap, so that copying its owner copies one reference.
+///
+/// A struct is otherwise stored inline in whatever holds it, and the compiler writes code to copy it field
+/// by field, for each such type and in each module. The property still has value semantics.
+@propertyWrapper
+public struct Boxed<Value> {
+  /// One element: an array copies on write, so a copy of the world is a world of its own.
+  private var storage: ContiguousArray<Value>
+
+  /// Moves a value to the heap.
+  public init(wrappedValue: Value) { storage = [wrappedValue] }
+
+  /// The value, which is read and changed in place.
+  public var wrappedValue: Value {
+    _read { yield storage[0] }
+    _modify { yield &storage[0] }
+  }
+}
+
+extension Boxed: Sendable where Value: Sendable {}
+extension Boxed: Equatable where Value: Equatable {}
+extension Boxed: Hashable where Value: Hashable {}
+
+extension Boxed: CustomReflectable {
+  /// The value's own fields.
+  public var customMirror: Mirror { Mirror(reflecting: wrappedValue) }
+}
