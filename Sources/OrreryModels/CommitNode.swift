@@ -27,7 +27,11 @@ struct CommitNode: StateMachine, Hashable {
     case yes, no, commit, abort
 
     var promise: ((Phase) -> Bool)? {
-      self == .yes ? { $0 == .prepared } : self == .commit ? { $0 == .committed } : nil
+      switch self {
+      case .yes: { $0 == .prepared }
+      case .commit: { $0 == .committed }
+      case .no, .abort: nil
+      }
     }
   }
 

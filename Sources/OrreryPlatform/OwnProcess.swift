@@ -67,7 +67,8 @@ package enum OwnProcess {
 extension rusage {
   /// User and system time.
   package var processorSeconds: Double {
-    [ru_utime, ru_stime].reduce(0) { $0 + Double($1.tv_sec) + Double($1.tv_usec) / 1e6 }
+    let seconds: Double = Double(ru_utime.tv_sec + ru_stime.tv_sec)
+    return seconds + Double(ru_utime.tv_usec + ru_stime.tv_usec) / 1e6
   }
 
   /// The largest resident set, which Linux counts in KiB.

@@ -85,10 +85,10 @@ public struct StateText {
     var lines: [String] = []
     for radius in 0...width / 4 {
       let columns = Self.indices(of: replicas, radius: radius)
-      let cells =
-        [columns.map { $0.map { " \($0)" } ?? ".." }]
-        + replicas.map { replica in columns.map { $0.map { Self.cell(of: replica, at: $0) } ?? "" }
-        }
+      var cells: [[String]] = [columns.map { $0.map { " \($0)" } ?? ".." }]
+      for replica in replicas {
+        cells.append(columns.map { $0.map { Self.cell(of: replica, at: $0) } ?? "" })
+      }
       let rows = zip(heads, cells).map { [TextLayout.truncated($0, to: label)] + $1 }
       let next = TextLayout.columns(rows, gap: 1)
       guard radius == 0 || next.allSatisfy({ $0.trimmingBlanks.count <= width - 2 }) else { break }

@@ -18,8 +18,11 @@ package final class ProcessorPin {
     original.withUnsafeMutableBytes {
       _ = RealCall.getAffinity(0, $0.count, Int(bitPattern: $0.baseAddress))
     }
-    let allowed = (0..<1_024).map { ($0 + Int(current)) % 1_024 }
-      .filter { original[$0 / 64] >> ($0 % 64) & 1 != 0 }
+    let inTurn: [Int] = (0..<1_024).map { ($0 + Int(current)) % 1_024 }
+    let allowed: [Int] = inTurn.filter { (number: Int) in
+      let word: UInt64 = original[number / 64]
+      return word >> UInt64(number % 64) & 1 != 0
+    }
     guard let processor = allowed.first(where: claim(processor:)) ?? allowed.first else { return }
     var mask = original.map { _ in UInt64(0) }
     mask[processor / 64] = 1 << (processor % 64)

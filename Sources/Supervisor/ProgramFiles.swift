@@ -68,12 +68,12 @@ package struct ProgramFiles {
     let lines: [[Substring]] = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map {
       $0.split { " \t;\"'()|".contains($0) }
     }
-    return lines.filter { $0.first?.hasPrefix("#") == false }.flatMap { words in
-      words.indices.filter { place in
-        [["exec"], ["command", "-v"]].contains {
-          words[..<place].suffix($0.count).map(String.init) == $0
-        }
-      }.map { String(words[$0]) }.filter { $0 != "$" }
+    let starters: [[Substring]] = [["exec"], ["command", "-v"]]
+    return lines.filter { $0.first?.hasPrefix("#") == false }.flatMap { words -> [String] in
+      let places: [Int] = words.indices.filter { place in
+        starters.contains { words[..<place].suffix($0.count).elementsEqual($0) }
+      }
+      return places.map { String(words[$0]) }.filter { $0 != "$" }
     }
   }
 

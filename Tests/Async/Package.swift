@@ -2,6 +2,11 @@
 
 import PackageDescription
 
+/// As in the main package, the gate refuses an expression that is slow to type-check.
+let checks: [SwiftSetting] =
+  Context.environment["ORRERY_STRICT"] == "1"
+  ? [.unsafeFlags(["-Xfrontend", "-solver-scope-threshold=20000"])] : []
+
 // The hooks fix the hash order of their process, which would hide bugs from the other tests. So these tests are
 // a package of their own.
 let package = Package(
@@ -12,9 +17,9 @@ let package = Package(
     .testTarget(
       name: "ConcurrencyTests",
       dependencies: [.product(name: "OrreryConcurrency", package: "orrery")],
-      path: "ConcurrencyTests"),
+      path: "ConcurrencyTests", swiftSettings: checks),
     .testTarget(
       name: "HostsTests", dependencies: [.product(name: "OrreryHosts", package: "orrery")],
-      path: "HostsTests"),
+      path: "HostsTests", swiftSettings: checks),
   ]
 )

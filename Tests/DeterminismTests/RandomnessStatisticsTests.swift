@@ -60,8 +60,8 @@ struct RandomnessStatisticsTests {
     var lowPairs = highPairs
     var changed = 0
     for (number, next) in zip(numbers, numbers.dropFirst()) {
-      highPairs[Int((number >> 60) * 16 + next >> 60)] += 1
-      lowPairs[Int((number & 15) * 16 + next & 15)] += 1
+      highPairs[Int(number >> 60) * 16 + Int(next >> 60)] += 1
+      lowPairs[Int(number & 15) * 16 + Int(next & 15)] += 1
       changed += (number ^ next).nonzeroBitCount
     }
     #expect(abs(unevenness(of: highPairs)) < toleratedDeviations, "\(walk), seed \(seed)")

@@ -89,7 +89,8 @@ struct JepsenHistoryReaderTests {
 
   @Test func `large sets are in order, too`() throws {
     for step in [1, 1 << 20, 1 << 53] as [Int64] {
-      let numbers = (0..<1_000).map { Int64($0 * 7_919 % 1_000 - 500) * step }
+      let shuffled: [Int64] = (0..<1_000).map { (place: Int64) in place * 7_919 % 1_000 }
+      let numbers: [Int64] = shuffled.map { ($0 - 500) * step }
       let text = numbers.map(String.init).joined(separator: " ")
       let history = try HistoryReader.read(
         "{:process 0 :type :invoke :f :read :value #{\(text)}}")

@@ -73,8 +73,8 @@ struct WireDecoderTests: WirePlayer {
     let turns = Self.dialogues[number]
     for seed in UInt64(1)...8 {
       let messages = play(turns, seed: seed)
-      #expect(
-        exchanges(messages) == turns.flatMap { $0.words.split(separator: "|") }.map(String.init))
+      let words: [Substring] = turns.flatMap { $0.words.split(separator: "|") }
+      #expect(exchanges(messages) == words.map(String.init))
       #expect(messages.allSatisfy { $0.role != .opaque && $0.received != nil })
     }
   }

@@ -14,7 +14,10 @@ extension WirePlayer {
   }
 
   static func postgres(_ messages: String...) -> [UInt8] {
-    messages.map(bytes).flatMap { [$0[0], 0, 0, 0, UInt8($0.count + 3)] + $0.dropFirst() }
+    messages.map(bytes).flatMap { (message: [UInt8]) -> [UInt8] in
+      let header: [UInt8] = [message[0], 0, 0, 0, UInt8(message.count + 3)]
+      return header + message.dropFirst()
+    }
   }
 
   static func mysql(from first: Int, _ packets: String...) -> [UInt8] {

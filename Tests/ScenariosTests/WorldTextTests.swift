@@ -138,7 +138,8 @@ struct WorldTextTests {
         == [cut(.isolateLeader, [0], [1, 2, 3, 4, 5])])
     let flaps = try script("\(partition) \"flapping\", group: [\"n2\"], period: \"4ms\"")
     #expect(flaps.map(\.lasts) == [.milliseconds(2), .milliseconds(2), .milliseconds(2)])
-    #expect(flaps.map { $0.begins - .start }.map { $0.count / 1_000_000 } == [100, 104, 108])
+    let starts: [Nanoseconds] = flaps.map { $0.begins - .start }
+    #expect(starts.map { $0.count / 1_000_000 } == [100, 104, 108])
     let clog = try script("do: \"clog\", group: [\"n6\"], others: [\"n1\"], one_way: true")
     #expect(
       clog.map(\.fault)

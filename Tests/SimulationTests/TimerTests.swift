@@ -101,7 +101,7 @@ struct TimerTests {
     let crash = FaultPlan.Entry(.crash(1), from: 10_300, to: 10_600)
     let world = try World(.chatter, faults: [crash], beats: 20).finished()
     let beats = try world.probe(1).beatsAt.map { $0.nanoseconds / 1_000 }
-    #expect(beats == (0..<20).map { 11_600 + $0 * 1_000 })
+    #expect(beats == Array(stride(from: 11_600, through: 30_600, by: 1_000)))
   }
 
   @Test func `messages in flight reach a successor, and those to the dead are lost`() throws {

@@ -63,14 +63,20 @@ struct FieldHistory {
     let found = (stated + changed).distinct.prefix(Self.mostCandidates).map { path in
       (isStated: stated.contains(path), byNode: nodes.map { changes(of: path, at: $0) })
     }
-    let ranked = found.filter { !$0.byNode.joined().isEmpty }.map { field in
-      (rank: field.isStated ? 0 : field.byNode.map(\.count).max() ?? 0, byNode: field.byNode)
-    }.sorted { $0.rank < $1.rank }
+    var ranked: [(rank: Int, byNode: [[FieldChange]])] = []
+    for field in found where !field.byNode.joined().isEmpty {
+      ranked.append((field.isStated ? 0 : field.byNode.map(\.count).max() ?? 0, field.byNode))
+    }
+    ranked.sort { $0.rank < $1.rank }
     let rare = ranked.filter { $0.rank < Self.routine }.prefix(Self.mostFields)
-    return (rare.isEmpty ? ranked.prefix(1) : rare).flatMap { field in
-      // At the node of the violation, the latest change is usually the violation's own.
-      field.byNode.enumerated().flatMap { $1.prefix($0 == 0 && !evidence.isAtEnd ? 2 : 1) }
-    }.sorted { $0.event < $1.event }
+    var told: [FieldChange] = []
+    for field in rare.isEmpty ? ranked.prefix(1) : rare {
+      for (place, changes) in field.byNode.enumerated() {
+        // At the node of the violation, the latest change is usually the violation's own.
+        told += changes.prefix(place == 0 && !evidence.isAtEnd ? 2 : 1)
+      }
+    }
+    return told.sorted { $0.event < $1.event }
   }
 
   private func fields(namedIn text: String, of node: NodeID) -> [Path] {

@@ -3,7 +3,8 @@ import OrreryExamples
 extension SystemTemplate.File {
   /// The files that were below a folder of `examples` when the program was built, in the order of their paths.
   static func all(below folder: String) -> [Self] {
-    sequence(first: orrery_examples()) { $0 + 1 }.prefix { $0.pointee.path != nil }
+    let entries = sequence(first: orrery_examples()) { $0.successor() }
+    return entries.prefix { $0.pointee.path != nil }
       .compactMap { example -> Self? in
         let path: String = String(cString: example.pointee.path)
         guard path.hasPrefix(folder + "/") else { return nil }

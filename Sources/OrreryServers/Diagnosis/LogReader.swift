@@ -87,9 +87,9 @@ extension String {
     let omitted: [String] =
       keys + [message.key, "t", "ts", "time", "timestamp", "@timestamp", "caller", "stacktrace"]
       + ["c", "id", "ctx", "svc"]
-    let rest: [String] = fields.filter { !omitted.contains($0.key) }
+    let shown = fields.filter { !omitted.contains($0.key) }
       .flatMap { $0.key == "attr" ? $0.value.members ?? [$0] : [$0] }
-      .map { "\($0.key)=\($0.value.string ?? $0.value.line)" }
+    let rest: [String] = shown.map { "\($0.key)=\($0.value.string ?? $0.value.line)" }
     return ([level, text].compactMap(\.self) + rest).joined(separator: " ")
   }
 }

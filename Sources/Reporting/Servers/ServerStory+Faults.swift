@@ -34,10 +34,9 @@ extension ServerStory {
     let first: Int? = named.first?.impact.entry
     let companions: [Suspect] =
       check?.isEnoughAlone == false ? named.flatMap { self.companions(of: $0.impact) } : []
-    named += (companions + open).filter { $0.isDirect && $0.impact.entry != first }.grouped(
-      by: \.impact.entry
-    ).map { $0[0] }
-      .prefix(max(0, Self.mostNamed - named.count))
+    let direct: [Suspect] = (companions + open).filter { $0.isDirect && $0.impact.entry != first }
+    let distinct: [Suspect] = direct.grouped(by: \.impact.entry).map { $0[0] }
+    named += distinct.prefix(max(0, Self.mostNamed - named.count))
     faults.name(
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
   }

@@ -102,8 +102,10 @@ struct CausalSlice {
 
   /// Takes the events of a trail, and for the picture those that silently sent their messages.
   private mutating func follow(_ trail: [Int], withSenders: Bool) {
-    let senders = trail.map { events[$0] }.filter { $0.kind == .deliver && $0.cause != .genesis }
-      .map(\.cause.place).filter { withSenders && !notable.isNotable($0) && isVisible($0) }
+    let deliveries: [TraceEvent] = trail.map { events[$0] }
+      .filter { $0.kind == .deliver && $0.cause != .genesis }
+    let senders: [Int] = deliveries.map(\.cause.place)
+      .filter { withSenders && !notable.isNotable($0) && isVisible($0) }
     (highlights, places, isCut) = (trail, Set(trail + senders).sorted(), true)
   }
 

@@ -47,8 +47,9 @@ struct AddressLayout {
         7 * (stack.values[.headerCount] ?? 0), at: Pointer(headers))
     else { return }
     // The last of a program header's seven words is its alignment.
-    let alignment: Int = stride(from: 6, to: words.count, by: 7).map { words[$0] }
-      .filter { $0.nonzeroBitCount == 1 && $0 <= 1 << 30 }.reduce(Machine.pageSize) { max($0, $1) }
+    let asked: [Int] = stride(from: 6, to: words.count, by: 7).map { words[$0] }
+    let sound: [Int] = asked.filter { (size: Int) in size.nonzeroBitCount == 1 && size <= 1 << 30 }
+    let alignment: Int = sound.reduce(Machine.pageSize, max)
     let shift: Int =
       Architecture.programBase
       + offset(of: .program, below: Architecture.addressSpread, step: alignment) - start

@@ -46,12 +46,12 @@ struct CausalTests {
       """)
     #expect(assessment.anomalies.map(\.name) == ["causal-cycle"])
     #expect(assessment.culprits == [[0, 1, 2, 3, 4, 5]])
-    #expect(
-      assessment.anomalies[0].text.hasPrefix(
-        "read 1 of key \"post\" missed write 3 of key \"post\", which causally precedes it. "
-          + "The cycle: write 3 of key \"post\" happened before read 1 of key \"post\", "
-          + "which saw write 1 of key "
-          + "\"post\" instead; process 0 made write 1 of key \"post\" before write 3"))
+    let beginning: String = """
+      read 1 of key "post" missed write 3 of key "post", which causally precedes it. \
+      The cycle: write 3 of key "post" happened before read 1 of key "post", \
+      which saw write 1 of key "post" instead; process 0 made write 1 of key "post" before write 3
+      """
+    #expect(assessment.anomalies[0].text.hasPrefix(beginning))
   }
 
   @Test func `concurrent writes come in one order for everybody`() throws {

@@ -84,7 +84,9 @@ import Testing
       "PYTHONDONTWRITEBYTECODE", "PYTHONUNBUFFERED", "SSLKEYLOGFILE", "TMPDIR", "TZ", "USER",
     ]
     let seen = try #require(try bench.logged("names", by: "n1").first).split(separator: " ")
-    #expect(seen.map(String.init).filter { !(own + ["SHLVL", "_"]).contains($0) } == names)
+    let ignored: [String] = own + ["SHLVL", "_"]
+    let passed: [String] = seen.map(String.init).filter { !ignored.contains($0) }
+    #expect(passed == names)
     #expect(try bench.logged("zone", by: "n1") == ["UTC"])
   }
 

@@ -51,7 +51,8 @@ struct VersionOrderSearch {
     }
     // Databases mostly commit in the order in which they answer.
     let times = transactions.map { $0.outcome == .ok ? $0.completedAt : $0.invokedAt }
-    let preferred = (0..<count).sorted { times[Int($0)] < times[Int($1)] }.map { 2 * $0 + 1 }
+    let byTime: [Int32] = (0..<count).sorted { times[Int($0)] < times[Int($1)] }
+    let preferred: [Int32] = byTime.map { 2 * $0 + 1 }
     graph = AcyclicGraph(nodeCount: 2 * known.graph.nodeCount, edges: edges, preferred: preferred)
   }
 

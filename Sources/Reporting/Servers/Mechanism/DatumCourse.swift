@@ -117,9 +117,11 @@ struct DatumCourse: Mechanism {
     let batches: [[Stage]] = folded.sorted { $0.moment < $1.moment }.grouped {
       [$0.moment.event, $0.moment.serial]
     }
-    let ranked: [[Stage]] =
-      batches.filter { $0[0].isReport }.prefix(4) + batches.prefix(2) + batches.suffix(1)
-      + batches.filter { !$0.allSatisfy(isUsual) }.prefix(3) + batches.reversed()
+    var ranked: [[Stage]] = Array(batches.filter { $0[0].isReport }.prefix(4))
+    ranked += batches.prefix(2)
+    ranked += batches.suffix(1)
+    ranked += batches.filter { !$0.allSatisfy(isUsual) }.prefix(3)
+    ranked += batches.reversed()
     return ranked.grouped { [$0[0].moment.event, $0[0].moment.serial] }.prefix(Self.mostLines).map {
       group in
       let rest: [String] = group[0].dropFirst().prefix(4).map {

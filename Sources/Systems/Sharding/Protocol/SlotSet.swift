@@ -25,7 +25,8 @@ struct SlotSet: Hashable, Sendable {
   var slots: [Int] { (0..<Self.capacity).filter(contains) }
 
   func contains(_ slot: Int) -> Bool {
-    (slot < 128 ? low &>> UInt128(slot) : high &>> UInt128(slot - 128)) & 1 == 1
+    let shifted: UInt128 = slot < 128 ? low &>> UInt128(slot) : high &>> UInt128(slot - 128)
+    return shifted & 1 == 1
   }
 
   func covers(_ other: SlotSet) -> Bool { (other - self).isEmpty }
