@@ -3,23 +3,49 @@
 import Foundation
 import PackageDescription
 
-/// Warnings are errors only with `ORRERY_STRICT=1`, as in the gate.
-///
-/// Xcode's build system suppresses the warnings of dependencies, and refuses a target that asks for both.
-let warnings: [SwiftSetting] =
-  Context.environment["ORRERY_STRICT"] == "1" ? [.treatAllWarnings(as: .error)] : []
+/// Whether a variable of the environment is 1; `usual` if it is unset or empty.
+func isOn(_ variable: String, usual: Bool = false) -> Bool {
+  let value = Context.environment[variable] ?? ""
+  return value.isEmpty ? usual : value == "1"
+}
 
-/// With `ORRERY_WHOLE_MODULES=1`, as in the gate, a debug build compiles each module in one job.
+func frontend(_ flags: String...) -> [String] { flags.flatMap { ["-Xfrontend", $0] } }
+
+/// With `ORRERY_STRICT=1`, as in the gate, a warning is an error, and so is an expression that is slow to type-check.
 ///
-/// A build from clean is then faster, and one after an edit slower. Backtraces keep their lines.
+/// The limit counts the solver's steps, so it does not depend on the machine. It is not the default, because Xcode's
+/// build system suppresses the warnings of dependencies, and refuses a target that asks for both.
+let checks: [SwiftSetting] =
+  isOn("ORRERY_STRICT")
+  ? [.treatAllWarnings(as: .error), .unsafeFlags(frontend("-solver-scope-threshold=20000"))] : []
+
+/// A debug build omits the compiler's checks of itself, and the variables that debuggers show.
+///
+/// Backtraces keep their lines. `ORRERY_DEBUGGER=1` brings the variables back.
+let lean: [SwiftSetting] = [
+  .unsafeFlags(
+    ["-index-ignore-system-modules"]
+      + frontend("-disable-llvm-verify", "-disable-incremental-llvm-codegen")
+      + (isOn("ORRERY_DEBUGGER") ? [] : frontend("-gline-tables-only")),
+    .when(platforms: [.linux], configuration: .debug))
+]
+
+/// With more cores, batch mode is sooner done, because many modules form one chain of dependencies.
+let mostCoresForWholeModules = 4
+
+/// On few cores a debug build compiles each module in one job, unless `ORRERY_WHOLE_MODULES=0`.
+///
+/// A build from clean is then faster, and one after an edit slower.
 let wholeModules: [SwiftSetting] =
-  Context.environment["ORRERY_WHOLE_MODULES"] == "1"
+  isOn(
+    "ORRERY_WHOLE_MODULES",
+    usual: ProcessInfo.processInfo.activeProcessorCount <= mostCoresForWholeModules)
   ? [
     // With `-num-threads` each file still gets an object file, which SwiftPM expects.
     .unsafeFlags(
       ["-whole-module-optimization", "-no-emit-module-separately-wmo", "-num-threads", "1"]
-        + ["-Xfrontend", "-gline-tables-only"],
-      .when(configuration: .debug))
+        + ["-disable-batch-mode"] + frontend("-enable-single-module-llvm-emission"),
+      .when(platforms: [.linux], configuration: .debug))
   ] : []
 
 /// Settings shared by every target: the strictest the toolchain offers, and no exceptions.
@@ -30,7 +56,7 @@ let strict: [SwiftSetting] =
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InferIsolatedConformances"),
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-  ] + warnings + wholeModules
+  ] + checks + lean + wholeModules
 
 /// Specialises public generics across modules; without it the event loop runs many times slower.
 let specialized: [SwiftSetting] = [
@@ -60,6 +86,13 @@ let lines: [SwiftSetting] = [
   .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
+/// With one LLVM module for each file, every file has its own copy of the helpers that it shares with others.
+let oneUnit: [SwiftSetting] = [
+  .unsafeFlags(
+    ["-num-threads", "1"] + frontend("-enable-single-module-llvm-emission", "-disable-llvm-verify"),
+    .when(platforms: [.linux], configuration: .release))
+]
+
 /// An ELF linker drops unused and duplicate code only by whole sections.
 let sections: [SwiftSetting] = [
   .unsafeFlags(
@@ -74,11 +107,22 @@ let copies: [SwiftSetting] = [
 /// The scheduler of async code and the exhaustive search run under `swift test`, which builds in debug.
 let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unchecked"])]
 
-/// How a layer is optimised in release.
+/// Small modules in which every simulation spends much of its time: optimised, they halve a debug run.
+///
+/// The families and the checkers would cost more to optimise than the tests would save.
+let hot: Set<String> =
+  isOn("ORRERY_DEBUGGER") ? [] : ["Determinism", "ProtocolKit", "Simulation", "Text"]
+let optimizedWithAssertions: [SwiftSetting] = [
+  .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
+]
+
+/// How a layer is optimised.
 func optimization(of layer: String) -> [SwiftSetting] {
   if ["OrreryConcurrency", "OrreryExhaustion"].contains(layer) { return scheduling }
   if cold.contains(layer) { return copies + small }
-  return thin.contains(layer) ? unoptimized : copies + (inner.contains(layer) ? specialized : [])
+  if thin.contains(layer) { return unoptimized }
+  return copies + (inner.contains(layer) ? specialized : [])
+    + (hot.contains(layer) ? optimizedWithAssertions : [])
 }
 
 /// Calls of the standard library go straight to it, not through a table of the dynamic linker.
@@ -358,7 +402,8 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryCommandsTests",
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
-      "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench",
+      "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench", "Consensus",
+      "Catalog", "SystemKit",
     ]
   ),
   ("ProgramTests", ["orrery", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),
@@ -367,16 +412,14 @@ let testTargets: [(name: String, dependencies: [String])] = [
   ("OrreryExhaustionTests", ["OrreryExhaustion", "OrreryModels", "OrreryTesting", "ProtocolKit"]),
 ]
 
-/// A test target that depends on one of these is not built: the tests of the catalog and of the commands
-/// run scenarios of every family.
-let untestable = omitted.isEmpty ? [] : omitted.union(["Catalog", "OrreryCommands"])
-
 /// The test targets that are built: all that can be, unless `ORRERY_TESTS=ProgramTests,TidyTests` chooses some.
 ///
+/// `ConformanceTests` runs scenarios of every family.
 /// SwiftPM links all test targets into one program, so `--filter` alone saves no compilation.
 let testable = testTargets.filter {
   let chosen = (Context.environment["ORRERY_TESTS"] ?? "").split(separator: ",")
-  return untestable.isDisjoint(with: $0.dependencies)
+  return omitted.isDisjoint(with: $0.dependencies)
+    && (omitted.isEmpty || $0.name != "ConformanceTests")
     && (chosen.isEmpty || chosen.contains($0.name[...]))
 }
 
@@ -404,18 +447,16 @@ let libraryTargets: [Target] = libraries.map {
   return .target(
     name: $0.name, dependencies: $0.dependencies + linked.map { .byName(name: $0) },
     exclude: pages(in: "Sources/\($0.name)"),
-    swiftSettings: strict + lines + sections + optimization(of: $0.name) + conditions)
+    swiftSettings: strict + lines + oneUnit + sections + optimization(of: $0.name) + conditions)
 }
 
-// SwiftPM rebuilds a module only for its direct dependencies, yet its code has the layouts of indirect ones.
 let familyTargets: [Target] = built.map {
   .target(
     name: $0.name,
-    dependencies: family.dependencies
-      + withDependencies($0.buildsOn).sorted().map { .byName(name: $0) },
+    dependencies: family.dependencies + $0.buildsOn.map { .byName(name: $0) },
     path: "Sources/\(family.folder)/\($0.name)",
     exclude: pages(in: "Sources/\(family.folder)/\($0.name)"),
-    swiftSettings: strict + lines + sections + optimization(of: $0.name))
+    swiftSettings: strict + lines + oneUnit + sections + optimization(of: $0.name))
 }
 
 let otherTargets: [Target] = [
@@ -492,4 +533,22 @@ let package = Package(
 if omitted.contains("Consensus") {
   package.products.removeAll { $0.name == "orrery-raft" }
   package.targets.removeAll { $0.name == "orrery-raft" }
+}
+
+/// The names of all that a target needs, directly or through libraries.
+@MainActor func transitiveDependencies(of target: Target) -> Set<String> {
+  var found: Set<String> = []
+  var open = target.dependencies
+  while let dependency = open.popLast() {
+    guard case .byNameItem(let name, _) = dependency, found.insert(name).inserted else { continue }
+    // A test only starts the programs that it depends on.
+    open += package.targets.first { $0.name == name && $0.type == .regular }?.dependencies ?? []
+  }
+  return found
+}
+
+// SwiftPM rebuilds a module only for its direct dependencies, yet its code has the layouts of indirect ones.
+// The rows above say what a module may import, which `TidyTests` enforces.
+for target in package.targets {
+  target.dependencies = transitiveDependencies(of: target).sorted().map { .byName(name: $0) }
 }

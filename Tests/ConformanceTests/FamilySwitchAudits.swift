@@ -37,14 +37,15 @@ import Testing
   @Test func `a family brings all that it builds on, and no others`() throws {
     let targets = try #require(try evaluate(families: "Top").targets)
     #expect(targets.isSuperset(of: ["Top", "Middle", "Locks", "Consensus", "orrery-raft"]))
-    #expect(
-      targets.isDisjoint(with: ["Sagas", "Plans", "ConformanceTests", "OrreryCommandsTests"]))
+    #expect(targets.contains("OrreryCommandsTests"))
+    #expect(targets.isDisjoint(with: ["Sagas", "Plans", "ConformanceTests"]))
   }
 
   @Test func `what needs Raft is omitted with it`() throws {
     let targets = try #require(try evaluate(families: "Sagas,Ledgers").targets)
     #expect(targets.isSuperset(of: ["Sagas", "Ledgers", "orrery", "SystemsTests", "TidyTests"]))
     #expect(targets.isDisjoint(with: ["Consensus", "orrery-raft", "WorkloadsTests"]))
+    #expect(!targets.contains("OrreryCommandsTests"))
   }
 
   @Test func `none leaves the program without any family`() throws {

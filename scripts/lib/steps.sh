@@ -166,6 +166,29 @@ build() {
   LD_PRELOAD=$allocator MALLOC_CONF=thp:always swift build "$@"
 }
 
+# The build for the loop of editing and testing recompiles single files, and not whole modules.
+edit_folder=.build/programs
+
+build_for_edits() {
+  export ORRERY_WHOLE_MODULES=0
+  build --scratch-path "$edit_folder" --product orreryPackageTests
+}
+
+# `test_for_edits FILTER` runs the Swift tests of that build; an empty filter selects all.
+test_for_edits() {
+  swift test --scratch-path "$edit_folder" --skip-build --disable-xctest --xunit-output "$scratch/swift.xml" ${1:+--filter "$1"}
+}
+
+# `report_tests STATUS` lists the failures and skips in the scratch folder's reports, and fails if no test has run.
+report_tests() (
+  # A runner that has selected no test may leave an empty report, or none.
+  find "$scratch" -name "*.xml" -empty -delete
+  shopt -s nullglob
+  test "$1" -eq 0 || scripts/lib/failed-tests "$scratch"/*.xml
+  scripts/lib/skipped-tests "$scratch"/*.xml | sed 's/^/skipped: /'
+  return "$1"
+)
+
 # Builds the release program and sets `orrery` to its path.
 build_release() {
   SWIFTPM_BUILD_DIR=$release_folder build -c release --product orrery

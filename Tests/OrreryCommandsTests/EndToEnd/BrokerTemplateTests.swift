@@ -6,7 +6,7 @@ import Text
 @testable import OrreryCommands
 
 /// The templates `rabbitmq` and `cassandra`: what their settings come to, and what their runs answer.
-@Suite struct BrokerTemplateTests {
+@Suite(.needsAllFamilies) struct BrokerTemplateTests {
   private static let seed = "0xf332ebe51dc1fa33"
 
   /// The value of a key in a template with overrides, such as `cassandra?consistency=ALL`.

@@ -1,7 +1,7 @@
 import Testing
 
 /// `--page` of a campaign: every finding with its story, in one file.
-@Suite struct CampaignPageTests {
+@Suite(.needsAllFamilies) struct CampaignPageTests {
   /// A short run, since the reruns behind a story may take a thousand times its events.
   private static let campaign =
     "fuzz ledgers/defects/bk-deferred-ensemble-change --jobs 1 "

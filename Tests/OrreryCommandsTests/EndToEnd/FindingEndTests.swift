@@ -50,8 +50,8 @@ import Testing
 
   @Test(.slowInDebug)
   func `a loss that a partition causes is not mistaken for one that needs no fault`() throws {
-    let orders = Workbench.repository.appending(path: "examples/orders.json5").path
-    let report = try workbench.orrery("explain \(orders)@0xf332ebe51dc1fa33 --json").record()
+    let report = try Release.v4f44580c.workbench()
+      .orrery("explain examples/orders.json5@0xf332ebe51dc1fa33 --json").record()
     let needed = (report["story"] as? [String: Any])?["needed"] as? [String: Any]
     let summary = try #require(needed?["summary"] as? String)
     #expect(summary.hasPrefix("This failure disappears") && summary.contains("F1"))

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// The template `flink` answers whether a sink can lose output, under Flink's and Kafka's names.
-@Suite struct FlinkSettingsTests {
+@Suite(.needsAllFamilies) struct FlinkSettingsTests {
   private let workbench: Workbench
 
   init() throws {

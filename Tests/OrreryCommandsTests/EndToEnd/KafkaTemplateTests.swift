@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// `orrery new scenario kafka`, from a user's files to the answer.
-@Suite struct KafkaTemplateTests {
+@Suite(.needsAllFamilies) struct KafkaTemplateTests {
   @Test func `each file goes to its product, and replaces what the template has written`() throws {
     let workbench = try Workbench()
     try workbench.write("min.insync.replicas=2\nlog.dirs=/var/kafka\n", to: "a.properties")

@@ -6,7 +6,7 @@ import Text
 @testable import OrreryCommands
 
 /// The templates `postgres` and `postgres-cdc`: what their settings come to, and what their runs answer.
-@Suite struct PostgresTemplateTests {
+@Suite(.needsAllFamilies) struct PostgresTemplateTests {
   private func translated(_ name: String, _ overrides: String, file: String = "") throws
     -> ProductScenario
   {

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// A campaign says which roles its faults hit, and does not vouch for data that they cannot reach.
-@Suite struct RoleFaultTests {
+@Suite(.needsAllFamilies) struct RoleFaultTests {
   private static let crash = #"crash:{every:"100ms",lasts:["50ms","90ms"]}"#
   private let workbench: Workbench
 
