@@ -46,7 +46,7 @@ struct Consumer: StateMachine {
     var done: GroupOffset?
   }
 
-  @Boxed private(set) var configuration: Configuration
+  let configuration: Configuration
   var client: SequentialClient
   var requests: RequestCounter
   var group: GroupClient

@@ -25,9 +25,9 @@ struct Broker: StateMachine {
   private(set) var cluster = ClusterImage()
   var requests: RequestCounter
   /// The groups, while it leads the partition in which they are kept.
-  @Boxed var coordinator: GroupCoordinator?
+  var coordinator: GroupCoordinator?
   /// How transactions end, while it leads the partition in which that is kept.
-  @Boxed var transactions: TransactionCoordinator?
+  var transactions: TransactionCoordinator?
 
   /// The release that has written to the disk last; nil if the disk is new.
   private let format: UInt64?
