@@ -136,7 +136,8 @@ def test_the_options_of_the_plugin_remain(lab, shipped):
 
 @pytest.mark.parametrize("release, package, selection, passes", [
     (FOURTH, "released", "", 5), (FIFTH, "released", "verdicts or power_loss", 1),
-    (FIFTH, "current", "verdicts or power_loss", 1)], indirect=["release"], ids=["0.4.0", "0.5.0", "current"])
+    (FIFTH, "current", "verdicts or power_loss", 1),
+], indirect=["release"], scope="module", ids=["0.4.0", "0.5.0", "current"])
 def test_the_plugin_keeps_its_mark_options_and_verdicts(stored, shipped, package, selection, passes):
     variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
     if package == "released":
