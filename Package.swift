@@ -30,6 +30,14 @@ let lean: [SwiftSetting] = [
     .when(platforms: [.linux], configuration: .debug))
 ]
 
+/// Whether the build was started in this package, and not in one that depends on it.
+///
+/// A dependent may use Xcode's build system, which fails if a flag changes what files the compiler writes.
+let isRoot: Bool = {
+  let resolved = { (path: String) in URL(filePath: path).resolvingSymlinksInPath().pathComponents }
+  return resolved(Context.environment["PWD"] ?? "/") == resolved(Context.packageDirectory)
+}()
+
 /// With more cores, batch mode is sooner done, because many modules form one chain of dependencies.
 let mostCoresForWholeModules = 4
 
@@ -39,7 +47,7 @@ let mostCoresForWholeModules = 4
 let wholeModules: [SwiftSetting] =
   isOn(
     "ORRERY_WHOLE_MODULES",
-    usual: ProcessInfo.processInfo.activeProcessorCount <= mostCoresForWholeModules)
+    usual: isRoot && ProcessInfo.processInfo.activeProcessorCount <= mostCoresForWholeModules)
   ? [
     // With `-num-threads` each file still gets an object file, which SwiftPM expects.
     .unsafeFlags(
@@ -87,11 +95,14 @@ let lines: [SwiftSetting] = [
 ]
 
 /// With one LLVM module for each file, every file has its own copy of the helpers that it shares with others.
-let oneUnit: [SwiftSetting] = [
-  .unsafeFlags(
-    ["-num-threads", "1"] + frontend("-enable-single-module-llvm-emission", "-disable-llvm-verify"),
-    .when(platforms: [.linux], configuration: .release))
-]
+let oneUnit: [SwiftSetting] =
+  isRoot
+  ? [
+    .unsafeFlags(
+      ["-num-threads", "1"]
+        + frontend("-enable-single-module-llvm-emission", "-disable-llvm-verify"),
+      .when(platforms: [.linux], configuration: .release))
+  ] : []
 
 /// An ELF linker drops unused and duplicate code only by whole sections.
 let sections: [SwiftSetting] = [
