@@ -28,7 +28,7 @@ import Testing
     #expect(result.code == 65 && result.errors.contains(/limit of (1000|20000)h/))
   }
 
-  @Test func `a varied number of nodes has the limits of a fixed one`() throws {
+  @Test(.needsAllFamilies) func `a varied number of nodes has the limits of a fixed one`() throws {
     let result = try workbench.orrery(#"run ledgers/steady?varies={"system.roles.bookie":[3,0]}"#)
     #expect(result.code == 65 && result.errors.contains("bookie must be 1 to 16, not 0"))
   }

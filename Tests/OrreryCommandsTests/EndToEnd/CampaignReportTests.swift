@@ -77,7 +77,8 @@ import Testing
     #expect(refused.code == 65 && refused.errors.contains("control character U+000A"))
   }
 
-  @Test func `a campaign says what is not promised, and that acknowledged data was lost`() throws {
+  @Test(.needsAllFamilies)
+  func `a campaign says what is not promised, and that acknowledged data was lost`() throws {
     try workbench.write(
       """
       { orrery: 1, name: "dark", summary: "Every broker loses power before it flushes.",

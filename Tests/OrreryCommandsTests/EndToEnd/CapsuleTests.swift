@@ -53,7 +53,7 @@ import Testing
     #expect(try campaign.record(campaign.lines.last)["verdict"] as? String == "invalid")
   }
 
-  @Test func `a small run becomes a test that compiles`() throws {
+  @Test(.needsAllFamilies) func `a small run becomes a test that compiles`() throws {
     let result = try workbench.orrery("shrink \(run) --for 2s -q --emit swift-test")
     try workbench.write(result.output, to: "Tests.swift")
     let compiler = Process()

@@ -8,7 +8,7 @@ import Testing
 
   init() throws { workbench = try Workbench() }
 
-  @Test func `every value is measured over the same seeds`() throws {
+  @Test(.needsAllFamilies) func `every value is measured over the same seeds`() throws {
     let line = "compare commit/steady --runs 1 --vary system.options.lone=one-phase,two-phase"
     let result = try workbench.orrery("\(line) --between prepared,ended --json")
     #expect(result.code == 0)
@@ -33,7 +33,7 @@ import Testing
     #expect(outages.map { $0 > 340_000_000 } == [false, true])
   }
 
-  @Test func `a value that breaks a rule is said to`() throws {
+  @Test(.needsAllFamilies) func `a value that breaks a rule is said to`() throws {
     let result = try workbench.orrery(
       "compare commit/coordinator-dies --runs 1 --vary clients.count=6,7")
     #expect(result.output.contains("\n6 violated bounded-doubt in 1 of 1 runs, which ended early"))
@@ -46,7 +46,7 @@ import Testing
     #expect(result.output.contains("times election-started was not followed by leader-elected"))
   }
 
-  @Test func `what cannot be compared is refused with a hint`() throws {
+  @Test(.needsAllFamilies) func `what cannot be compared is refused with a hint`() throws {
     for (options, hint) in [
       ("", "such as --vary clients.count=2,4,8"),
       ("--vary clients.count=2", "such as --vary clients.count=2,4,8"),

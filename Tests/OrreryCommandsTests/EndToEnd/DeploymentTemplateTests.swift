@@ -12,8 +12,8 @@ import Testing
     for row in rows { #expect(listed.output.contains(row), "\(row) \(listed.errors)") }
   }
 
-  @Test func `one file serves several sections, and brings the file of its active profile`() throws
-  {
+  @Test(.needsAllFamilies)
+  func `one file serves several sections, and brings the file of its active profile`() throws {
     let common = "spring:\n  profiles.active: prod\n  kafka.consumer.auto-offset-reset: none\n"
     try bench.write(common, to: "application.yml")
     try bench.write("spring.kafka.producer.acks=1\n", to: "application-prod.properties")
@@ -27,7 +27,8 @@ import Testing
     try expectListed(["acks\t0\tapplication-test.yml:1"], in: "kafka.json5")
   }
 
-  @Test func `a flag replaces the product's own file, and takes its value from beside Compose's`()
+  @Test(.needsAllFamilies)
+  func `a flag replaces the product's own file, and takes its value from beside Compose's`()
     throws
   {
     let compose =
@@ -39,7 +40,8 @@ import Testing
     try expectListed(["synchronous_commit\tlocal\tcompose.yml:4"], in: "postgres.json5")
   }
 
-  @Test func `a setting that a file gets later, for another section, is not lost in silence`()
+  @Test(.needsAllFamilies)
+  func `a setting that a file gets later, for another section, is not lost in silence`()
     throws
   {
     try bench.write("spring.kafka.producer.acks=1\n", to: "a.properties")

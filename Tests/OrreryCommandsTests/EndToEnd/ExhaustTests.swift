@@ -32,7 +32,9 @@ import Testing
         && page.contains("a shortest counterexample"))
   }
 
-  @Test(arguments: ["exhaust", "exhaust abd --losses any", "exhaust abd --defect no-tie-break"])
+  @Test(
+    .needsAllFamilies,
+    arguments: ["exhaust", "exhaust abd --losses any", "exhaust abd --defect no-tie-break"])
   func `records are as the schema says`(line: String) throws {
     #expect(try workbench.orrery("\(line) --json").record()["bounds"] != nil)
   }

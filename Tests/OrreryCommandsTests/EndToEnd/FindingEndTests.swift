@@ -23,7 +23,7 @@ import Testing
     #expect(end[3] == "  replay   orrery replay \(Self.scenario)@\(Self.seed)")
   }
 
-  @Test func `several findings end with a list that fits a screen`() throws {
+  @Test(.needsAllFamilies) func `several findings end with a list that fits a screen`() throws {
     let names = ["dirty-read", "dirty-write", "lost-update", "phantom", "read-skew", "write-skew"]
     let scenarios = names.map { "transactions/\($0)" }.joined(separator: " ")
     let lines = try workbench.orrery("fuzz \(scenarios) --seed 1 --runs 6 --jobs 1 --no-story")

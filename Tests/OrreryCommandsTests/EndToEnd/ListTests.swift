@@ -20,7 +20,8 @@ import Testing
     }
   }
 
-  @Test func `families are an overview, and a pipe gets every scenario`() throws {
+  @Test(.needsAllFamilies) func `families are an overview, and a pipe gets every scenario`() throws
+  {
     try keepOnly(["raft", "fencing"])
     let overview = try workbench.orrery("list families")
     #expect(overview.lines.count < 10 && overview.lines.contains { $0.hasPrefix("fencing ") })
@@ -30,7 +31,8 @@ import Testing
     #expect(full.isSuperset(of: all))
   }
 
-  @Test func `scenarios are selected by folder, protocol, module, word or pattern`() throws {
+  @Test(.needsAllFamilies)
+  func `scenarios are selected by folder, protocol, module, word or pattern`() throws {
     try keepOnly(["raft", "fencing"])
     let raft = try names("raft")
     #expect(raft.contains("raft/steady") && raft.allSatisfy { $0.hasPrefix("raft/") })
@@ -40,24 +42,26 @@ import Testing
     #expect(try names("*/defects/*stale-vote*") == ["raft/defects/raft-stale-vote-reply"])
   }
 
-  @Test func `rules and protocols are selected too`() throws {
+  @Test(.needsAllFamilies) func `rules and protocols are selected too`() throws {
     let rules = try names("rules raft")
     #expect(rules.contains("raft/election-safety") && rules.allSatisfy { $0.hasPrefix("raft/") })
     #expect(try names("protocols fencing") == ["locks", "coordination", "redlock", "plans"])
     #expect(try names("faults crash") == ["crash"])
   }
 
-  @Test(arguments: [
-    ("fautls", "did you mean \"faults\"?"), ("protocols dinamo", "did you mean \"dynamo\"?"),
-    ("rulez raft", "did you mean \"rules\"?"), ("schema raft", "unexpected argument"),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      ("fautls", "did you mean \"faults\"?"), ("protocols dinamo", "did you mean \"dynamo\"?"),
+      ("rulez raft", "did you mean \"rules\"?"), ("schema raft", "unexpected argument"),
+    ])
   func `a word that selects nothing is a usage error`(words: String, hint: String) throws {
     try keepOnly(["raft"])
     let result = try workbench.orrery("list \(words)")
     #expect(result.code == 64 && result.output.isEmpty && result.errors.contains(hint))
   }
 
-  @Test func `a protocol shows its options, workloads and properties`() throws {
+  @Test(.needsAllFamilies) func `a protocol shows its options, workloads and properties`() throws {
     let text = try workbench.orrery("list protocols log-broker").output
       .split(whereSeparator: \.isWhitespace).joined(separator: " ")
     for part in [

@@ -36,7 +36,8 @@ import Testing
     }
   }
 
-  @Test func `a tour asks first, then shows what happens and what helps`() throws {
+  @Test(.needsAllFamilies) func `a tour asks first, then shows what happens and what helps`() throws
+  {
     let page = "Scenarios/museum/07-monotonic-reads.md"
     try workbench.edit(page, "--max-failures 1", "--max-failures 1 --no-story")
     try workbench.edit(page, "--runs 50", "--runs 3")

@@ -8,14 +8,16 @@ import Testing
 struct OutputSchemaTests {
   private static let failing = "raft/defects/raft-ack-before-fsync"
 
-  @Test(arguments: [
-    "explain \(failing)@0x3", "diff \(failing)@0x3 \(failing)@0x4",
-    "zoo \(failing) --starts 1 --for 1s",
-    "check history.edn --model register", "doctor checkers once --runs 5", "museum", "--version",
-    "list faults", "list rules", "list models", "list checkers", "list formats",
-    "list settings", "list settings kafka",
-    "list protocols dynamo", "check skew.edn", "check skew.edn --consistency read-committed",
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      "explain \(failing)@0x3", "diff \(failing)@0x3 \(failing)@0x4",
+      "zoo \(failing) --starts 1 --for 1s",
+      "check history.edn --model register", "doctor checkers once --runs 5", "museum", "--version",
+      "list faults", "list rules", "list models", "list checkers", "list formats",
+      "list settings", "list settings kafka",
+      "list protocols dynamo", "check skew.edn", "check skew.edn --consistency read-committed",
+    ])
   func `records are as the schema says`(line: String) throws {
     let workbench = try Workbench()
     let history = """

@@ -26,7 +26,7 @@ import Testing
     #expect(!page.output.replacing("http://www.w3.org/2000/svg", with: "").contains("://"))
   }
 
-  @Test func `the cells of a change topic show rows`() throws {
+  @Test(.needsAllFamilies) func `the cells of a change topic show rows`() throws {
     let run = "derived-data/defects/cdc-snapshot-overwrites-newer@0xf332ebe51dc1fa33"
     let page = try workbench.orrery("report \(run) --no-story -o -").output
     #expect(page.contains(#"1\u001fkey 3 = 1201 (version 20)"#))

@@ -29,7 +29,9 @@ import Testing
     return try errors("run s.json5").map { String($0.drop { $0 != " " }.dropFirst()) }
   }
 
-  @Test func `a newcomer's scenario for Kafka gets all its errors at once`() throws {
+  @Test(.needsAllFamilies) func `a newcomer's scenario for Kafka gets all its errors at once`()
+    throws
+  {
     try workbench.write(
       """
       {
@@ -59,7 +61,9 @@ import Testing
     }
   }
 
-  @Test func `every unknown key shows, and so do errors below a misspelt one`() throws {
+  @Test(.needsAllFamilies) func `every unknown key shows, and so do errors below a misspelt one`()
+    throws
+  {
     let found = try messages(options: "red: 1, green: 2, partitons: 99, blue: 3")
     #expect(
       found == [
@@ -68,7 +72,7 @@ import Testing
       ])
   }
 
-  @Test func `an error that depends on a guess is not reported`() throws {
+  @Test(.needsAllFamilies) func `an error that depends on a guess is not reported`() throws {
     let script = #"faults: { script: [{ at: "5s", for: "1s", do: "crash", node: "n1" }] }"#
     #expect(try messages(phases: #"chaos: 9, quiet: "1s""#, rest: script).count == 1)
     let delay = #"network: { delay: { kind: "gaussian", median: "1ms", sigma_percent: 50 } }"#
@@ -84,12 +88,14 @@ import Testing
     #expect(try messages(rest: "acks: 1") == [#"unknown key "acks""#])
   }
 
-  @Test func `missing quotes and commas join the list`() throws {
+  @Test(.needsAllFamilies) func `missing quotes and commas join the list`() throws {
     let faults = "faults: { power-loss: { every: 1s\n lasts: [\"1ms\", \"2ms\"], foo: 1 } }"
     #expect(try messages(options: "flush: in-background", rest: faults).count == 5)
   }
 
-  @Test func `a product's settings join the list, also from its own file`() throws {
+  @Test(.needsAllFamilies) func `a product's settings join the list, also from its own file`()
+    throws
+  {
     try workbench.write("num.partitions=x\nmin.insync.replicas=y\n", to: "a.properties")
     let settings = #"settings: { kafka: { files: "a.properties" }, "kafka-producer": { acks: 7 } }"#
     #expect(
@@ -99,20 +105,22 @@ import Testing
       ])
   }
 
-  @Test func `the list ends after twenty errors`() throws {
+  @Test(.needsAllFamilies) func `the list ends after twenty errors`() throws {
     #expect(try messages(options: (1...50).map { "k\($0): 1" }.joined(separator: ",")).count == 20)
     #expect(
       try workbench.orrery("run s.json5").errors.hasSuffix(
         "20 errors, and more that are not shown.\n"))
   }
 
-  @Test(arguments: [
-    ("raft/steady", "election_timeout=200ms", "system.options."),
-    ("raft/steady", "chaos=90ms", "phases."),
-    ("raft/steady", "server=5", "system.roles."),
-    ("log-broker/promises", "partitions=3", "system.options."),
-    ("log-broker/consumers-steady", "consumers.reset=latest", "system.options."),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      ("raft/steady", "election_timeout=200ms", "system.options."),
+      ("raft/steady", "chaos=90ms", "phases."),
+      ("raft/steady", "server=5", "system.roles."),
+      ("log-broker/promises", "partitions=3", "system.options."),
+      ("log-broker/consumers-steady", "consumers.reset=latest", "system.options."),
+    ])
   func `a short name stands for the one path that ends in it`(
     scenario: String, override: String, section: String
   ) throws {
@@ -124,18 +132,20 @@ import Testing
     #expect(try short == run(section + override))
   }
 
-  @Test(arguments: [
-    ("timeout=1s", "override:1:1:", "system.options.consumers.timeout, clients.timeout"),
-    ("partitons=3", "override:1:1:", #"did you mean "partitions"?"#),
-    ("election_timeout=1s", "override:1:1:", "system.options.controller_election_timeout"),
-    ("partitions=99", "override:1:12:", "1 | partitions=99"),
-    ("phases.choas=1s", "override:1:8:", #"did you mean "chaos"?"#),
-    ("clients.partitions=3", "override:1:9:", "partitions is a key of system.options"),
-    ("network={los:0.1}", "override:1:10:", #"did you mean "loss"?"#),
-    ("chaos=1s&replication_factor=1", "override:1:1:", "1 | replication_factor=1"),
-    ("red=1&clients.green=2", "override:1:1:", "2 errors."),
-    ("protocol=kafka&chaos=1s", "override:1:10:", #"did you mean "log-broker"?"#),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      ("timeout=1s", "override:1:1:", "system.options.consumers.timeout, clients.timeout"),
+      ("partitons=3", "override:1:1:", #"did you mean "partitions"?"#),
+      ("election_timeout=1s", "override:1:1:", "system.options.controller_election_timeout"),
+      ("partitions=99", "override:1:12:", "1 | partitions=99"),
+      ("phases.choas=1s", "override:1:8:", #"did you mean "chaos"?"#),
+      ("clients.partitions=3", "override:1:9:", "partitions is a key of system.options"),
+      ("network={los:0.1}", "override:1:10:", #"did you mean "loss"?"#),
+      ("chaos=1s&replication_factor=1", "override:1:1:", "1 | replication_factor=1"),
+      ("red=1&clients.green=2", "override:1:1:", "2 errors."),
+      ("protocol=kafka&chaos=1s", "override:1:10:", #"did you mean "log-broker"?"#),
+    ])
   func `an error points at the override`(overrides: String, place: String, advice: String) throws {
     let result = try workbench.orrery("run log-broker/promises?\(overrides)")
     #expect(result.code == 65)

@@ -88,7 +88,7 @@ import Testing
       plain.allSatisfy { $0.split(separator: "\t", omittingEmptySubsequences: false).count == 5 })
   }
 
-  @Test(.slowInDebug)
+  @Test(.needsAllFamilies, .slowInDebug)
   func `the doctor tells whether a story shows the planted defect at work`() throws {
     let shown = try workbench.orrery("doctor stories \(Self.scenario)@\(Self.seed)")
     #expect(shown.code == 0 && shown.output.contains("the defect acts in one of"))

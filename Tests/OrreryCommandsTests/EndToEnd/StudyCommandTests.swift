@@ -35,7 +35,9 @@ import Testing
     #expect(rows.contains(["server", "n1", "n2", "n3"]) && rows.contains(["client", "n4"]))
   }
 
-  @Test func `a large cluster is shown by a few nodes, and any other by name`() throws {
+  @Test(.needsAllFamilies) func `a large cluster is shown by a few nodes, and any other by name`()
+    throws
+  {
     let result = try study("membership/large@1", ["goto 300", "state", "timers", "state n70 n71"])
     #expect(
       result.output.contains("(4 of 250 nodes; ") && result.output.contains("(4 of 251 nodes; "))
@@ -43,7 +45,7 @@ import Testing
     #expect(result.code == 0 && result.lines.count < 100)
   }
 
-  @Test func `the fields of a node leave out a shared configuration`() throws {
+  @Test(.needsAllFamilies) func `the fields of a node leave out a shared configuration`() throws {
     let result = try study("sharding/steady@1", ["goto 100", "state n4"])
     #expect(result.output.contains("isTicking") && !result.output.contains("\n  _configuration"))
   }
@@ -135,7 +137,8 @@ import Testing
     #expect(result.output.contains("no operation so far is on key 9"))
   }
 
-  @Test func `state aligns the replicas of a log, and marks what the last event removed`() throws {
+  @Test(.needsAllFamilies)
+  func `state aligns the replicas of a log, and marks what the last event removed`() throws {
     let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
     let result = try study(run, ["until violation", "state"])
     func words(_ start: String) -> [String] {
@@ -149,22 +152,24 @@ import Testing
     #expect(words("role") == ["role", "broker", "down", "broker"])
   }
 
-  @Test func `views are found inside facades and indirect roles`() throws {
+  @Test(.needsAllFamilies) func `views are found inside facades and indirect roles`() throws {
     let run = "derived-data/defects/cache-stale-set@0xf332ebe51dc1fa33"
     let output = try study(run, ["until violation", "state", "why key-0@n6"]).output
     #expect(output.contains(/key 0 +1301 +\*1100 \(v33\)/))
     #expect(output.contains("key-0@n6 is 1100 (v33) since #1080"))
   }
 
-  @Test func `why folds the ticks of a periodic timer`() throws {
+  @Test(.needsAllFamilies) func `why folds the ticks of a periodic timer`() throws {
     let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
     let output = try study(run, ["until violation", "why"]).output
     #expect(output.contains("balance timer at n4\n  ... 2 earlier ticks of this timer\n   #222"))
   }
 
-  @Test(arguments: [
-    "log-broker/swarm", "fencing/swarm", "commit/swarm", "saga/swarm", "dynamo/swarm",
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      "log-broker/swarm", "fencing/swarm", "commit/swarm", "saga/swarm", "dynamo/swarm",
+    ])
   func `every system can be looked at from all sides`(scenario: String) throws {
     let looks = [
       "goto 1500", "state", "state n1", "nodes", "net", "timers", "journal", "clocks", "faults",

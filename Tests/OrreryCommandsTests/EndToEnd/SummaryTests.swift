@@ -11,7 +11,9 @@ import Testing
     try workbench.orrery(line).output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
-  @Test func `a clean run fits a screen, and lists its invariants when asked`() throws {
+  @Test(.needsAllFamilies) func `a clean run fits a screen, and lists its invariants when asked`()
+    throws
+  {
     let brief = try workbench.start("run derived-data/steady", environment: ["COLUMNS": "80"])
       .result()
     let lines = brief.output.split(separator: "\n", omittingEmptySubsequences: false)
@@ -23,32 +25,37 @@ import Testing
     #expect(try words("run derived-data/steady --properties").contains("log-equal-logs ok"))
   }
 
-  @Test(arguments: [
-    ("run raft/steady", "stale none (checked by linearizable)"),
-    ("replay raft/steady@1", "lost, duplicated, reordered: no separate check"),
-    ("run dynamo/steady", "stale none (checked by linearizable)"),
-    ("run dynamo/steady?check.always=[]", "stale not counted; allowed by versions: "),
-    (
-      "run raft/defects/raft-ack-before-fsync --seed 0xf332ebe51dc1fa33 --no-story",
-      "lost, duplicated, reordered, stale: not ruled out"
-    ),
-    (
-      "run queue-broker/exhibits/autoheal --seed 2 --no-story",
-      "lost yes, violating total-queue"
-    ),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      ("run raft/steady", "stale none (checked by linearizable)"),
+      ("replay raft/steady@1", "lost, duplicated, reordered: no separate check"),
+      ("run dynamo/steady", "stale none (checked by linearizable)"),
+      ("run dynamo/steady?check.always=[]", "stale not counted; allowed by versions: "),
+      (
+        "run raft/defects/raft-ack-before-fsync --seed 0xf332ebe51dc1fa33 --no-story",
+        "lost, duplicated, reordered, stale: not ruled out"
+      ),
+      (
+        "run queue-broker/exhibits/autoheal --seed 2 --no-story",
+        "lost yes, violating total-queue"
+      ),
+    ])
   func `each row says what its check can tell`(line: String, row: String) throws {
     let text = try words(line)
     #expect(text.contains(row), "\(text)")
   }
 
-  @Test func `faults at many roles are added up unless they are asked for`() throws {
+  @Test(.needsAllFamilies) func `faults at many roles are added up unless they are asked for`()
+    throws
+  {
     let line = "run derived-data/swarm?phases.chaos=1500ms&limits.events=6000"
     #expect(try words(line).contains(/by role server \d+, coordinator \d+,/))
     #expect(try words(line + " --properties").contains("by role server: "))
   }
 
-  @Test func `a cause has the product's name, also after a merge without the scenario`() throws {
+  @Test(.needsAllFamilies)
+  func `a cause has the product's name, also after a merge without the scenario`() throws {
     try workbench.write(
       """
       { orrery: 1, name: "orders", summary: "A leader is cut off while it acknowledges alone.",

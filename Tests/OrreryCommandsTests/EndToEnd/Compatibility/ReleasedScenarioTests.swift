@@ -3,10 +3,12 @@ import Testing
 
 /// The scenarios of each release are read, and a sample runs; `scripts/checks/released-runs` runs all.
 @Suite struct ReleasedScenarioTests {
-  @Test(arguments: [
-    (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
-    (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0), (Release.v4f44580c, 718, 0),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
+      (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0), (Release.v4f44580c, 718, 0),
+    ])
   func `every scenario is read, and has a recorded run`(
     release: Release, scenarios: Int, warnings: Int
   ) throws {
@@ -19,10 +21,13 @@ import Testing
     #expect(Set(names) == Set(recorded))
   }
 
-  @Test(arguments: [
-    (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120), (Release.v9a96c779, 250),
-    (Release.ae69bd2b, 400), (Release.v4f44580c, 500),
-  ])
+  @Test(
+    .needsAllFamilies,
+    arguments: [
+      (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120),
+      (Release.v9a96c779, 250),
+      (Release.ae69bd2b, 400), (Release.v4f44580c, 500),
+    ])
   func `a sample keeps its runs`(release: Release, step: Int) throws {
     let (workbench, runs) = (try release.workbench(), try release.runs())
     for run in stride(from: step / 2, to: runs.count, by: step).map({ runs[$0] }) {
@@ -51,7 +56,9 @@ import Testing
     #expect(!result.lines.isEmpty && !result.output.contains("deprecated"))
   }
 
-  @Test func `a legacy file is still judged by all that its checks stood for`() throws {
+  @Test(.needsAllFamilies) func `a legacy file is still judged by all that its checks stood for`()
+    throws
+  {
     let report = try Release.dc912e9.workbench()
       .orrery("run fencing/gc-pause-with-fencing?phases.chaos=100ms --no-story --json").record()
     let properties = try #require(report["properties"] as? [[String: Any]])
@@ -59,14 +66,17 @@ import Testing
     #expect(names.isSuperset(of: ["linearizable", "no-lost-update", "progress", "no-stuck-lock"]))
   }
 
-  @Test func `a legacy file may give a recipe more storages than it uses`() throws {
+  @Test(.needsAllFamilies) func `a legacy file may give a recipe more storages than it uses`()
+    throws
+  {
     let settings = "system.servers=5&system.options.storages=2&limits.events=200"
     let result = try Release.dc912e9.workbench()
       .orrery("run fencing/leader-election?\(settings) --json")
     #expect(try result.record()["events"] as? Int == 200, "\(result.errors)")
   }
 
-  @Test func `a run of a legacy file shrinks to a capsule in the current spelling`() throws {
+  @Test(.needsAllFamilies)
+  func `a run of a legacy file shrinks to a capsule in the current spelling`() throws {
     let workbench = try Release.dc912e9.workbench()
     let shrunk = try workbench.orrery(
       "shrink fencing/defects/lock-no-fencing@0x5ff9e986f851b873 --for 300ms --jobs 1")

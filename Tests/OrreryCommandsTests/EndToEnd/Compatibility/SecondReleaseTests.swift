@@ -14,7 +14,7 @@ import Testing
     #expect(others == ["echo.json5", "mine.json5", "part1.jsonl", "part2.jsonl"])
   }
 
-  @Test func `capsules repeat their runs and their violations`() throws {
+  @Test(.needsAllFamilies) func `capsules repeat their runs and their violations`() throws {
     for path in Self.capsules {
       let text = try workbench.read(path)
       let digest = try #require(text.firstMatch(of: /digest: "(\w+)"/)).1
@@ -26,7 +26,9 @@ import Testing
     }
   }
 
-  @Test func `its shards merge to the campaign that the scenario gives today`() throws {
+  @Test(.needsAllFamilies) func `its shards merge to the campaign that the scenario gives today`()
+    throws
+  {
     let summaries = try [
       "merge part1.jsonl part2.jsonl", "fuzz mine.json5 --seed 1 --runs 12 --no-story",
     ].map { line in

@@ -44,7 +44,7 @@ import Testing
     #expect(Release.b8dfd47.storedFiles == (Self.capsules.map(\.0) + others).sorted())
   }
 
-  @Test func `capsules repeat their runs and their violations`() throws {
+  @Test(.needsAllFamilies) func `capsules repeat their runs and their violations`() throws {
     for (path, property, digest) in Self.capsules {
       let result = try workbench.orrery(
         "replay \(path) --expect-digest \(digest) --no-story --json")
@@ -83,7 +83,7 @@ import Testing
     try expectCampaign(workbench.orrery("\(line) --json"))
   }
 
-  @Test func `a campaign that was cut off resumes to the same end`() throws {
+  @Test(.needsAllFamilies) func `a campaign that was cut off resumes to the same end`() throws {
     var lines = try workbench.read("baseline.jsonl").split(separator: "\n")
     try #require(lines.removeLast().contains(#""is_over":true"#))
     try workbench.write(lines.joined(separator: "\n") + "\n", to: "cut.jsonl")
@@ -91,7 +91,7 @@ import Testing
       workbench.orrery("fuzz mine.json5 --seed 1 --results cut.jsonl --resume --no-story --json"))
   }
 
-  @Test func `a baseline knows its finding`() throws {
+  @Test(.needsAllFamilies) func `a baseline knows its finding`() throws {
     let result = try workbench.orrery(
       "fuzz mine.json5 --seed 1 --runs 1 --baseline baseline.jsonl --fail-on new --no-story --json")
     #expect(result.code == 0)

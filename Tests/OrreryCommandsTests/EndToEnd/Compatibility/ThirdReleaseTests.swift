@@ -11,7 +11,7 @@ import Testing
       ])
   }
 
-  @Test func `a scenario with Kafka's files repeats its run`() throws {
+  @Test(.needsAllFamilies) func `a scenario with Kafka's files repeats its run`() throws {
     let report = try Release.v9a96c779.workbench()
       .orrery("run kafka.json5 --seed 1 --no-story --json").record()
     #expect(report["digest"] as? String == "82b272d173d59086")
