@@ -11,13 +11,19 @@ func isOn(_ variable: String, usual: Bool = false) -> Bool {
 
 func frontend(_ flags: String...) -> [String] { flags.flatMap { ["-Xfrontend", $0] } }
 
+/// An expression that takes the type checker more steps than this is a noticeable part of its module's build.
+let mostSolverSteps = 20_000
+
 /// With `ORRERY_STRICT=1`, as in the gate, a warning is an error, and so is an expression that is slow to type-check.
 ///
 /// The limit counts the solver's steps, so it does not depend on the machine. It is not the default, because Xcode's
 /// build system suppresses the warnings of dependencies, and refuses a target that asks for both.
 let checks: [SwiftSetting] =
   isOn("ORRERY_STRICT")
-  ? [.treatAllWarnings(as: .error), .unsafeFlags(frontend("-solver-scope-threshold=20000"))] : []
+  ? [
+    .treatAllWarnings(as: .error),
+    .unsafeFlags(frontend("-solver-scope-threshold=\(mostSolverSteps)")),
+  ] : []
 
 /// A debug build omits the compiler's checks of itself, and the variables that debuggers show.
 ///
@@ -354,6 +360,18 @@ let family: (folder: String, dependencies: [Target.Dependency]) = (
   ]
 )
 
+/// The folders of `Sources`, which group the modules as docs/internals/ARCHITECTURE.md describes.
+let groups = ["Engine", "Checkers", "Systems", "Programs", "Libraries", "CommandLine"]
+
+/// The folder of a module, in whichever group it lies.
+func folder(of module: String) -> String {
+  let candidates = groups.map { "Sources/\($0)/\(module)" }
+  // For a missing folder SwiftPM reports the module's name and this path.
+  return candidates.first {
+    FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\($0)")
+  } ?? "Sources/\(module)"
+}
+
 /// The pages and transcripts that lie beside the code of a target, which are not for the compiler.
 func pages(in folder: String) -> [String] {
   let files = FileManager.default.enumerator(atPath: "\(Context.packageDirectory)/\(folder)")
@@ -378,12 +396,26 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "WorkloadsTests",
     ["Workloads", "Consensus", "ProtocolKit", "Histories", "Determinism", "TestKit"]
   ),
+  ("OrreryCaptureTests", ["Determinism", "OrreryCapture"]),
+  ("OrreryTCPTests", ["Determinism", "OrreryLinux", "OrreryTCP", "Supervisor"]),
+  (
+    "OrreryDiskTests", ["Determinism", "OrreryDisk", "OrreryLinux", "OrreryPlatform", "Supervisor"]
+  ),
+  ("SupervisorTests", ["OrreryPlatform", "Supervisor"]),
+  ("OrreryDriversTests", ["Checking", "Determinism", "Exploration", "Histories", "OrreryDrivers"]),
+  ("OrreryRunnersTests", ["OrreryCapture", "OrreryServers", "ProtocolKit"]),
+  (
+    "OrreryServersTests",
+    [
+      "Determinism", "Histories", "OrreryCapture", "OrreryDrivers", "OrreryServers", "ProtocolKit",
+      "Scenarios", "Simulation", "Text",
+    ]
+  ),
   (
     "MaelstromTests",
     [
-      "Maelstrom", "OrreryServers", "OrreryDrivers", "Supervisor", "SystemKit", "Exploration",
-      "Scenarios", "Simulation", "Text", "OrreryPlatform", "ProtocolKit", "Histories",
-      "Determinism", "OrreryCapture", "OrreryDisk", "OrreryTCP", "OrreryLinux",
+      "Determinism", "Exploration", "Histories", "Maelstrom", "OrreryDrivers", "OrreryServers",
+      "ProtocolKit", "Scenarios", "Simulation", "SystemKit", "Text",
     ]
   ),
   ("TextTests", ["Text", "Determinism"]),
@@ -457,7 +489,7 @@ let libraryTargets: [Target] = libraries.map {
   let conditions: [SwiftSetting] = linked.map { .define("WITH_\($0)") }
   return .target(
     name: $0.name, dependencies: $0.dependencies + linked.map { .byName(name: $0) },
-    exclude: pages(in: "Sources/\($0.name)"),
+    path: folder(of: $0.name), exclude: pages(in: folder(of: $0.name)),
     swiftSettings: strict + lines + oneUnit + sections + optimization(of: $0.name) + conditions)
 }
 
@@ -465,24 +497,29 @@ let familyTargets: [Target] = built.map {
   .target(
     name: $0.name,
     dependencies: family.dependencies + $0.buildsOn.map { .byName(name: $0) },
-    path: "Sources/\(family.folder)/\($0.name)",
-    exclude: pages(in: "Sources/\(family.folder)/\($0.name)"),
+    path: folder(of: $0.name), exclude: pages(in: folder(of: $0.name)),
     swiftSettings: strict + lines + oneUnit + sections + optimization(of: $0.name))
 }
 
 let otherTargets: [Target] = [
   // Valgrind 3.19, which counts instructions, cannot read a program with clang's DWARF 5 in it.
-  .target(name: "CSupervisor", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
-  .target(name: "OrreryExamples", cSettings: [.unsafeFlags(["-gdwarf-4"])]),
+  .target(
+    name: "CSupervisor", path: folder(of: "CSupervisor"),
+    cSettings: [.unsafeFlags(["-gdwarf-4"])]),
+  .target(
+    name: "OrreryExamples", path: folder(of: "OrreryExamples"),
+    cSettings: [.unsafeFlags(["-gdwarf-4"])]),
   // Every job and every lock of a debug build passes through it; it follows frame pointers.
-  .target(name: "OrreryHooks", cSettings: [.unsafeFlags(["-O2", "-fno-omit-frame-pointer"])]),
+  .target(
+    name: "OrreryHooks", path: folder(of: "OrreryHooks"),
+    cSettings: [.unsafeFlags(["-O2", "-fno-omit-frame-pointer"])]),
   .executableTarget(
     name: "orrery",
-    dependencies: ["Catalog", "OrreryCommands", "OrreryModels"],
+    dependencies: ["Catalog", "OrreryCommands", "OrreryModels"], path: folder(of: "orrery"),
     swiftSettings: strict + lines, linkerSettings: standalone),
   .executableTarget(
     name: "orrery-raft",
-    dependencies: ["Consensus", "OrreryCommands", "SystemKit"],
+    dependencies: ["Consensus", "OrreryCommands", "SystemKit"], path: folder(of: "orrery-raft"),
     swiftSettings: strict + lines, linkerSettings: standalone),
   // What several test targets share: dice, statistics, machines in scripts.
   .target(

@@ -4,13 +4,13 @@ import Testing
 
 /// One fault is one file, one entry of a list, and its part of the documentation.
 struct FaultLawTests {
-  private static let folder = "Sources/Simulation/Faults"
+  private static let folder = "Sources/Engine/Simulation/Faults"
 
   /// What the world itself is told to do by a fault, or one fault shares with another.
   private static let shared = [
-    "Sources/Simulation/Faults/FaultTarget.swift",
-    "Sources/Simulation/Faults/CutSampler.swift", "Sources/Simulation/Faults/ClogFault.swift",
-    "Sources/Simulation/Simulator+Slowness.swift", "Sources/Simulation/Simulator.swift",
+    "Sources/Engine/Simulation/Faults/FaultTarget.swift",
+    "Sources/Engine/Simulation/Faults/CutSampler.swift", "Sources/Engine/Simulation/Faults/ClogFault.swift",
+    "Sources/Engine/Simulation/Simulator+Slowness.swift", "Sources/Engine/Simulation/Simulator.swift",
   ]
 
   private var files: [RepositoryFile] {

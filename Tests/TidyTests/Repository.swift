@@ -11,10 +11,11 @@ struct RepositoryFile: Sendable {
   /// The name without the folders.
   var name: String { String(path.split(separator: "/").last ?? "") }
 
-  /// The folder below `Sources`, `Sources/Systems` or `Tests`.
+  /// The folder below `Tests`, or below a group of `Sources`.
   var module: String {
     let parts = path.split(separator: "/")
-    return parts.count > 2 ? String(isOfFamily ? parts[2] : parts[1]) : ""
+    let depth = parts.first == "Sources" ? 2 : 1
+    return parts.count > depth + 1 ? String(parts[depth]) : ""
   }
 
   /// Whether it is a part of a family of systems.

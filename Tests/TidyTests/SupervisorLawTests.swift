@@ -3,7 +3,7 @@ import Testing
 /// What a port of the supervisor to another processor has to write again lies in one folder for each.
 struct SupervisorLawTests {
   private static let particular = ["X86_64/", "ARM64/", "Processes/RealMachine.swift"].map {
-    "Sources/OrreryLinux/" + $0
+    "Sources/Programs/OrreryLinux/" + $0
   }
   private let portable = Repository.sources.filter {
     TidyTests.supervision.contains($0.module) && !Self.particular.contains(where: $0.path.hasPrefix)

@@ -72,8 +72,8 @@ struct TidyTests {
     let condition = "#if os(Linux)"
     for file in Repository.sources where file.module != "OrreryPlatform" {
       // What it uses of the runtime must not be linked into `orrery`.
-      if file.path == "Sources/OrreryConcurrency/Scheduling/Platform.swift" { continue }
-      if file.path == "Sources/OrreryConcurrency/Reports/XCTestIssues.swift" { continue }
+      if file.path == "Sources/Libraries/OrreryConcurrency/Scheduling/Platform.swift" { continue }
+      if file.path == "Sources/Libraries/OrreryConcurrency/Reports/XCTestIssues.swift" { continue }
       let isSupervisor = Self.supervision.contains(file.module)
       if isSupervisor, file.text.hasPrefix(condition) { continue }
       let text = isSupervisor ? file.text.replacing(condition, with: "") : file.text
@@ -97,14 +97,14 @@ struct TidyTests {
   @Test func `cores do nothing that could differ from run to run`() {
     // They look values up by hash and never visit a table in its order.
     let permitted = [
-      "Sources/Determinism/Numbering.swift": "uses hashValue",
-      "Sources/Histories/Specifications/TextStoreSpecification.swift": "uses Hasher",
-      "Sources/Histories/Specifications/GrowingList.swift": "uses Hasher",
-      "Sources/ProtocolKit/StateIdentity.swift": "uses Hasher",
-      "Sources/ProtocolKit/Rules/DurableGhost.swift": "uses Hasher",
-      "Sources/Checking/Assessment.swift": "uses Hasher",
-      "Sources/Simulation/Faults/Fault.swift": "uses Hasher",
-      "Sources/Simulation/Faults/FaultKind.swift": "uses Hasher",
+      "Sources/Engine/Determinism/Numbering.swift": "uses hashValue",
+      "Sources/Checkers/Histories/Specifications/TextStoreSpecification.swift": "uses Hasher",
+      "Sources/Checkers/Histories/Specifications/GrowingList.swift": "uses Hasher",
+      "Sources/Engine/ProtocolKit/StateIdentity.swift": "uses Hasher",
+      "Sources/Engine/ProtocolKit/Rules/DurableGhost.swift": "uses Hasher",
+      "Sources/Checkers/Checking/Assessment.swift": "uses Hasher",
+      "Sources/Engine/Simulation/Faults/Fault.swift": "uses Hasher",
+      "Sources/Engine/Simulation/Faults/FaultKind.swift": "uses Hasher",
     ]
     for file in Repository.sources where file.isOfFamily || Self.core.contains(file.module) {
       let complaints = Laws.bannedWords(in: file.code).filter { $0 != permitted[file.path] }
@@ -235,8 +235,10 @@ struct CompletenessTests {
 
   @Test func `every target name that dependents cannot have is documented`() throws {
     let page = try #require(Repository.file("docs/guides/swift-package.md")).text
-    let names = Repository.folders(in: "Sources") + Repository.folders(in: "Sources/Systems")
-    for name in names where name != "Systems" && !name.lowercased().hasPrefix("orrery") {
+    let names = Repository.folders(in: "Sources").flatMap {
+      Repository.folders(in: "Sources/\($0)")
+    }
+    for name in names where !name.lowercased().hasPrefix("orrery") {
       #expect(page.contains("`\(name)`"), "\(name): list it, or give it the prefix Orrery")
     }
   }

@@ -11,7 +11,7 @@ import Testing
   private var isRelease: Bool { version == number }
 
   init() throws {
-    let source = try Self.text("Sources/OrreryCommands/OrreryMain.swift")
+    let source = try Self.text("Sources/CommandLine/OrreryCommands/OrreryMain.swift")
     let match = source.firstMatch(of: /let version = "(\d+\.\d+\.\d+(?:-dev)?)"/)
     version = String(try #require(match).1)
     releases = try Self.text("docs/reference/compatibility.md")

@@ -60,7 +60,7 @@ import Testing
     compiler.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     let modules = Workbench.debugProgram.deletingLastPathComponent().appending(path: "Modules").path
     let file = workbench.folder.appending(path: "Tests.swift").path
-    let headers = ["CSupervisor", "OrreryExamples"].flatMap {
+    let headers = ["Programs/CSupervisor", "CommandLine/OrreryExamples"].flatMap {
       ["-I", Workbench.repository.appending(path: "Sources/\($0)/include").path]
     }
     compiler.arguments =

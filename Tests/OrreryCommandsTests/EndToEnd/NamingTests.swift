@@ -105,7 +105,7 @@ import Testing
 
   @Test func `every product has a protocol that exists, and every template a product`() throws {
     let catalog = try String(
-      contentsOf: Workbench.repository.appending(path: "Sources/Catalog/Catalog.swift"),
+      contentsOf: Workbench.repository.appending(path: "Sources/CommandLine/Catalog/Catalog.swift"),
       encoding: .utf8)
     for name in ProductPointer.all.compactMap(\.protocolName) {
       #expect(catalog.contains("\"\(name)\""), "\(name)")

@@ -3,7 +3,7 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// The files of `Sources/OrreryRuntimeHooks` for nodes to read; a process writes them once, for all its runs.
+/// The files of `Sources/Programs/OrreryRuntimeHooks` for nodes to read; a process writes them once, for all its runs.
 final class HookFolder: @unchecked Sendable {
   /// Where nodes see it.
   static let target: String = "/orrery/hooks"

@@ -99,7 +99,8 @@ struct NewCommand {
   /// The package that this program was built from, if it is still there.
   private static var ownPackage: String? {
     var folder = URL(fileURLWithPath: #filePath)
-    for _ in 0..<4 { folder.deleteLastPathComponent() }
+    // This file, NewSystem, OrreryCommands, CommandLine and Sources.
+    for _ in 0..<5 { folder.deleteLastPathComponent() }
     let manifest = folder.appending(path: "Package.swift").path
     return FileManager.default.fileExists(atPath: manifest) ? folder.path : nil
   }

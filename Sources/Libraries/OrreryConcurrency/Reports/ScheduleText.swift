@@ -9,8 +9,9 @@ struct CodePlace: CustomStringConvertible {
   /// When whole modules are compiled, a path may be relative to the folder of the build, so each ending counts.
   private static let ownPrefixes: [String] = {
     let folders: [Substring] =
-      #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
-    return folders.indices.map { folders[$0...].joined(separator: "/") + "/Orrery" }
+      #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
+    let sources: [String] = folders.indices.map { folders[$0...].joined(separator: "/") }
+    return sources.flatMap { [$0 + "/Libraries/Orrery", $0 + "/Engine/Orrery"] }
   }()
 
   let description: String
