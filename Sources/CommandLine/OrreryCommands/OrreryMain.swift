@@ -1,3 +1,4 @@
+import Terminal
 public import OrreryExhaustion
 import OrreryLinux
 import OrreryPlatform

@@ -1,3 +1,5 @@
+import Terminal
+
 /// The verbs that make many runs.
 extension CommandSpecification {
   static let fuzz = CommandSpecification(

@@ -1,3 +1,4 @@
+import Terminal
 import Maelstrom
 
 /// The verb that takes Maelstrom's flags.

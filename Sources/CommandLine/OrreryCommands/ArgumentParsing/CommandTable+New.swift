@@ -1,3 +1,5 @@
+import Terminal
+
 extension CommandSpecification {
   static let new = CommandSpecification(
     "new", summary: "Create a scenario, a real cluster or a Swift package",

@@ -1,3 +1,5 @@
+import Terminal
+
 /// The verbs for those who want to understand one run.
 extension CommandSpecification {
   static let explain = CommandSpecification(

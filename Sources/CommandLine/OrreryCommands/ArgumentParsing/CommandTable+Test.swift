@@ -1,3 +1,5 @@
+import Terminal
+
 /// The verb that needs no scenario.
 extension CommandSpecification {
   static let test: CommandSpecification = CommandSpecification(

@@ -1,3 +1,4 @@
+import Terminal
 import Histories
 import Scenarios
 import Supervisor

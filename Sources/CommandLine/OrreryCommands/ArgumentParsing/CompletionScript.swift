@@ -1,3 +1,5 @@
+import Terminal
+
 /// Writes the script by which a shell completes verbs, options and fixed choices.
 enum CompletionScript {
   /// A script for bash.

@@ -1,3 +1,5 @@
+import Terminal
+
 /// Writes the commands by which fish completes verbs, options, fixed choices and scenarios.
 enum FishCompletions {
   /// A script for fish to read at its start.

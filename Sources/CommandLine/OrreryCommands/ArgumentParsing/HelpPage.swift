@@ -1,3 +1,5 @@
+import Terminal
+
 /// What there is to say about orrery or one of its verbs, before anybody lays it out.
 struct HelpPage {
   /// What a section consists of.

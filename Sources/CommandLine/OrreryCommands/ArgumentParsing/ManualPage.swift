@@ -1,3 +1,5 @@
+import Terminal
+
 /// Writes help pages in the language of `man`: a page for orrery and one for each verb.
 enum ManualPage {
   /// The page of a verb, or of orrery as a whole.

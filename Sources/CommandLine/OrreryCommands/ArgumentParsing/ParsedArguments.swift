@@ -1,3 +1,4 @@
+import Terminal
 import Determinism
 
 /// The arguments of one verb, checked and converted; asking for an undeclared option is a bug.

@@ -1,3 +1,5 @@
+import Terminal
+
 extension CommandContext {
   /// The scenarios that the words of a subcommand name, and their one seed: `SCENARIO@SEED` or `--seed`.
   func scenarios(withSeedIn words: [String]) throws(CommandFailure) -> ([String], seed: UInt64?) {

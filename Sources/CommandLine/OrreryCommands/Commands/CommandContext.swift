@@ -122,20 +122,3 @@ struct CommandContext {
     if !options.isQuiet && !options.wantsJSON && !options.wantsPlain { print(line) }
   }
 }
-
-/// Why a command could not do its work, with the code to end with.
-struct CommandFailure: Error {
-  let text: String
-  let code: ExitCode
-
-  /// A mistake in an input file; the text ends in a line break.
-  init(badInput text: String) {
-    self.text = text
-    code = .badInput
-  }
-
-  init(_ text: String, code: ExitCode) {
-    self.text = text
-    self.code = code
-  }
-}

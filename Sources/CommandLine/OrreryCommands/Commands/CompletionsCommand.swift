@@ -1,3 +1,4 @@
+import Terminal
 import OrreryPlatform
 
 /// `orrery completions`: what a shell needs to complete command lines.

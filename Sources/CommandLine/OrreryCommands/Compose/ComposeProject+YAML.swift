@@ -1,3 +1,4 @@
+import Terminal
 import OrreryImages
 import OrreryPlatform
 import Text

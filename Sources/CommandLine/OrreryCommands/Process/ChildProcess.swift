@@ -1,3 +1,4 @@
+import Terminal
 import OrreryLinux
 import OrreryPlatform
 import Synchronization

@@ -1,3 +1,4 @@
+import Terminal
 import Dispatch
 import OrreryPlatform
 import Synchronization

@@ -1,3 +1,4 @@
+import Terminal
 import Exploration
 import OrreryPlatform
 import Reporting

@@ -1,3 +1,4 @@
+import Terminal
 import Exploration
 
 /// Reruns the first finding of each signature in a new process, before its replay command is printed.

@@ -1,3 +1,4 @@
+import Terminal
 import OrreryPlatform
 
 /// The version of what campaigns store, which the key `schema` of a record states.

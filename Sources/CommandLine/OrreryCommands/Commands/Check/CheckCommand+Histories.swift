@@ -1,3 +1,5 @@
+import Terminal
+
 /// Histories as other verbs take them.
 extension CheckCommand {
   /// Judges a history for another verb, which understands some of the same options.

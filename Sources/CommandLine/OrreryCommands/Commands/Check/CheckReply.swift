@@ -1,3 +1,5 @@
+import Terminal
+
 /// What a check worker tells its supervisor once it has printed the result for a history.
 struct CheckReply: Equatable {
   /// Added to the exit code on the wire; no exit code is as large.

@@ -1,3 +1,4 @@
+import Terminal
 import Checking
 import Determinism
 import Histories

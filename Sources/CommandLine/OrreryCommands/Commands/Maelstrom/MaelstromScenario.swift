@@ -1,3 +1,4 @@
+import Terminal
 import Determinism
 import Maelstrom
 import Scenarios

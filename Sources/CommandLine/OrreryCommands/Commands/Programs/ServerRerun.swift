@@ -1,3 +1,4 @@
+import Terminal
 import Exploration
 import OrreryCapture
 import OrreryPlatform

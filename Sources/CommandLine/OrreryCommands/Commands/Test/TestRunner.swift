@@ -1,3 +1,5 @@
+import Terminal
+
 /// What `orrery test` runs in place of the command of a runner that it knows.
 enum TestRunner {
   /// The command that each run executes: it names every test, and what it needs has been built.

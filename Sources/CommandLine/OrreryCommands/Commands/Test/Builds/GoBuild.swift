@@ -1,3 +1,4 @@
+import Terminal
 import OrreryLinux
 
 /// `go test`, which builds natively and hands each package's test program to `-exec`.

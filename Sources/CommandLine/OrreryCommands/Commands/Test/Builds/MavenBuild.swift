@@ -1,3 +1,5 @@
+import Terminal
+
 /// `mvn test`, which compiles and resolves natively, so that a run needs only Surefire.
 enum MavenBuild {
   /// Surefire fetches its provider only once it has a class to run, which -DskipTests would prevent.

@@ -1,3 +1,4 @@
+import Terminal
 import OrreryPlatform
 
 /// Runs a build tool on the user's machine, where it has its caches and the network.

@@ -1,9 +1,8 @@
 import OrreryPlatform
 import Synchronization
-import Terminal
 
 /// Lets Ctrl-C and SIGTERM end the work in good order: the first asks, the second insists.
-enum Interrupt {
+package enum Interrupt {
   /// The first signal that arrived, or zero.
   private static let firstSignal = Atomic<Int32>(0)
   private static let hasHandlers = Atomic<Bool>(false)
@@ -14,13 +13,13 @@ enum Interrupt {
   private static let echoMilliseconds = 250
 
   /// Whether signals are requests that the command has to look for.
-  static var isInstalled: Bool { hasHandlers.load(ordering: .relaxed) }
+  package static var isInstalled: Bool { hasHandlers.load(ordering: .relaxed) }
 
   /// Whether somebody has asked the process to stop.
-  static var isRequested: Bool { firstSignal.load(ordering: .relaxed) != 0 }
+  package static var isRequested: Bool { firstSignal.load(ordering: .relaxed) != 0 }
 
   /// The code to end with once the work has been put in order; nil if no signal asked.
-  static var exitCode: ExitCode? {
+  package static var exitCode: ExitCode? {
     switch firstSignal.load(ordering: .relaxed) {
     case 0: nil
     case SIGTERM: .terminated
@@ -31,7 +30,7 @@ enum Interrupt {
   /// Starts listening; call once, before any work, on the thread that will wait.
   ///
   /// Unless it `isPolled`, the caller ends the process, and no other work has to look for a request.
-  static func install(isPolled: Bool = true) {
+  package static func install(isPolled: Bool = true) {
     // Also initialises all of these, which a handler must not be the first to do.
     firstTime.store(-echoMilliseconds, ordering: .relaxed)
     ownsScreenLine.store(isatty(2) == 1 && !isRequested, ordering: .relaxed)
@@ -40,10 +39,10 @@ enum Interrupt {
   }
 
   /// What a parent that was interrupted sends its child: the parent has told the user already.
-  static let windUpSignal: Int32 = SIGUSR2
+  package static let windUpSignal: Int32 = SIGUSR2
 
   /// Also takes `windUpSignal` for an interrupt, without a word; call after `install`.
-  static func listenToParent() {
+  package static func listenToParent() {
     Signals.handle(windUpSignal) { _ in Interrupt.firstSignal.store(SIGINT, ordering: .relaxed) }
   }
 

@@ -1,19 +1,18 @@
 import OrreryPlatform
 import Synchronization
-import Terminal
 
 /// Where results go.
-enum StandardOutput {
+package enum StandardOutput {
   private static let palette = Mutex(Palette(.none))
 
   /// Lets the styles of a palette through; every other escape sequence is printed as text.
-  static func allowStyles(of allowed: Palette) { palette.withLock { $0 = allowed } }
+  package static func allowStyles(of allowed: Palette) { palette.withLock { $0 = allowed } }
 
   /// Makes a reader that goes away an answer to `write` instead of a signal; call once at start.
-  static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
+  package static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
 
   /// Writes text, which may quote any input.
-  static func write(_ text: String) {
+  package static func write(_ text: String) {
     writeVerbatim(LogText(text, keepingStylesOf: palette.withLock { $0 }).description)
   }
 
@@ -21,7 +20,7 @@ enum StandardOutput {
   ///
   /// If the reader has gone, as in `orrery list | head -1`, the process ends as quietly as any
   /// other filter; every other failure is reported and ends with `ExitCode.outputFailure`.
-  static func writeVerbatim(_ text: String) {
+  package static func writeVerbatim(_ text: String) {
     switch RawOutput.write(text, to: 1) {
     case .complete: return
     case .closed: endAfterBrokenPipe()
@@ -33,7 +32,7 @@ enum StandardOutput {
   }
 
   /// Ends the process by SIGPIPE, as the shell expects of a filter whose reader has gone.
-  static func endAfterBrokenPipe() -> Never {
+  package static func endAfterBrokenPipe() -> Never {
     signal(SIGPIPE, SIG_DFL)
     raise(SIGPIPE)
     exit(ExitCode.outputFailure.rawValue)
@@ -41,12 +40,12 @@ enum StandardOutput {
 }
 
 /// Where progress, hints and errors go.
-enum StandardError {
+package enum StandardError {
   /// Writes text, which may quote any input.
-  static func write(_ text: String) { writeVerbatim(LogText(text).description) }
+  package static func write(_ text: String) { writeVerbatim(LogText(text).description) }
 
   /// Writes a status line or a command for a CI runner; there is no place left to report a failure.
-  static func writeVerbatim(_ text: String) {
+  package static func writeVerbatim(_ text: String) {
     _ = RawOutput.write(text, to: 2)
   }
 }

@@ -1,5 +1,5 @@
 /// What the process reports to its caller; the whole table, and nothing outside it.
-enum ExitCode: Int32, CaseIterable {
+package enum ExitCode: Int32, CaseIterable {
   case clean = 0
   case violation = 1
   case inconclusive = 2
@@ -12,7 +12,7 @@ enum ExitCode: Int32, CaseIterable {
   case terminated = 143
 
   /// What the code tells the caller, as help and manual print it.
-  var meaning: String {
+  package var meaning: String {
     switch self {
     case .clean: "no violation (also when a campaign's time limit is reached)"
     case .violation: "a property was violated, a history is invalid, or traces differ"
@@ -32,7 +32,7 @@ enum ExitCode: Int32, CaseIterable {
   /// A bug in the lab outranks all; nondeterminism outranks a violation, since nothing else can
   /// then be trusted; a user who asked for an end hears of that whatever was found; a confirmed violation
   /// outranks "unknown".
-  static func worst(_ codes: some Sequence<ExitCode>) -> ExitCode {
+  package static func worst(_ codes: some Sequence<ExitCode>) -> ExitCode {
     codes.min { $0.rank < $1.rank } ?? .clean
   }
 
