@@ -20,6 +20,20 @@ extension SwiftCode {
     return spans
   }
 
+  /// How many lines of a function count towards its limit: comments, named constants and assertions do not.
+  func countedLines(of function: FunctionSpan) -> Int {
+    let assertion = /\s*(assert|precondition)(Failure)?\(/
+    let constant = /\s*let \w+(: \w+)? = (\.[a-z]+\()?-?\d[\dA-Fa-fx_. <*]*\)?\s*/
+    var openParentheses = 0
+    return lines.dropFirst(function.line - 1).prefix(function.length).count { line in
+      guard openParentheses == 0, !line.starts(with: assertion) else {
+        openParentheses += line.count { $0 == "(" } - line.count { $0 == ")" }
+        return false
+      }
+      return !line.allSatisfy(\.isWhitespace) && line.wholeMatch(of: constant) == nil
+    }
+  }
+
   static func declaresFunction(_ line: Substring) -> Bool {
     guard line.utf8.contains(UInt8(ascii: "(")) else { return false }
     return line.utf8.split(separator: UInt8(ascii: " ")).contains { word in

@@ -114,6 +114,24 @@ struct LawTests {
     #expect(Laws.longFunctions(in: code, most: 9) == ["line 9: a function of 10 lines"])
   }
 
+  @Test func `comments, named constants and assertions do not make a function long`() {
+    let code: SwiftCode = """
+      func wait(for turns: Int) {
+        // One in eight starves.
+        let starvingShare: Int = 8
+        let pause = .milliseconds(5)
+
+        precondition(
+          turns > max(0, starvingShare),
+          "a reason (in words")
+        let total = 8 * turns
+        sleep(total, pause)
+      }
+      """
+    #expect(Laws.longFunctions(in: code, most: 4) == [])
+    #expect(Laws.longFunctions(in: code, most: 3) == ["line 1: a function of 4 lines"])
+  }
+
   @Test func `parameters without labels are found`() {
     let code: SwiftCode = """
       func one(_ a: Int) {}

@@ -60,8 +60,10 @@ enum Laws {
 
   /// The functions that are too long.
   static func longFunctions(in code: SwiftCode, most: Int) -> [String] {
-    code.functions.filter { $0.length > most }
-      .map { "line \($0.line): a function of \($0.length) lines" }
+    code.functions.filter { $0.length > most }.compactMap { function in
+      let count = code.countedLines(of: function)
+      return count > most ? "line \(function.line): a function of \(count) lines" : nil
+    }
   }
 
   /// The cases that let a value pass which the code did not think of.
