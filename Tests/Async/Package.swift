@@ -2,10 +2,13 @@
 
 import PackageDescription
 
+/// The limit of the main package, for the type checker's steps on one expression.
+let mostSolverSteps = 20_000
+
 /// As in the main package, the gate refuses an expression that is slow to type-check.
 let checks: [SwiftSetting] =
   Context.environment["ORRERY_STRICT"] == "1"
-  ? [.unsafeFlags(["-Xfrontend", "-solver-scope-threshold=20000"])] : []
+  ? [.unsafeFlags(["-Xfrontend", "-solver-scope-threshold=\(mostSolverSteps)"])] : []
 
 // The hooks fix the hash order of their process, which would hide bugs from the other tests. So these tests are
 // a package of their own.

@@ -1,3 +1,4 @@
+import Terminal
 import Foundation
 import OrreryPlatform
 import Reporting
