@@ -49,26 +49,32 @@ extension SiteCode {
 }
 
 extension Instruction {
+  /// Whether the instruction is `br`, a jump to the address in a register.
   fileprivate var isComputedJump: Bool { has(0xd61f_0000, in: 0xffff_fc1f) }
 
-  /// `b`, `ret` or `brk`.
+  /// Whether the instruction is `b`, `ret` or `brk`, after which the next one is not executed.
   fileprivate var endsBlock: Bool {
     has(0x1400_0000, in: 0xfc00_0000) || has(0xd65f_0000, in: 0xffff_0000)
       || has(0xd420_0000, in: 0xffe0_001f)
   }
 
-  /// Of `b`; of `b.cond`, `cbz` and `cbnz`; of `tbz` and `tbnz`.
+  /// The distance in bytes of a direct jump; nil for any other instruction.
   fileprivate var jumpDistance: Int? {
+    // `b`.
     if has(0x1400_0000, in: 0xfc00_0000) { return 4 * signedBits(26, from: 0) }
+    // `b.cond`; `cbz` and `cbnz`.
     if has(0x5400_0000, in: 0xff00_0000) || has(0x3400_0000, in: 0x7e00_0000) {
       return 4 * signedBits(19, from: 5)
     }
+    // `tbz` and `tbnz`.
     return has(0x3600_0000, in: 0x7e00_0000) ? 4 * signedBits(14, from: 5) : nil
   }
 
   /// Nil unless it is a call, or touches memory that another thread may see.
   fileprivate func effect(at offset: Int) -> SiteCode.Effect? {
+    // `bl`.
     if has(0x9400_0000, in: 0xfc00_0000) { return .call(offset + 4 * signedBits(26, from: 0)) }
+    // `blr`.
     if has(0xd63f_0000, in: 0xffff_fc1f) { return .call(nil) }
     // `dmb`; the exclusive and ordered accesses, and `cas`; `ldadd`, `swp` and their kin.
     if has(0xd503_30bf, in: 0xffff_f0ff) || has(0x0800_0000, in: 0x3f00_0000)
@@ -81,6 +87,7 @@ extension Instruction {
       first != 31, first != 29, !has(0xf940_0b80, in: 0xffff_ffe0),
       !has(0x3980_001b, in: 0xffff_fc1f)
     else { return nil }
+    // `ldrsb`, `ldrsh` and `ldrsw`.
     let extendsSign: Bool = has(0x3880_0000, in: 0x3c80_0000)
     return isLoad || extendsSign ? .load : .store
   }

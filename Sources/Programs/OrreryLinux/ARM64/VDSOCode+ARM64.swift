@@ -1,57 +1,134 @@
 #if os(Linux) && arch(arm64)
 /// The machine code that replaces the functions of the vDSO, so that they read virtual time or make a system call.
+///
+/// The code reads three words that the supervisor keeps up to date in the process: at offset 0 the readings that
+/// are left before one must trap, at 8 the monotonic time, and at 16 the offset of the wall clock. The functions lie
+/// one after the other, and the address of the words follows them at the label `words`. Branches and loads are
+/// relative, so their encodings change whenever an instruction is added.
 package enum VDSOCode {
+  /// What precedes the names of the functions in the vDSO's symbol table.
   package static let symbolPrefix: String = "__kernel_"
 
-  /// `bti c`, with which the target of a computed call must begin.
+  /// The instruction `bti c`, with which the target of an indirect call must begin.
   static let landingPad: Int = 0xd503_245f
+  /// The instruction `b` without its distance, which counts instructions and fills `branchDistanceMask`.
+  private static let branch: Int = 0x1400_0000
+  private static let branchDistanceMask: Int = 0x3ff_ffff
+  private static let instructionSize: Int = 4
 
-  /// The functions, one after the other; the address of the three words follows.
-  private static let code: [Int] = [
-    // clock_gettime
-    0x7100_1c1f, 0x5400_02a8,  // cmp w0, 7; b.hi slow
-    0x5280_1a69, 0x1ac0_2529, 0x3600_0249,  // unless it is clock 0, 1, 4, 6 or 7: slow
-    0x5800_0609, 0xa940_2d2a,  // x9 = the address; ldp x10, x11, [x9]
-    0xf100_054a, 0xf900_012a, 0x5400_01a4,  // decrement [x9]; b.mi slow
-    0x9100_156b, 0xf900_052b,  // add 5 to x11, and store it at [x9, 8]
-    0x3500_0060, 0xf940_092c, 0x8b0c_016b,  // for clock 0: add [x9, 16]
-    0xd299_400c, 0xf2a7_734c, 0x9acc_096d, 0x9b0c_adae,  // divide by 10^9
-    0xa900_382d, 0xd280_0000, 0xd65f_03c0,  // store both parts; return 0
-    0xd280_0e28, 0xd400_0001, 0xd65f_03c0,  // slow: the system call
-    // gettimeofday
-    0xb500_0281, 0xb400_0260,  // with a time zone, or without a time: slow
-    0x5800_0349, 0xa940_2d2a,  // x9 = the address; ldp x10, x11, [x9]
-    0xf100_054a, 0xf900_012a, 0x5400_01c4,  // decrement [x9]; b.mi slow
-    0x9100_156b, 0xf900_052b,  // add 5 to x11, and store it at [x9, 8]
-    0xf940_092c, 0x8b0c_016b,  // add [x9, 16]
-    0xd299_400c, 0xf2a7_734c, 0x9acc_096d, 0x9b0c_adae,  // divide by 10^9
-    0xd280_7d0c, 0x9acc_09ce,  // divide the rest by 1,000
-    0xa900_380d, 0xd280_0000, 0xd65f_03c0,  // store both parts; return 0
-    0xd280_1528, 0xd400_0001, 0xd65f_03c0,  // slow: the system call
-    // clock_getres
-    0xd280_0e48, 0xd400_0001, 0xd65f_03c0,  // the system call
-    // any other
-    0x9280_04a0, 0xd65f_03c0,  // return -ENOSYS
+  /// The body of `clock_gettime`, which takes the clock's ID in w0 and a pointer to a `timespec` in x1.
+  private static let clockGetTime: [Int] = [
+    0x7100_1c1f,  // cmp w0, #7
+    0x5400_02a8,  // b.hi clock_trap
+    0x5280_1a69,  // mov w9, #0xd3 ; a bit for each of the clocks 0, 1, 4, 6 and 7
+    0x1ac0_2529,  // lsr w9, w9, w0
+    0x3600_0249,  // tbz w9, #0, clock_trap
+    0x5800_0609,  // ldr x9, words
+    0xa940_2d2a,  // ldp x10, x11, [x9] ; the readings left, and the monotonic time
+    0xf100_054a,  // subs x10, x10, #1
+    0xf900_012a,  // str x10, [x9]
+    0x5400_01a4,  // b.mi clock_trap
+    0x9100_156b,  // add x11, x11, #5 ; a reading takes 5 ns
+    0xf900_052b,  // str x11, [x9, #8]
+    0x3500_0060,  // cbnz w0, clock_split ; only clock 0 is the wall clock
+    0xf940_092c,  // ldr x12, [x9, #16]
+    0x8b0c_016b,  // add x11, x11, x12
+    // clock_split:
+    0xd299_400c,  // mov x12, #0xca00
+    0xf2a7_734c,  // movk x12, #0x3b9a, lsl #16 ; 10^9
+    0x9acc_096d,  // udiv x13, x11, x12 ; seconds
+    0x9b0c_adae,  // msub x14, x13, x12, x11 ; nanoseconds
+    0xa900_382d,  // stp x13, x14, [x1]
+    0xd280_0000,  // mov x0, #0
+    0xd65f_03c0,  // ret
+    // clock_trap:
+    0xd280_0e28,  // mov x8, #113 ; SYS_clock_gettime
+    0xd400_0001,  // svc #0
+    0xd65f_03c0,  // ret
   ]
 
-  /// The words to write, by their offsets in the vDSO; `spare` is that of unused room, for the functions.
+  /// The body of `gettimeofday`, which takes a pointer to a `timeval` in x0 and one to a time zone in x1.
+  private static let getTimeOfDay: [Int] = [
+    0xb500_0281,  // cbnz x1, day_trap
+    0xb400_0260,  // cbz x0, day_trap
+    0x5800_0349,  // ldr x9, words
+    0xa940_2d2a,  // ldp x10, x11, [x9] ; the readings left, and the monotonic time
+    0xf100_054a,  // subs x10, x10, #1
+    0xf900_012a,  // str x10, [x9]
+    0x5400_01c4,  // b.mi day_trap
+    0x9100_156b,  // add x11, x11, #5 ; a reading takes 5 ns
+    0xf900_052b,  // str x11, [x9, #8]
+    0xf940_092c,  // ldr x12, [x9, #16]
+    0x8b0c_016b,  // add x11, x11, x12 ; the wall clock
+    0xd299_400c,  // mov x12, #0xca00
+    0xf2a7_734c,  // movk x12, #0x3b9a, lsl #16 ; 10^9
+    0x9acc_096d,  // udiv x13, x11, x12 ; seconds
+    0x9b0c_adae,  // msub x14, x13, x12, x11 ; nanoseconds
+    0xd280_7d0c,  // mov x12, #1000
+    0x9acc_09ce,  // udiv x14, x14, x12 ; microseconds
+    0xa900_380d,  // stp x13, x14, [x0]
+    0xd280_0000,  // mov x0, #0
+    0xd65f_03c0,  // ret
+  ]
+
+  /// The end of `gettimeofday` that makes the system call; it is also the entry if every reading is to trap.
+  private static let trappingTimeOfDay: [Int] = [
+    // day_trap:
+    0xd280_1528,  // mov x8, #169 ; SYS_gettimeofday
+    0xd400_0001,  // svc #0
+    0xd65f_03c0,  // ret
+  ]
+
+  /// The body of `clock_getres`, which always makes the system call.
+  private static let clockGetResolution: [Int] = [
+    0xd280_0e48,  // mov x8, #114 ; SYS_clock_getres
+    0xd400_0001,  // svc #0
+    0xd65f_03c0,  // ret
+  ]
+
+  /// The body of every other function, which fails so that its caller makes the system call.
+  private static let unsupported: [Int] = [
+    0x9280_04a0,  // mov x0, #-38 ; -ENOSYS
+    0xd65f_03c0,  // ret
+  ]
+
+  /// Where each body begins, counted in instructions from the first.
+  private enum Entry {
+    static let clockGetTime: Int = 0
+    static let getTimeOfDay: Int = clockGetTime + VDSOCode.clockGetTime.count
+    static let trappingTimeOfDay: Int = getTimeOfDay + VDSOCode.getTimeOfDay.count
+    static let clockGetResolution: Int = trappingTimeOfDay + VDSOCode.trappingTimeOfDay.count
+    static let unsupported: Int = clockGetResolution + VDSOCode.clockGetResolution.count
+  }
+
+  /// Returns the 8-byte words to write into the vDSO, each with its offset there.
+  ///
+  /// The bodies go to the unused room at the offset `spare`, and each function's entry becomes a branch to its body.
+  /// `address` is that of the three words in the process.
   package static func patches(
     for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int,
     trapsTimeOfDay: Bool
   ) -> [(offset: Int, word: Int)] {
     let entries: [(offset: Int, word: Int)] = functions.map { name, offset in
-      let start: Int =
+      let entry: Int =
         switch name {
-        case "clock_gettime": 0
-        case "gettimeofday": trapsTimeOfDay ? 0xb4 : 0x64
-        case "clock_getres": 0xc0
-        default: 0xcc
+        case "clock_gettime": Entry.clockGetTime
+        case "gettimeofday": trapsTimeOfDay ? Entry.trappingTimeOfDay : Entry.getTimeOfDay
+        case "clock_getres": Entry.clockGetResolution
+        default: Entry.unsupported
         }
-      let distance: Int = (spare + start - offset - 4) / 4
-      let jump: Int = 0x1400_0000 | distance & 0x3ff_ffff
+      // The branch is the second instruction, after the landing pad.
+      let target: Int = spare + instructionSize * entry
+      let distance: Int = (target - offset - instructionSize) / instructionSize
+      let jump: Int = branch | distance & branchDistanceMask
       return (offset, jump << 32 | landingPad)
     }
-    let all: [Int] = code + [address & 0xffff_ffff, address >> 32, 0]
+    let parts: [[Int]] = [
+      clockGetTime, getTimeOfDay, trappingTimeOfDay, clockGetResolution, unsupported,
+      // The two halves of `words`, and padding up to a whole word.
+      [address & 0xffff_ffff, address >> 32, 0],
+    ]
+    let all: [Int] = Array(parts.joined())
     let bodies: [(offset: Int, word: Int)] = (0..<all.count / 2).map { (pair: Int) in
       let (low, high): (Int, Int) = (all[2 * pair], all[2 * pair + 1])
       return (spare + 8 * pair, high << 32 | low)

@@ -41,10 +41,10 @@ enum CPUIDInstructions {
     let start: Int = file.bytes[offset] & 0xf3 == 0x40 ? offset + 1 : offset
     let operands: Int = file.number(UInt32.self, at: start + 1)
     return switch file.bytes[start] {
-    case 0xb8: operands & 0x3fff_ff00 == 0
-    case 0x31: operands & 0xff == 0xc0
-    case 0x89: operands & 0xc7 == 0xc0
-    case 0x8b: operands & 0xffff == 0x2444 || operands & 0xff == 0x45
+    case 0xb8: operands & 0x3fff_ff00 == 0  // mov eax, LEAF
+    case 0x31: operands & 0xff == 0xc0  // xor eax, eax
+    case 0x89: operands & 0xc7 == 0xc0  // mov eax, r32
+    case 0x8b: operands & 0xffff == 0x2444 || operands & 0xff == 0x45  // mov eax, [rsp + N] or [rbp + N]
     default: false
     }
   }

@@ -6,30 +6,32 @@
 enum HotSpotAssembler {
   private static let emitter: String = "_ZN9Assembler5cpuidEv"
   private static let greatestLength: Int = 64
+  /// The opcode of `ret`, at which the search ends.
+  private static let returnOpcode: UInt8 = 0xc3
 
   /// None for another file, or for a JVM without its symbol table.
   static func patches(in file: CodeFile) -> [CodePatch] {
     guard let start = file.function(named: emitter) else { return [] }
     var next: Int = start
     while next < min(start + greatestLength, file.bytes.count),
-      let instruction = Instruction(file.bytes[next...]), file.bytes[next] != 0xc3
+      let instruction = Instruction(file.bytes[next...]), file.bytes[next] != returnOpcode
     {
-      let place: Range<Int> = next..<next + instruction.length
-      if let changed = rewrite(instruction, at: place, in: file) {
-        return zip(place, changed).filter { file.bytes[$0] != $1 }
+      let range: Range<Int> = next..<next + instruction.length
+      if let changed = rewrite(instruction, at: range, in: file) {
+        return zip(range, changed).filter { file.bytes[$0] != $1 }
           .map { CodePatch(offset: $0, original: file.bytes[$0], replacement: $1) }
       }
-      next = place.upperBound
+      next = range.upperBound
     }
     return []
   }
 
   /// The bytes that take the place of an instruction, if it supplies the opcode.
-  private static func rewrite(_ instruction: Instruction, at place: Range<Int>, in file: CodeFile)
+  private static func rewrite(_ instruction: Instruction, at range: Range<Int>, in file: CodeFile)
     -> [UInt8]?
   {
     let (original, replacement) = (CPUIDInstructions.original, CPUIDInstructions.replacement)
-    var bytes: [UInt8] = Array(file.bytes[place])
+    var bytes: [UInt8] = Array(file.bytes[range])
     switch (instruction.table, instruction.opcode) {
     case (.plain, 0xb8...0xbf), (.plain, 0xc6), (.plain, 0xc7):
       guard let operand = bytes.lastIndex(of: original) else { return nil }
@@ -37,12 +39,14 @@ enum HotSpotAssembler {
       return bytes
     case (.escaped, 0xb7) where bytes.count == 7 && bytes[2] & 0xc7 == 5:
       // Other code may share the constant, so its load becomes a move of an immediate and a `nop`.
-      let distance: Int = file.number(Int32.self, at: place.upperBound - 4)
-      guard let end = file.address(of: place.upperBound),
+      let distance: Int = file.number(Int32.self, at: range.upperBound - 4)
+      guard let end = file.address(of: range.upperBound),
         let constant = file.offset(of: end &+ distance),
         file.number(UInt16.self, at: constant) == Int(original) << 8 | 0x0f
       else { return nil }
-      return [0xb8 | instruction.opcodeExtension, 0x0f, replacement, 0, 0, 0x66, 0x90]
+      let move: [UInt8] = [0xb8 | instruction.opcodeExtension, 0x0f, replacement, 0, 0]  // mov r32, the new opcode
+      let padding: [UInt8] = [0x66, 0x90]  // nop, in two bytes
+      return move + padding
     default: return nil
     }
   }

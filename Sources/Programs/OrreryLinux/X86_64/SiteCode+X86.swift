@@ -1,5 +1,10 @@
 #if os(Linux) && !arch(arm64)
 extension SiteCode {
+  /// The instruction `mov rbp, rsp`, read as a little-endian number.
+  private static let framePointerSetup: Int = 0xe5_8948
+  /// The instruction `endbr64`, read as a little-endian number.
+  private static let landingPad: Int = 0xfa1e_0ff3
+
   /// Those that can be reached from the entry, so that data between functions never gets a breakpoint.
   package static func all(in function: Range<Int>, of file: CodeFile) -> [(
     offset: Int, effect: Effect
@@ -12,7 +17,7 @@ extension SiteCode {
     {
       let end: Int = next + instruction.length
       hasFramePointer =
-        hasFramePointer || file.number(UInt32.self, at: next) & 0xff_ffff == 0xe5_8948
+        hasFramePointer || file.number(UInt32.self, at: next) & 0xff_ffff == framePointerSetup
       let target: Int? = instruction.target(endingAt: end, in: file)
       if instruction.isCall {
         found.append((next, .call(target)))
@@ -33,7 +38,7 @@ extension SiteCode {
 
   /// The slot through which an entry of the procedure linkage table jumps, counted like the offset of that entry.
   package static func slot(ofStubAt offset: Int, in file: CodeFile) -> Int? {
-    let start: Int = offset + (file.number(UInt32.self, at: offset) == 0xfa1e_0ff3 ? 4 : 0)
+    let start: Int = offset + (file.number(UInt32.self, at: offset) == landingPad ? 4 : 0)
     guard file.bytes.indices.contains(start), let jump = Instruction(file.bytes[start...]),
       jump.isComputedJump
     else { return nil }
@@ -56,15 +61,23 @@ extension Instruction {
   fileprivate var isComputedJump: Bool { table == .plain && opcode == 0xff && opcodeExtension == 4 }
 
   fileprivate var endsBlock: Bool {
-    table == .plain
-      ? [0xc2, 0xc3, 0xe9, 0xeb, 0xf4].contains(opcode) : table == .escaped && opcode == 0x0b
+    switch (table, opcode) {
+    case (.plain, 0xc2), (.plain, 0xc3): true  // ret
+    case (.plain, 0xe9), (.plain, 0xeb): true  // jmp
+    case (.plain, 0xf4): true  // hlt
+    case (.escaped, 0x0b): true  // ud2
+    default: false
+    }
   }
 
   /// Where a direct jump or call leads, or the slot of one that is relative to itself.
   fileprivate func target(endingAt end: Int, in file: CodeFile) -> Int? {
     switch (table, opcode) {
+    // Conditional jumps and `jmp`, with a distance of 8 bits.
     case (.plain, 0x70...0x7f), (.plain, 0xeb): end + file.number(Int8.self, at: end - 1)
+    // `call`, `jmp` and conditional jumps, with a distance of 32 bits.
     case (.plain, 0xe8...0xe9), (.escaped, 0x80...0x8f): end + file.number(Int32.self, at: end - 4)
+    // `call [rip + N]` and `jmp [rip + N]`.
     case (.plain, 0xff) where modRM == 0x15 || modRM == 0x25:
       end + file.number(Int32.self, at: end - 4)
     default: nil
@@ -73,21 +86,25 @@ extension Instruction {
 
   /// Nil unless it touches memory that another thread may see.
   fileprivate func effect(hasFramePointer: Bool) -> SiteCode.Effect? {
+    // The prefix `lock`, or `mfence`.
     if legacy.contains(0xf0) || table == .escaped && opcode == 0xae && modRM == 0xf0 {
       return .atomic
     }
+    // Not a register, nor relative to rsp or a frame pointer in rbp, nor thread-local through fs.
     guard modRM ?? 0xff < 0xc0, base != 4, base != 5 || !hasFramePointer, !legacy.contains(0x64)
     else { return nil }
     return switch (table, opcode) {
-    case (.plain, 0x8d), (.escaped, 0x0d), (.escaped, 0x18...0x1f): nil
+    case (.plain, 0x8d), (.escaped, 0x0d), (.escaped, 0x18...0x1f): nil  // lea, prefetches, nop
     // The stack check and the nil check of Go.
     case (.plain, 0x3b) where base == 14: nil
     case (.plain, 0x84): nil
-    case (.plain, 0x86...0x87): .atomic
+    case (.plain, 0x86...0x87): .atomic  // xchg
+    // `mov` from a register, `mov` of an immediate, and `inc` or `dec`.
     case (.plain, 0x88...0x89), (.plain, 0xc6...0xc7), (.plain, 0xfe...0xff): .store
+    // `movups`, `movaps`, `movdqu` and `movq`.
     case (.escaped, 0x11), (.escaped, 0x29), (.escaped, 0x7f), (.escaped, 0xd6): .store
-    case (.plain, ..<0x38): opcode & 2 == 0 ? .store : .load
-    case (.plain, 0x80...0x83): opcodeExtension == 7 ? .load : .store
+    case (.plain, ..<0x38): opcode & 2 == 0 ? .store : .load  // add, or, and, sub, xor
+    case (.plain, 0x80...0x83): opcodeExtension == 7 ? .load : .store  // cmp only loads
     default: .load
     }
   }

@@ -2,62 +2,127 @@
 import OrreryPlatform
 
 /// The machine code that replaces the functions of the vDSO, so that they read virtual time or make a system call.
+///
+/// The code reads three words that the supervisor keeps up to date in the process, and whose address is in r8: at
+/// offset 0 the readings that are left before one must trap, at 8 the monotonic time, and at 16 the offset of the
+/// wall clock. Jumps are relative, so their encodings change whenever an instruction is added.
 package enum VDSOCode {
+  /// What precedes the names of the functions in the vDSO's symbol table.
   package static let symbolPrefix: String = "__vdso_"
 
-  /// `clock_gettime`, after an instruction that loads the address of the words into r8.
-  private static let clockCode: [UInt8] = [
-    0x83, 0xff, 0x07, 0x77, 0x34,  // cmp edi, 7; ja slow
-    0xb8, 0xd3, 0, 0, 0, 0x0f, 0xa3, 0xf8, 0x73, 0x2a,  // unless it is clock 0, 1, 4, 6 or 7: slow
-    0x49, 0xff, 0x08, 0x78, 0x25,  // dec [r8]; js slow
-    0x49, 0x83, 0x40, 0x08, 0x05, 0x49, 0x8b, 0x40, 0x08,  // add [r8+8], 5; mov rax, [r8+8]
-    0x85, 0xff, 0x75, 0x04, 0x49, 0x03, 0x40, 0x10,  // for clock 0: add rax, [r8+16]
-    0x31, 0xd2, 0xb9, 0x00, 0xca, 0x9a, 0x3b, 0x48, 0xf7, 0xf1,  // divide by 10^9
-    0x48, 0x89, 0x06, 0x48, 0x89, 0x56, 0x08, 0x31, 0xc0, 0xc3,  // store both parts; return 0
-    0xb8, 0xe4, 0, 0, 0, 0x0f, 0x05, 0xc3,  // slow: the system call
+  /// The body of `clock_gettime`, which takes the clock's ID in edi and a pointer to a `timespec` in rsi.
+  private static let clockGetTime: [[UInt8]] = [
+    [0x83, 0xff, 0x07],  // cmp edi, 7
+    [0x77, 0x34],  // ja clock_trap
+    [0xb8, 0xd3, 0x00, 0x00, 0x00],  // mov eax, 0xd3 ; a bit for each of the clocks 0, 1, 4, 6 and 7
+    [0x0f, 0xa3, 0xf8],  // bt eax, edi
+    [0x73, 0x2a],  // jnc clock_trap
+    [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
+    [0x78, 0x25],  // js clock_trap
+    [0x49, 0x83, 0x40, 0x08, 0x05],  // add qword ptr [r8 + 8], 5 ; a reading takes 5 ns
+    [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
+    [0x85, 0xff],  // test edi, edi
+    [0x75, 0x04],  // jnz clock_split ; only clock 0 is the wall clock
+    [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16]
+    // clock_split:
+    [0x31, 0xd2],  // xor edx, edx
+    [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
+    [0x48, 0xf7, 0xf1],  // div rcx
+    [0x48, 0x89, 0x06],  // mov [rsi], rax ; seconds
+    [0x48, 0x89, 0x56, 0x08],  // mov [rsi + 8], rdx ; nanoseconds
+    [0x31, 0xc0],  // xor eax, eax
+    [0xc3],  // ret
+    // clock_trap:
+    [0xb8, 0xe4, 0x00, 0x00, 0x00],  // mov eax, 228 ; SYS_clock_gettime
+    [0x0f, 0x05],  // syscall
+    [0xc3],  // ret
   ]
 
-  /// `gettimeofday`, which also expects r8, and its distance from the start of `clock_gettime`.
-  private static let timeOfDayCode: [UInt8] = [
-    0x48, 0x85, 0xf6, 0x75, 0x36,  // with a time zone: slow
-    0x48, 0x85, 0xff, 0x74, 0x31,  // without a time: slow
-    0x49, 0xff, 0x08, 0x78, 0x2c,  // dec [r8]; js slow
-    0x49, 0x83, 0x40, 0x08, 0x05, 0x49, 0x8b, 0x40, 0x08,  // add [r8+8], 5; mov rax, [r8+8]
-    0x49, 0x03, 0x40, 0x10,  // add rax, [r8+16]
-    0x31, 0xd2, 0xb9, 0x00, 0xca, 0x9a, 0x3b, 0x48, 0xf7, 0xf1,  // divide by 10^9
-    0x48, 0x89, 0x07,  // store the seconds
-    0x89, 0xd0, 0x31, 0xd2, 0xb9, 0xe8, 0x03, 0, 0, 0xf7, 0xf1,  // divide the rest by 1,000
-    0x48, 0x89, 0x47, 0x08, 0x31, 0xc0, 0xc3,  // store the microseconds; return 0
-    0xb8, 0x60, 0, 0, 0, 0x0f, 0x05, 0xc3,  // slow: the system call
+  /// The body of `gettimeofday`, which takes a pointer to a `timeval` in rdi and one to a time zone in rsi.
+  private static let getTimeOfDay: [[UInt8]] = [
+    [0x48, 0x85, 0xf6],  // test rsi, rsi
+    [0x75, 0x36],  // jnz day_trap
+    [0x48, 0x85, 0xff],  // test rdi, rdi
+    [0x74, 0x31],  // jz day_trap
+    [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
+    [0x78, 0x2c],  // js day_trap
+    [0x49, 0x83, 0x40, 0x08, 0x05],  // add qword ptr [r8 + 8], 5 ; a reading takes 5 ns
+    [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
+    [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16] ; the wall clock
+    [0x31, 0xd2],  // xor edx, edx
+    [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
+    [0x48, 0xf7, 0xf1],  // div rcx
+    [0x48, 0x89, 0x07],  // mov [rdi], rax ; seconds
+    [0x89, 0xd0],  // mov eax, edx
+    [0x31, 0xd2],  // xor edx, edx
+    [0xb9, 0xe8, 0x03, 0x00, 0x00],  // mov ecx, 1000
+    [0xf7, 0xf1],  // div ecx
+    [0x48, 0x89, 0x47, 0x08],  // mov [rdi + 8], rax ; microseconds
+    [0x31, 0xc0],  // xor eax, eax
+    [0xc3],  // ret
+    // day_trap:
+    [0xb8, 0x60, 0x00, 0x00, 0x00],  // mov eax, 96 ; SYS_gettimeofday
+    [0x0f, 0x05],  // syscall
+    [0xc3],  // ret
   ]
+
+  /// The bytes from the start of `clock_gettime` to that of `gettimeofday`: its length, rounded up to whole words.
   private static let timeOfDayOffset: Int = 80
+  /// The length of `jmp` with a 32-bit distance, which counts from the end of the instruction.
+  private static let jumpLength: Int = 5
 
-  /// The words to write, by their offsets in the vDSO; `spare` is that of unused room, for the longer functions.
+  /// Returns the 8-byte words to write into the vDSO, each with its offset there.
+  ///
+  /// The two long bodies go to the unused room at the offset `spare`, and their functions' entries jump there.
+  /// `address` is that of the three words in the process.
   package static func patches(
     for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int,
     trapsTimeOfDay: Bool
   ) -> [(offset: Int, word: Int)] {
-    let bytes = { (value: Int, count: Int) in (0..<count).map { UInt8(value >> (8 * $0) & 0xff) } }
-    let call = { (name: String) in
-      [0xb8] + bytes(CallNumbers.byName[name[...]] ?? 0, 4) + [0x0f, 0x05, 0xc3]
-    }
-    let entries = functions.map { name, offset -> (Int, [UInt8]) in
+    let entries = functions.map { name, offset -> (Int, [[UInt8]]) in
       switch name {
-      case "clock_gettime": (offset, [0xe9] + bytes(spare - offset - 5, 4))
+      case "clock_gettime": (offset, [jump(from: offset, to: spare)])
       case "gettimeofday" where !trapsTimeOfDay:
-        (offset, [0xe9] + bytes(spare + Self.timeOfDayOffset - offset - 5, 4))
-      case "gettimeofday", "time", "getcpu", "clock_getres": (offset, call(name))
-      default: (offset, [0x48, 0xc7, 0xc0] + bytes(-Int(ENOSYS), 4) + [0xc3])
+        (offset, [jump(from: offset, to: spare + timeOfDayOffset)])
+      case "gettimeofday", "time", "getcpu", "clock_getres": (offset, systemCall(named: name))
+      default: (offset, unsupported)
       }
     }
-    let load: [UInt8] = [0x49, 0xb8] + bytes(address, 8)
-    let bodies: [(Int, [UInt8])] = [
-      (spare, load + Self.clockCode), (spare + Self.timeOfDayOffset, load + Self.timeOfDayCode),
+    let load: [UInt8] = [0x49, 0xb8] + immediate(address, size: 8)  // movabs r8, address
+    let bodies: [(Int, [[UInt8]])] = [
+      (spare, [load] + clockGetTime), (spare + timeOfDayOffset, [load] + getTimeOfDay),
     ]
-    return (bodies + entries).flatMap { words(of: $1, at: $0) }
+    return (bodies + entries).flatMap { words(of: Array($1.joined()), at: $0) }
   }
 
-  /// The last word is padded with traps.
+  private static func jump(from start: Int, to target: Int) -> [UInt8] {
+    [0xe9] + immediate(target - start - jumpLength, size: 4)  // jmp target
+  }
+
+  /// The body of a function that always makes its system call.
+  private static func systemCall(named name: String) -> [[UInt8]] {
+    let number: Int = CallNumbers.byName[name[...]] ?? 0
+    return [
+      [0xb8] + immediate(number, size: 4),  // mov eax, number
+      [0x0f, 0x05],  // syscall
+      [0xc3],  // ret
+    ]
+  }
+
+  /// The body of every other function, which fails so that its caller makes the system call.
+  private static var unsupported: [[UInt8]] {
+    [
+      [0x48, 0xc7, 0xc0] + immediate(-Int(ENOSYS), size: 4),  // mov rax, -ENOSYS
+      [0xc3],  // ret
+    ]
+  }
+
+  /// The lowest bytes of a value in little-endian order, as an instruction's operand.
+  private static func immediate(_ value: Int, size: Int) -> [UInt8] {
+    (0..<size).map { UInt8(value >> (8 * $0) & 0xff) }
+  }
+
+  /// Cuts code into 8-byte words with their offsets, and pads the last word with `int3`.
   private static func words(of code: [UInt8], at start: Int) -> [(offset: Int, word: Int)] {
     let padded: [UInt8] = code + repeatElement(BreakpointCode.trap, count: 7)
     return stride(from: 0, to: code.count, by: 8).map {
